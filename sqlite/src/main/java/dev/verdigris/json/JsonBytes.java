@@ -21,6 +21,8 @@ public final class JsonBytes {
     private static final byte[] LONG_MIN =
             "-9223372036854775808".getBytes(StandardCharsets.US_ASCII);
     private static final int LONG_DIGITS_MAX = 20;
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
+    private static final long NANOS_PER_MICRO = 1_000;
 
     /// Text that is not UTF-8.
     public static final class MalformedText extends RuntimeException {
@@ -31,7 +33,7 @@ public final class JsonBytes {
         }
     }
 
-    private byte[] bytes = new byte[512];
+    private byte[] bytes = new byte[256];
     private int length;
 
     /// Nothing yet.
@@ -77,7 +79,7 @@ public final class JsonBytes {
 
     /// Appends a piece of JSON as it is, in ASCII.
     public JsonBytes raw(String json) {
-        return raw(json.getBytes(StandardCharsets.US_ASCII));
+        return raw(json.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     public JsonBytes raw(char ascii) {
@@ -113,6 +115,26 @@ public final class JsonBytes {
     /// parsers refuse the whole of a text that has a number too large for a double.
     public JsonBytes number(double value) {
         return raw(Double.isFinite(value) ? RealText.of(value) : "null");
+    }
+
+    /// Appends a time as [#number(double)] would its seconds. From a microsecond to a second, as
+    /// most statements take, the digits are those of the nanoseconds and need not be searched for.
+    public JsonBytes seconds(long nanos) {
+        if (nanos < NANOS_PER_MICRO || nanos >= NANOS_PER_SECOND) {
+            return number(nanos / (double) NANOS_PER_SECOND);
+        }
+        boolean isPlain = nanos >= 10 * NANOS_PER_MICRO;
+        long unit = isPlain ? NANOS_PER_SECOND : NANOS_PER_MICRO;
+        number(nanos / unit);
+        if (nanos % unit != 0) {
+            int point = length;
+            number(unit + nanos % unit); // its leading 1 holds the place of the point
+            bytes[point] = '.';
+            while (bytes[length - 1] == '0') {
+                length--;
+            }
+        }
+        return isPlain ? this : raw("e-6");
     }
 
     /// Appends bytes as an array of numbers from 0 to 255.

@@ -6,96 +6,112 @@ import java.lang.invoke.MethodHandle;
 /// Calls a native function in its [Shape]. What a function has no parameter for is zero.
 ///
 /// Results are words: of one that C declares as `int` only the lower half counts, so cast it before
-/// comparing it. Each method is small enough to be inlined into its caller in [Native], where the
-/// handle is a constant: the compiler then emits the native call itself. A downcall throws nothing
-/// of its own, so a `Throwable` here is a mistake in the table of [Native].
+/// comparing it. A downcall throws nothing of its own, so a `Throwable` here is a mistake in the
+/// table of [Native].
+///
+/// The handle is a constant where it is invoked, and the function an argument: only then does
+/// Java's first compiler too emit the call itself, instead of a walk along a chain of handles.
 final class Calls {
+    private static final MethodHandle WORDS = Shape.WORDS.prepare();
+    private static final MethodHandle VARIADIC = Shape.VARIADIC.prepare();
+    private static final MethodHandle QUICK = Shape.QUICK_WORDS.prepare();
+    private static final MethodHandle BYTES = Shape.QUICK_BYTES_THIRD.prepare();
+
     private Calls() {}
 
-    static long words(MethodHandle f, long a) {
+    static long words(MemorySegment f, long a) {
         return words(f, a, 0, 0, 0, 0, 0, 0, 0, 0);
     }
 
-    static long words(MethodHandle f, long a, long b) {
+    static long words(MemorySegment f, long a, long b) {
         return words(f, a, b, 0, 0, 0, 0, 0, 0, 0);
     }
 
-    static long words(MethodHandle f, long a, long b, long c) {
+    static long words(MemorySegment f, long a, long b, long c) {
         return words(f, a, b, c, 0, 0, 0, 0, 0, 0);
     }
 
-    static long words(MethodHandle f, long a, long b, long c, long d) {
+    static long words(MemorySegment f, long a, long b, long c, long d) {
         return words(f, a, b, c, d, 0, 0, 0, 0, 0);
     }
 
-    static long words(MethodHandle f, long a, long b, long c, long d, long e) {
+    static long words(MemorySegment f, long a, long b, long c, long d, long e) {
         return words(f, a, b, c, d, e, 0, 0, 0, 0);
     }
 
-    static long words(MethodHandle f, long a, long b, long c, long d, long e, long g) {
+    static long words(MemorySegment f, long a, long b, long c, long d, long e, long g) {
         return words(f, a, b, c, d, e, g, 0, 0, 0);
     }
 
-    /// For [Shape#WORDS] and [Shape#VARIADIC].
-    static long words(MethodHandle f, long a, long b, long c, long d, long e, long g, long h,
+    /// For [Shape#WORDS].
+    static long words(MemorySegment f, long a, long b, long c, long d, long e, long g, long h,
             long i, long j) {
         try {
-            return (long) f.invokeExact(a, b, c, d, e, g, h, i, j);
+            return (long) WORDS.invokeExact(f, a, b, c, d, e, g, h, i, j);
+        } catch (Throwable t) {
+            throw broken(t);
+        }
+    }
+
+    /// For [Shape#VARIADIC].
+    static long variadic(MemorySegment f, long a, long b, long c, long d) {
+        try {
+            return (long) VARIADIC.invokeExact(f, a, b, c, d, 0L, 0L, 0L, 0L, 0L);
         } catch (Throwable t) {
             throw broken(t);
         }
     }
 
     /// For [Shape#QUICK_WORDS].
-    static long quick(MethodHandle f, long a) {
+    static long quick(MemorySegment f, long a) {
         return quick(f, a, 0);
     }
 
     /// For [Shape#QUICK_WORDS].
-    static long quick(MethodHandle f, long a, long b) {
+    static long quick(MemorySegment f, long a, long b) {
         return quick(f, a, b, 0);
     }
 
     /// For [Shape#QUICK_WORDS].
-    static long quick(MethodHandle f, long a, long b, long c) {
+    static long quick(MemorySegment f, long a, long b, long c) {
         try {
-            return (long) f.invokeExact(a, b, c);
+            return (long) QUICK.invokeExact(f, a, b, c);
         } catch (Throwable t) {
             throw broken(t);
         }
     }
 
     /// For [Shape#QUICK_BYTES_SECOND].
-    static long bytes(MethodHandle f, long a, MemorySegment b, long c, long d, long e) {
+    static long bytes(MemorySegment f, long a, MemorySegment b, long c, long d, long e) {
         try {
-            return (long) f.invokeExact(a, b, c, d, e);
+            return (long) Results.CALL.invokeExact(f, a, b, c, d, e);
         } catch (Throwable t) {
             throw broken(t);
         }
     }
 
     /// For [Shape#QUICK_BYTES_THIRD].
-    static long bytes(MethodHandle f, long a, long b, MemorySegment c, long d, long e, long g) {
+    static long bytes(MemorySegment f, long a, long b, MemorySegment c, long d, long e, long g) {
         try {
-            return (long) f.invokeExact(a, b, c, d, e, g);
+            return (long) BYTES.invokeExact(f, a, b, c, d, e, g);
         } catch (Throwable t) {
             throw broken(t);
         }
     }
 
     /// For [Shape#QUICK_DOUBLE].
-    static long withDouble(MethodHandle f, long a, long b, double c) {
+    static long withDouble(MemorySegment f, long a, long b, double c) {
         try {
-            return (long) f.invokeExact(a, b, c);
+            return (long) Doubles.GIVE.invokeExact(f, a, b, c);
         } catch (Throwable t) {
             throw broken(t);
         }
     }
 
     /// For [Shape#QUICK_TO_DOUBLE].
-    static double toDouble(MethodHandle f, long a, long b) {
+    static double toDouble(MemorySegment f, long a, long b) {
         try {
-            return (double) f.invokeExact(a, b);
+            return (double) Doubles.TAKE.invokeExact(f, a, b);
         } catch (Throwable t) {
             throw broken(t);
         }
@@ -110,5 +126,16 @@ final class Calls {
             throw exception;
         }
         throw new AssertionError("the table of native functions is wrong", t);
+    }
+
+    /// Made when the first number with a point comes by: a node that starts has none.
+    private static final class Doubles {
+        static final MethodHandle GIVE = Shape.QUICK_DOUBLE.prepare();
+        static final MethodHandle TAKE = Shape.QUICK_TO_DOUBLE.prepare();
+    }
+
+    /// Made when a function of ours first returns text, bytes or a mistake.
+    private static final class Results {
+        static final MethodHandle CALL = Shape.QUICK_BYTES_SECOND.prepare();
     }
 }

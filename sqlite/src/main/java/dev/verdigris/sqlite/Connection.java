@@ -284,13 +284,13 @@ public final class Connection implements AutoCloseable {
                 open(), INSTRUCTIONS_PER_STOP_CHECK, upcalls().stopWhen(condition));
     }
 
-    /// Runs statements that [#stopWhen] does not end. SQLite counts the instructions of a prepared
+    /// Runs a statement that [#stopWhen] does not end. SQLite counts the instructions of a prepared
     /// statement over all its runs, and asks also when one has done its work: a transaction that
     /// has begun, or is committed, would be reported as interrupted.
-    public void steadily(Runnable work) {
+    public void steadily(Statement statement) {
         upcalls().steady(true);
         try {
-            work.run();
+            statement.run();
         } finally {
             upcalls().steady(false);
         }
@@ -481,6 +481,20 @@ public final class Connection implements AutoCloseable {
                 check(result);
             }
             return new Checkpoint(!busy, log.get(JAVA_INT, 0), copied.get(JAVA_INT, 0));
+        }
+    }
+
+    /// Waits until the disk has what checkpoints have copied into the main database's file. They do
+    /// so themselves only when they have come to the end of the log.
+    ///
+    /// Java's own files cannot do it: to close one would end the process's locks on the database.
+    public void sync() {
+        try (Arena out = Arena.ofConfined()) {
+            int result = Native.sync(open(), out.allocate(JAVA_LONG));
+            if (result != ResultCode.OK) {
+                throw new SqliteException(
+                        result, Native.errorText(result), SqliteException.NO_OFFSET, null);
+            }
         }
     }
 

@@ -1,18 +1,10 @@
 package dev.verdigris.sqlite;
 
-import static dev.verdigris.sqlite.Shape.QUICK_BYTES_SECOND;
-import static dev.verdigris.sqlite.Shape.QUICK_BYTES_THIRD;
-import static dev.verdigris.sqlite.Shape.QUICK_DOUBLE;
-import static dev.verdigris.sqlite.Shape.QUICK_TO_DOUBLE;
-import static dev.verdigris.sqlite.Shape.QUICK_WORDS;
-import static dev.verdigris.sqlite.Shape.VARIADIC;
-import static dev.verdigris.sqlite.Shape.WORDS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +30,12 @@ final class Native {
 
     private static final byte UTF8 = 1;
 
+    // sqlite.org/c3ref/io_methods.html: how a file is asked for, where among its methods `xSync`
+    // is, and the usual kind of sync.
+    private static final int FILE_POINTER = 7;
+    private static final int SYNC_OFFSET = 5 * Long.BYTES;
+    private static final int SYNC_NORMAL = 2;
+
     /// `SQLITE_NULL`.
     static final int NULL_TYPE = 5;
 
@@ -47,91 +45,93 @@ final class Native {
     private static final SqliteLibrary LIBRARY = SqliteLibrary.load();
 
     // The database.
-    private static final MethodHandle OPEN = link(WORDS, "open_v2", 135);
-    private static final MethodHandle CLOSE = link(WORDS, "close_v2", 179);
-    private static final MethodHandle EXEC = link(WORDS, "exec", 55);
-    private static final MethodHandle INTERRUPT = link(WORDS, "interrupt", 64);
-    private static final MethodHandle BUSY_TIMEOUT = link(WORDS, "busy_timeout", 14);
-    private static final MethodHandle CHANGES = link(WORDS, "changes64", 253);
-    private static final MethodHandle TOTAL_CHANGES = link(WORDS, "total_changes64", 254);
-    private static final MethodHandle LAST_ROWID = link(WORDS, "last_insert_rowid", 65);
-    private static final MethodHandle SET_LAST_ROWID = link(WORDS, "set_last_insert_rowid", 216);
-    private static final MethodHandle AUTOCOMMIT = link(WORDS, "get_autocommit", 60);
-    private static final MethodHandle ERRMSG = link(WORDS, "errmsg", 53);
-    private static final MethodHandle ERRSTR = link(WORDS, "errstr", 183);
-    private static final MethodHandle ERROR_OFFSET = link(WORDS, "error_offset", 256);
-    private static final MethodHandle SYSTEM_ERRNO = link(WORDS, "system_errno", 213);
-    private static final MethodHandle DB_STATUS = link(WORDS, "db_status", 165);
-    private static final MethodHandle LIMIT = link(WORDS, "limit", 151);
-    private static final MethodHandle FREE = link(WORDS, "free", 58);
-    private static final MethodHandle MALLOC = link(WORDS, "malloc64", 197);
-    private static final MethodHandle SERIALIZE = link(WORDS, "serialize", 263);
-    private static final MethodHandle DESERIALIZE = link(WORDS, "deserialize", 262);
-    private static final MethodHandle CHECKPOINT = link(WORDS, "wal_checkpoint_v2", 191);
-    private static final MethodHandle BACKUP_INIT = link(WORDS, "backup_init", 156);
-    private static final MethodHandle BACKUP_STEP = link(WORDS, "backup_step", 159);
-    private static final MethodHandle BACKUP_REMAINING = link(WORDS, "backup_remaining", 158);
-    private static final MethodHandle BACKUP_FINISH = link(WORDS, "backup_finish", 155);
-    private static final MethodHandle COLUMN_METADATA =
-            link(WORDS, "table_column_metadata", 95);
-    private static final MethodHandle DB_CONFIG = link(VARIADIC, "db_config", 163);
+    private static final MemorySegment OPEN = link("open_v2", 135);
+    private static final MemorySegment CLOSE = link("close_v2", 179);
+    private static final MemorySegment EXEC = link("exec", 55);
+    private static final MemorySegment INTERRUPT = link("interrupt", 64);
+    private static final MemorySegment BUSY_TIMEOUT = link("busy_timeout", 14);
+    private static final MemorySegment CHANGES = link("changes64", 253);
+    private static final MemorySegment TOTAL_CHANGES = link("total_changes64", 254);
+    private static final MemorySegment LAST_ROWID = link("last_insert_rowid", 65);
+    private static final MemorySegment SET_LAST_ROWID = link("set_last_insert_rowid", 216);
+    private static final MemorySegment AUTOCOMMIT = link("get_autocommit", 60);
+    private static final MemorySegment ERRMSG = link("errmsg", 53);
+    private static final MemorySegment ERRSTR = link("errstr", 183);
+    private static final MemorySegment ERROR_OFFSET = link("error_offset", 256);
+    private static final MemorySegment SYSTEM_ERRNO = link("system_errno", 213);
+    private static final MemorySegment DB_STATUS = link("db_status", 165);
+    private static final MemorySegment LIMIT = link("limit", 151);
+    private static final MemorySegment FREE = link("free", 58);
+    private static final MemorySegment MALLOC = link("malloc64", 197);
+    private static final MemorySegment SERIALIZE = link("serialize", 263);
+    private static final MemorySegment DESERIALIZE = link("deserialize", 262);
+    private static final MemorySegment CHECKPOINT = link("wal_checkpoint_v2", 191);
+    private static final MemorySegment FILE_CONTROL = link("file_control", 127);
+    private static final MemorySegment BACKUP_INIT = link("backup_init", 156);
+    private static final MemorySegment BACKUP_STEP = link("backup_step", 159);
+    private static final MemorySegment BACKUP_REMAINING = link("backup_remaining", 158);
+    private static final MemorySegment BACKUP_FINISH = link("backup_finish", 155);
+    private static final MemorySegment COLUMN_METADATA = link("table_column_metadata", 95);
+    private static final MemorySegment DB_CONFIG = link("db_config", 163);
 
     // Statements.
-    private static final MethodHandle PREPARE = link(WORDS, "prepare_v3", 217);
-    private static final MethodHandle FINALIZE = link(WORDS, "finalize", 57);
-    private static final MethodHandle STEP = link(WORDS, "step", 94);
-    private static final MethodHandle RESET = link(WORDS, "reset", 77);
-    private static final MethodHandle CLEAR_BINDINGS = link(WORDS, "clear_bindings", 118);
-    private static final MethodHandle READONLY = link(WORDS, "stmt_readonly", 185);
-    private static final MethodHandle IS_EXPLAIN = link(WORDS, "stmt_isexplain", 241);
-    private static final MethodHandle EXPANDED_SQL = link(WORDS, "expanded_sql", 215);
+    private static final MemorySegment PREPARE = link("prepare_v3", 217);
+    private static final MemorySegment FINALIZE = link("finalize", 57);
+    private static final MemorySegment STEP = link("step", 94);
+    private static final MemorySegment RESET = link("reset", 77);
+    private static final MemorySegment CLEAR_BINDINGS = link("clear_bindings", 118);
+    private static final MemorySegment READONLY = link("stmt_readonly", 185);
+    private static final MemorySegment IS_EXPLAIN = link("stmt_isexplain", 241);
+    private static final MemorySegment EXPANDED_SQL = link("expanded_sql", 215);
 
     // Parameters.
-    private static final MethodHandle PARAM_COUNT = link(QUICK_WORDS, "bind_parameter_count", 7);
-    private static final MethodHandle PARAM_NAME = link(QUICK_WORDS, "bind_parameter_name", 9);
-    private static final MethodHandle PARAM_INDEX = link(WORDS, "bind_parameter_index", 8);
-    private static final MethodHandle BIND_NULL = link(QUICK_WORDS, "bind_null", 6);
-    private static final MethodHandle BIND_LONG = link(QUICK_WORDS, "bind_int64", 5);
-    private static final MethodHandle BIND_TEXT = link(QUICK_BYTES_THIRD, "bind_text64", 194);
-    private static final MethodHandle BIND_LONG_TEXT = link(WORDS, "bind_text64", 194);
-    private static final MethodHandle BIND_BLOB = link(QUICK_BYTES_THIRD, "bind_blob64", 193);
-    private static final MethodHandle BIND_LONG_BLOB = link(WORDS, "bind_blob64", 193);
+    private static final MemorySegment PARAM_COUNT = link("bind_parameter_count", 7);
+    private static final MemorySegment PARAM_NAME = link("bind_parameter_name", 9);
+    private static final MemorySegment PARAM_INDEX = link("bind_parameter_index", 8);
+    private static final MemorySegment BIND_NULL = link("bind_null", 6);
+    private static final MemorySegment BIND_LONG = link("bind_int64", 5);
+    private static final MemorySegment BIND_DOUBLE = link("bind_double", 3);
+    private static final MemorySegment BIND_TEXT = link("bind_text64", 194);
+    private static final MemorySegment BIND_BLOB = link("bind_blob64", 193);
 
     // Columns.
-    private static final MethodHandle COLUMN_COUNT = link(QUICK_WORDS, "column_count", 22);
-    private static final MethodHandle COLUMN_TYPE = link(QUICK_WORDS, "column_type", 38);
-    private static final MethodHandle COLUMN_LONG = link(QUICK_WORDS, "column_int64", 29);
-    private static final MethodHandle COLUMN_TEXT = link(QUICK_WORDS, "column_text", 36);
-    private static final MethodHandle COLUMN_BLOB = link(QUICK_WORDS, "column_blob", 19);
-    private static final MethodHandle COLUMN_BYTES = link(QUICK_WORDS, "column_bytes", 20);
-    private static final MethodHandle COLUMN_NAME = link(QUICK_WORDS, "column_name", 30);
-    private static final MethodHandle COLUMN_DATABASE =
-            link(QUICK_WORDS, "column_database_name", 23);
-    private static final MethodHandle COLUMN_TABLE = link(QUICK_WORDS, "column_table_name", 34);
-    private static final MethodHandle COLUMN_ORIGIN = link(QUICK_WORDS, "column_origin_name", 32);
-    private static final MethodHandle COLUMN_DECLTYPE = link(QUICK_WORDS, "column_decltype", 25);
+    private static final MemorySegment COLUMN_COUNT = link("column_count", 22);
+    private static final MemorySegment COLUMN_TYPE = link("column_type", 38);
+    private static final MemorySegment COLUMN_LONG = link("column_int64", 29);
+    private static final MemorySegment COLUMN_DOUBLE = link("column_double", 27);
+    private static final MemorySegment COLUMN_TEXT = link("column_text", 36);
+    private static final MemorySegment COLUMN_BLOB = link("column_blob", 19);
+    private static final MemorySegment COLUMN_BYTES = link("column_bytes", 20);
+    private static final MemorySegment COLUMN_NAME = link("column_name", 30);
+    private static final MemorySegment COLUMN_DATABASE = link("column_database_name", 23);
+    private static final MemorySegment COLUMN_TABLE = link("column_table_name", 34);
+    private static final MemorySegment COLUMN_ORIGIN = link("column_origin_name", 32);
+    private static final MemorySegment COLUMN_DECLTYPE = link("column_decltype", 25);
 
     // Functions: their arguments and results.
-    private static final MethodHandle CREATE_FUNCTION = link(WORDS, "create_function_v2", 162);
-    private static final MethodHandle VALUE_TYPE = link(QUICK_WORDS, "value_type", 113);
-    private static final MethodHandle VALUE_LONG = link(QUICK_WORDS, "value_int64", 107);
-    private static final MethodHandle VALUE_TEXT = link(QUICK_WORDS, "value_text", 109);
-    private static final MethodHandle VALUE_BLOB = link(QUICK_WORDS, "value_blob", 102);
-    private static final MethodHandle VALUE_BYTES = link(QUICK_WORDS, "value_bytes", 103);
-    private static final MethodHandle RESULT_NULL = link(QUICK_WORDS, "result_null", 84);
-    private static final MethodHandle RESULT_LONG = link(QUICK_WORDS, "result_int64", 83);
-    private static final MethodHandle RESULT_VALUE = link(QUICK_WORDS, "result_value", 89);
-    private static final MethodHandle RESULT_LONG_TEXT = link(WORDS, "result_text64", 202);
-    private static final MethodHandle RESULT_LONG_BLOB = link(WORDS, "result_blob64", 201);
-    private static final MethodHandle RESULT_NOMEM = link(QUICK_WORDS, "result_error_nomem", 137);
+    private static final MemorySegment CREATE_FUNCTION = link("create_function_v2", 162);
+    private static final MemorySegment VALUE_TYPE = link("value_type", 113);
+    private static final MemorySegment VALUE_LONG = link("value_int64", 107);
+    private static final MemorySegment VALUE_DOUBLE = link("value_double", 105);
+    private static final MemorySegment VALUE_TEXT = link("value_text", 109);
+    private static final MemorySegment VALUE_BLOB = link("value_blob", 102);
+    private static final MemorySegment VALUE_BYTES = link("value_bytes", 103);
+    private static final MemorySegment RESULT_NULL = link("result_null", 84);
+    private static final MemorySegment RESULT_LONG = link("result_int64", 83);
+    private static final MemorySegment RESULT_DOUBLE = link("result_double", 79);
+    private static final MemorySegment RESULT_VALUE = link("result_value", 89);
+    private static final MemorySegment RESULT_TEXT = link("result_text64", 202);
+    private static final MemorySegment RESULT_BLOB = link("result_blob64", 201);
+    private static final MemorySegment RESULT_ERROR = link("result_error", 80);
+    private static final MemorySegment RESULT_NOMEM = link("result_error_nomem", 137);
 
     // Callbacks and virtual tables.
-    private static final MethodHandle PROGRESS = link(WORDS, "progress_handler", 75);
-    private static final MethodHandle AUTHORIZER = link(WORDS, "set_authorizer", 91);
-    private static final MethodHandle WAL_HOOK = link(WORDS, "wal_hook", 175);
-    private static final MethodHandle CREATE_MODULE = link(WORDS, "create_module_v2", 119);
-    private static final MethodHandle DECLARE_VTAB = link(WORDS, "declare_vtab", 50);
-    private static final MethodHandle VTAB_CONFIG = link(VARIADIC, "vtab_config", 177);
+    private static final MemorySegment PROGRESS = link("progress_handler", 75);
+    private static final MemorySegment AUTHORIZER = link("set_authorizer", 91);
+    private static final MemorySegment WAL_HOOK = link("wal_hook", 175);
+    private static final MemorySegment CREATE_MODULE = link("create_module_v2", 119);
+    private static final MemorySegment DECLARE_VTAB = link("declare_vtab", 50);
+    private static final MemorySegment VTAB_CONFIG = link("vtab_config", 177);
 
     private Native() {}
 
@@ -156,7 +156,7 @@ final class Native {
     }
 
     static long changes(long db) {
-        return Calls.words(CHANGES, db);
+        return Calls.quick(CHANGES, db);
     }
 
     static long totalChanges(long db) {
@@ -164,15 +164,15 @@ final class Native {
     }
 
     static long lastInsertRowid(long db) {
-        return Calls.words(LAST_ROWID, db);
+        return Calls.quick(LAST_ROWID, db);
     }
 
     static void setLastInsertRowid(long db, long rowid) {
-        Calls.words(SET_LAST_ROWID, db, rowid);
+        Calls.quick(SET_LAST_ROWID, db, rowid);
     }
 
     static boolean autocommit(long db) {
-        return (int) Calls.words(AUTOCOMMIT, db) != 0;
+        return (int) Calls.quick(AUTOCOMMIT, db) != 0;
     }
 
     static String errorMessage(long db) {
@@ -206,7 +206,7 @@ final class Native {
     }
 
     static int limit(long db, int id, int value) {
-        return (int) Calls.words(LIMIT, db, id, value);
+        return (int) Calls.quick(LIMIT, db, id, value);
     }
 
     static void free(long pointer) {
@@ -229,6 +229,17 @@ final class Native {
         return (int) Calls.words(CHECKPOINT, db, 0L, mode, outLog.address(), outCopied.address());
     }
 
+    /// Syncs the file of the main database, if it has one.
+    ///
+    /// @param out room for a pointer
+    static int sync(long db, MemorySegment out) {
+        int result = (int) Calls.words(FILE_CONTROL, db, 0L, FILE_POINTER, out.address());
+        long file = out.get(JAVA_LONG, 0);
+        long methods = result == ResultCode.OK ? readPointer(file) : 0;
+        return methods == 0 ? result : (int) Calls.words(
+                MemorySegment.ofAddress(readPointer(methods + SYNC_OFFSET)), file, SYNC_NORMAL);
+    }
+
     /// 0 if it failed, as the connection `to` says.
     static long beginCopy(long from, long to, MemorySegment schema) {
         return Calls.words(BACKUP_INIT, to, schema.address(), from, schema.address());
@@ -247,7 +258,7 @@ final class Native {
     }
 
     static int dbConfig(long db, int operation, int value) {
-        return (int) Calls.words(DB_CONFIG, db, operation, value, 0L);
+        return (int) Calls.variadic(DB_CONFIG, db, operation, value, 0L);
     }
 
     static int prepare(
@@ -274,7 +285,7 @@ final class Native {
     }
 
     static boolean isReadOnly(long statement) {
-        return (int) Calls.words(READONLY, statement) != 0;
+        return (int) Calls.quick(READONLY, statement) != 0;
     }
 
     static boolean isExplain(long statement) {
@@ -312,7 +323,7 @@ final class Native {
     }
 
     static int bindDouble(long statement, int parameter, double value) {
-        return (int) Calls.withDouble(Doubles.BIND, statement, parameter, value);
+        return (int) Calls.withDouble(BIND_DOUBLE, statement, parameter, value);
     }
 
     static int bindText(long statement, int parameter, byte[] utf8, int from, int length) {
@@ -323,7 +334,7 @@ final class Native {
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment copy = arena.allocate(length).copyFrom(bytes);
-            return (int) Calls.words(BIND_LONG_TEXT, statement, parameter, copy.address(), length,
+            return (int) Calls.words(BIND_TEXT, statement, parameter, copy.address(), length,
                     TRANSIENT, UTF8);
         }
     }
@@ -337,7 +348,7 @@ final class Native {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment copy = arena.allocate(length).copyFrom(bytes);
             return (int) Calls.words(
-                    BIND_LONG_BLOB, statement, parameter, copy.address(), length, TRANSIENT);
+                    BIND_BLOB, statement, parameter, copy.address(), length, TRANSIENT);
         }
     }
 
@@ -354,7 +365,7 @@ final class Native {
     }
 
     static double columnDouble(long statement, int column) {
-        return Calls.toDouble(Doubles.COLUMN, statement, column);
+        return Calls.toDouble(COLUMN_DOUBLE, statement, column);
     }
 
     static long columnText(long statement, int column) {
@@ -404,7 +415,7 @@ final class Native {
     }
 
     static double valueDouble(long value) {
-        return Calls.toDouble(Doubles.VALUE, value, 0);
+        return Calls.toDouble(VALUE_DOUBLE, value, 0);
     }
 
     static long valueText(long value) {
@@ -428,7 +439,7 @@ final class Native {
     }
 
     static void resultDouble(long context, double value) {
-        Calls.withDouble(Doubles.RESULT, context, 0, value);
+        Calls.withDouble(RESULT_DOUBLE, context, 0, value);
     }
 
     static void resultValue(long context, long value) {
@@ -438,30 +449,30 @@ final class Native {
     static void resultText(long context, byte[] utf8) {
         if (utf8.length <= CRITICAL_BYTES_MAX) {
             MemorySegment bytes = MemorySegment.ofArray(utf8);
-            Calls.bytes(Results.TEXT, context, bytes, utf8.length, TRANSIENT, UTF8);
+            Calls.bytes(RESULT_TEXT, context, bytes, utf8.length, TRANSIENT, UTF8);
             return;
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, utf8);
-            Calls.words(RESULT_LONG_TEXT, context, bytes.address(), utf8.length, TRANSIENT, UTF8);
+            Calls.words(RESULT_TEXT, context, bytes.address(), utf8.length, TRANSIENT, UTF8);
         }
     }
 
     static void resultBlob(long context, byte[] blob) {
         if (blob.length <= CRITICAL_BYTES_MAX) {
             MemorySegment bytes = MemorySegment.ofArray(blob);
-            Calls.bytes(Results.BLOB, context, bytes, blob.length, TRANSIENT, 0);
+            Calls.bytes(RESULT_BLOB, context, bytes, blob.length, TRANSIENT, 0);
             return;
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, blob);
-            Calls.words(RESULT_LONG_BLOB, context, bytes.address(), blob.length, TRANSIENT);
+            Calls.words(RESULT_BLOB, context, bytes.address(), blob.length, TRANSIENT);
         }
     }
 
     static void resultError(long context, byte[] utf8) {
         int length = Math.min(utf8.length, CRITICAL_BYTES_MAX);
-        Calls.bytes(Results.ERROR, context, MemorySegment.ofArray(utf8), length, 0, 0);
+        Calls.bytes(RESULT_ERROR, context, MemorySegment.ofArray(utf8), length, 0, 0);
     }
 
     static void resultNoMemory(long context) {
@@ -490,7 +501,7 @@ final class Native {
     }
 
     static int tableConfig(long db, int operation) {
-        return (int) Calls.words(VTAB_CONFIG, db, operation, 0, 0);
+        return (int) Calls.variadic(VTAB_CONFIG, db, operation, 0, 0);
     }
 
     /// The NUL-terminated UTF-8 text at `pointer`, or null for a null pointer.
@@ -514,22 +525,7 @@ final class Native {
         return MEMORY.get(JAVA_LONG, address);
     }
 
-    private static MethodHandle link(Shape shape, String name, int index) {
-        return shape.link(LIBRARY.function(name, index));
-    }
-
-    /// Linked when the first number with a point comes by: a node that starts has none.
-    private static final class Doubles {
-        static final MethodHandle BIND = link(QUICK_DOUBLE, "bind_double", 3);
-        static final MethodHandle COLUMN = link(QUICK_TO_DOUBLE, "column_double", 27);
-        static final MethodHandle VALUE = link(QUICK_TO_DOUBLE, "value_double", 105);
-        static final MethodHandle RESULT = link(QUICK_DOUBLE, "result_double", 79);
-    }
-
-    /// Linked when a function of ours first returns text, bytes or a mistake.
-    private static final class Results {
-        static final MethodHandle TEXT = link(QUICK_BYTES_SECOND, "result_text64", 202);
-        static final MethodHandle BLOB = link(QUICK_BYTES_SECOND, "result_blob64", 201);
-        static final MethodHandle ERROR = link(QUICK_BYTES_SECOND, "result_error", 80);
+    private static MemorySegment link(String name, int index) {
+        return LIBRARY.function(name, index);
     }
 }

@@ -7,7 +7,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ enum Shape {
     private final FunctionDescriptor descriptor;
     private final Linker.Option[] options;
 
-    /// Of a function that is its first argument; null until one is linked.
+    /// Of a function that is its first argument; null until it is prepared.
     private @Nullable MethodHandle call;
 
     Shape(FunctionDescriptor descriptor, Linker.Option... options) {
@@ -67,12 +66,7 @@ enum Shape {
         this.options = options;
     }
 
-    /// To be called by the method of [Calls] for this shape.
-    MethodHandle link(MemorySegment function) {
-        return prepare().bindTo(function);
-    }
-
-    /// Has Java compile it now.
+    /// Has Java compile it now, for the method of [Calls] that has this shape.
     @SuppressWarnings("restricted")
     synchronized MethodHandle prepare() {
         MethodHandle known = call;

@@ -4,7 +4,6 @@ import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
-import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,7 +158,7 @@ public final class SqliteLibrary {
     /// Reads the version before anything else is looked up: an old library's table of functions
     /// ends before the later ones.
     private static String checkedVersion(Source source) {
-        MethodHandle number = link(source, "libversion_number", 67);
+        MemorySegment number = link(source, "libversion_number", 67);
         int version = (int) Calls.words(number, 0);
         String text = versionText(version);
         if (version < MINIMUM_VERSION) {
@@ -184,19 +183,19 @@ public final class SqliteLibrary {
     }
 
     private static boolean hasOption(Source source, String option) {
-        MethodHandle used = link(source, "compileoption_used", 161);
+        MemorySegment used = link(source, "compileoption_used", 161);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = arena.allocateFrom(option, StandardCharsets.UTF_8);
             return (int) Calls.words(used, name.address()) != 0;
         }
     }
 
-    private static MethodHandle link(Source source, String name, int index) {
+    private static MemorySegment link(Source source, String name, int index) {
         MemorySegment address = source.function(name, index);
         if (address.address() == 0) {
             throw new SqliteUnavailableException("not SQLite: sqlite3_" + name + " is missing");
         }
-        return Shape.WORDS.link(address);
+        return address;
     }
 
     private static String versionText(int number) {

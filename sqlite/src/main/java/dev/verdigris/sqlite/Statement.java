@@ -185,10 +185,10 @@ public final class Statement implements AutoCloseable {
         long outer = connection.enter(run);
         int result = Native.step(statement);
         connection.enter(outer);
+        if (first && (result == ResultCode.ROW || columns > 0)) {
+            columns = Native.columnCount(statement); // a schema change may have recompiled it
+        }
         if (result == ResultCode.ROW) {
-            if (first) {
-                columns = Native.columnCount(statement); // a schema change may have recompiled it
-            }
             state = State.ROW;
             return true;
         }

@@ -7,7 +7,9 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -86,5 +88,18 @@ class JsonBytesTest {
 
     private static String text(JsonBytes json) {
         return new String(json.toByteArray(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void aTimeIsWrittenAsItsSecondsWouldBe() {
+        var random = new SplittableRandom(1);
+        for (long unit = 1; unit <= 10_000_000_000L; unit *= 10) {
+            for (long few = 0; few < 1_100; few++) {
+                for (long nanos : new long[] {few * unit, unit - few, random.nextLong(unit)}) {
+                    assertThat(new JsonBytes().seconds(nanos).toByteArray()).as("%d ns", nanos)
+                            .isEqualTo(new JsonBytes().number(nanos / 1e9).toByteArray());
+                }
+            }
+        }
     }
 }

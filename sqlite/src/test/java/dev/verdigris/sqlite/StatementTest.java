@@ -279,4 +279,17 @@ class StatementTest {
         assertThatThrownBy(orphan::step).isInstanceOf(IllegalStateException.class);
         orphan.close();
     }
+
+    @Test
+    void afterItsFirstStepAQueryWithoutRowsHasTheColumnsOfNow() {
+        try (Connection own = Connection.openMemory()) {
+            own.exec("CREATE TABLE empty(a)");
+            try (Statement all = own.prepare("SELECT * FROM empty")) {
+                own.exec("ALTER TABLE empty ADD COLUMN b");
+
+                assertThat(all.step()).isFalse();
+                assertThat(all.columnName(1)).isEqualTo("b");
+            }
+        }
+    }
 }

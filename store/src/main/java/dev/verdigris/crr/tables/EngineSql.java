@@ -98,7 +98,7 @@ public final class EngineSql implements AutoCloseable {
     /// Begins or ends a transaction or a savepoint, whatever deadline there is: who stops it could
     /// not tell whether it has.
     public void control(String sql) {
-        connection.steadily(() -> run(sql));
+        connection.steadily(get(sql));
     }
 
     /// The first column of the first row as a number.
