@@ -26,11 +26,17 @@ public record BookDelta(ActorId actor, DbVersion head, List<RangeSet.Range> gaps
     public BookDelta {
         gapsGone = List.copyOf(gapsGone);
         gapsNew = List.copyOf(gapsNew);
-        partialsNow = Collections.unmodifiableNavigableMap(new TreeMap<>(partialsNow));
-        partialsGone = Collections.unmodifiableSortedSet(new TreeSet<>(partialsGone));
+        partialsNow = partialsNow.isEmpty() ? Collections.emptyNavigableMap()
+                : Collections.unmodifiableNavigableMap(new TreeMap<>(partialsNow));
+        partialsGone = partialsGone.isEmpty() ? Collections.emptySortedSet()
+                : Collections.unmodifiableSortedSet(new TreeSet<>(partialsGone));
     }
 
     static BookDelta between(ActorId actor, ActorBook before, ActorBook after) {
+        if (before.isComplete() && after.isComplete()) {
+            return new BookDelta(actor, after.head(), List.of(), List.of(),
+                    Collections.emptyNavigableMap(), Collections.emptySortedSet());
+        }
         var partialsNow = new TreeMap<>(after.partials());
         partialsNow.entrySet().removeIf(
                 partial -> partial.getValue().equals(before.partials().get(partial.getKey())));

@@ -66,7 +66,7 @@ public final class BookDraft {
                     : new Placement.Buffer(chunk, soFar, before,
                             Transitions.partHeld(before, version, soFar));
         }
-        ActorBook after = Transitions.wholesHeld(before, single(version));
+        ActorBook after = Transitions.wholeHeld(before, version);
         return chunk.isWhole()
                 ? new Placement.Merge(chunk, known != null, before, after)
                 : new Placement.Complete(chunk, before, after);
@@ -96,7 +96,7 @@ public final class BookDraft {
         ActorBook before = get(self);
         InvariantViolation.check(version.equals(before.head().next()),
                 "our own versions have no holes");
-        moved.put(self, Transitions.wholesHeld(before, single(version)));
+        moved.put(self, Transitions.wholeHeld(before, version));
     }
 
     /// What to write down, one for each actor that moved, in the order of the actors.
@@ -113,9 +113,5 @@ public final class BookDraft {
 
     SortedMap<ActorId, ActorBook> moved() {
         return moved;
-    }
-
-    private static RangeSet single(DbVersion version) {
-        return RangeSet.of(version.value(), version.value());
     }
 }

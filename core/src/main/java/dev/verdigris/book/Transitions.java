@@ -11,6 +11,13 @@ import java.util.TreeMap;
 final class Transitions {
     private Transitions() {}
 
+    /// As [#wholesHeld] for one, which mostly is the next.
+    static ActorBook wholeHeld(ActorBook before, DbVersion version) {
+        return version.value() == before.head().value() + 1
+                ? new ActorBook(version, before.gaps(), before.partials())
+                : wholesHeld(before, RangeSet.of(version.value(), version.value()));
+    }
+
     /// Records that these versions are held whole. What lies between the head and a new version
     /// becomes a gap.
     static ActorBook wholesHeld(ActorBook before, RangeSet versions) {

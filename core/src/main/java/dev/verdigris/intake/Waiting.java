@@ -8,7 +8,6 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.protocol.SyncId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +26,10 @@ final class Waiting {
     }
 
     private record Key(ActorId actor, DbVersion version) implements Comparable<Key> {
-        private static final Comparator<Key> ORDER =
-                Comparator.comparing(Key::actor).thenComparing(Key::version);
-
         @Override
         public int compareTo(Key other) {
-            return ORDER.compare(this, other);
+            int byActor = actor.compareTo(other.actor);
+            return byActor != 0 ? byActor : version.compareTo(other.version);
         }
     }
 

@@ -20,7 +20,8 @@ public record ActorBook(DbVersion head, RangeSet gaps, NavigableMap<DbVersion, P
             new ActorBook(DbVersion.ZERO, RangeSet.EMPTY, Collections.emptyNavigableMap());
 
     public ActorBook {
-        partials = Collections.unmodifiableNavigableMap(new TreeMap<>(partials));
+        partials = partials.isEmpty() ? Collections.emptyNavigableMap()
+                : Collections.unmodifiableNavigableMap(new TreeMap<>(partials));
     }
 
     /// Whether the whole version is held.

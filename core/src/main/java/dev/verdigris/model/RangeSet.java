@@ -136,14 +136,22 @@ public final class RangeSet {
     }
 
     public RangeSet plus(long first, long last) {
+        if (!isEmpty() && first == bounds[bounds.length - 1] + 1) { // as versions mostly come
+            long[] longer = Arrays.copyOf(bounds, bounds.length);
+            longer[longer.length - 1] = new Range(first, last).last();
+            return new RangeSet(longer);
+        }
         return containsAll(first, last) ? this : plus(of(first, last));
     }
 
     public RangeSet plus(RangeSet other) {
-        return combine(other, (here, inOther) -> here || inOther);
+        return isEmpty() ? other : combine(other, (here, inOther) -> here || inOther);
     }
 
     public RangeSet minus(long first, long last) {
+        if (isEmpty() || first <= bounds[0] && bounds[bounds.length - 1] <= last) {
+            return EMPTY;
+        }
         return intersects(first, last) ? minus(of(first, last)) : this;
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// [Message] as bytes: SWIM packets in datagrams, pushes on unidirectional streams.
 public final class MessageCodec {
-    private static final int CAPACITY_BYTES = 1_024;
+    private static final int CAPACITY_BYTES = 256;
 
     private static final int ACTORS_PER_PUSH_MAX =
             WireFormat.RUMORS_PER_PUSH_MAX + 2 * WireFormat.RUMOR_IDS_PER_PUSH_MAX;

@@ -211,6 +211,9 @@ public final class Engine implements AutoCloseable {
     }
 
     private List<Orphans.Due> with(List<Orphans.Due> due, List<RowKey> lost) {
+        if (lost.isEmpty()) {
+            return due;
+        }
         return Stream.concat(due.stream(), lost.stream().map(row -> new Orphans.Due(new TableSql(
                 Objects.requireNonNull(tables.find(row.table()))).deleteRow(false), row.key())))
                 .toList();

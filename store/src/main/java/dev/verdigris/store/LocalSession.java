@@ -18,6 +18,8 @@ public final class LocalSession {
     /// What a client may write into one value or row, so that every row fits into a message.
     public static final int ROW_BYTES_MAX = WireFormat.VALUE_BYTES_MAX;
 
+    private static final String[] ROW_CHANGES = {"INSERT ", "UPDATE ", "DELETE ", "REPLACE "};
+
     private final Connection connection;
 
     private final Guard guard;
@@ -58,8 +60,7 @@ public final class LocalSession {
     /// nothing.
     public Statement prepare(String sql) {
         beginStatement();
-        if (privileged.leavesReferences(sql) || ClusterStatement.mayBe(sql)
-                && (privileged.takeSteps(sql, this::execute) || privileged.changeTables(sql))) {
+        if (!changesRows(sql) && isDoneForClient(sql)) {
             return privileged.nothing();
         }
         Statement statement = withKeys(connection.cached(sql));
@@ -71,6 +72,22 @@ public final class LocalSession {
             statement.keepNoLonger(); // others may not be allowed to run it
         }
         return statement;
+    }
+
+    /// Whether a statement does that and nothing else. One that begins otherwise is not known to.
+    public static boolean changesRows(String sql) {
+        for (String word : ROW_CHANGES) {
+            if (sql.regionMatches(true, 0, word, 0, word.length())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Does what a statement says, if SQLite alone cannot.
+    private boolean isDoneForClient(String sql) {
+        return privileged.leavesReferences(sql) || ClusterStatement.mayBe(sql)
+                && (privileged.takeSteps(sql, this::execute) || privileged.changeTables(sql));
     }
 
     /// One that was kept is complete already, and the guard was not asked about it.

@@ -57,6 +57,10 @@ public final class Touches {
     }
 
     long sizeBytes() {
-        return byTable.values().stream().mapToLong(TouchedKeys::sizeBytes).sum();
+        long bytes = 0;
+        for (TouchedKeys keys : byTable.values()) {
+            bytes += keys.sizeBytes();
+        }
+        return bytes;
     }
 }

@@ -256,6 +256,9 @@ public final class Uniqueness implements Promise {
     /// The rows that are to go as others have their values, and that we have written, of those that
     /// were found since this was last asked.
     public List<RowKey> takeOurs() {
+        if (ours.isEmpty()) {
+            return List.of();
+        }
         List<RowKey> found = ours.stream().filter(this::isDue).distinct().toList();
         ours.clear();
         return found;

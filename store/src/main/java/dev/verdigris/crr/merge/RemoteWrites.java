@@ -163,8 +163,10 @@ public final class RemoteWrites {
     private static void list(
             ReplicatedTable table, List<Change> row, VersionLog.RemoteVersion entries) {
         Seq listed = null;
-        boolean overwrites = row.stream()
-                .anyMatch(change -> change.columnVersion() > 1 || change.causalLength() > 1);
+        boolean overwrites = false;
+        for (Change change : row) {
+            overwrites |= change.columnVersion() > 1 || change.causalLength() > 1;
+        }
         for (Change change : row) {
             if (!change.seq().equals(listed)) {
                 listed = change.seq();

@@ -17,7 +17,6 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
-import dev.verdigris.model.Timestamp;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
@@ -253,6 +252,9 @@ public final class Orphans implements Promise {
     /// What is to be done at once: with the rows that were found since this was last asked, if the
     /// schema says so and we have written the reference.
     public List<Due> takeOurs() {
+        if (found.isEmpty()) {
+            return List.of();
+        }
         List<Conflict> latest = List.copyOf(found);
         found.clear();
         return due(latest, true);
