@@ -115,6 +115,8 @@ public final class Broadcast {
         distances.neighbourhood(neighbourhood);
         place = ClusterMap.placeOf(self, neighbourhood);
         isSmall = map.size() <= config.tree().fanoutMax();
+        kept.amongFew(isSmall && neighbourhood != 0
+                && map.all().stream().allMatch(each -> each.number() == neighbourhood));
         listeners = Tree.listeners(map, place, config.tree().listeners());
         listenerElsewhere =
                 Tree.listenerElsewhere(map, place, config.tree().listenersElsewhere());
@@ -148,9 +150,13 @@ public final class Broadcast {
     /// A peer pushed what we had never seen: does what we owe it, with [#settle].
     public void relay(Message.Rumor rumor, ActorId sender, Moment now) {
         look(now);
-        missing.seen(RumorId.of(rumor.changeset()));
+        RumorId id = RumorId.of(rumor.changeset());
+        boolean wasAskedFor = missing.seen(id);
         if (config.mode() == BroadcastConfig.Mode.PLUMTREE) {
             hold(rumor.changeset(), find(sender), now);
+            if (wasAskedFor) {
+                Tree.beside(map, place).forEach(peer -> links.tell(peer, id, false, now));
+            }
         }
         switch (rumor.duty()) {
             case Duty.Hops(int left) -> {

@@ -11,8 +11,9 @@ final class Distances {
     /// Timers that are shorter would only cost wake-ups.
     private static final Duration PATIENCE_MIN = Duration.ofMillis(1);
     /// How long names gather that hardly anybody can be in need of: above the time in which the
-    /// transport repeats what a short link has lost.
-    private static final Duration GATHERING_AT_EASE = Duration.ofMillis(50);
+    /// transport repeats what a short link has lost, and so long that their messages are few beside
+    /// those with rumors.
+    private static final Duration GATHERING_AT_EASE = Duration.ofMillis(250);
 
     private int neighbourhood;
 

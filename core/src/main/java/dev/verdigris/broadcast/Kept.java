@@ -15,6 +15,11 @@ final class Kept {
     /// How often one peer is sent one changeset because it asks: an answer may be lost.
     static final int ANSWERS_PER_PEER_MAX = 2;
 
+    /// How many are kept at most, and their bytes, in a cluster of a few neighbours. Each of them
+    /// gets its copy from the writer, and what is kept is most of a busy node's heap.
+    static final int AMONG_FEW_MAX = 2_048;
+    private static final long AMONG_FEW_BYTES_MAX = 4L << 20;
+
     private static final class Item {
         final Changeset.Full changeset;
         final Moment since;
@@ -31,9 +36,14 @@ final class Kept {
     /// The oldest first.
     private final LinkedHashMap<RumorId, Item> items = new LinkedHashMap<>();
     private long bytes;
+    private boolean isAmongFew;
 
     Kept(BroadcastLimits limits) {
         this.limits = limits;
+    }
+
+    void amongFew(boolean isSo) {
+        isAmongFew = isSo;
     }
 
     void keep(RumorId id, Changeset.Full changeset, Moment now) {
@@ -47,6 +57,7 @@ final class Kept {
     void forget(Moment now) {
         while (!items.isEmpty() && (items.size() > limits.keptMax()
                 || bytes > limits.keptBytesMax()
+                || isAmongFew && (items.size() > AMONG_FEW_MAX || bytes > AMONG_FEW_BYTES_MAX)
                 || now.since(items.firstEntry().getValue().since).compareTo(limits.keptFor())
                         > 0)) {
             bytes -= items.pollFirstEntry().getValue().changeset.estimatedBytes();

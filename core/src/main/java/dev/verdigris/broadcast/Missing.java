@@ -4,7 +4,6 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.time.Moment;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -79,11 +78,14 @@ final class Missing {
     }
 
     /// It has come.
-    void seen(RumorId id) {
+    ///
+    /// @return whether it had to be asked for
+    boolean seen(RumorId id) {
         Item item = items.get(id);
         if (item != null) {
             remove(item);
         }
+        return item != null && item.asked > 0;
     }
 
     private void remove(Item item) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The tree along which one rumor is pushed, as far as it grows from here: to whom, and which slice
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// several nodes at once, which share their luck: the first of them to get the rumor passes it to
 /// the others.
 final class Tree {
+    /// How many on each side are [#beside] us.
+    private static final int BESIDE = 3;
+
     private final TreeConfig config;
     private final ClusterMap map;
     private final long self;
@@ -225,6 +229,19 @@ final class Tree {
             }
         }
         return chosen;
+    }
+
+    /// The neighbours next to us on the line: what the tree has not brought us, it has most likely
+    /// not brought them.
+    static List<Peer> beside(ClusterMap map, long self) {
+        ClusterMap.Neighbourhood own = map.find(ClusterMap.neighbourhoodOf(self));
+        if (own == null) {
+            return List.of();
+        }
+        int from = Math.max(own.from(), map.indexFrom(self) - BESIDE);
+        int to = Math.min(own.from() + own.size(), map.indexAfter(self) + BESIDE);
+        return IntStream.range(from, to).filter(index -> map.place(index) != self)
+                .mapToObj(map::peer).toList();
     }
 
     /// A neighbour at random, or anybody if we have none.

@@ -182,7 +182,7 @@ class PlumtreeTest {
         peers.add(peer(4, 4));
         Broadcast broadcast = broadcast();
         broadcast.relay(new Message.Rumor(whole(NEAR.actor(), 1), Duty.NONE), NEAR.actor(), now);
-        now = now.plus(Duration.ofMillis(49));
+        now = now.plus(Duration.ofMillis(249));
         assertThat(settle(broadcast)).isEmpty();
         now = now.plus(Duration.ofMillis(1));
         assertThat(settle(broadcast)).hasSize(1).allMatch(push -> push.held().size() == 1);
@@ -363,5 +363,44 @@ class PlumtreeTest {
             assertThat(cluster.asks).as("asks too early, seed " + seed)
                     .isLessThanOrEqualTo(1 + hosts / 10);
         }
+    }
+
+    @Test
+    void whoHadToAskTellsThoseBesideItToo() {
+        for (int number = 3; number <= 60; number++) {
+            peers.add(peer(number, 4));
+        }
+        int listeners = TreeConfig.DEFAULT.listeners();
+        assertThat(toldSoon(Duration.ZERO)).isLessThanOrEqualTo(listeners);
+        assertThat(toldSoon(Duration.ofMillis(3))).isGreaterThan(listeners);
+    }
+
+    /// How many hear the name of a rumor from us, which comes so long after we have heard it.
+    private long toldSoon(Duration late) {
+        Broadcast broadcast = broadcast();
+        var rumor = new Message.Rumor(whole(actor(99), 1), Duty.NONE);
+        broadcast.heard(RumorId.of(rumor.changeset()), NEAR.actor(), now);
+        now = now.plus(late);
+        settle(broadcast);
+        broadcast.relay(rumor, NEAR.actor(), now);
+        now = now.plus(Duration.ofMillis(100));
+        return settle(broadcast).stream().filter(push -> !push.held().isEmpty()).count();
+    }
+
+    @Test
+    void amongAFewNeighboursLessIsKeptForThoseWhoAsk() {
+        assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX);
+
+        peers.add(new Peer(actor(3), new NodeAddress(0, 3, 1), Duration.ofMillis(90), null, 2,
+                false));
+        assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX + 1);
+    }
+
+    private long keptOf(int versions) {
+        Broadcast broadcast = broadcast();
+        for (int version = 1; version <= versions; version++) {
+            broadcast.originate(whole(SELF, version), now);
+        }
+        return broadcast.stats().kept();
     }
 }
