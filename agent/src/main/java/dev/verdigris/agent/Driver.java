@@ -162,7 +162,11 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
                     : "version not taken in, too many are parked actor={0} version={1} reason={2}",
                     parked.actor(), parked.version(), parked.reason());
         }
-        tell(new Input.Applied(result.books(), result.hasParked()));
+        try {
+            inbox.applied(new Input.Applied(result.books(), result.hasParked()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void remember(List<RememberedMember> members) {

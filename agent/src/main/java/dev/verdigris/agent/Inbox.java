@@ -6,6 +6,7 @@ import dev.verdigris.protocol.Input;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class Inbox {
     /// Inputs taken one after the other while a message waits.
     static final int INPUTS_IN_A_ROW_MAX = 16;
     /// Commits in one input. So many wake the loop also if it would rather look by itself.
-    static final int COMMITS_TOGETHER_MAX = 64;
+    static final int COMMITS_TOGETHER_MAX = 256;
 
     /// Something for the loop to do: an input for the node, or a question to it.
     sealed interface Item {
@@ -40,10 +41,16 @@ final class Inbox {
     private final Condition taken = lock.newCondition();
     private final ArrayDeque<Item> inputs = new ArrayDeque<>();
     private final ArrayDeque<Item> messages = new ArrayDeque<>();
+    /// Commits that others may still join; they stand behind all inputs.
+    private final List<Changeset.Full> together = new ArrayList<>();
+    /// What we hold of ourselves after them; null if there are none.
+    private @Nullable ActorBook afterThem;
     /// In all inputs together.
     private int changesWaiting;
     /// Whether the loop looks for commits by itself.
     private boolean gathers;
+    /// Whether the loop has something to do as soon as a batch is applied.
+    private boolean awaitsApplied;
     private int inputsInARow;
     /// Wakes the loop; null while it looks by itself.
     private @Nullable Runnable wake;
@@ -54,6 +61,20 @@ final class Inbox {
     ///
     /// @return false if the inbox is closed; nothing of it is in it
     boolean put(Item... items) throws InterruptedException {
+        return add(true, items);
+    }
+
+    /// Tells that a batch is applied, as [#put]. Unless something is missing or waits for that, the
+    /// loop finds it when it is next woken.
+    void applied(Input.Applied applied) throws InterruptedException {
+        boolean isUrgent = applied.parked();
+        for (ActorBook book : applied.books().values()) {
+            isUrgent |= !book.isComplete();
+        }
+        add(isUrgent, new Item.ForNode(applied));
+    }
+
+    private boolean add(boolean isUrgent, Item... items) throws InterruptedException {
         Runnable sleeper;
         lock.lockInterruptibly();
         try {
@@ -63,8 +84,9 @@ final class Inbox {
             if (closed) {
                 return false;
             }
+            closeCommits();
             Collections.addAll(inputs, items);
-            sleeper = takeWake();
+            sleeper = isUrgent || awaitsApplied ? takeWake() : () -> { };
         } finally {
             lock.unlock();
         }
@@ -87,17 +109,14 @@ final class Inbox {
             if (closed) {
                 return;
             }
-            var together = new ArrayList<Changeset.Full>();
-            if (inputs.peekLast() instanceof Item.ForNode(Input.Committed(_, var before))
-                    && before.size() < COMMITS_TOGETHER_MAX) {
-                inputs.removeLast();
-                together.addAll(before);
+            if (together.size() >= COMMITS_TOGETHER_MAX) {
+                closeCommits();
             }
             if (changes != null) {
                 together.add(changes);
                 changesWaiting++;
             }
-            inputs.add(new Item.ForNode(new Input.Committed(own, together)));
+            afterThem = own;
             if (!gathers || together.size() >= COMMITS_TOGETHER_MAX) {
                 sleeper = takeWake();
             }
@@ -105,6 +124,14 @@ final class Inbox {
             lock.unlock();
         }
         sleeper.run();
+    }
+
+    private void closeCommits() {
+        if (afterThem != null) {
+            inputs.add(new Item.ForNode(new Input.Committed(afterThem, together)));
+            together.clear();
+            afterThem = null;
+        }
     }
 
     /// Adds a message from a peer, or what else may get lost, without waiting; at the limit the
@@ -132,14 +159,21 @@ final class Inbox {
     ///
     /// @param whenMore if there is none: called once, on any thread, as soon as there is one or the
     ///     inbox is closed. Must be quick
-    /// @param gathers whether a few commits are no reason to call it: the caller looks again soon
+    /// @param gathers whether a few commits are left, and no reason to call it: the caller looks
+    ///     again soon
+    /// @param awaitsApplied whether each batch that is [#applied] is a reason
     /// @return null if there is none
-    @Nullable Item take(Runnable whenMore, boolean gathers) {
+    @Nullable Item take(Runnable whenMore, boolean gathers, boolean awaitsApplied) {
         lock.lock();
         try {
+            if (inputs.isEmpty() && (!gathers || closed
+                    || together.size() >= COMMITS_TOGETHER_MAX)) {
+                closeCommits();
+            }
             if (inputs.isEmpty() && messages.isEmpty()) {
                 wake = whenMore;
                 this.gathers = gathers;
+                this.awaitsApplied = awaitsApplied;
                 return null;
             }
             boolean messageIsDue = !messages.isEmpty() && inputsInARow >= INPUTS_IN_A_ROW_MAX;
@@ -159,6 +193,7 @@ final class Inbox {
         }
     }
 
+    /// Commits that others may still join do not count.
     boolean isEmpty() {
         lock.lock();
         try {
@@ -192,7 +227,7 @@ final class Inbox {
     boolean isOver() {
         lock.lock();
         try {
-            return closed && inputs.isEmpty() && messages.isEmpty();
+            return closed && afterThem == null && inputs.isEmpty() && messages.isEmpty();
         } finally {
             lock.unlock();
         }

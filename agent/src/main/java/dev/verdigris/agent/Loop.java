@@ -5,7 +5,6 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.Moment;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -29,31 +28,20 @@ final class Loop {
     static final int STEPS_MAX = 64;
     /// What is taken from the inbox before timers that are due have their turn.
     static final int BEFORE_TIMER_MAX = 64;
-    /// From one look for commits to the next, while they come fast and the thread has much to do.
-    /// To be woken for each, and to tell peers of each alone, costs all nodes more than the write.
-    static final Duration GATHERING = Duration.ofMillis(5);
-    /// A thread that comes so late when it is woken has much to do, or its processor has.
-    static final Duration LATE = Duration.ofNanos(500_000);
-    /// For how long that is believed.
-    private static final Duration BUSY = Duration.ofMillis(100);
-
     private final Node node;
     private final Inbox inbox;
     private final Supplier<Moment> clock;
     private final Consumer<? super Effect> driver;
     private final Consumer<Throwable> failed;
     private final ScheduledExecutorService thread;
+    private final Gathering gathering;
+    private final Runnable waking = this::wake;
+    private final Consumer<Effect> performing = this::perform;
     private final Timers timers = new Timers();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable Alarm alarm;
     /// What was taken from the inbox since a timer is due.
     private int beforeTimer;
-    /// When the last commits were taken.
-    private @Nullable Moment committedAt;
-    /// Until then commits gather; null if they come one by one.
-    private @Nullable Moment gathersUntil;
-    /// Until then the thread counts as busy; null if it has always come in time.
-    private @Nullable Moment busyUntil;
 
     private record Alarm(Moment due, Future<?> ringing) {}
 
@@ -68,12 +56,13 @@ final class Loop {
         this.thread = thread;
         this.driver = driver;
         this.failed = failed;
+        this.gathering = new Gathering(clock.get());
     }
 
     void start() {
         thread.execute(() -> {
             run(() -> {
-                node.start(clock.get(), this::perform);
+                node.start(clock.get(), performing);
                 return false;
             });
             wake();
@@ -84,10 +73,7 @@ final class Loop {
         Moment called = clock.get();
         try {
             thread.execute(() -> {
-                Moment now = clock.get();
-                if (now.since(called).compareTo(LATE) >= 0) {
-                    busyUntil = now.plus(BUSY);
-                }
+                gathering.woken(called, clock.get());
                 run(this::step);
             });
         } catch (RejectedExecutionException _) {
@@ -114,23 +100,23 @@ final class Loop {
         Moment now = clock.get();
         TimerKey due = isTurnOfTimers(now) ? timers.takeDue(now) : null;
         if (due != null) {
-            node.handle(new Input.TimerFired(due), now, this::perform);
+            node.handle(new Input.TimerFired(due), now, performing);
             return true;
         }
-        boolean gathers = gathersUntil != null && gathersUntil.isAfter(now);
-        switch (inbox.take(this::wake, gathers)) {
+        Moment look = gathering.nextLook(now);
+        switch (inbox.take(waking, look != null, node.awaitsApplied())) {
             case Inbox.Item.ForNode(var input) -> {
-                if (input instanceof Input.Committed) {
-                    committed(now);
+                if (input instanceof Input.Committed committed) {
+                    gathering.taken(committed.changes().size(), now);
                 }
-                node.handle(input, now, this::perform);
+                node.handle(input, now, performing);
             }
             case Inbox.Item.Ask(var question) -> question.run();
             case null -> {
                 if (inbox.isOver()) {
                     end();
                 } else {
-                    setAlarm(now, gathers ? gathersUntil : null);
+                    setAlarm(now, look);
                 }
                 return false;
             }
@@ -151,14 +137,6 @@ final class Loop {
         }
         beforeTimer++;
         return false;
-    }
-
-    private void committed(Moment now) {
-        boolean comeFast = committedAt != null
-                && committedAt.plus(GATHERING.multipliedBy(2)).isAfter(now);
-        boolean isBusy = busyUntil != null && busyUntil.isAfter(now);
-        gathersUntil = comeFast && isBusy ? now.plus(GATHERING) : null;
-        committedAt = now;
     }
 
     /// Wakes us for the next timer, or for a look at the inbox. An alarm that is set too early is

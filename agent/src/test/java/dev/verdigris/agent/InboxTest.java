@@ -8,6 +8,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
@@ -15,8 +16,11 @@ import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,6 +34,10 @@ class InboxTest {
                 new Message.Push(new ActorId(0, sender), ClusterId.DEFAULT, List.of()));
     }
 
+    private Inbox.@Nullable Item take() {
+        return inbox.take(woken::incrementAndGet, false, false);
+    }
+
     private static Inbox.Item item(Input input) {
         return new Inbox.Item.ForNode(input);
     }
@@ -38,8 +46,8 @@ class InboxTest {
     void inputsGoBeforeMessages() throws InterruptedException {
         inbox.offer(message(1));
         inbox.put(item(new Input.Leave()));
-        assertThat(inbox.take(woken::incrementAndGet, false)).isEqualTo(item(new Input.Leave()));
-        assertThat(inbox.take(woken::incrementAndGet, false)).isEqualTo(item(message(1)));
+        assertThat(take()).isEqualTo(item(new Input.Leave()));
+        assertThat(take()).isEqualTo(item(message(1)));
     }
 
     @Test
@@ -50,7 +58,7 @@ class InboxTest {
         var taken = new ArrayList<Inbox.Item>();
         for (int i = 0; i < 3 * (Inbox.INPUTS_IN_A_ROW_MAX + 1); i++) {
             inbox.put(item(new Input.Rejoin()));
-            taken.add(inbox.take(woken::incrementAndGet, false));
+            taken.add(take());
         }
         assertThat(taken).containsSubsequence(
                 item(message(0)), item(message(1)), item(message(2)));
@@ -64,7 +72,7 @@ class InboxTest {
             inbox.offer(message(i));
         }
         assertThat(inbox.dropped()).isEqualTo(3);
-        assertThat(inbox.take(woken::incrementAndGet, false)).isEqualTo(item(message(3)));
+        assertThat(take()).isEqualTo(item(message(3)));
     }
 
     @Test
@@ -74,18 +82,18 @@ class InboxTest {
         }
         Thread waiting = putInBackground();
         await().atMost(Taken.SOON).until(() -> waiting.getState() == Thread.State.WAITING);
-        inbox.take(woken::incrementAndGet, false);
+        take();
         waiting.join();
     }
 
     @Test
     void whoFoundNothingIsWokenOnce() throws InterruptedException {
-        assertThat(inbox.take(woken::incrementAndGet, false)).isNull();
+        assertThat(take()).isNull();
         assertThat(woken).hasValue(0);
         inbox.offer(message(1));
         inbox.put(item(new Input.Leave()));
         assertThat(woken).hasValue(1);
-        assertThat(inbox.take(woken::incrementAndGet, false)).isNotNull();
+        assertThat(take()).isNotNull();
         inbox.close();
         assertThat(woken).as("it looks by itself").hasValue(1);
     }
@@ -102,10 +110,10 @@ class InboxTest {
         assertThat(inbox.put(item(new Input.Leave()))).isFalse();
         assertThat(inbox.isOver()).as("what is in it is still to be done").isFalse();
         for (int i = 0; i < Inbox.INPUTS_MAX; i++) {
-            assertThat(inbox.take(woken::incrementAndGet, false))
+            assertThat(take())
                     .isEqualTo(item(new Input.Rejoin()));
         }
-        assertThat(inbox.take(woken::incrementAndGet, false)).isNull();
+        assertThat(take()).isNull();
         assertThat(inbox.isOver()).isTrue();
     }
 
@@ -133,16 +141,16 @@ class InboxTest {
         inbox.committed(ActorBook.EMPTY, version(3));
         inbox.put(item(new Input.Rejoin()));
         inbox.committed(ActorBook.EMPTY, version(4));
-        assertThat(inbox.take(woken::incrementAndGet, false)).isEqualTo(item(
+        assertThat(take()).isEqualTo(item(
                 new Input.Committed(ActorBook.EMPTY, List.of(version(1), version(3)))));
-        assertThat(inbox.take(woken::incrementAndGet, false)).isEqualTo(item(new Input.Rejoin()));
-        assertThat(inbox.take(woken::incrementAndGet, false)).isEqualTo(item(
+        assertThat(take()).isEqualTo(item(new Input.Rejoin()));
+        assertThat(take()).isEqualTo(item(
                 new Input.Committed(ActorBook.EMPTY, List.of(version(4)))));
     }
 
     @Test
     void whoLooksForCommitsByItselfIsWokenOnlyByMany() throws InterruptedException {
-        assertThat(inbox.take(woken::incrementAndGet, true)).isNull();
+        assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
         for (int i = 1; i < Inbox.COMMITS_TOGETHER_MAX; i++) {
             inbox.committed(ActorBook.EMPTY, version(i));
         }
@@ -153,9 +161,52 @@ class InboxTest {
 
     @Test
     void whoLooksForCommitsByItselfIsWokenByAllElse() throws InterruptedException {
-        assertThat(inbox.take(woken::incrementAndGet, true)).isNull();
+        assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
         inbox.committed(ActorBook.EMPTY, version(1));
         inbox.offer(message(1));
         assertThat(woken).hasValue(1);
+    }
+
+    @Test
+    void commitsThatGatherAreLeftUntilTheirTimeOrTheEnd() throws InterruptedException {
+        inbox.committed(ActorBook.EMPTY, version(1));
+        assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
+
+        inbox.close();
+
+        assertThat(inbox.isOver()).isFalse();
+        assertThat(inbox.take(woken::incrementAndGet, true, false))
+                .isEqualTo(item(new Input.Committed(ActorBook.EMPTY, List.of(version(1)))));
+    }
+
+    @Test
+    void aBatchThatNothingWaitsForIsFoundBeforeTheNextMessage() throws InterruptedException {
+        assertThat(take()).isNull();
+        inbox.applied(applied(RangeSet.EMPTY));
+        assertThat(woken).hasValue(0);
+
+        inbox.offer(message(1));
+
+        assertThat(woken).hasValue(1);
+        assertThat(take()).isEqualTo(item(applied(RangeSet.EMPTY)));
+    }
+
+    @Test
+    void aBatchThatIsWaitedForWakesTheLoop() throws InterruptedException {
+        assertThat(inbox.take(woken::incrementAndGet, false, true)).isNull();
+        inbox.applied(applied(RangeSet.EMPTY));
+        assertThat(woken).hasValue(1);
+    }
+
+    @Test
+    void aBatchThatLeavesAGapWakesTheLoop() throws InterruptedException {
+        assertThat(take()).isNull();
+        inbox.applied(applied(RangeSet.of(1, 1)));
+        assertThat(woken).hasValue(1);
+    }
+
+    private static Input.Applied applied(RangeSet gaps) {
+        return new Input.Applied(new TreeMap<>(Map.of(
+                new ActorId(0, 2), new ActorBook(new DbVersion(2), gaps, new TreeMap<>()))));
     }
 }

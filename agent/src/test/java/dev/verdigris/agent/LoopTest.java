@@ -4,13 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.model.ActorBook;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
+import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.model.Seq;
+import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.Timestamp;
 import dev.verdigris.node.Node;
 import dev.verdigris.node.NodeConfig;
+import dev.verdigris.protocol.Duty;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.Message;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
@@ -78,21 +85,22 @@ class LoopTest {
 
     @Test
     void commitsThatComeFastGatherWhileTheThreadComesLate() throws Exception {
-        assertThat(alarmsAfterTwoCommits(Loop.LATE)).contains(Loop.GATHERING);
+        assertThat(alarmsAfterCommits(Gathering.LATE)).contains(Gathering.SHORT);
     }
 
     @Test
     void commitsThatComeFastGoAtOnceWhileTheThreadComesInTime() throws Exception {
-        assertThat(alarmsAfterTwoCommits(Loop.LATE.minusNanos(1))).doesNotContain(Loop.GATHERING);
+        assertThat(alarmsAfterCommits(Gathering.LATE.minusNanos(1)))
+                .doesNotContain(Gathering.SHORT);
     }
 
     /// @param lateness how long the thread takes to come each time it is woken
-    private List<Duration> alarmsAfterTwoCommits(Duration lateness) throws Exception {
+    private List<Duration> alarmsAfterCommits(Duration lateness) throws Exception {
         var nanos = new AtomicLong();
         try (var byHand = new ByHand()) {
             new Loop(node(), inbox, () -> new Moment(nanos.get()), byHand, _ -> { },
                     failure::complete).start();
-            for (int commits = 0; commits <= 2; commits++) {
+            for (int commits = 0; commits <= 20; commits++) {
                 byHand.run(() -> nanos.addAndGet(lateness.toNanos()));
                 inbox.committed(ActorBook.EMPTY, null);
             }
@@ -119,6 +127,28 @@ class LoopTest {
             byHand.run(() -> { });
         }
         assertThat(done.indexOf("timer")).isEqualTo(Loop.BEFORE_TIMER_MAX);
+    }
+
+    @Test
+    void whatCameDuringABatchIsAppliedAsSoonAsThatIs() throws Exception {
+        var done = new ArrayList<Effect>();
+        var writer = new ActorId(0, 2);
+        try (var byHand = new ByHand()) {
+            new Loop(node(), inbox, () -> Moment.START, byHand, done::add, failure::complete)
+                    .start();
+            for (int version = 1; version <= 2; version++) {
+                var changes = new Changeset.Full(writer, new DbVersion(version), List.of(),
+                        SeqRange.upTo(Seq.ZERO), Seq.ZERO, new Timestamp(version));
+                inbox.offer(new Input.Received(new Message.Push(writer, ClusterId.DEFAULT,
+                        List.of(new Message.Rumor(changes, Duty.NONE)))));
+            }
+            byHand.run(() -> { });
+            assertThat(done).filteredOn(Effect.Apply.class::isInstance).hasSize(1);
+
+            inbox.applied(new Input.Applied(new TreeMap<>()));
+            byHand.run(() -> { });
+        }
+        assertThat(done).filteredOn(Effect.Apply.class::isInstance).hasSize(2);
     }
 
     /// Runs what it is given when it is told to, and notes when it is to be woken.

@@ -24,9 +24,9 @@ final class Taken {
     private static Inbox.@Nullable Item next(Duration limit, Inbox inbox)
             throws InterruptedException {
         var arrived = new CountDownLatch(1);
-        Inbox.Item item = inbox.take(arrived::countDown, false);
+        Inbox.Item item = inbox.take(arrived::countDown, false, true);
         return item == null && arrived.await(limit.toMillis(), TimeUnit.MILLISECONDS)
-                ? inbox.take(() -> { }, false) : item;
+                ? inbox.take(() -> { }, false, true) : item;
     }
 
     /// The next input for the node.

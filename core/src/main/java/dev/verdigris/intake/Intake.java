@@ -7,6 +7,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.SyncId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -178,7 +179,11 @@ public final class Intake {
         }
         if (applying.isEmpty() && !waiting.isEmpty()) {
             applying = waiting.takeBatch(config);
-            out.accept(new Effect.Apply(applying.stream().map(Waiting.Item::changeset).toList()));
+            var batch = new ArrayList<Changeset>(applying.size());
+            for (Waiting.Item item : applying) {
+                batch.add(item.changeset());
+            }
+            out.accept(new Effect.Apply(batch));
         }
     }
 
@@ -190,6 +195,11 @@ public final class Intake {
     /// Whether changesets wait to be applied, or are being applied.
     public boolean hasWaiting() {
         return !applying.isEmpty() || waiting.count() > 0;
+    }
+
+    /// Whether changesets or a sync wait for the end of the batch under way.
+    public boolean awaitsApplied() {
+        return !waiting.isEmpty() || !unapplied.isEmpty();
     }
 
     public IntakeStats stats() {

@@ -427,6 +427,12 @@ public final class Node {
         return broadcast.hasWaiting() || intake.hasWaiting();
     }
 
+    /// Whether anything waits for [Input.Applied]. If not, and it tells of no gap, it may come as
+    /// late as just before the next input.
+    public boolean awaitsApplied() {
+        return intake.awaitsApplied();
+    }
+
     public NodeStats stats() {
         return new NodeStats(swim.peerCount(), broadcast.stats(), intake.stats(),
                 syncServer.addTo(syncClient.stats()), otherClusterPushes,

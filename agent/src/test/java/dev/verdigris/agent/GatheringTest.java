@@ -1,0 +1,46 @@
+package dev.verdigris.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class GatheringTest {
+    private static final Duration FAST = Duration.ofMillis(2);
+    private static final Duration FLOOD = Gathering.PERIOD.dividedBy(2L * Gathering.FLOOD_COMMITS);
+    private static final int NEVER = Integer.MAX_VALUE;
+
+    private Moment now = Moment.START;
+    private final Gathering gathering = new Gathering(now);
+
+    @Test
+    void whileTheThreadComesInTimeNotEvenAFloodWaits() {
+        assertThat(pauseAfter(FLOOD, NEVER)).isZero();
+    }
+
+    @Test
+    void aThreadThatIsLateNowAndThenHasOnlyAFloodWait() {
+        assertThat(pauseAfter(FAST, 10)).isZero();
+        assertThat(pauseAfter(FLOOD, 10)).isEqualTo(Gathering.LONG);
+        assertThat(pauseAfter(FAST, 10)).isZero();
+    }
+
+    @Test
+    void aThreadThatIsAlwaysLateHasCommitsWaitIfOthersAreToCome() {
+        assertThat(pauseAfter(FAST, 1)).isEqualTo(Gathering.SHORT);
+        assertThat(pauseAfter(Gathering.LONG, 1)).isZero();
+    }
+
+    /// After many commits that are so far apart, for one in so many of which the thread is late.
+    private Duration pauseAfter(Duration apart, int lateOneIn) {
+        for (int commit = 1; commit <= 500; commit++) {
+            Moment before = now;
+            now = now.plus(apart);
+            gathering.woken(commit % lateOneIn == 0 ? before : now, now);
+            gathering.taken(1, now);
+        }
+        Moment look = gathering.nextLook(now);
+        return look == null ? Duration.ZERO : look.since(now);
+    }
+}
