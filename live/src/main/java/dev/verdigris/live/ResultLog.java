@@ -14,8 +14,9 @@ final class ResultLog implements Crew.Tools {
     /// Frames after which the log is copied: about 4 MiB.
     static final int COPY_FRAMES = 1_000;
 
-    /// Frames after which it is begun anew: about 64 MiB.
-    static final int RESTART_FRAMES = 16_000;
+    /// Frames after which it is begun anew. A short log stays in the system's cache; only where the
+    /// live thread has to wait for the disk each time is it about 64 MiB.
+    static final int RESTART_FRAMES = ResultTables.waitsForDisk() ? 16_000 : COPY_FRAMES;
 
     private static final System.Logger LOG = System.getLogger(ResultLog.class.getName());
 

@@ -57,6 +57,10 @@ final class ResultTables {
         }
     }
 
+    static boolean waitsForDisk() {
+        return BOOT == CLOSED;
+    }
+
     static Path file(Path directory) {
         return directory.resolve("live.db");
     }
@@ -112,7 +116,7 @@ final class ResultTables {
         Connection connection = Connection.open(file(directory), OpenMode.READ_WRITE_CREATE);
         try {
             connection.busyTimeout(BUSY_TIMEOUT);
-            connection.exec("PRAGMA synchronous = " + (BOOT == CLOSED ? "NORMAL" : "OFF"));
+            connection.exec("PRAGMA synchronous = " + (waitsForDisk() ? "NORMAL" : "OFF"));
             connection.exec("PRAGMA journal_mode = WAL"); // of a new file: [#mark] makes it durable
             connection.exec("PRAGMA wal_autocheckpoint = 0"); // see [ResultLog]
             connection.exec("PRAGMA cache_size = -" + CACHE_KIB);

@@ -31,6 +31,13 @@ final class Checkpointer implements AutoCloseable {
     /// several times a second on a busy node.
     static final int PASSIVE_FRAMES = 8_000;
 
+    /// A log that has not grown for so long is one that nobody writes. Less than is between two
+    /// looks that nothing calls for.
+    private static final long QUIET_NANOS = Maintenance.TICK_NANOS / 2;
+
+    /// How often what has come meanwhile is copied before the writer does the rest.
+    private static final int CATCH_UPS = 3;
+
     /// Between two attempts of the writer to begin the log anew.
     static final long RESTART_PAUSE_NANOS = 1_000_000_000;
 
@@ -51,9 +58,11 @@ final class Checkpointer implements AutoCloseable {
     private final List<ReaderActivity> readers;
     private final Writer writer;
     private final DiskWatch disk;
+    private final WalAhead ahead;
     private final int frameBytes;
     private final Set<ReaderActivity.Job> reported = new HashSet<>();
     private int framesBefore = -1;
+    private long grownNanos;
     private long restartTriedNanos = System.nanoTime() - RESTART_PAUSE_NANOS;
     private long outsiderReportedNanos = System.nanoTime() - OUTSIDER_PAUSE_NANOS;
 
@@ -79,6 +88,7 @@ final class Checkpointer implements AutoCloseable {
         this.readers = readers;
         this.writer = writer;
         this.disk = disk;
+        this.ahead = new WalAhead(file);
         try (Statement pageSize = connection.prepare("PRAGMA page_size")) {
             pageSize.step();
             frameBytes = (int) pageSize.columnLong(0) + FRAME_HEADER_BYTES;
@@ -100,7 +110,7 @@ final class Checkpointer implements AutoCloseable {
             passiveAtFrames = PASSIVE_FRAMES;
         }
         walFrames = frames;
-        return frames >= passiveAtFrames;
+        return frames >= passiveAtFrames || ahead.isDue(walBytes());
     }
 
     /// Does what is due.
@@ -108,7 +118,11 @@ final class Checkpointer implements AutoCloseable {
     /// @throws SqliteException if the database is unfit
     void step() {
         int frames = walFrames;
-        boolean quiet = frames == framesBefore;
+        ahead.keepAheadOf(walBytes());
+        if (frames != framesBefore) {
+            grownNanos = System.nanoTime();
+        }
+        boolean quiet = System.nanoTime() - grownNanos >= QUIET_NANOS;
         boolean first = framesBefore < 0; // a crash may have left a log
         framesBefore = frames;
         try {
@@ -120,6 +134,7 @@ final class Checkpointer implements AutoCloseable {
             if (walBytes() >= policy.restartBytes()
                     && now - restartTriedNanos >= RESTART_PAUSE_NANOS) {
                 restartTriedNanos = now;
+                catchUp();
                 beginAnew(now);
                 disk.checkpointed();
             }
@@ -140,6 +155,15 @@ final class Checkpointer implements AutoCloseable {
             copiedFrames = done.copiedFrames();
         }
         passiveAtFrames = Math.max(copiedFrames, walFrames) + PASSIVE_FRAMES;
+    }
+
+    /// Leaves the writer little to copy, and little to wait for. Each round is shorter than the one
+    /// before, so that less comes meanwhile.
+    private void catchUp() {
+        for (int round = 0; round < CATCH_UPS && copiedFrames < walFrames; round++) {
+            copy();
+            connection.sync();
+        }
     }
 
     /// Has the writer copy the rest and begin the log anew.
