@@ -7,15 +7,19 @@ import java.util.ArrayDeque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// The body of a request as it arrives.
 ///
 /// The event loop puts pieces, the request's thread reads them and asks for more only when it has
 /// none: a client that sends faster than we read is held back by the transport.
-final class BodyInput extends InputStream {
+final class BodyInput extends InputStream implements Body {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition arrived = lock.newCondition();
     private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>();
+    private final long length;
     private final Runnable askForMore;
     private final Duration stallTimeout;
     private RequestMemory.@Nullable Share memory;
@@ -24,14 +28,21 @@ final class BodyInput extends InputStream {
     private @Nullable String failure;
 
     /// @param askForMore called on the request's thread, to be followed by a `put` or an `end`
-    BodyInput(Runnable askForMore, Duration stallTimeout) {
+    BodyInput(long length, Runnable askForMore, Duration stallTimeout) {
+        this.length = length;
         this.askForMore = askForMore;
         this.stallTimeout = stallTimeout;
     }
 
-    /// Counts what is read from now on.
-    void chargeTo(RequestMemory.Share share) {
+    @Override
+    public long length() {
+        return length;
+    }
+
+    @Override
+    public JsonParser parser(JsonFactory factory, RequestMemory.Share share) {
         memory = share;
+        return factory.createParser(ObjectReadContext.empty(), this);
     }
 
     // By the event loop.
@@ -51,10 +62,8 @@ final class BodyInput extends InputStream {
         }
     }
 
-    /// No more will come.
-    ///
-    /// @param why null if the body is whole
-    void end(@Nullable String why) {
+    @Override
+    public void end(@Nullable String why) {
         lock.lock();
         try {
             if (!complete && failure == null) {
@@ -111,10 +120,8 @@ final class BodyInput extends InputStream {
         }
     }
 
-    /// Reads and forgets what is left, so that the connection can go on, unless that is too much.
-    ///
-    /// @return whether the body was read to its end
-    boolean drain(int bytesMax, Duration patience) {
+    @Override
+    public boolean drain(int bytesMax, Duration patience) {
         lock.lock();
         try {
             long left = bytesMax;
@@ -133,17 +140,8 @@ final class BodyInput extends InputStream {
         }
     }
 
-    boolean isComplete() {
-        lock.lock();
-        try {
-            return complete && pieces.isEmpty();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /// Frees what nobody will read.
-    void abandon() {
+    @Override
+    public void abandon() {
         lock.lock();
         try {
             abandoned = true;

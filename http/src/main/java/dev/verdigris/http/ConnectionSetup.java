@@ -5,7 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2Settings;
@@ -58,7 +57,8 @@ final class ConnectionSetup extends ChannelInitializer<Channel> {
                 .setMaxHeaderSize(HEADER_BYTES_MAX)
                 .setMaxChunkSize(PIECE_BYTES_MAX);
         ctx.pipeline()
-                .addLast(new HttpServerCodec(config))
+                .addLast(new RequestDecoder(config))
+                .addLast(new AnswerEncoder())
                 .addLast(new FlowControlHandler())
                 .addLast(new ExchangeHandler(connections, dispatcher, limits));
     }

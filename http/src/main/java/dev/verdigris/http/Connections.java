@@ -93,6 +93,9 @@ final class Connections {
         use.exchanges--;
         use.idleSinceNanos = System.nanoTime();
         underWay.remove(running);
+        if (!draining) {
+            return; // nobody waits for it
+        }
         lock.lock();
         try {
             ended.signalAll();

@@ -2,16 +2,11 @@ package dev.verdigris.http;
 
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.model.InvariantViolation;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpUtil;
-import java.lang.System.Logger.Level;
 import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Takes each request through the same steps: is it for us, may it, where does it go, is there
 /// room; and turns whatever stops it into an answer.
@@ -45,7 +40,7 @@ final class Dispatcher {
     /// @return false if it needs a thread from the beginning, also to be refused
     boolean begin(
             Exchange exchange, Consumer<Runnable> toLoop, Consumer<Runnable> toThread) {
-        HttpRequest head = exchange.head();
+        RequestHead head = exchange.head();
         Route.Prompt handler;
         Route.Permit permit;
         try {
@@ -54,19 +49,18 @@ final class Dispatcher {
             if (!(route.handler() instanceof Route.Prompt prompt)) {
                 return false;
             }
-            exchange.admit(gate.check(head.headers()));
+            exchange.admit(gate.check(head));
             route.check(exchange.guest());
             handler = prompt;
             permit = route.acquire();
         } catch (Refused _) {
             return false;
         }
-        RequestMemory.Share share = memory.share(HttpUtil.getContentLength(head, -1L));
+        RequestMemory.Share share = memory.share(exchange.body().length());
         if (!share.admitAtOnce()) {
             permit.close();
             return false;
         }
-        exchange.body().chargeTo(share);
         var next = new Route.Next() {
             @Override
             public void answer(Supplier<Answer> made) {
@@ -114,14 +108,12 @@ final class Dispatcher {
     }
 
     private void handle(Exchange exchange) {
-        HttpRequest head = exchange.head();
-        exchange.admit(gate.check(head.headers()));
+        RequestHead head = exchange.head();
+        exchange.admit(gate.check(head));
         Route route = route(head.method().name(), path(head.uri()));
         route.check(exchange.guest());
         try (Route.Permit permit = route.acquire();
-                RequestMemory.Share share =
-                        memory.share(HttpUtil.getContentLength(head, -1L))) {
-            exchange.body().chargeTo(share);
+                RequestMemory.Share share = memory.share(exchange.body().length())) {
             route.handler().handle(exchange, share, permit);
         }
     }
@@ -131,6 +123,7 @@ final class Dispatcher {
         for (Route route : routes) {
             if (PathParameter.matches(route.path(), path)) {
                 found = route;
+                break;
             }
         }
         if (found == null) {
@@ -155,29 +148,6 @@ final class Dispatcher {
         }
         int query = target.indexOf('?', start);
         return target.substring(start, query < 0 ? target.length() : query);
-    }
-
-    /// @throws Refused with 415 if the body does not claim to be JSON, or is compressed
-    static void requireJson(HttpRequest head) {
-        String encoding = head.headers().get(HttpHeaderNames.CONTENT_ENCODING, "identity");
-        if (!encoding.equalsIgnoreCase("identity")) {
-            throw Refused.text(415, "Expected a request without `Content-Encoding: " + encoding
-                    + "`: send the JSON as it is");
-        }
-        if (!isJson(head.headers().get(HttpHeaderNames.CONTENT_TYPE))) {
-            throw Refused.text(415, "Expected request with `Content-Type: application/json`");
-        }
-    }
-
-    private static boolean isJson(@Nullable String contentType) {
-        if (contentType == null) {
-            return false;
-        }
-        int parameters = contentType.indexOf(';');
-        String type = (parameters < 0 ? contentType : contentType.substring(0, parameters))
-                .strip().toLowerCase(Locale.ROOT);
-        return type.equals("application/json")
-                || type.startsWith("application/") && type.endsWith("+json");
     }
 
     private static void sendInstead(Exchange exchange, Answer answer) {

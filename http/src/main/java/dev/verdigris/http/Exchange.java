@@ -10,12 +10,12 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -38,8 +38,8 @@ final class Exchange implements Running {
     private static final int RETRY_AFTER_SECONDS = 1;
 
     private final Channel channel;
-    private final HttpRequest head;
-    private final BodyInput body;
+    private final RequestHead head;
+    private final Body body;
     private final Backlog backlog;
     private final Outlet outlet;
     private volatile boolean mayKeepConnection = true;
@@ -50,7 +50,7 @@ final class Exchange implements Running {
     private volatile boolean started;
     private volatile boolean inputEnded;
 
-    Exchange(Channel channel, HttpRequest head, BodyInput body, Duration stallTimeout,
+    Exchange(Channel channel, RequestHead head, Body body, Duration stallTimeout,
             Backlog backlog) {
         this.channel = channel;
         this.head = head;
@@ -59,11 +59,11 @@ final class Exchange implements Running {
         this.outlet = new Outlet(channel, stallTimeout, backlog);
     }
 
-    HttpRequest head() {
+    RequestHead head() {
         return head;
     }
 
-    BodyInput body() {
+    Body body() {
         return body;
     }
 
@@ -143,6 +143,22 @@ final class Exchange implements Running {
     ///
     /// @throws ClientGone if nobody takes it
     void send(Answer answer) {
+        start();
+        outlet.write(isUsual(answer) ? answer : response(answer), answer.body().length);
+        boolean mayWait = !channel.eventLoop().inEventLoop();
+        boolean isBehind = !channel.isWritable() || answer.body().length > WINDOW_BYTES;
+        if (mayWait && (!keepConnection || isBehind)) {
+            outlet.awaitWritten(0);
+        }
+    }
+
+    private boolean isUsual(Answer answer) {
+        return AnswerEncoder.isUsual(answer) && keepConnection && more.isEmpty() && !isHead()
+                && head.protocolVersion().isKeepAliveDefault()
+                && !(channel instanceof Http2StreamChannel);
+    }
+
+    private HttpResponse response(Answer answer) {
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(answer.status()),
                 isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body()));
@@ -153,13 +169,8 @@ final class Exchange implements Running {
             response.headers().set(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
         }
         HttpUtil.setContentLength(response, answer.body().length);
-        start(response, answer.contentType());
-        outlet.write(response, answer.body().length);
-        boolean mayWait = !channel.eventLoop().inEventLoop();
-        boolean isBehind = !channel.isWritable() || answer.body().length > WINDOW_BYTES;
-        if (mayWait && (!keepConnection || isBehind)) {
-            outlet.awaitWritten(0);
-        }
+        describe(response, answer.contentType());
+        return response;
     }
 
     /// Begins an answer of unknown length, to be followed by [#write] and [#end].
@@ -168,8 +179,9 @@ final class Exchange implements Running {
     }
 
     private void open(int status, String contentType, Map<String, String> headers) {
-        var response = new DefaultHttpResponse(
-                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+        HttpResponse response = isHead()
+                ? new AnswerEncoder.HeadOnly(HttpResponseStatus.valueOf(status))
+                : new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
         headers.forEach(response.headers()::set);
         boolean chunked = !head.protocolVersion().equals(HttpVersion.HTTP_1_0);
         if (chunked) {
@@ -177,7 +189,8 @@ final class Exchange implements Running {
         } else {
             mayKeepConnection = false;
         }
-        start(response, contentType);
+        start();
+        describe(response, contentType);
         outlet.write(response, 0);
     }
 
@@ -221,10 +234,13 @@ final class Exchange implements Running {
         return head.method().equals(HttpMethod.HEAD);
     }
 
-    private void start(HttpResponse response, @Nullable String contentType) {
+    private void start() {
         started = true;
-        boolean wasRead = body.isComplete() || body.drain(DRAIN_BYTES_MAX, DRAIN_PATIENCE);
-        keepConnection = mayKeepConnection && wasRead && HttpUtil.isKeepAlive(head);
+        boolean wasRead = body.drain(DRAIN_BYTES_MAX, DRAIN_PATIENCE);
+        keepConnection = mayKeepConnection && wasRead && head.isKeepAlive();
+    }
+
+    private void describe(HttpResponse response, @Nullable String contentType) {
         HttpHeaders headers = response.headers();
         if (contentType != null) {
             headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);

@@ -12,7 +12,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -51,7 +50,8 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     private final HttpLimits limits;
     private @Nullable Running current;
     private @Nullable BodyInput body;
-    private @Nullable HttpRequest next;
+    /// Begins the request that waits for the answer before it.
+    private @Nullable Runnable next;
     /// The request under way while nobody has begun to answer it: for as long as what came from the
     /// socket with its head is looked through.
     private @Nullable Exchange unbegun;
@@ -85,8 +85,16 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         awaitsMessage = false;
         if (leaving) {
             ReferenceCountUtil.release(message);
-            if (message instanceof LastHttpContent) {
+            if (message instanceof LastHttpContent || message instanceof WholeRequest) {
                 var _ = ctx.close();
+            }
+            return;
+        }
+        if (message instanceof WholeRequest whole) {
+            if (current == null) {
+                begin(ctx, whole);
+            } else {
+                next = () -> begin(ctx, whole);
             }
             return;
         }
@@ -94,7 +102,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             if (current == null) {
                 begin(ctx, head);
             } else {
-                next = head;
+                next = () -> begin(ctx, head);
             }
         }
         if (message instanceof HttpContent content) {
@@ -120,19 +128,12 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         Channel channel = ctx.channel();
-        var content = new BodyInput(
+        var content = new BodyInput(HttpUtil.getContentLength(head, -1L),
                 () -> channel.eventLoop().execute(() -> readBody(ctx)),
                 limits.requests().stallTimeout());
-        var exchange = new Exchange(channel, head, content, limits.results().stallTimeout(),
-                connections.backlog());
-        current = exchange;
         body = content;
         bodyEnded = false;
-        connections.began(channel, exchange);
-        unbegun = exchange;
-        if (inputEnded) {
-            doubt(ctx, exchange);
-        }
+        begin(ctx, RequestHead.of(head), content);
         onEventLoop(ctx, () -> startThread(ctx)); // when all that came with the head is read
         if (HttpUtil.is100ContinueExpected(head)) {
             var _ = ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
@@ -140,6 +141,25 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         }
         if (!(head instanceof HttpContent)) {
             readOne(ctx);
+        }
+    }
+
+    private void begin(ChannelHandlerContext ctx, WholeRequest whole) {
+        bodyEnded = true;
+        begin(ctx, whole.head(), new Body.Whole(whole.body()));
+        answerPromptly(ctx);
+        readOne(ctx);
+        startThread(ctx);
+    }
+
+    private void begin(ChannelHandlerContext ctx, RequestHead head, Body content) {
+        var exchange = new Exchange(ctx.channel(), head, content, limits.results().stallTimeout(),
+                connections.backlog());
+        current = exchange;
+        connections.began(ctx.channel(), exchange);
+        unbegun = exchange;
+        if (inputEnded) {
+            doubt(ctx, exchange);
         }
     }
 
@@ -167,8 +187,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     /// Answers the request, whose body is there, without a thread if that can be done.
     private void answerPromptly(ChannelHandlerContext ctx) {
         Exchange exchange = unbegun;
-        if (exchange == null || !HttpUtil.isKeepAlive(exchange.head())
-                || !ctx.channel().isWritable()) {
+        if (exchange == null || !exchange.head().isKeepAlive() || !ctx.channel().isWritable()) {
             return; // who waits for a slow client needs a thread
         }
         boolean begun = dispatcher.begin(exchange, sending -> onEventLoop(ctx, () -> {
@@ -253,12 +272,12 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             }
             return; // the stream closes by itself when both sides have ended it
         }
-        HttpRequest waiting = next;
+        Runnable waiting = next;
         next = null;
         if (!running.keepsConnection() || inputEnded && waiting == null) {
             leave(ctx, Unpooled.EMPTY_BUFFER);
         } else if (waiting != null) {
-            begin(ctx, waiting);
+            waiting.run();
         }
     }
 
@@ -342,7 +361,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (canRead) { // past the codec, which would take it for the answer
-                var _ = ctx.pipeline().context(HttpServerCodec.class)
+                var _ = ctx.pipeline().context(AnswerEncoder.class)
                         .writeAndFlush(Unpooled.wrappedBuffer(PROBE));
                 probe(ctx, exchange, pause.multipliedBy(2));
             } else {

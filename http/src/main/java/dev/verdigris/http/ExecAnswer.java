@@ -2,8 +2,6 @@ package dev.verdigris.http;
 
 import dev.verdigris.http.Transactions.Executed;
 import dev.verdigris.json.JsonBytes;
-import dev.verdigris.json.RealText;
-import dev.verdigris.model.ActorId;
 import dev.verdigris.store.Commit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,19 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// The body of an answer to a transaction. Its four keys are always there; `notices`, and what a
 /// result has beside its count and time, only if there is something to tell.
 final class ExecAnswer {
-    private static final double NANOS_PER_SECOND = 1e9;
-
     private ExecAnswer() {}
 
     static Answer committed(
             List<Executed> executed, long nanos, @Nullable Commit commit, List<String> notices,
-            ActorId actor) {
+            String actor) {
         var json = new JsonBytes().raw("{\"results\":[");
         for (int i = 0; i < executed.size(); i++) {
             Executed one = executed.get(i);
             json.raw(i == 0 ? "{\"rows_affected\":" : ",{\"rows_affected\":")
                     .number(one.rowsAffected())
-                    .raw(",\"time\":").raw(seconds(one.nanos()));
+                    .raw(",\"time\":").seconds(one.nanos());
             if (one.pickedKey() != null) {
                 json.raw(",\"last_insert_rowid\":").number(one.pickedKey());
             }
@@ -32,7 +28,7 @@ final class ExecAnswer {
             }
             json.raw('}');
         }
-        json.raw("],\"time\":").raw(seconds(nanos)).raw(",\"version\":");
+        json.raw("],\"time\":").seconds(nanos).raw(",\"version\":");
         if (commit == null) {
             json.raw("null");
         } else {
@@ -48,17 +44,13 @@ final class ExecAnswer {
     }
 
     /// A transaction of which nothing was done: one result, whatever the statement it failed at.
-    static Answer failed(int status, String error, ActorId actor) {
+    static Answer failed(int status, String error, String actor) {
         var json = new JsonBytes().raw("{\"results\":[{\"error\":").string(error)
                 .raw("}],\"time\":0.0,\"version\":null");
         return Answer.json(status, actor(json, actor));
     }
 
-    private static byte[] actor(JsonBytes json, ActorId actor) {
-        return json.raw(",\"actor_id\":\"").raw(actor.toString()).raw("\"}").toByteArray();
-    }
-
-    private static String seconds(long nanos) {
-        return RealText.of(nanos / NANOS_PER_SECOND);
+    private static byte[] actor(JsonBytes json, String actor) {
+        return json.raw(",\"actor_id\":\"").raw(actor).raw("\"}").toByteArray();
     }
 }

@@ -4,16 +4,12 @@ import dev.verdigris.access.Identities;
 import dev.verdigris.access.Identity;
 import dev.verdigris.access.Login;
 import dev.verdigris.access.Role;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
 /// Who may ask at all: first whether the request is meant for us, then whose token it carries. If
 /// nobody has a token, everyone may do everything. Safe for any thread.
 final class Gate {
     static final String ENDPOINT_HEADER = "x-corrosion-requested-endpoint-name";
-
-    private static final String SCHEME = "bearer ";
 
     private final Identities identities;
     private final Guest anyone;
@@ -31,27 +27,20 @@ final class Gate {
     }
 
     /// @throws Refused with 400 or 421 if another endpoint is meant, 401 without a token
-    Guest check(HttpHeaders headers) {
+    Guest check(RequestHead head) {
         String ours = endpointName;
-        String requested = headers.get(ENDPOINT_HEADER);
+        String requested = head.endpoint();
         if (ours != null && requested != null && !requested.equals(ours)) {
             throw new Refused(Answer.empty(isVisibleAscii(requested) ? 421 : 400));
         }
         if (!identities.haveTokens()) {
             return anyone;
         }
-        Login login = identities.byToken(sentToken(headers));
+        Login login = identities.byToken(head.token());
         if (login == null) {
             throw new Refused(Answer.empty(401));
         }
         return new Guest(login.identity(), () -> identities.now(login) != null);
-    }
-
-    /// The token that came, or the empty one, which nobody has.
-    private static String sentToken(HttpHeaders headers) {
-        String header = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        return header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-                ? header.substring(SCHEME.length()) : "";
     }
 
     private static boolean isVisibleAscii(String value) {

@@ -19,10 +19,10 @@ final class HttpDate {
     private HttpDate() {}
 
     static String now() {
-        Instant now = Instant.now();
+        long now = System.currentTimeMillis() / 1_000;
         Formatted formatted = last;
-        if (formatted.epochSecond != now.getEpochSecond()) {
-            formatted = new Formatted(now.getEpochSecond(), FORMAT.format(now));
+        if (formatted.epochSecond != now) {
+            formatted = new Formatted(now, FORMAT.format(Instant.ofEpochSecond(now)));
             last = formatted;
         }
         return formatted.text;

@@ -78,7 +78,7 @@ final class Queries implements Route.Prompt {
         try {
             byte[] result = store.queryBriefly(session -> {
                 var lines = new ShortResult();
-                read(session, statement, lines);
+                readBriefly(session, statement, lines);
                 byte[] end = RowJson.end(System.nanoTime() - started);
                 lines.append(end, end.length);
                 return lines.toByteArray();
@@ -94,7 +94,7 @@ final class Queries implements Route.Prompt {
     }
 
     private static SqlStatement statement(Exchange exchange, RequestMemory.Share memory) {
-        Dispatcher.requireJson(exchange.head());
+        exchange.head().requireJson();
         return StatementReader.readOne(exchange.body(), memory);
     }
 
@@ -106,7 +106,7 @@ final class Queries implements Route.Prompt {
         try (var spool = new Spool(space, readerWaitNanos)) {
             exchange.whenGone(spool::abandon);
             exchange.add(behind.current());
-            ErrorText errors = ErrorText.of(exchange.head().headers());
+            ErrorText errors = exchange.head().errors();
             Thread.ofVirtual().name("http-query").start(
                     () -> run(deadline, statement, spool, errors));
             deliver(exchange, memory, spool, errors, permit);
@@ -186,10 +186,7 @@ final class Queries implements Route.Prompt {
 
     private static void read(QuerySession session, SqlStatement sent, Lines lines) {
         try (Statement statement = session.prepare(sent.sql())) {
-            if (!statement.isReadOnly() && !statement.isExplain()) {
-                throw SqlFailure.notAllowed("statement is not readonly");
-            }
-            Binder.bind(statement, sent.parameters());
+            bind(statement, sent);
             var events = new RowJson(statement);
             events.columns(lines);
             while (statement.step()) {
@@ -198,5 +195,25 @@ final class Queries implements Route.Prompt {
         } catch (SqliteException failure) {
             throw SqlFailure.ofQuery(failure, sent.sql(), session.refusal());
         }
+    }
+
+    /// As [#read] in the way of [Store#queryBriefly].
+    private static void readBriefly(QuerySession session, SqlStatement sent, Lines lines) {
+        try (Statement statement = session.prepare(sent.sql())) {
+            bind(statement, sent);
+            boolean hasRow = statement.step();
+            var events = new RowJson(statement);
+            events.columns(lines);
+            for (; hasRow; hasRow = statement.step()) {
+                events.row(lines);
+            }
+        }
+    }
+
+    private static void bind(Statement statement, SqlStatement sent) {
+        if (!statement.isReadOnly() && !statement.isExplain()) {
+            throw SqlFailure.notAllowed("statement is not readonly");
+        }
+        Binder.bind(statement, sent.parameters());
     }
 }

@@ -81,6 +81,9 @@ final class QueryString {
     }
 
     private @Nullable String value(String name) {
+        if (target.indexOf('?') < 0) {
+            return null;
+        }
         List<String> values = values(name);
         if (values.size() > 1) {
             throw invalid("duplicate field `" + name + "`");

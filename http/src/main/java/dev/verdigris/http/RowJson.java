@@ -69,7 +69,7 @@ final class RowJson {
 
     /// The end of a whole result.
     static byte[] end(long nanos) {
-        return new JsonBytes().raw("{\"eoq\":{\"time\":").number(nanos / 1e9).raw("}}\n")
+        return new JsonBytes().raw("{\"eoq\":{\"time\":").seconds(nanos).raw("}}\n")
                 .toByteArray();
     }
 

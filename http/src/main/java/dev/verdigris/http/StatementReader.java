@@ -3,7 +3,6 @@ package dev.verdigris.http;
 import dev.verdigris.http.SqlStatement.NamedValue;
 import dev.verdigris.http.SqlStatement.Parameters;
 import dev.verdigris.model.SqlValue;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
@@ -59,9 +57,11 @@ final class StatementReader implements AutoCloseable {
     private final JsonParser json;
     private final RequestMemory.Share memory;
     private final ParameterReader parameters;
+    /// Statements of one request mostly have the same, which so is kept and hashed once.
+    private String lastSql = "";
 
-    private StatementReader(InputStream body, RequestMemory.Share memory) {
-        this.json = FACTORY.createParser(ObjectReadContext.empty(), body);
+    private StatementReader(Body body, RequestMemory.Share memory) {
+        this.json = body.parser(FACTORY, memory);
         this.memory = memory;
         this.parameters = new ParameterReader(json, memory);
     }
@@ -69,14 +69,14 @@ final class StatementReader implements AutoCloseable {
     /// Reads the body of `/v1/transactions`.
     ///
     /// @throws Refused with 400 if it is not JSON, 422 if it is something else
-    static List<SqlStatement> readList(InputStream body, RequestMemory.Share memory) {
+    static List<SqlStatement> readList(Body body, RequestMemory.Share memory) {
         return read(body, memory, StatementReader::list);
     }
 
     /// Reads the body of `/v1/queries` and `/v1/subscriptions`.
     ///
     /// @throws Refused as [#readList]
-    static SqlStatement readOne(InputStream body, RequestMemory.Share memory) {
+    static SqlStatement readOne(Body body, RequestMemory.Share memory) {
         return read(body, memory, reader -> {
             reader.first();
             return reader.statement();
@@ -86,11 +86,11 @@ final class StatementReader implements AutoCloseable {
     /// Reads the body of `/v1/table_stats`, `{"tables": ["a", "b"]}`.
     ///
     /// @throws Refused as [#readList]
-    static List<String> readTables(InputStream body, RequestMemory.Share memory) {
+    static List<String> readTables(Body body, RequestMemory.Share memory) {
         return read(body, memory, StatementReader::tables);
     }
 
-    private static <T> T read(InputStream body, RequestMemory.Share memory,
+    private static <T> T read(Body body, RequestMemory.Share memory,
             Function<StatementReader, T> what) {
         memory.admit();
         try (var reader = new StatementReader(body, memory)) {
@@ -254,7 +254,10 @@ final class StatementReader implements AutoCloseable {
         String sql = parameters.string();
         long items = sql.length() > RequestMemory.SMALL_BODY_BYTES_MAX ? items(sql) : 0;
         memory.keep((long) sql.length() * BYTES_PER_CHARACTER + items * BYTES_PER_ITEM);
-        return sql;
+        if (!sql.equals(lastSql)) {
+            lastSql = sql;
+        }
+        return lastSql;
     }
 
     /// How many commas there are outside of texts.

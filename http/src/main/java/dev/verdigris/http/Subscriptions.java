@@ -45,9 +45,9 @@ final class Subscriptions {
     /// `POST /v1/subscriptions`
     void subscribe(Exchange exchange, RequestMemory.Share memory, Route.Permit permit) {
         Start start = start(exchange);
-        Dispatcher.requireJson(exchange.head());
+        exchange.head().requireJson();
         SqlStatement sent = StatementReader.readOne(exchange.body(), memory);
-        ErrorText errors = ErrorText.of(exchange.head().headers());
+        ErrorText errors = exchange.head().errors();
         stream(exchange, () -> {
             try {
                 return live.subscribe(sent.sql(),

@@ -24,7 +24,7 @@ final class TableStats implements Route.Handler {
 
     @Override
     public void handle(Exchange exchange, RequestMemory.Share memory, Route.Permit permit) {
-        Dispatcher.requireJson(exchange.head());
+        exchange.head().requireJson();
         List<String> tables = StatementReader.readTables(exchange.body(), memory);
         Deadline deadline = Deadline.after(Queries.TIMEOUT_DEFAULT);
         Answer answer;

@@ -10,11 +10,9 @@ import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.TransactionLost;
-import io.netty.handler.codec.http.HttpHeaders;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// `POST /v1/transactions`: all statements in one transaction, or none.
@@ -23,9 +21,6 @@ final class Transactions implements Route.Prompt {
 
     /// Statements of a transaction that an event loop may run by itself.
     private static final int SMALL_MAX = 4;
-
-    private static final List<String> ROW_CHANGES =
-            List.of("INSERT ", "UPDATE ", "DELETE ", "REPLACE ");
 
     /// @param rowsAffected what SQLite counts for the statement
     /// @param pickedKey see [LocalSession#pickedKey]
@@ -41,17 +36,18 @@ final class Transactions implements Route.Prompt {
     /// @param nanos when it came
     private record Asked(ErrorText errors, @Nullable String traceparent, long nanos) {
         static Asked now(Exchange exchange) {
-            HttpHeaders headers = exchange.head().headers();
-            return new Asked(
-                    ErrorText.of(headers), headers.get("traceparent"), System.nanoTime());
+            RequestHead head = exchange.head();
+            return new Asked(head.errors(), head.traceparent(), System.nanoTime());
         }
     }
 
     private final Store store;
+    private final String actor;
     private final RequestListener listener;
 
     Transactions(Store store, RequestListener listener) {
         this.store = store;
+        this.actor = store.actor().toString();
         this.listener = listener;
     }
 
@@ -74,9 +70,7 @@ final class Transactions implements Route.Prompt {
         Guest guest = exchange.guest();
         try {
             store.begin(deadline, session -> run(session, statements, guest, memory),
-                    statements.size() <= SMALL_MAX
-                            && statements.stream().allMatch(Transactions::changesRows),
-                    outcome -> next.answer(() -> answer(asked, outcome)));
+                    isSmall(statements), outcome -> next.answer(() -> answer(asked, outcome)));
         } catch (StoreException busy) {
             throw new Refused(failed(asked, SqlFailure.of(busy)));
         }
@@ -87,11 +81,12 @@ final class Transactions implements Route.Prompt {
         store.announce();
     }
 
-    /// Whether a statement does that and nothing else. One that begins otherwise is not known to.
-    private static boolean changesRows(SqlStatement statement) {
-        String sql = statement.sql();
-        return ROW_CHANGES.stream()
-                .anyMatch(word -> sql.regionMatches(true, 0, word, 0, word.length()));
+    private static boolean isSmall(List<SqlStatement> statements) {
+        boolean isSmall = statements.size() <= SMALL_MAX;
+        for (int i = 0; isSmall && i < statements.size(); i++) {
+            isSmall = LocalSession.changesRows(statements.get(i).sql());
+        }
+        return isSmall;
     }
 
     private static Deadline deadline(Exchange exchange) {
@@ -100,11 +95,11 @@ final class Transactions implements Route.Prompt {
     }
 
     private List<SqlStatement> statements(Exchange exchange, RequestMemory.Share memory) {
-        Dispatcher.requireJson(exchange.head());
+        exchange.head().requireJson();
         List<SqlStatement> statements = StatementReader.readList(exchange.body(), memory);
         if (statements.isEmpty()) {
             throw new Refused(ExecAnswer.failed(
-                    400, "at least 1 statement is required", store.actor()));
+                    400, "at least 1 statement is required", actor));
         }
         return statements;
     }
@@ -115,7 +110,7 @@ final class Transactions implements Route.Prompt {
             Work work = result.value();
             tell(asked, result.commit());
             return ExecAnswer.committed(work.executed(), System.nanoTime() - work.startedNanos(),
-                    result.commit(), work.notices(), store.actor());
+                    result.commit(), work.notices(), actor);
         } catch (SqlFailure failure) {
             return failed(asked, failure);
         } catch (SqliteException failure) { // of the commit
@@ -138,7 +133,7 @@ final class Transactions implements Route.Prompt {
     private Answer failed(Asked asked, SqlFailure failure) {
         listener.transacted(System.nanoTime() - asked.nanos(), false);
         return ExecAnswer.failed(failure.kind().transactionStatus,
-                asked.errors().transaction(failure), store.actor());
+                asked.errors().transaction(failure), actor);
     }
 
     private static Work run(LocalSession session, List<SqlStatement> statements, Guest guest,

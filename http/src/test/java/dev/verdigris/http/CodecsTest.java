@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.model.SqlValue;
-import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -94,7 +93,7 @@ class CodecsTest {
     private static List<SqlStatement> read(byte[] body) {
         var memory = new RequestMemory(HttpLimits.Requests.DEFAULT);
         try (RequestMemory.Share share = memory.share(body.length)) {
-            return StatementReader.readList(new ByteArrayInputStream(body), share);
+            return StatementReader.readList(new Body.Whole(body), share);
         }
     }
 

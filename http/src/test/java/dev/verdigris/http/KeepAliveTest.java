@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class KeepAliveTest {
@@ -36,6 +37,50 @@ class KeepAliveTest {
                     line = in.readLine();
                 }
             }
+        }
+    }
+
+    @Test
+    void aMistakeIsToldAlikeWhetherItsHeadIsNewOrNot() throws IOException {
+        try (var node = HttpNode.start()) {
+            for (String body : List.of("[", "[1]", "[]", "{}", "[\"x\",]", "\ufeff[\"no\"]", " ",
+                    "[\n[\"x\",[tru]]]", "[\"\\ud800\"]")) {
+                try (var client = new RawClient(node.address())) {
+                    client.send(RawClient.post(Transactions.PATH, body).repeat(2));
+
+                    assertThat(client.response().replaceFirst("date: .*", "")).as(body)
+                            .doesNotStartWith("HTTP/1.1 200")
+                            .isEqualTo(client.response().replaceFirst("date: .*", ""));
+                }
+            }
+        }
+    }
+
+    @Test
+    void eachRequestOfAConnectionShowsItsOwnToken() throws IOException {
+        try (var node = HttpNode.withToken("right"); var client = new RawClient(node.address())) {
+            for (String token : List.of("right", "right", "wrong", "wrong", "right")) {
+                client.send(RawClient.post(Transactions.PATH, "[\"DELETE FROM tests\"]",
+                        "authorization: Bearer " + token));
+
+                assertThat(client.response())
+                        .startsWith(token.equals("right") ? "HTTP/1.1 200" : "HTTP/1.1 401");
+            }
+        }
+    }
+
+    @Test
+    void nothingFollowsTheHeadOfAStreamThatIsAskedForByHead() throws IOException {
+        try (var node = HttpNode.start(); var follower = new RawClient(node.address());
+                var client = new RawClient(node.address())) {
+            follower.send(RawClient.post(Subscriptions.PATH, "\"SELECT id FROM tests\""));
+            follower.untilEnd(Subscriptions.ID_HEADER + ": ");
+            String id = follower.untilEnd("\r").strip();
+
+            client.send("HEAD /v1/subscriptions/" + id + " HTTP/1.1\r\n\r\n" + REQUEST);
+
+            assertThat(client.response()).startsWith("HTTP/1.1 200").contains("chunked");
+            assertThat(client.response()).startsWith("HTTP/1.1 200");
         }
     }
 }

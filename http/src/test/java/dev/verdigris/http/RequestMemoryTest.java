@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.http.HttpLimits.Requests;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -40,7 +39,7 @@ class RequestMemoryTest {
     void aBodyAboveTheLimitIsRefusedBeforeItIsRead() {
         try (RequestMemory.Share share = memory.share(10 * MEMORY + 1)) {
             assertRefused(413, () -> StatementReader.readOne(
-                    InputStream.nullInputStream(), share));
+                    new Body.Whole(new byte[0]), share));
         }
     }
 
@@ -122,20 +121,10 @@ class RequestMemoryTest {
     }
 
     private static void read(RequestMemory.Share share, String body) {
-        var bytes = new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8));
-        StatementReader.readOne(new InputStream() {
-            @Override
-            public int read() {
-                throw new AssertionError("one byte at a time");
-            }
-
-            @Override
-            public int read(byte[] to, int from, int length) {
-                int count = bytes.read(to, from, length);
-                share.read(Math.max(count, 0));
-                return count;
-            }
-        }, share);
+        var input = new BodyInput(-1, () -> { }, Duration.ZERO);
+        input.put(Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
+        input.end(null);
+        StatementReader.readOne(input, share);
     }
 
     private static void assertRefused(int status, ThrowingCallable action) {

@@ -3,6 +3,7 @@ package dev.verdigris.store;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,32 +23,36 @@ final class BriefReaders implements AutoCloseable {
 
     private static final long REST_NANOS = 50_000_000;
 
-    /// What is read. Ends with [dev.verdigris.sqlite.Connection#stopWhen] set to null.
-    ///
-    /// @param <T> what comes out
-    /// @param <X> how it fails
-    interface Work<T extends @Nullable Object, X extends Exception> {
-        T run(Readers.Reader reader) throws X;
-    }
-
     private static final class Place {
         private final ReentrantLock lock = new ReentrantLock();
         private Readers.@Nullable Reader reader;
+        private long knownChanges = -1;
+        private long startedNanos;
+        private boolean isStopped;
         private boolean wasSlow;
+
+        private boolean hasToStop() {
+            isStopped |= System.nanoTime() - startedNanos >= NANOS_MAX;
+            return isStopped;
+        }
     }
 
     private final Path file;
+    private final LongSupplier schemaChanges;
     private final List<Place> places =
             Stream.generate(Place::new).limit(COUNT).toList();
     private volatile long restsUntilNanos = System.nanoTime();
     private volatile boolean closed;
 
-    BriefReaders(Path file) {
+    /// @param schemaChanges see [Replica#schemaChanges]
+    BriefReaders(Path file, LongSupplier schemaChanges) {
         this.file = file;
+        this.schemaChanges = schemaChanges;
     }
 
     /// @return null if it took too long, or has to wait
-    <T extends @Nullable Object, X extends Exception> @Nullable T read(Work<T, X> work) throws X {
+    <T extends @Nullable Object, X extends Exception> @Nullable T read(QueryWork<T, X> work)
+            throws X {
         if (System.nanoTime() - restsUntilNanos < 0) {
             return null;
         }
@@ -64,26 +69,32 @@ final class BriefReaders implements AutoCloseable {
     }
 
     private <T extends @Nullable Object, X extends Exception> @Nullable T read(
-            Place place, Work<T, X> work) throws X {
+            Place place, QueryWork<T, X> work) throws X {
         Readers.Reader reader = place.reader;
         if (reader == null) {
             reader = Readers.Reader.open("brief-reader", file, CACHE_KIB);
+            reader.connection().stopWhen(place::hasToStop);
             place.reader = reader;
         }
-        long started = System.nanoTime();
-        var stopped = new boolean[1];
-        reader.connection().stopWhen(() ->
-                stopped[0] |= System.nanoTime() - started >= NANOS_MAX);
+        place.startedNanos = System.nanoTime();
+        place.isStopped = false;
         try {
-            return work.run(reader);
+            long changes = schemaChanges.getAsLong();
+            if (changes != place.knownChanges) {
+                reader.connection().refreshSchema();
+                place.knownChanges = changes;
+            }
+            reader.guard().on();
+            return work.run(new QuerySession(reader));
         } catch (Exception failure) {
-            if (stopped[0]) {
+            if (place.isStopped) {
                 return null;
             }
             throw failure;
         } finally {
+            reader.guard().off();
             long now = System.nanoTime();
-            boolean isSlow = now - started >= NANOS_MAX;
+            boolean isSlow = now - place.startedNanos >= NANOS_MAX;
             if (isSlow && place.wasSlow) {
                 restsUntilNanos = now + REST_NANOS;
             }

@@ -1,8 +1,8 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.SchemaStock;
-import dev.verdigris.crr.conflicts.ListedConflict;
 import dev.verdigris.crr.check.Digests;
+import dev.verdigris.crr.conflicts.ListedConflict;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.ChunkSink;
@@ -84,7 +84,7 @@ public final class Store implements AutoCloseable {
                 listener::stopped);
         this.clientReaders = new Readers("reader", file, config.readers(), cacheKib);
         this.ownReaders = new Readers("own-reader", file, OWN_READERS, cacheKib);
-        this.briefReaders = new BriefReaders(file);
+        this.briefReaders = new BriefReaders(file, schemaChanges);
         this.longReaders.addAll(clientReaders.activities());
         this.checkpointer = new Checkpointer(file, wal, longReaders, writer, disk);
         this.pruning = new LogPruning(file, writer, replica::logGrowth);
@@ -281,11 +281,12 @@ public final class Store implements AutoCloseable {
     }
 
     /// As [#query] for a thread that serves others as well and must not wait: runs the query there
-    /// if that takes no longer than [BriefReaders#NANOS_MAX].
+    /// if that takes no longer than [BriefReaders#NANOS_MAX]. For one statement, which is its own
+    /// transaction: what columns it has is sure only after its first step.
     ///
     /// @return null if it does, or no connection is free; `work` may have begun
     public <T, X extends Exception> @Nullable T queryBriefly(QueryWork<T, X> work) throws X {
-        return briefReaders.read(reader -> guarded(reader, work));
+        return briefReaders.read(work);
     }
 
     private static <T extends @Nullable Object, X extends Exception> T guarded(
@@ -651,9 +652,9 @@ public final class Store implements AutoCloseable {
 
     private void durable(List<Commit> commits) {
         if (!commits.isEmpty()) {
-            var moved = new TreeMap<ActorId, ActorBook>();
-            moved.put(actor, commits.getLast().book());
-            learn(moved);
+            synchronized (books) {
+                books.put(actor, commits.getLast().book());
+            }
             announcements.add(commits);
         }
     }
