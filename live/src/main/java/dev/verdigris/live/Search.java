@@ -74,7 +74,13 @@ final class Search {
     private void follow(Probe probe, Collection<List<SqlValue>> from) {
         Set<List<SqlValue>> found = keys.get(probe.part());
         switch (probe) {
-            case Probe.Same _ -> found.addAll(from);
+            case Probe.Same(_, var range) -> {
+                for (List<SqlValue> key : from) {
+                    if (range.mayHold(key)) {
+                        found.add(key);
+                    }
+                }
+            }
             case Probe.Always _ -> found.add(List.of());
             case Probe.Ask(var sql, _) -> {
                 int columns = plan.parts().get(probe.part()).keyColumns();

@@ -33,19 +33,20 @@ record Anchor(int part, Frame frame, List<Expression> key, List<Touch> touches) 
     }
 
     /// Has touched rows lead to it.
-    void addProbes(PlanDraft draft) {
-        touches.forEach(touch -> addProbe(draft, touch));
+    void addProbes(PlanDraft draft, Forms forms) {
+        touches.forEach(touch -> addProbe(draft, touch, forms));
     }
 
-    private void addProbe(PlanDraft draft, Touch touch) {
+    private void addProbe(PlanDraft draft, Touch touch, Forms forms) {
         Select question = touch.question();
         draft.addTouched(touch.table().name(), question == null
-                ? new Probe.Same(part) : new Probe.Ask(question.sql(), part));
+                ? new Probe.Same(part, KeyRange.of(key.getFirst(), frame, forms))
+                : new Probe.Ask(question.sql(), part));
     }
 
     /// Has touched rows lead through it to another part, by the values that its rows have.
     void leadTo(PlanDraft draft, int further, List<Expression> values, Forms forms) {
-        addProbes(draft);
+        addProbes(draft, forms);
         leadOn(draft, further, values, forms);
     }
 
@@ -55,7 +56,7 @@ record Anchor(int part, Frame frame, List<Expression> key, List<Touch> touches) 
         for (Touch touch : touches) {
             Select routed = touch.routed();
             if (routed == null) {
-                addProbe(draft, touch);
+                addProbe(draft, touch, forms);
             } else {
                 draft.addTouched(touch.table().name(), new Probe.Ask(routed.sql(), further));
             }

@@ -187,7 +187,7 @@ final class CorePlanner {
         int part = anchor.part();
         int first = routes.columns().size() + 1;
         if (first == 1) {
-            anchor.addProbes(draft);
+            anchor.addProbes(draft, forms);
         } else {
             part = draft.addPart(first - 1 + anchor.key().size());
             anchor.leadToRouted(draft, part, routes.columns(), forms);

@@ -62,14 +62,14 @@ final class PlanDraft {
 
     private List<Probe> shortened(Set<Probe> probes, int[] numbers) {
         return probes.stream().flatMap(this::direct).distinct().<Probe>map(probe -> switch (probe) {
-            case Probe.Same(int part) -> new Probe.Same(numbers[part]);
+            case Probe.Same(int part, var range) -> new Probe.Same(numbers[part], range);
             case Probe.Always(int part) -> new Probe.Always(numbers[part]);
             case Probe.Ask(String sql, int part) -> new Probe.Ask(sql, numbers[part]);
         }).toList();
     }
 
     private Stream<Probe> direct(Probe probe) {
-        return probe instanceof Probe.Same(int part) && parts.get(part).rows == null
+        return probe instanceof Probe.Same(int part, _) && parts.get(part).rows == null
                 ? parts.get(part).onward.stream().flatMap(this::direct) : Stream.of(probe);
     }
 

@@ -5,8 +5,8 @@ public sealed interface Probe {
     /// The part it leads to, as an index into [Plan#parts].
     int part();
 
-    /// The key is a key of the part itself.
-    record Same(int part) implements Probe {}
+    /// The key is a key of the part itself, if it is within the range.
+    record Same(int part, KeyRange range) implements Probe {}
 
     /// There is only one piece, with an empty key, and it is always concerned.
     record Always(int part) implements Probe {}

@@ -52,7 +52,7 @@ record Routes(List<Expression> columns, List<SqlValue> values, Frame frame) {
         return new Routes(columns, values, frame.withWhere(rest));
     }
 
-    private static boolean isStored(Expression value, Frame frame) {
+    static boolean isStored(Expression value, Frame frame) {
         if (!(value instanceof Expression.Column column) || column.table() == null) {
             return false;
         }
@@ -60,7 +60,7 @@ record Routes(List<Expression> columns, List<SqlValue> values, Frame frame) {
         return item != null && !item.nullable() && item.source() instanceof Source.Table;
     }
 
-    private static @Nullable SqlValue exact(Expression value, Expression column, Forms forms) {
+    static @Nullable SqlValue exact(Expression value, Expression column, Forms forms) {
         if (value instanceof Expression.Unary(var operator, var operand, _)
                 && operator == Expression.UnaryOperator.MINUS
                 && exact(operand, column, forms) instanceof SqlValue.Int(var number)) {

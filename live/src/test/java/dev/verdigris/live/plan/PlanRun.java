@@ -61,7 +61,11 @@ final class PlanRun {
 
     private void ask(Probe probe, List<SqlValue> key, List<Set<List<SqlValue>>> keys) {
         switch (probe) {
-            case Probe.Same(int part) -> keys.get(part).add(key);
+            case Probe.Same(int part, var range) -> {
+                if (range.mayHold(key)) {
+                    keys.get(part).add(key);
+                }
+            }
             case Probe.Always(int part) -> keys.get(part).add(List.of());
             case Probe.Ask(String sql, int part) -> {
                 int columns = plan.parts().get(part).keyColumns();
