@@ -129,6 +129,8 @@ public final class PeersBench {
     private double[] turn(Work work, Contender contender)
             throws IOException, InterruptedException {
         try {
+            // Two nodes have less to do than three.
+            contender.cluster().nodes().forEach(ServerProcess::requireRunning);
             return work.turn(contender.cluster(), groups++);
         } catch (IllegalStateException failure) {
             failures.add("%s failed at %s: %s".formatted(contender.name(), work.name(),

@@ -81,9 +81,13 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    public boolean isRunning() {
+        return handle().isAlive();
+    }
+
     /// @throws IllegalStateException if it has ended, with the end of its log
     public void requireRunning() {
-        if (!handle().isAlive()) {
+        if (!isRunning()) {
             throw failed("has ended");
         }
     }

@@ -79,6 +79,8 @@ final class EtcdCluster implements Cluster {
     private final String version;
     private final List<Node> nodes;
     private final List<Client> clients;
+    /// Whether a new node has not answered yet.
+    private volatile boolean isJoining;
 
     private EtcdCluster(String version, List<Node> nodes) {
         this.version = version;
@@ -238,9 +240,11 @@ final class EtcdCluster implements Cluster {
     @Override
     public boolean isHeldBySpare(int group, int rows) {
         try {
-            return rows == answer(clients.getLast().getKVClient().get(bytes(group + "/"),
+            long held = answer(clients.getLast().getKVClient().get(bytes(group + "/"),
                     GetOption.builder().isPrefix(true).withCountOnly(true).withSerializable(true)
                             .build())).getCount();
+            isJoining = false;
+            return held == rows;
         } catch (IOException _) {
             return false;
         } catch (InterruptedException _) {
@@ -263,8 +267,22 @@ final class EtcdCluster implements Cluster {
         Site.delete(spare.data());
         spare.configure("existing", nodes);
         spare.process().start();
+        isJoining = true;
+        Thread.ofVirtual().name("etcd-nudge").start(this::writeWhileJoining);
     }
 
+    /// A node that has got a snapshot refuses its own announcement with "too many requests" until
+    /// it has applied one more write. In a cluster at rest it would never come to serve.
+    private void writeWhileJoining() {
+        try (Session session = connect()) {
+            while (isJoining && nodes.getLast().process().isRunning()) {
+                session.write(0, 0);
+                Thread.sleep(PAUSE);
+            }
+        } catch (IOException | InterruptedException _) {
+            // Who waits for the node says that it does not come.
+        }
+    }
     @Override
     public void close() {
         clients.forEach(Client::close);
