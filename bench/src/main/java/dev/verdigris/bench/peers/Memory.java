@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// What a node has of the machine's memory after its start, at the end of much work, and a while
-/// after it.
+/// after it; and how much of that work nodes do that have just started.
 ///
 /// @param rest after the work
 record Memory(Throughput work, Duration rest) implements Work {
@@ -28,6 +28,7 @@ record Memory(Throughput work, Duration rest) implements Work {
     @Override
     public List<Measure> measures() {
         return List.of(Measure.least("resident memory of a node, just started", "MiB"),
+                Measure.most(work.description() + ", nodes just started", "/s"),
                 Measure.least("resident memory of a node, under load", "MiB"),
                 Measure.least(
                         "resident memory of a node, " + rest.toSeconds() + " s later", "MiB"));
@@ -35,14 +36,14 @@ record Memory(Throughput work, Duration rest) implements Work {
 
     @Override
     public int turnMeasures() {
-        return 2;
+        return 3;
     }
 
     @Override
     public double[] turn(Cluster cluster, int group) throws IOException, InterruptedException {
         double idle = mebibytes(cluster);
-        work.turn(cluster, group);
-        return new double[] {idle, mebibytes(cluster)};
+        double perSecond = work.turn(cluster, group)[0];
+        return new double[] {idle, perSecond, mebibytes(cluster)};
     }
 
     @Override

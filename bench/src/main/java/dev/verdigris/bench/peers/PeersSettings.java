@@ -17,8 +17,10 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
     private static final Duration TURN = Duration.ofSeconds(2);
     private static final Duration STEADY_TURN = Duration.ofSeconds(3);
     private static final Duration REST = Duration.ofMinutes(1);
-    /// Programs that are compiled as they run need so long; most nodes run for months.
+    /// Programs that are compiled as they run need about so long for each kind of work; most nodes
+    /// run for months.
     private static final Duration WARM_UP = Duration.ofSeconds(20);
+    private static final int WARM_UP_EVENTS_PER_SECOND = 400;
     private static final int ROWS = 1_000_000;
     private static final int WATCHERS = 1_000;
     private static final int ROWS_WATCHED = 20;
@@ -70,19 +72,21 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
 
     /// What all do before the works that go by turns.
     List<Work> warmUp() {
-        return List.of(writes(16, time(WARM_UP)), reads(time(WARM_UP.dividedBy(2))));
+        Duration half = time(WARM_UP.dividedBy(2));
+        return List.of(writes(16, time(WARM_UP)), reads(half), transactions(half),
+                new Events(WARM_UP_EVENTS_PER_SECOND, time(WARM_UP.multipliedBy(2))),
+                writes(1, half));
     }
 
     /// The later ones find the rows of the earlier.
     private List<Work> allWorks() {
         Duration turn = time(TURN);
         return List.of(
-                new Memory(writes(16, turn), time(REST)),
+                new Memory(writes(16, time(WARM_UP)), time(REST)),
                 new Join(count(ROWS)),
                 new Restart(),
                 writes(1, turn), writes(16, turn), writes(64, turn),
-                new Throughput("transactions", "transactions of 100 rows, 4 clients",
-                        Throughput.Kind.TRANSACT, 4, turn),
+                transactions(turn),
                 reads(turn),
                 new Events(50, time(STEADY_TURN)),
                 new Events(500, time(STEADY_TURN)),
@@ -92,6 +96,11 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
     private static Throughput writes(int callers, Duration turn) {
         return new Throughput("writes-" + callers, "rows written one by one, " + callers
                 + (callers == 1 ? " client" : " clients"), Throughput.Kind.WRITE, callers, turn);
+    }
+
+    private static Throughput transactions(Duration turn) {
+        return new Throughput("transactions", "transactions of 100 rows, 4 clients",
+                Throughput.Kind.TRANSACT, 4, turn);
     }
 
     private static Throughput reads(Duration turn) {
