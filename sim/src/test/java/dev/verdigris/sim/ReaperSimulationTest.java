@@ -77,6 +77,8 @@ class ReaperSimulationTest {
                 SimConfig.calm(NODES), KEEPING, 1, BY_AGE_ALONE)) {
             play(cluster, 1, false);
             assertThat(shown(cluster, 0).keySet()).hasSizeGreaterThan(expected.size());
+        } catch (SimulationFailure sooner) { // the simulator's own checks look only now and then
+            assertThat(sooner).hasMessageContaining("but still shows");
         }
     }
 
