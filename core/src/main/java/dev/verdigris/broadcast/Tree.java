@@ -235,7 +235,7 @@ final class Tree {
     /// not brought them.
     static List<Peer> beside(ClusterMap map, long self) {
         ClusterMap.Neighbourhood own = map.find(ClusterMap.neighbourhoodOf(self));
-        if (own == null) {
+        if (own == null || own.number() == 0) { // of strangers nobody knows how far they are
             return List.of();
         }
         int from = Math.max(own.from(), map.indexFrom(self) - BESIDE);
