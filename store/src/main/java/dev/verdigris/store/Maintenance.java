@@ -31,6 +31,7 @@ final class Maintenance implements AutoCloseable {
     private final DiskWatch disk;
     private final Thread thread;
     private long probedNanos = System.nanoTime() - SHORT_OF_ROOM_NANOS;
+    private long sweepsAtNanos = System.nanoTime();
     private volatile boolean closed;
 
     Maintenance(Path file, Checkpointer checkpointer, LogPruning pruning, Reaping reaping,
@@ -79,7 +80,7 @@ final class Maintenance implements AutoCloseable {
                 return TICK_NANOS;
             }
             settling.step();
-            return Math.min(pruning.step(TICK_NANOS), reaping.step(TICK_NANOS));
+            return sweep();
         } catch (StoreException refused) { // the writer is closing, or has too much waiting
             LOG.log(Level.DEBUG, "maintenance waits for the writer reason={0}",
                     refused.getMessage());
@@ -91,6 +92,17 @@ final class Maintenance implements AutoCloseable {
             disk.commitFailed(failure);
             return TICK_NANOS;
         }
+    }
+
+    /// Sweeps keep their pauses, however often the write-ahead log calls for a look.
+    ///
+    /// @return how long until their next step
+    private long sweep() {
+        if (System.nanoTime() - sweepsAtNanos >= 0) {
+            long pause = Math.min(pruning.step(TICK_NANOS), reaping.step(TICK_NANOS));
+            sweepsAtNanos = System.nanoTime() + pause;
+        }
+        return sweepsAtNanos - System.nanoTime();
     }
 
     /// Writes something while the disk is believed not to take it, since nobody else may want to,
