@@ -28,6 +28,7 @@ final class Loop {
     static final int STEPS_MAX = 64;
     /// What is taken from the inbox before timers that are due have their turn.
     static final int BEFORE_TIMER_MAX = 64;
+
     private final Node node;
     private final Inbox inbox;
     private final Supplier<Moment> clock;
@@ -35,6 +36,7 @@ final class Loop {
     private final Consumer<Throwable> failed;
     private final ScheduledExecutorService thread;
     private final Gathering gathering;
+    /// These two are made once, not for each step.
     private final Runnable waking = this::wake;
     private final Consumer<Effect> performing = this::perform;
     private final Timers timers = new Timers();

@@ -91,24 +91,24 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (message instanceof WholeRequest whole) {
-            if (current == null) {
-                begin(ctx, whole);
-            } else {
-                next = () -> begin(ctx, whole);
-            }
+            inTurn(() -> begin(ctx, whole));
             return;
         }
         if (message instanceof HttpRequest head) {
-            if (current == null) {
-                begin(ctx, head);
-            } else {
-                next = () -> begin(ctx, head);
-            }
+            inTurn(() -> begin(ctx, head));
         }
         if (message instanceof HttpContent content) {
             body(ctx, content);
         } else if (!(message instanceof HttpRequest)) {
             ReferenceCountUtil.release(message);
+        }
+    }
+
+    private void inTurn(Runnable beginning) {
+        if (current == null) {
+            beginning.run();
+        } else {
+            next = beginning;
         }
     }
 

@@ -79,7 +79,7 @@ public final class JsonBytes {
 
     /// Appends a piece of JSON as it is, in ASCII.
     public JsonBytes raw(String json) {
-        return raw(json.getBytes(StandardCharsets.ISO_8859_1));
+        return raw(json.getBytes(StandardCharsets.US_ASCII));
     }
 
     public JsonBytes raw(char ascii) {

@@ -283,6 +283,7 @@ final class EtcdCluster implements Cluster {
             // Who waits for the node says that it does not come.
         }
     }
+
     @Override
     public void close() {
         clients.forEach(Client::close);
