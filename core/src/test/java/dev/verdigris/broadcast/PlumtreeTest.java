@@ -375,6 +375,13 @@ class PlumtreeTest {
         assertThat(toldSoon(Duration.ofMillis(3))).isGreaterThan(listeners);
     }
 
+    @Test
+    void strangersAreBesideNobody() {
+        var strangers = new ClusterMap(List.of(
+                new Peer(actor(1), new NodeAddress(0, 1, 1), Duration.ofMillis(200))));
+        assertThat(Tree.beside(strangers, ClusterMap.placeOf(SELF, 0))).isEmpty();
+    }
+
     /// How many hear the name of a rumor from us, which comes so long after we have heard it.
     private long toldSoon(Duration late) {
         Broadcast broadcast = broadcast();
