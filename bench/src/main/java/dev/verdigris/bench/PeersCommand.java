@@ -1,12 +1,16 @@
 package dev.verdigris.bench;
 
+import dev.verdigris.bench.peers.OurProduct;
 import dev.verdigris.bench.peers.PeersBench;
 import dev.verdigris.bench.peers.PeersReport;
 import dev.verdigris.bench.peers.PeersSettings;
 import dev.verdigris.bench.peers.Product;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -29,6 +33,10 @@ final class PeersCommand implements Callable<Integer> {
     @Option(names = "--only", paramLabel = "NAME", split = ",",
             description = "Only these works, beside only these products; --list has the names.")
     private List<String> only = List.of();
+
+    @Option(names = "--build", paramLabel = "NAME=LAUNCHER", description = "Another build of"
+            + " Verdigris as one more product: bin/verdigris of its distribution.")
+    private Map<String, Path> builds = new LinkedHashMap<>();
 
     @Option(names = "--scale", paramLabel = "FACTOR", defaultValue = "1",
             description = "Length of turns, rows and watchers (${DEFAULT-VALUE}).")
@@ -55,23 +63,21 @@ final class PeersCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         CommandLine command = spec.commandLine();
-        PeersSettings settings = settings();
+        var products = new ArrayList<>(others);
+        PeersSettings settings;
+        try {
+            builds.forEach((name, launcher) -> products.add(new OurProduct(name, launcher)));
+            settings = new PeersSettings(only, scale, rounds, FOLDER.resolve("peers"));
+            settings.check(products);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command, String.valueOf(e.getMessage()), e);
+        }
         if (list) {
-            settings.names(others).forEach(command.getOut()::println);
+            settings.names(products).forEach(command.getOut()::println);
             return 0;
         }
-        PeersReport report = PeersBench.run(settings, others, Output.progress(command));
+        PeersReport report = PeersBench.run(settings, products, Output.progress(command));
         Output.deliver(command, report.table(), report.json(), json);
         return 0;
-    }
-
-    private PeersSettings settings() {
-        try {
-            var settings = new PeersSettings(only, scale, rounds, FOLDER.resolve("peers"));
-            settings.check(others);
-            return settings;
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
     }
 }

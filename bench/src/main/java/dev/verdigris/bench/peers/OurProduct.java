@@ -9,16 +9,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Verdigris, as users start it.
-final class OurProduct implements Product {
+public final class OurProduct implements Product {
     private static final String HOST = "127.0.0.1";
     private static final String SCHEMA =
             "CREATE TABLE items (id INTEGER PRIMARY KEY NOT NULL, value TEXT);\n";
 
+    private final String name;
+    private final @Nullable String launcher;
+
+    /// The build that we are part of.
+    OurProduct() {
+        this.name = "Verdigris";
+        this.launcher = System.getProperty(JavaCommand.LAUNCHER);
+    }
+
+    /// Another build, to see what a change has brought.
+    ///
+    /// @param launcher `bin/verdigris` of its distribution
+    /// @throws IllegalArgumentException if that is no program
+    public OurProduct(String name, Path launcher) {
+        if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
+            throw new IllegalArgumentException("no launcher of a build: " + launcher
+                    + "; it is cli/target/dist/verdigris/bin/verdigris of its sources");
+        }
+        this.name = name;
+        this.launcher = launcher.toAbsolutePath().toString();
+    }
+
     @Override
     public String name() {
-        return "Verdigris";
+        return name;
     }
 
     @Override
@@ -51,9 +74,8 @@ final class OurProduct implements Product {
     }
 
     /// With all that the second compiler can do, unlike nodes that only help.
-    private static List<String> command(Path config) {
+    private List<String> command(Path config) {
         var arguments = List.of("agent", "--config", config.toString());
-        String launcher = System.getProperty(JavaCommand.LAUNCHER);
         return launcher == null ? JavaCommand.with(arguments)
                 : Stream.concat(Stream.of(launcher), arguments.stream()).toList();
     }

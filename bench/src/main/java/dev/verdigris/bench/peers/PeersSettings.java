@@ -2,6 +2,7 @@ package dev.verdigris.bench.peers;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -33,9 +34,15 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
     }
 
     /// @param others what Verdigris can be compared with
-    /// @throws IllegalArgumentException if a name is neither that of a work nor of a product
+    /// @throws IllegalArgumentException if a name is neither that of a work nor of a product, or is
+    ///     that of two
     public void check(List<Product> others) {
         List<String> names = names(others);
+        for (String name : names) {
+            if (Collections.frequency(names, name) > 1) {
+                throw new IllegalArgumentException("the name " + name + " is taken");
+            }
+        }
         for (String name : only) {
             if (!names.contains(name)) {
                 throw new IllegalArgumentException("neither work nor product: " + name

@@ -3,6 +3,7 @@ package dev.verdigris.bench.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,5 +59,26 @@ class PeersBenchTest {
     void aNameThatNobodyHasIsRefused() {
         var settings = new PeersSettings(List.of("three"), 1, 1, programs);
         assertThatThrownBy(() -> settings.check(OTHERS)).hasMessageContaining("two");
+    }
+
+    @Test
+    void aNameThatTwoHaveIsRefused() {
+        var settings = new PeersSettings(List.of(), 1, 1, programs);
+        assertThatThrownBy(() -> settings.check(List.of(new Absent("VERDIGRIS"))))
+                .hasMessage("the name verdigris is taken");
+    }
+
+    @Test
+    void anotherBuildIsStartedByItsOwnLauncher() throws Exception {
+        Path launcher = programs.resolve("verdigris");
+        assertThatThrownBy(() -> new OurProduct("before", launcher))
+                .hasMessageContaining("no launcher of a build: " + launcher);
+
+        Files.writeString(launcher, "#!/bin/sh\necho \"too old for $1\"\nexit 1\n");
+        assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        try (var site = new Site(programs, _ -> { })) {
+            assertThatThrownBy(() -> new OurProduct("before", launcher).start(site))
+                    .hasMessageContaining("too old for agent");
+        }
     }
 }
