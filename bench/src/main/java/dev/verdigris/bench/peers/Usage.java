@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 ///
 /// Sources: proc_pid_stat(5), proc_pid_smaps(5), proc_pid_status(5).
 final class Usage {
-    /// Of the fields behind the program's name, which may contain anything but ends with `)`.
-    private static final int FIRST_TIME = 11;
-    /// Of itself and of children that have ended, in the program and in the kernel.
-    private static final int TIMES = 4;
+    /// Of the fields behind the program's name, which may contain anything but ends with `)`: its
+    /// own time in the program and in the kernel, and the same of children that have ended.
+    private static final int OWN_TIMES = 11;
+    private static final int CHILDRENS_TIMES = 13;
     private static final double TICKS_PER_SECOND = 100;
     private static final Pattern KIB = Pattern.compile("(?m)^(\\w+):\\s+(\\d+) kB$");
 
@@ -25,26 +25,32 @@ final class Usage {
 
     /// Processor time so far.
     static double cpuSeconds(Collection<ServerProcess> servers) {
-        double ticks = 0;
+        double seconds = 0;
         for (ServerProcess server : servers) {
             for (Path process : processes(server)) {
                 try {
-                    ticks += ticks(Files.readString(process.resolve("stat")));
+                    Path exact = process.resolve("schedstat"); // not with every kernel
+                    seconds += seconds(Files.readString(process.resolve("stat")),
+                            Files.exists(exact) ? Files.readString(exact) : "0");
                 } catch (IOException _) {
                     // It has ended meanwhile; its parent has its time.
                 }
             }
         }
-        return ticks / TICKS_PER_SECOND;
+        return seconds;
     }
 
-    static double ticks(String stat) {
+    /// Ticks are rounded down, which loses most of what many short-lived processes take. The time
+    /// of a first thread is known exactly, and of those it is all.
+    static double seconds(String stat, String schedstat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        double ticks = 0;
-        for (int i = FIRST_TIME; i < FIRST_TIME + TIMES; i++) {
-            ticks += Long.parseLong(fields[i]);
-        }
-        return ticks;
+        double firstThread = Long.parseLong(schedstat.split(" ", 2)[0]) / 1e9;
+        return Math.max(seconds(fields, OWN_TIMES), firstThread)
+                + seconds(fields, CHILDRENS_TIMES);
+    }
+
+    private static double seconds(String[] fields, int at) {
+        return (Long.parseLong(fields[at]) + Long.parseLong(fields[at + 1])) / TICKS_PER_SECOND;
     }
 
     /// Resident memory. What the processes of a server share counts once.

@@ -8,8 +8,14 @@ class UsageTest {
     /// Nobody would know any more what a process took that has ended, and servers start many.
     @Test
     void processorTimeIsThatOfAProgramWhateverItsNameAndOfItsEndedChildren() {
-        assertThat(Usage.ticks("42 (a) b (c) S 1 42 42 0 -1 4194560 900 8 7 6 100 20 3 4 20 0 1 0"))
-                .isEqualTo(127);
+        assertThat(Usage.seconds("42 (a) b (c) S 1 42 42 0 -1 4194560 900 8 7 6 100 25 10 40 20 0",
+                "5000 1 1")).isEqualTo(1.75);
+    }
+
+    @Test
+    void lessThanATickCounts() {
+        assertThat(Usage.seconds("42 (a) S 1 42 42 0 -1 4194560 900 8 7 6 0 0 0 0 20 0",
+                "9000000 1 1")).isEqualTo(0.009);
     }
 
     @Test
