@@ -51,6 +51,10 @@ final class Inbound {
         }
     }
 
+    boolean hasConversations() {
+        return conversations.get() > 0;
+    }
+
     /// Gives a conversation its thread. On the connection's event loop.
     void converse(QuicStreamChannel channel, InetSocketAddress from, ByteBudget budget) {
         var stream = new QuicBiStream(shared, from, budget);

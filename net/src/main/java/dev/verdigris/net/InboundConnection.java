@@ -123,7 +123,8 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
             stream.close();
         } else if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
             stream.config().setReadFrames(true);
-            stream.pipeline().addLast(new UniReader(shared, this, from));
+            LateAcks acks = stream.parent().parent().pipeline().get(LateAcks.class);
+            stream.pipeline().addLast(new UniReader(shared, this, from, acks));
         } else {
             inbound.converse(stream, from, budget);
         }

@@ -3,6 +3,7 @@ package dev.verdigris.net;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
@@ -23,16 +24,22 @@ final class Sockets {
 
     private Sockets() {}
 
+    /// @param handlers in the order in which they read; the last is the codec
     /// @throws IOException if the address cannot be bound
     static Channel bind(EventLoopGroup loops, InetSocketAddress address, TransportConfig config,
-            ChannelHandler codec) throws IOException, InterruptedException {
+            ChannelHandler... handlers) throws IOException, InterruptedException {
         var bootstrap = new Bootstrap()
                 .group(loops)
                 .channel(NioDatagramChannel.class)
                 .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.RECVBUF_ALLOCATOR, new Buffers(config.receivedBytesMax()))
-                .handler(codec);
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel socket) {
+                        socket.pipeline().addLast(handlers);
+                    }
+                });
         if (isWhole(config)) {
             bootstrap.option(DONT_FRAGMENT, true);
         }
@@ -48,7 +55,7 @@ final class Sockets {
     /// connections.
     static void reuse(Channel socket, TransportConfig config, ChannelHandler codec) {
         socket.eventLoop().execute(() -> {
-            ChannelHandler former = socket.pipeline().first();
+            ChannelHandler former = socket.pipeline().last();
             if (former == null) {
                 return; // it was closed
             }

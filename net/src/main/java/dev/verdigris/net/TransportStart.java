@@ -73,6 +73,7 @@ public final class TransportStart implements AutoCloseable {
         try {
             var listeners = Listeners.open(config.bindAddress(), // last: it starts a thread
                     address -> Sockets.bind(loops, address, shared.config(),
+                            new LateAcks(inbound::hasConversations, System::nanoTime),
                             QuicCodecs.listening(tls, shared, inbound)),
                     () -> HostAddresses.nowAnd(config.knownAs()));
             return new QuicTransport(shared, tls, loops, inbound, listeners, clients);

@@ -14,13 +14,15 @@ final class UniReader extends ChannelInboundHandlerAdapter {
     private final InboundConnection connection;
     private final InetSocketAddress from;
     private final FrameReader frames;
+    private final LateAcks acks;
     private boolean done;
 
-    UniReader(Shared shared, InboundConnection connection, InetSocketAddress from) {
+    UniReader(Shared shared, InboundConnection connection, InetSocketAddress from, LateAcks acks) {
         this.shared = shared;
         this.connection = connection;
         this.from = from;
         this.frames = new FrameReader(shared.limits().uniFrameBytes(), connection.budget());
+        this.acks = acks;
     }
 
     @Override
@@ -58,6 +60,7 @@ final class UniReader extends ChannelInboundHandlerAdapter {
         }
         shared.counters().uniReceivedFrames.increment();
         shared.counters().uniReceivedBytes.add(frame.length);
+        acks.broughtMessage();
         try {
             shared.handler().uniFrame(from, frame);
         } catch (RuntimeException | Error bug) {

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ final class UdpRelay implements AutoCloseable {
     private final DatagramChannel front = DatagramChannel.open();
     private final DatagramChannel back = DatagramChannel.open();
     private final Thread thread;
+    private final AtomicInteger packetsBack = new AtomicInteger();
     private volatile InetSocketAddress target;
     private volatile boolean cut;
     private volatile int bytesMax = Integer.MAX_VALUE;
@@ -34,6 +36,11 @@ final class UdpRelay implements AutoCloseable {
 
     InetSocketAddress address() throws IOException {
         return (InetSocketAddress) front.getLocalAddress();
+    }
+
+    /// How many the node has sent.
+    int packetsBack() {
+        return packetsBack.get();
     }
 
     void cut() {
@@ -63,6 +70,7 @@ final class UdpRelay implements AutoCloseable {
                     pass(back, packet, target);
                 }
                 while (back.receive(packet.clear()) != null) {
+                    packetsBack.incrementAndGet();
                     if (client != null) {
                         pass(front, packet, client);
                     }
