@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// nobody shall wait. Owned by the loop.
 ///
 /// Commits gather while they come fast and the loop's thread mostly comes late, or while they come
-/// as a flood and it does now and then.
+/// as a flood and it does now and then: the longer, the more of them come.
 final class Gathering {
     /// From one look for commits to the next while they come fast.
     static final Duration SHORT = Duration.ofMillis(5);
 
-    /// The same in a flood.
+    /// The same in a flood, at most.
     static final Duration LONG = Duration.ofMillis(10);
 
     /// A thread that comes so late when it is woken has much to do, or its processor has.
@@ -26,19 +26,22 @@ final class Gathering {
     /// So many within a period are a flood.
     static final int FLOOD_COMMITS = 100;
 
+    /// From so many on they gather for [#LONG], and below it for their share of that.
+    static final int FULL_FLOOD_COMMITS = 400;
+
     /// A bit for each of the last times that the thread was woken: whether it came late.
     private int lates;
     private Moment lateUntil;
     private Moment fastUntil;
-    private Moment floodUntil;
     private Moment countsUntil;
     private int counted;
+    /// In the period that has ended where this one began.
+    private int countedBefore;
     private Moment gathersUntil;
 
     Gathering(Moment now) {
         lateUntil = now;
         fastUntil = now;
-        floodUntil = now;
         countsUntil = now;
         gathersUntil = now;
     }
@@ -55,13 +58,11 @@ final class Gathering {
     /// So many commits were taken together.
     void taken(int commits, Moment now) {
         if (!countsUntil.isAfter(now)) {
+            countedBefore = countsUntil.plus(PERIOD).isAfter(now) ? counted : 0;
             countsUntil = now.plus(PERIOD);
             counted = 0;
         }
         counted += commits;
-        if (counted >= FLOOD_COMMITS) {
-            floodUntil = countsUntil.plus(PERIOD);
-        }
         gathersUntil = now.plus(pause(now));
         fastUntil = now.plus(LONG);
     }
@@ -69,10 +70,13 @@ final class Gathering {
     private Duration pause(Moment now) {
         if (!lateUntil.isAfter(now)) {
             return Duration.ZERO;
-        } else if (floodUntil.isAfter(now)) {
-            return LONG;
         }
         boolean isMostlyLate = Integer.bitCount(lates) > Integer.SIZE / 2;
+        int commits = Math.max(counted, countedBefore);
+        if (commits >= FLOOD_COMMITS) {
+            return isMostlyLate || commits >= FULL_FLOOD_COMMITS ? LONG
+                    : Duration.ofNanos(LONG.toNanos() * commits / FULL_FLOOD_COMMITS);
+        }
         return isMostlyLate && fastUntil.isAfter(now) ? SHORT : Duration.ZERO;
     }
 

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class GatheringTest {
     private static final Duration FAST = Duration.ofMillis(2);
-    private static final Duration FLOOD = Gathering.PERIOD.dividedBy(2L * Gathering.FLOOD_COMMITS);
+    private static final Duration FLOOD = Gathering.PERIOD.dividedBy(Gathering.FULL_FLOOD_COMMITS);
+    private static final Duration SMALL_FLOOD = Gathering.PERIOD.dividedBy(Gathering.FLOOD_COMMITS);
     private static final int NEVER = Integer.MAX_VALUE;
 
     private Moment now = Moment.START;
@@ -32,12 +33,28 @@ class GatheringTest {
         assertThat(pauseAfter(Gathering.LONG, 1)).isZero();
     }
 
+    @Test
+    void aSmallFloodWaitsLessUnlessTheThreadIsMostlyLate() {
+        assertThat(pauseAfter(SMALL_FLOOD, 10)).isEqualTo(Gathering.LONG.dividedBy(4));
+        assertThat(pauseAfter(SMALL_FLOOD, 1)).isEqualTo(Gathering.LONG);
+    }
+
+    @Test
+    void aFloodThatIsOverHasNobodyWait() {
+        assertThat(pauseAfter(FLOOD, 10)).isEqualTo(Gathering.LONG);
+        Moment called = now;
+        now = now.plus(Gathering.PERIOD.multipliedBy(2));
+        gathering.woken(called, now);
+        gathering.taken(1, now);
+        assertThat(gathering.nextLook(now)).isNull();
+    }
+
     /// After many commits that are so far apart, for one in so many of which the thread is late.
     private Duration pauseAfter(Duration apart, int lateOneIn) {
         for (int commit = 1; commit <= 500; commit++) {
-            Moment before = now;
             now = now.plus(apart);
-            gathering.woken(commit % lateOneIn == 0 ? before : now, now);
+            gathering.woken(commit % lateOneIn == 0 ? now.plus(Gathering.LATE.negated()) : now,
+                    now);
             gathering.taken(1, now);
         }
         Moment look = gathering.nextLook(now);
