@@ -4,6 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.time.Moment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -19,6 +20,10 @@ final class Kept {
     /// gets its copy from the writer, and what is kept is most of a busy node's heap.
     static final int AMONG_FEW_MAX = 2_048;
     private static final long AMONG_FEW_BYTES_MAX = 4L << 20;
+
+    /// For how long: well beyond the last time that such neighbours are told of one. What is kept
+    /// is copied whenever the collector stops the node.
+    static final Duration AMONG_FEW_FOR = Duration.ofSeconds(2);
 
     private static final class Item {
         final Changeset.Full changeset;
@@ -55,13 +60,16 @@ final class Kept {
 
     /// Forgets what nobody asks for any more, and what is too much.
     void forget(Moment now) {
-        while (!items.isEmpty() && (items.size() > limits.keptMax()
-                || bytes > limits.keptBytesMax()
-                || isAmongFew && (items.size() > AMONG_FEW_MAX || bytes > AMONG_FEW_BYTES_MAX)
-                || now.since(items.firstEntry().getValue().since).compareTo(limits.keptFor())
-                        > 0)) {
+        while (!items.isEmpty() && isTooMuch(now.since(items.firstEntry().getValue().since))) {
             bytes -= items.pollFirstEntry().getValue().changeset.estimatedBytes();
         }
+    }
+
+    private boolean isTooMuch(Duration oldest) {
+        return items.size() > limits.keptMax() || bytes > limits.keptBytesMax()
+                || oldest.compareTo(limits.keptFor()) > 0
+                || isAmongFew && (items.size() > AMONG_FEW_MAX || bytes > AMONG_FEW_BYTES_MAX
+                        || oldest.compareTo(AMONG_FEW_FOR) > 0);
     }
 
     /// A copy to answer with.
