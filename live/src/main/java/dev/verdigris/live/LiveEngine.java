@@ -2,6 +2,7 @@ package dev.verdigris.live;
 
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
+import dev.verdigris.live.plan.KeyRange;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
@@ -454,10 +455,10 @@ final class LiveEngine implements AutoCloseable {
     private Set<Shape> concerned(TouchedRows touched) {
         var concerned = new LinkedHashSet<Shape>();
         for (String table : touched.tables()) {
-            concerned.addAll(shapes.reading(table));
+            concerned.addAll(shapes.reading(table, KeyRange.around(touched.keys(table))));
         }
         for (String table : touched.whole()) {
-            for (Shape shape : shapes.reading(table)) {
+            for (Shape shape : shapes.reading(table, KeyRange.ALL)) {
                 concerned.remove(shape);
                 shape.all().forEach(this::runAgain);
             }

@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.live.plan.KeyRange;
 import dev.verdigris.live.plan.Plan;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +11,10 @@ import java.util.Map;
 /// The shapes that live queries have, by plan and by the tables they read. The live thread's.
 final class Shapes {
     private final Map<Plan, Shape> byPlan = new HashMap<>();
-    private final Map<String, List<Shape>> byTable = new HashMap<>();
+    private final Map<String, List<Reading>> byTable = new HashMap<>();
+
+    /// @param range of the table's keys that matter to the shape
+    private record Reading(Shape shape, KeyRange range) {}
 
     /// The shape with this plan, which is made if there is none.
     Shape of(Plan plan) {
@@ -20,22 +24,28 @@ final class Shapes {
         }
         var made = new Shape(plan);
         byPlan.put(plan, made);
-        for (String table : plan.touched().keySet()) {
-            byTable.computeIfAbsent(table, _ -> new ArrayList<>()).add(made);
-        }
+        plan.touched().forEach((table, probes) -> byTable.computeIfAbsent(
+                table, _ -> new ArrayList<>()).add(new Reading(made, KeyRange.ofProbes(probes))));
         return made;
     }
 
-    /// Those that a table matters to.
-    List<Shape> reading(String table) {
-        return byTable.getOrDefault(table, List.of());
+    /// Those that rows of a table with such keys may matter to.
+    List<Shape> reading(String table, KeyRange keys) {
+        var found = new ArrayList<Shape>();
+        for (Reading one : byTable.getOrDefault(table, List.of())) {
+            if (one.range().mayHoldAnyOf(keys)) {
+                found.add(one.shape());
+            }
+        }
+        return found;
     }
 
     void remove(Shape shape) {
         byPlan.remove(shape.plan(), shape);
         for (String table : shape.plan().touched().keySet()) {
-            List<Shape> reading = byTable.get(table);
-            if (reading != null && reading.remove(shape) && reading.isEmpty()) {
+            List<Reading> reading = byTable.get(table);
+            if (reading != null && reading.removeIf(one -> one.shape() == shape)
+                    && reading.isEmpty()) {
                 byTable.remove(table);
             }
         }

@@ -60,27 +60,42 @@ record Routes(List<Expression> columns, List<SqlValue> values, Frame frame) {
         return item != null && !item.nullable() && item.source() instanceof Source.Table;
     }
 
-    static @Nullable SqlValue exact(Expression value, Expression column, Forms forms) {
-        if (value instanceof Expression.Unary(var operator, var operand, _)
-                && operator == Expression.UnaryOperator.MINUS
-                && exact(operand, column, forms) instanceof SqlValue.Int(var number)) {
-            return SqlValue.of(-number);
+    private static @Nullable SqlValue exact(Expression value, Expression column, Forms forms) {
+        Long number = whole(value, column, forms);
+        if (number != null) {
+            return Math.abs(number) < INTEGER_EXACT_MAX ? SqlValue.of(number) : null;
         }
         if (!(value instanceof Literal(var kind, var text, _))) {
             return null;
         }
         Affinity affinity = forms.affinity(column);
         return switch (kind) {
-            case INTEGER -> (affinity == Affinity.INTEGER || affinity == Affinity.NUMERIC)
-                    && text.length() < 17 && text.chars().allMatch(Character::isDigit)
-                    && Long.parseLong(text) < INTEGER_EXACT_MAX
-                    ? SqlValue.of(Long.parseLong(text)) : null;
             case TEXT -> (affinity == Affinity.TEXT || affinity == Affinity.NONE)
                     && forms.isBinary(column)
                     ? SqlValue.of(text.substring(1, text.length() - 1).replace("''", "'")) : null;
             case BLOB -> SqlValue.ofBlob(
                     HexFormat.of().parseHex(text.substring(2, text.length() - 1)));
-            case REAL, NULL -> null;
+            case INTEGER, REAL, NULL -> null;
         };
+    }
+
+    /// The number that is written there, if it is a whole one of 64 bits and the column compares
+    /// it as such.
+    static @Nullable Long whole(Expression value, Expression column, Forms forms) {
+        if (value instanceof Expression.Unary(var operator, var operand, _)
+                && operator == Expression.UnaryOperator.MINUS) {
+            Long number = whole(operand, column, forms);
+            return number == null ? null : -number;
+        }
+        if (!(value instanceof Literal(var kind, var text, _)) || kind != Literal.Kind.INTEGER) {
+            return null;
+        }
+        Affinity affinity = forms.affinity(column);
+        try {
+            return affinity == Affinity.INTEGER || affinity == Affinity.NUMERIC
+                    ? Long.valueOf(text) : null;
+        } catch (NumberFormatException _) {
+            return null; // not decimal, or so large that SQLite makes a REAL of it
+        }
     }
 }

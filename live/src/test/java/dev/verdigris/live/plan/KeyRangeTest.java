@@ -37,6 +37,16 @@ class KeyRangeTest {
         assertThat(range("t WHERE id > 5", "t").mayHold(List.of(SqlValue.of("x")))).isTrue();
     }
 
+    @Test
+    void keysMayHaveAllOfSixtyFourBits() {
+        assertThat(range("t WHERE id = 1541815603606036480", "t"))
+                .isEqualTo(new KeyRange(1541815603606036480L, 1541815603606036480L));
+        assertThat(range("t WHERE id BETWEEN -9223372036854775807 AND 9223372036854775806", "t"))
+                .isEqualTo(new KeyRange(Long.MIN_VALUE + 1, Long.MAX_VALUE - 1));
+        assertThat(range("t WHERE id < 9223372036854775808 AND id > 0x10", "t"))
+                .isEqualTo(KeyRange.ALL);
+    }
+
     private static KeyRange range(String from, String table) {
         try (var database = Connection.openMemory()) {
             database.exec("CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, a) WITHOUT ROWID;"
