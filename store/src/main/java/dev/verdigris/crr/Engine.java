@@ -32,6 +32,7 @@ import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.versions.BookTables;
+import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.FreshChanges;
 import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.crr.versions.NewIdentity;
@@ -409,7 +410,7 @@ public final class Engine implements AutoCloseable {
             throws AttemptFailed {
         var effects = new RemoteWrites.Effects(caution);
         leaveReferences(caution);
-        for (Changeset changeset : batch) {
+        for (Changeset changeset : Chunks.joinWholes(batch)) {
             remote.take(draft, changeset, effects);
         }
         return taken(effects);

@@ -42,6 +42,38 @@ public final class Chunks {
                 whole.timestamp());
     }
 
+    /// The same changesets, but that a version whose pieces all follow each other is one: it need
+    /// not go through the buffer.
+    public static List<Changeset> joinWholes(List<Changeset> batch) {
+        var joined = new ArrayList<Changeset>(batch.size());
+        var pieces = new ArrayList<Changeset.Full>();
+        for (Changeset next : batch) {
+            if (!pieces.isEmpty() && !follows(next, pieces.getLast())) {
+                joined.addAll(pieces);
+                pieces.clear();
+            }
+            if (next instanceof Changeset.Full piece && !piece.isWhole()
+                    && (!pieces.isEmpty() || piece.seqs().first().value() == 0)) {
+                pieces.add(piece);
+                if (piece.seqs().last().equals(piece.lastSeq())) {
+                    joined.add(join(pieces));
+                    pieces.clear();
+                }
+            } else {
+                joined.add(next);
+            }
+        }
+        joined.addAll(pieces);
+        return joined;
+    }
+
+    private static boolean follows(Changeset next, Changeset.Full before) {
+        return next instanceof Changeset.Full piece && piece.actor().equals(before.actor())
+                && piece.version().equals(before.version())
+                && piece.lastSeq().equals(before.lastSeq())
+                && piece.seqs().first().equals(before.seqs().last().next());
+    }
+
     /// The pieces of a version as one, in the order of the positions.
     public static Changeset.Full join(List<Changeset.Full> pieces) {
         Changeset.Full any = pieces.getFirst();
