@@ -67,6 +67,18 @@ class ClocksOfLocalWritesTest {
     }
 
     @Test
+    void soAreThoseOfManyNewRowsOfWhichSomeHaveLivedBefore() {
+        Replica other = open();
+        String insert = "INSERT INTO k SELECT value % 7, 'y' || value FROM generate_series(1, ";
+        for (String statement : List.of(insert + "120)", "DELETE FROM k", insert + "231)")) {
+            write(replica, List.of(statement), 1);
+            write(other, List.of(statement), 0);
+        }
+        assertThat(content(replica)).isEqualTo(content(other));
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
     void whatAFailedStatementUndidUsesNoVersion() {
         LocalResult<Integer> result = replica.transact(session -> {
             assertThatThrownBy(() -> session.execute("INSERT INTO i(id, a) VALUES (1, 1), (2, 9)"))

@@ -96,6 +96,24 @@ class MergeTest {
         assertThat(rows(b, "SELECT v, w FROM t WHERE k = 130")).isEqualTo("newer,2");
     }
 
+    /// Whichever of the statements for their clocks meets the known one, or none.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 96, 97, 200, 208, 230})
+    void soAreMoreThanOneStatementTakesWithKeysOfManyColumns(int known) {
+        String table = "CREATE TABLE t(a, b, c, d, e, f, g, h, k, v,"
+                + " PRIMARY KEY (a, b, c, d, e, f, g, h, k)) WITHOUT ROWID";
+        String insert = "INSERT INTO t SELECT 'a', x'0b', 1.5, 4, 5, 6, 7, 8, value, ";
+        Replica a = open(1, table);
+        Replica b = open(2, table);
+        b.transact(session -> session.execute(
+                insert + "1000 FROM (SELECT " + known + " AS value)"));
+        a.transact(session -> session.execute(insert + "1 FROM generate_series(1, 230)"));
+        b.apply(all(a));
+        a.apply(all(b));
+        assertThat(b.digest()).isEqualTo(a.digest());
+        assertThat(rows(b, "SELECT count(*), sum(v) FROM t")).isEqualTo("230,1229");
+    }
+
     // Kinds of tables.
 
     static List<Arguments> tables() {

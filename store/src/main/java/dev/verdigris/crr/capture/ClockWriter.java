@@ -3,8 +3,8 @@ package dev.verdigris.crr.capture;
 import dev.verdigris.crr.capture.PendingClocks.Stretch;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
-import dev.verdigris.crr.tables.KeyTable;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowsTogether;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
@@ -29,11 +29,13 @@ final class ClockWriter {
         this.touched = touched;
     }
 
-    private record Texts(ReplicatedTable table, String inserted, String allInserted,
-            String updated, String allUpdated, String deleted, String allDeleted, String oldKey,
-            String newKey, String outOfAttic, String moveInAttic, String writtenOutOfAttic) {
+    private record Texts(ReplicatedTable table, String inserted, String fewInserted,
+            String manyInserted, String updated, String allUpdated, String deleted,
+            String allDeleted, String oldKey, String newKey, String outOfAttic, String moveInAttic,
+            String writtenOutOfAttic) {
         Texts(ReplicatedTable table, TableSql text) {
-            this(table, text.clockOfInserted(), text.clocksOfInserted(), text.clockOfUpdated(),
+            this(table, text.clockOfInserted(), text.clocksOfInserted(RowsTogether.FEW),
+                    text.clocksOfInserted(RowsTogether.MANY), text.clockOfUpdated(),
                     text.clocksOfUpdated(), text.clockOfDeleted(), text.clocksOfDeleted(),
                     text.clockOfOldKey(), text.clockOfNewKey(), text.deleteFromAttic(),
                     text.moveInAttic(), text.writtenOutOfAttic());
@@ -81,13 +83,19 @@ final class ClockWriter {
     }
 
     private void insert(Texts texts, Stretch stretch, long version) {
-        if (stretch.end() - stretch.first < TOGETHER_MIN
-                || texts.keys() > KeyTable.KEY_COLUMNS_MAX) {
-            runEach(sql.get(texts.inserted).bindLong(texts.keys() + 1, version), stretch.first,
+        int row = stretch.first;
+        while (stretch.end() - row >= RowsTogether.FEW) {
+            int rows = RowsTogether.of(stretch.end() - row);
+            Statement insert =
+                    sql.get(rows == RowsTogether.MANY ? texts.manyInserted : texts.fewInserted);
+            for (int i = 0; i < rows; i++) {
+                KeyBinder.of(insert, 2 + i * texts.keys()).bind(touched, row++);
+            }
+            insert.bindLong(1, version).run();
+        }
+        if (row < stretch.end()) {
+            runEach(sql.get(texts.inserted).bindLong(texts.keys() + 1, version), row,
                     stretch.end());
-        } else {
-            sql.keyTable().show(touched::visitKey, stretch.first, stretch.end());
-            sql.get(texts.allInserted).bindLong(1, version).run();
         }
     }
 

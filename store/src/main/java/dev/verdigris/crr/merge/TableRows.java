@@ -8,11 +8,11 @@ import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
-import dev.verdigris.crr.tables.KeyTable;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
+import dev.verdigris.crr.tables.RowsTogether;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.crr.tables.Storage;
@@ -56,9 +56,6 @@ public final class TableRows implements RowMerge.TieBreak {
     /// Stamps that are tried as the one that most cells of a row share.
     private static final int SHARED_CANDIDATES_MAX = 8;
 
-    /// New rows from which on one statement for all their clocks is worth its beginning.
-    private static final int TOGETHER_MIN = 16;
-
     private final @Nullable Deletions deletions;
     private final EngineSql sql;
     private final Sites sites;
@@ -72,7 +69,8 @@ public final class TableRows implements RowMerge.TieBreak {
     private final boolean canBeTogether;
     private final String selectClock;
     private final String insertClock;
-    private final String insertClocks;
+    private final String insertFewClocks;
+    private final String insertManyClocks;
     private final String updateClock;
     private final String deleteRow;
     private final Map<String, Integer> columnIds = new HashMap<>();
@@ -108,11 +106,11 @@ public final class TableRows implements RowMerge.TieBreak {
         this.orFail = triggers.stream().allMatch(Names::keepsClocks) || standIns.haveChoice();
         this.keyCheck = new KeyCheck(table);
         this.canBeTogether = table.isPresent() && table.hasAllColumns()
-                && table.originals() == table.columns().size() && table.originals() > 0
-                && table.keys().size() <= KeyTable.KEY_COLUMNS_MAX;
+                && table.originals() == table.columns().size() && table.originals() > 0;
         this.selectClock = text.selectClock();
         this.insertClock = text.insertClock();
-        this.insertClocks = text.insertClocks();
+        this.insertFewClocks = text.insertClocks(RowsTogether.FEW);
+        this.insertManyClocks = text.insertClocks(RowsTogether.MANY);
         this.updateClock = text.updateClock();
         this.deleteRow = text.deleteRow(triggers.contains(Names.keeperOf(table.name())));
         this.storages = table.storages().toArray(Storage[]::new);
@@ -203,7 +201,7 @@ public final class TableRows implements RowMerge.TieBreak {
     }
 
     /// Where a stretch of rows ends that are written whole and for the first time, as far as their
-    /// changes tell.
+    /// changes tell; no more than [one statement takes][RowsTogether].
     ///
     /// @param columns per change the column's id
     /// @param to where the stretch ends at the latest
@@ -215,13 +213,15 @@ public final class TableRows implements RowMerge.TieBreak {
         }
         int row = from;
         long life = changes.get(from).causalLength();
-        while ((life == 1 || life == table.firstLife()) && row + width <= to
+        int end = Math.min(to, from + RowsTogether.MANY * width);
+        while ((life == 1 || life == table.firstLife()) && row + width <= end
                 && isNew(changes, columns, life, row, width)) {
             row += width;
         }
         boolean goesOn = row > from && row < to
                 && changes.get(row).key().equals(changes.get(row - 1).key());
-        return goesOn ? row - width : row;
+        int rows = (row - from) / width - (goesOn ? 1 : 0);
+        return from + (rows < RowsTogether.FEW ? rows : RowsTogether.of(rows)) * width;
     }
 
     private static boolean isNew(
@@ -242,14 +242,18 @@ public final class TableRows implements RowMerge.TieBreak {
     /// @return whether they are written; nothing is if not
     boolean insertClocks(long site, long version, List<Change> changes, int from, int to) {
         int width = table.columns().size();
-        if (!canBeTogether || to - from < TOGETHER_MIN * width) {
+        if (!canBeTogether || to - from < RowsTogether.FEW * width) {
             return false;
         }
-        sql.keyTable().show((row, visitor) -> changes.get(from + row * width).key().visit(visitor),
-                0, (to - from) / width);
+        int rows = (to - from) / width;
+        Statement insert = sql.get(rows == RowsTogether.MANY ? insertManyClocks : insertFewClocks)
+                .bindLong(1, site).bindLong(2, version);
+        for (int i = 0; i < rows; i++) {
+            KeyBinder.of(insert, 4 + i * table.keys().size())
+                    .bind(changes.get(from + i * width).key());
+        }
         try {
             long life = changes.get(from).causalLength();
-            Statement insert = sql.get(insertClocks).bindLong(1, site).bindLong(2, version);
             (life == 1 ? insert.bindNull(3) : insert.bindLong(3, -life)).run();
             return true;
         } catch (SqliteException e) {

@@ -23,7 +23,12 @@ public final class KeyBinder implements PackedKey.Visitor {
 
     /// @param key one that is known to be well-formed
     public static Statement bind(Statement statement, PackedKey key) {
-        return new KeyBinder(statement, 1).bind(key.bytes(), 0, key.bytes().length);
+        return new KeyBinder(statement, 1).bind(key);
+    }
+
+    /// @param key one that is known to be well-formed
+    public Statement bind(PackedKey key) {
+        return bind(key.bytes(), 0, key.bytes().length);
     }
 
     /// @param row as [TouchedRows] counts them

@@ -9,8 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Keys of rows as a table of SQL: one statement for the clocks of many costs half of what one for
-/// each does.
+/// Keys of rows as a table of SQL, so that one statement does for any number of them.
 public final class KeyTable implements TableFunction {
     public static final String NAME = Names.TABLE_PREFIX + "keys";
 

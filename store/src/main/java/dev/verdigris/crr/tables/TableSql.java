@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -286,16 +287,19 @@ public final class TableSql {
         return clockOfInserted(keyParameters(), afterKey());
     }
 
-    /// For all that [KeyTable] shows. The only parameter is the version.
-    public String clocksOfInserted() {
-        return "INSERT INTO " + quoted(table.clock()) + " SELECT "
-                + insertedClock(keysShown(), "?1") + " FROM " + KeyTable.NAME + " WHERE true"
-                + OR_REBORN;
+    /// For so many rows. Parameters: the version, then one key after the other.
+    public String clocksOfInserted(int rows) {
+        return insertOfClocks(rows, 2, key -> insertedClock(key, "?1")) + OR_REBORN;
     }
 
-    private String keysShown() {
-        return IntStream.range(0, table.keys().size()).mapToObj(KeyTable::column)
-                .collect(Collectors.joining(", "));
+    /// @param first the parameter with which the keys begin
+    /// @param clock the values of one, by its key
+    private String insertOfClocks(int rows, int first, UnaryOperator<String> clock) {
+        int keys = table.keys().size();
+        return IntStream.range(0, rows).map(row -> first + row * keys)
+                .mapToObj(at -> "(" + clock.apply(parameters(at, at + keys - 1)) + ")")
+                .collect(Collectors.joining(
+                        ", ", "INSERT INTO " + quoted(table.clock()) + " VALUES ", ""));
     }
 
     /// For all whole numbers from `?1` to `?2`, where the key is one column.
@@ -361,11 +365,10 @@ public final class TableSql {
                 + parameters(1, table.keys().size() + 4) + ") ON CONFLICT DO NOTHING";
     }
 
-    /// For all that [KeyTable] shows: of rows that are new and were written whole. Fails if one has
-    /// a clock. `?1` is the site, `?2` the version, `?3` the causal length as it is stored.
-    public String insertClocks() {
-        return "INSERT INTO " + quoted(table.clock()) + " SELECT " + keysShown()
-                + ", ?3, ?1, ?2, NULL FROM " + KeyTable.NAME;
+    /// For so many rows that are new and were written whole. Fails if one has a clock. `?1` is the
+    /// site, `?2` the version, `?3` the causal length as it is stored; their keys follow.
+    public String insertClocks(int rows) {
+        return insertOfClocks(rows, 4, key -> key + ", ?3, ?1, ?2, NULL");
     }
 
     /// After the key: cl, site, ver, cells.
