@@ -1,7 +1,5 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.model.MalformedMessage;
-import dev.verdigris.model.PackedKey;
 import java.util.Arrays;
 
 /// The rows a transaction has touched, each once, in the order of their first touch.
@@ -93,10 +91,6 @@ public final class TouchedRows {
             Arrays.fill(slots, 0);
             hashOthers();
         }
-    }
-
-    public void visitKey(int row, PackedKey.Visitor visitor) throws MalformedMessage {
-        PackedKey.visit(keys, keyStart(row), ends[row], visitor);
     }
 
     /// The key, if it is one whole number that is not negative; else a negative number.
