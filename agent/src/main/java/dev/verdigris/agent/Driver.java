@@ -36,6 +36,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     private final FormerDatabases former;
     private final MergeListener listener;
     private final Consumer<Throwable> failed;
+    private final DropSums announcer = new DropSums(System::nanoTime, Announcer::tell);
     /// Made when the first peer that reads packed frames is there.
     private @Nullable Packer packer;
 
@@ -83,7 +84,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
             case Effect.Joined _ -> Thread.ofPlatform().name("write-again").start(
                     () -> former.writeAgain(store));
             case Effect.Announce(var event) -> {
-                Announcer.tell(event);
+                announcer.tell(event);
                 if (event instanceof Event.ClockBehind(var peer, var by)) {
                     lag.behind(peer, by);
                 }
