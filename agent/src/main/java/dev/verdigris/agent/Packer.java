@@ -6,6 +6,7 @@ import com.github.luben.zstd.ZstdException;
 import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.wire.WireFormat;
 import java.lang.System.Logger.Level;
+import java.util.Arrays;
 
 /// Makes frames smaller for peers that read packed ones: a kind byte, then the frame as zstd packs
 /// it (RFC 8878), its size in front. One thread at a time.
@@ -21,6 +22,7 @@ final class Packer implements AutoCloseable {
     private static final int LEVEL = 1;
 
     private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(LEVEL);
+    private byte[] room = {};
 
     /// Whether zstd's native library loads here. Takes some milliseconds the first time.
     static boolean isAvailable() {
@@ -50,9 +52,15 @@ final class Packer implements AutoCloseable {
         return message;
     }
 
-    /// Packs a part of a file, however much that helps.
-    byte[] packPart(byte[] part) {
-        return zstd.compress(part);
+    /// Packs a part of a file, however much that helps. Leaves the collector nothing but the result.
+    ///
+    /// @param length of the part, which begins where the array does
+    byte[] packPart(byte[] part, int length) {
+        int bound = (int) Zstd.compressBound(length);
+        if (room.length < bound) {
+            room = new byte[bound];
+        }
+        return Arrays.copyOf(room, zstd.compressByteArray(room, 0, bound, part, 0, length));
     }
 
     /// Undoes [#packPart]. From any thread.

@@ -96,14 +96,15 @@ final class SnapshotGiver implements AutoCloseable {
         try (InputStream file = Files.newInputStream(snapshot);
                 Packer packer = new Packer()) {
             var pauses = new Pauses();
-            byte[] part = file.readNBytes(PART_BYTES);
-            while (part.length > 0) {
-                var message = new SyncMessage.SnapshotPart(packer.packPart(part));
+            var part = new byte[PART_BYTES];
+            int length = file.readNBytes(part, 0, PART_BYTES);
+            while (length > 0) {
+                var message = new SyncMessage.SnapshotPart(packer.packPart(part, length));
                 pauses.take();
                 say(to, message);
                 pauses.begin();
-                sent += part.length;
-                part = file.readNBytes(PART_BYTES);
+                sent += length;
+                length = file.readNBytes(part, 0, PART_BYTES);
             }
         }
         return sent;

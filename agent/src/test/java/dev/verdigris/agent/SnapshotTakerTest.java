@@ -68,8 +68,8 @@ class SnapshotTakerTest {
     private static void add(SnapshotTaker.Arrival arrival, byte[] bytes) throws Exception {
         try (var packer = new Packer()) {
             for (int at = 0; at < bytes.length; at += 1 << 19) {
-                arrival.add(packer.packPart(
-                        Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + (1 << 19)))));
+                arrival.add(packer.packPart(Arrays.copyOfRange(bytes, at, at + (1 << 19)),
+                        Math.min(bytes.length - at, 1 << 19)));
             }
         }
     }
