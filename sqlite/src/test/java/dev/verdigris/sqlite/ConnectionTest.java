@@ -1,9 +1,11 @@
 package dev.verdigris.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,6 +179,29 @@ class ConnectionTest {
                     .isEqualTo(told.getLast());
             writer.exec("INSERT INTO t VALUES (3)");
             assertThat(told.getLast()).as("the log is begun anew").isEqualTo(1);
+        }
+    }
+
+    /// The file's method is found by its place in a table; those beside it cut the file short, or
+    /// write through their argument. That the disk has the pages, no test can see.
+    @Test
+    void aSyncLeavesTheFileAsItIs() throws IOException {
+        Path file = directory.resolve("wal.db");
+        try (var writer = Connection.open(file, OpenMode.READ_WRITE_CREATE)) {
+            writer.exec("PRAGMA journal_mode = WAL; CREATE TABLE t (a); INSERT INTO t VALUES (1)");
+            assertThat(writer.checkpoint(Checkpoint.Mode.TRUNCATE).complete()).isTrue();
+            byte[] before = Files.readAllBytes(file);
+
+            writer.sync();
+
+            assertThat(file).hasBinaryContent(before);
+        }
+    }
+
+    @Test
+    void aDatabaseWithoutAFileHasNothingToSync() {
+        try (var memory = Connection.openMemory()) {
+            assertThatNoException().isThrownBy(memory::sync);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.verdigris.sqlite.SqliteException;
 import java.io.File;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /// The thread that looks after the database beside the work on it: checkpoints, pruning of the
@@ -26,12 +27,12 @@ final class Maintenance implements AutoCloseable {
     private final Checkpointer checkpointer;
     private final LogPruning pruning;
     private final Reaping reaping;
+    private final Sweeps sweeps;
     private final Settling settling;
     private final Writer writer;
     private final DiskWatch disk;
     private final Thread thread;
     private long probedNanos = System.nanoTime() - SHORT_OF_ROOM_NANOS;
-    private long sweepsAtNanos = System.nanoTime();
     private volatile boolean closed;
 
     Maintenance(Path file, Checkpointer checkpointer, LogPruning pruning, Reaping reaping,
@@ -40,6 +41,7 @@ final class Maintenance implements AutoCloseable {
         this.checkpointer = checkpointer;
         this.pruning = pruning;
         this.reaping = reaping;
+        this.sweeps = new Sweeps(List.of(pruning::step, reaping::step), System::nanoTime);
         this.settling = settling;
         this.writer = writer;
         this.disk = disk;
@@ -80,7 +82,7 @@ final class Maintenance implements AutoCloseable {
                 return TICK_NANOS;
             }
             settling.step();
-            return sweep();
+            return sweeps.step(TICK_NANOS);
         } catch (StoreException refused) { // the writer is closing, or has too much waiting
             LOG.log(Level.DEBUG, "maintenance waits for the writer reason={0}",
                     refused.getMessage());
@@ -92,17 +94,6 @@ final class Maintenance implements AutoCloseable {
             disk.commitFailed(failure);
             return TICK_NANOS;
         }
-    }
-
-    /// Sweeps keep their pauses, however often the write-ahead log calls for a look.
-    ///
-    /// @return how long until their next step
-    private long sweep() {
-        if (System.nanoTime() - sweepsAtNanos >= 0) {
-            long pause = Math.min(pruning.step(TICK_NANOS), reaping.step(TICK_NANOS));
-            sweepsAtNanos = System.nanoTime() + pause;
-        }
-        return sweepsAtNanos - System.nanoTime();
     }
 
     /// Writes something while the disk is believed not to take it, since nobody else may want to,
