@@ -30,7 +30,7 @@ public record BroadcastLimits(long bytesPerSecond, long burstBytes, int pendingM
         long peerWaitingBytesMax, long pushBytesMax, Duration keptFor, int keptMax,
         long keptBytesMax, int answersMax, int missingMax, int missingPerPeerMax, int namesMax) {
     public static final BroadcastLimits DEFAULT = new BroadcastLimits(
-            32L << 20, 32L << 20, 20_000, 64L << 20, 8L << 20, 8L << 20, 8L << 20, 64L << 10,
+            64L << 20, 32L << 20, 20_000, 64L << 20, 32L << 20, 8L << 20, 8L << 20, 64L << 10,
             Duration.ofSeconds(10), 8_192, 16L << 20, 32, 8_192, 2_048, 1_024);
 
     public BroadcastLimits {

@@ -394,6 +394,25 @@ class PlumtreeTest {
         return settle(broadcast).stream().filter(push -> !push.held().isEmpty()).count();
     }
 
+    /// What a node on two processors commits at most, and half as much again.
+    @Test
+    void twoPeersAreSentAllOfALongLoadAsItComes() {
+        long bytesPerSecond = 16L << 20;
+        Broadcast broadcast = broadcast();
+        long versions = 0;
+        long sent = 0;
+        for (long bytes = 0; bytes < 4 * bytesPerSecond;) {
+            Changeset.Full next = chunk(SELF, ++versions, 0, 99, 99);
+            bytes += next.estimatedBytes();
+            now = Moment.START.plus(Duration.ofSeconds(bytes).dividedBy(bytesPerSecond));
+            broadcast.originate(next, now);
+            sent += rumors(settle(broadcast)).size();
+        }
+
+        assertThat(broadcast.stats().dropped()).isZero();
+        assertThat(sent).isGreaterThan(2 * versions * 99 / 100);
+    }
+
     @Test
     void amongAFewNeighboursLessIsKeptForThoseWhoAsk() {
         assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX);
