@@ -17,12 +17,12 @@ final class Kept {
     static final int ANSWERS_PER_PEER_MAX = 2;
 
     /// How many are kept at most, and their bytes, in a cluster of a few neighbours. Each of them
-    /// gets its copy from the writer, and what is kept is most of a busy node's heap.
-    static final int AMONG_FEW_MAX = 2_048;
-    private static final long AMONG_FEW_BYTES_MAX = 4L << 20;
+    /// gets its copy from the writer, and who misses more than the latest sees a gap and syncs. What
+    /// is kept is most of what the collector has to copy, and the heap grows with that.
+    static final int AMONG_FEW_MAX = 256;
+    private static final long AMONG_FEW_BYTES_MAX = 512L << 10;
 
-    /// For how long: well beyond the last time that such neighbours are told of one. What is kept
-    /// is copied whenever the collector stops the node.
+    /// For how long: well beyond the last time that such neighbours are told of one.
     static final Duration AMONG_FEW_FOR = Duration.ofSeconds(2);
 
     private static final class Item {
