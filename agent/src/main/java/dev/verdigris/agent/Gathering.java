@@ -29,9 +29,14 @@ final class Gathering {
     /// From so many on they gather for [#LONG], and below it for their share of that.
     static final int FULL_FLOOD_COMMITS = 400;
 
+    /// For how long a late thread is believed in a full flood. It is not called while commits
+    /// gather, and to find out anew costs all nodes twice the processor time while it lasts.
+    static final Duration FULL_FLOOD_PERIOD = Duration.ofSeconds(2);
+
     /// A bit for each of the last times that the thread was woken: whether it came late.
     private int lates;
     private Moment lateUntil;
+    private Moment lateInFloodUntil;
     private Moment fastUntil;
     private Moment countsUntil;
     private int counted;
@@ -41,6 +46,7 @@ final class Gathering {
 
     Gathering(Moment now) {
         lateUntil = now;
+        lateInFloodUntil = now;
         fastUntil = now;
         countsUntil = now;
         gathersUntil = now;
@@ -52,6 +58,7 @@ final class Gathering {
         if (now.since(called).compareTo(LATE) >= 0) {
             lates |= 1;
             lateUntil = now.plus(PERIOD);
+            lateInFloodUntil = now.plus(FULL_FLOOD_PERIOD);
         }
     }
 
@@ -68,13 +75,16 @@ final class Gathering {
     }
 
     private Duration pause(Moment now) {
+        int commits = Math.max(counted, countedBefore);
+        if (commits >= FULL_FLOOD_COMMITS && lateInFloodUntil.isAfter(now)) {
+            return LONG;
+        }
         if (!lateUntil.isAfter(now)) {
             return Duration.ZERO;
         }
         boolean isMostlyLate = Integer.bitCount(lates) > Integer.SIZE / 2;
-        int commits = Math.max(counted, countedBefore);
         if (commits >= FLOOD_COMMITS) {
-            return isMostlyLate || commits >= FULL_FLOOD_COMMITS ? LONG
+            return isMostlyLate ? LONG
                     : Duration.ofNanos(LONG.toNanos() * commits / FULL_FLOOD_COMMITS);
         }
         return isMostlyLate && fastUntil.isAfter(now) ? SHORT : Duration.ZERO;

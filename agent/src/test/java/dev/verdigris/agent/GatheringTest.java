@@ -40,6 +40,18 @@ class GatheringTest {
     }
 
     @Test
+    void aFullFloodGoesOnGatheringForAWhileAfterTheThreadWasLate() {
+        assertThat(pauseAfter(FLOOD, 10)).isEqualTo(Gathering.LONG);
+        Moment end = now.plus(Gathering.FULL_FLOOD_PERIOD);
+
+        assertThat(pauseAfter(FLOOD, NEVER)).isEqualTo(Gathering.LONG);
+        while (end.isAfter(now)) {
+            pauseAfter(FLOOD, NEVER);
+        }
+        assertThat(pauseAfter(FLOOD, NEVER)).isZero();
+    }
+
+    @Test
     void aFloodThatIsOverHasNobodyWait() {
         assertThat(pauseAfter(FLOOD, 10)).isEqualTo(Gathering.LONG);
         Moment called = now;
