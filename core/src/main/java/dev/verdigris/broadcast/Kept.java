@@ -22,9 +22,6 @@ final class Kept {
     static final int AMONG_FEW_MAX = 256;
     private static final long AMONG_FEW_BYTES_MAX = 512L << 10;
 
-    /// For how long: well beyond the last time that such neighbours are told of one.
-    static final Duration AMONG_FEW_FOR = Duration.ofSeconds(2);
-
     private static final class Item {
         final Changeset.Full changeset;
         final Moment since;
@@ -68,8 +65,7 @@ final class Kept {
     private boolean isTooMuch(Duration oldest) {
         return items.size() > limits.keptMax() || bytes > limits.keptBytesMax()
                 || oldest.compareTo(limits.keptFor()) > 0
-                || isAmongFew && (items.size() > AMONG_FEW_MAX || bytes > AMONG_FEW_BYTES_MAX
-                        || oldest.compareTo(AMONG_FEW_FOR) > 0);
+                || isAmongFew && (items.size() > AMONG_FEW_MAX || bytes > AMONG_FEW_BYTES_MAX);
     }
 
     /// A copy to answer with.

@@ -422,24 +422,6 @@ class PlumtreeTest {
         assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX + 1);
     }
 
-    @Test
-    void amongAFewNeighboursItIsKeptForLessLong() {
-        assertThat(keptAfter(Kept.AMONG_FEW_FOR)).isOne();
-        assertThat(keptAfter(Kept.AMONG_FEW_FOR.plusMillis(1))).isZero();
-
-        peers.add(new Peer(actor(3), new NodeAddress(0, 3, 1), Duration.ofMillis(90), null, 2,
-                false));
-        assertThat(keptAfter(Kept.AMONG_FEW_FOR.plusMillis(1))).isOne();
-    }
-
-    private long keptAfter(Duration time) {
-        Broadcast broadcast = broadcast();
-        broadcast.originate(whole(SELF, 1), now);
-        now = now.plus(time);
-        settle(broadcast);
-        return broadcast.stats().kept();
-    }
-
     private long keptOf(int versions) {
         Broadcast broadcast = broadcast();
         for (int version = 1; version <= versions; version++) {
