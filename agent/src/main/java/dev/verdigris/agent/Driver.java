@@ -87,6 +87,8 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
                 announcer.tell(event);
                 if (event instanceof Event.ClockBehind(var peer, var by)) {
                     lag.behind(peer, by);
+                } else if (event instanceof Event.MemberUp) {
+                    producer.peerIsUp();
                 }
             }
             case Effect.StartTimer _, Effect.StopTimer _ ->

@@ -13,7 +13,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Hands our own transactions to the loop after their commit, in chunks to be broadcast. Small ones
-/// come with the commit; the others are read back, in their order, and may be overtaken.
+/// come with the commit; the others are read back, in their order, and may be overtaken. None is
+/// read back before the first peer is up, as when the first node of a cluster is filled: who comes
+/// later syncs.
 final class Producer {
     /// Commits that may wait to be read back. Beyond it the oldest is not broadcast; sync brings
     /// it.
@@ -27,6 +29,7 @@ final class Producer {
             new ArrayBlockingQueue<>(COMMITS_WAITING_MAX);
     private final LongAdder skipped = new LongAdder();
     private final Thread thread;
+    private volatile boolean hasHadPeer;
 
     /// @param onlyEnd whether all but the last chunk is left out
     private record Job(DbVersion version, boolean onlyEnd) {}
@@ -42,6 +45,11 @@ final class Producer {
         thread.start();
     }
 
+    /// There is somebody to tell.
+    void peerIsUp() {
+        hasHadPeer = true;
+    }
+
     /// Takes a commit on the writer's thread, in the order of commits. Waits if the loop is far
     /// behind: then writers wait too.
     void committed(Commit commit) {
@@ -51,7 +59,7 @@ final class Producer {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // The store is closing: nobody is to be told.
         }
-        if (all == null) {
+        if (all == null && hasHadPeer) {
             enqueue(new Job(commit.version(), false));
         }
     }

@@ -23,8 +23,11 @@ import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
 import dev.verdigris.protocol.Duty;
 import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.Store;
 import dev.verdigris.time.HybridClock;
@@ -51,6 +54,7 @@ class DriverTest {
     private final Parts parts = new Parts();
     private Store store;
     private final RecentLag lag = new RecentLag(System::nanoTime);
+    private Producer producer;
     private Driver driver;
 
     @BeforeEach
@@ -59,14 +63,14 @@ class DriverTest {
         store = parts.add(
                 "store", Stores.open(
                         config, new Config.Perf(64), ReaperConfig.OFF,
-                        new HybridClock(() -> 1), _ -> { }));
+                        new HybridClock(() -> 1), commit -> producer.committed(commit)));
+        producer = new Producer(new AtomicReference<>(store), inbox);
         var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         QuicTransport transport = parts.add("transport", QuicTransport.start(
                 new TransportConfig(anyPort, anyPort, 0, TransportTimes.DEFAULT,
                         TransportLimits.DEFAULT, true),
                 TlsIdentity.throwAway(), new PeerLink(inbox)));
-        driver = new Driver(transport, Snapshots.none(transport, store, inbox), store,
-                new Producer(new AtomicReference<>(store), inbox),
+        driver = new Driver(transport, Snapshots.none(transport, store, inbox), store, producer,
                 new Bootstrap(List.of(), anyPort), inbox, lag,
                 new FormerDatabases(folder.resolve("db.sqlite")), MergeListener.NONE,
                 _ -> { });
@@ -112,6 +116,21 @@ class DriverTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatCode(() -> driver.accept(new Effect.Send(to, relayed)))
                 .doesNotThrowAnyException();
+    }
+
+    @Test
+    void onceAPeerIsUpOwnVersionsAreReadBackForIt() throws InterruptedException {
+        producer.start();
+        parts.add("producer", producer::close);
+        store.applySchema(Deadline.NONE,
+                List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
+
+        driver.accept(new Effect.Announce(new Event.MemberUp(new Identity(
+                RELAY, new NodeAddress(0, 1, 1), Timestamp.ZERO, ClusterId.DEFAULT))));
+        store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
+
+        assertThat(Taken.input(inbox)).isInstanceOf(Input.Committed.class);
+        assertThat(Taken.input(inbox)).isInstanceOf(Input.Produced.class);
     }
 
     @Test

@@ -53,12 +53,33 @@ class ProducerTest {
             Commit commit = commits.take();
             var producer = new Producer(store, inbox);
             producer.start();
+            producer.peerIsUp();
             producer.committed(commit);
             await().atMost(Taken.SOON).until(() -> producer.skipped() == 1);
             store.set(working);
             producer.committed(commit);
             assertThat(input()).isInstanceOf(Input.Committed.class);
             assertThat(input()).isInstanceOf(Input.Produced.class);
+            producer.close();
+        }
+    }
+
+    @Test
+    void whatIsCommittedBeforeTheFirstPeerIsUpIsNotReadBack() throws Exception {
+        try (Store store = open()) {
+            store.applySchema(Deadline.NONE,
+                    List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
+            store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
+            store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (2)"));
+            var producer = new Producer(new AtomicReference<>(store), inbox);
+            producer.committed(commits.take());
+            producer.peerIsUp();
+            Commit second = commits.take();
+            producer.committed(second);
+            producer.start();
+
+            assertThat(input()).isInstanceOf(Input.Committed.class);
+            assertThat(((Input.Produced) input()).chunk().version()).isEqualTo(second.version());
             producer.close();
         }
     }

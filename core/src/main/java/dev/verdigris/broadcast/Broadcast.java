@@ -115,7 +115,7 @@ public final class Broadcast {
         distances.neighbourhood(neighbourhood);
         place = ClusterMap.placeOf(self, neighbourhood);
         isSmall = map.size() <= config.tree().fanoutMax();
-        kept.amongFew(isSmall && neighbourhood != 0
+        kept.amongFew(map.size() == 0 || isSmall && neighbourhood != 0
                 && map.all().stream().allMatch(each -> each.number() == neighbourhood));
         listeners = Tree.listeners(map, place, config.tree().listeners());
         listenerElsewhere =

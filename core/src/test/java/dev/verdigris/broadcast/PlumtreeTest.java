@@ -422,6 +422,13 @@ class PlumtreeTest {
         assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX + 1);
     }
 
+    @Test
+    void aNodeThatIsAloneKeepsAsLittle() {
+        peers.clear();
+
+        assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX);
+    }
+
     private long keptOf(int versions) {
         Broadcast broadcast = broadcast();
         for (int version = 1; version <= versions; version++) {
