@@ -52,7 +52,7 @@ final class Packer implements AutoCloseable {
         return message;
     }
 
-    /// Packs a part of a file, however much that helps. Leaves the collector nothing but the result.
+    /// Packs a part of a file, however much that helps. Only the result is made anew.
     ///
     /// @param length of the part, which begins where the array does
     byte[] packPart(byte[] part, int length) {

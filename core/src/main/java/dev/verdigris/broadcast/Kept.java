@@ -17,8 +17,8 @@ final class Kept {
     static final int ANSWERS_PER_PEER_MAX = 2;
 
     /// How many are kept at most, and their bytes, in a cluster of a few neighbours. Each of them
-    /// gets its copy from the writer, and who misses more than the latest sees a gap and syncs. What
-    /// is kept is most of what the collector has to copy, and the heap grows with that.
+    /// gets its copy from the writer, and who misses more than the latest sees a gap and syncs.
+    /// What is kept is most of what the collector has to copy, and the heap grows with that.
     static final int AMONG_FEW_MAX = 256;
     private static final long AMONG_FEW_BYTES_MAX = 512L << 10;
 
