@@ -16,11 +16,17 @@ final class Kept {
     /// How often one peer is sent one changeset because it asks: an answer may be lost.
     static final int ANSWERS_PER_PEER_MAX = 2;
 
-    /// How many are kept at most, and their bytes, in a cluster of a few neighbours. Each of them
-    /// gets its copy from the writer, and who misses more than the latest sees a gap and syncs.
-    /// What is kept is most of what the collector has to copy, and the heap grows with that.
+    /// How many are kept at most in a cluster of a few neighbours, while hardly any is asked for.
+    /// Each of them gets its copy from the writer. What is kept is most of what the collector has
+    /// to copy, and the heap grows with that.
     static final int AMONG_FEW_MAX = 256;
-    private static final long AMONG_FEW_BYTES_MAX = 512L << 10;
+
+    /// There, each question makes room for so many more, and each that is kept takes one back: room
+    /// grows for a neighbour that the writer does not reach, and not for one that is a moment late.
+    static final int ROOM_PER_QUESTION = 4;
+
+    /// Bytes for each that there is room for.
+    private static final long ROOM_BYTES = 2 << 10;
 
     private static final class Item {
         final Changeset.Full changeset;
@@ -39,6 +45,7 @@ final class Kept {
     private final LinkedHashMap<RumorId, Item> items = new LinkedHashMap<>();
     private long bytes;
     private boolean isAmongFew;
+    private int room = AMONG_FEW_MAX;
 
     Kept(BroadcastLimits limits) {
         this.limits = limits;
@@ -51,6 +58,7 @@ final class Kept {
     void keep(RumorId id, Changeset.Full changeset, Moment now) {
         if (items.putIfAbsent(id, new Item(changeset, now)) == null) {
             bytes += changeset.estimatedBytes();
+            room = Math.max(room - 1, AMONG_FEW_MAX);
         }
         forget(now);
     }
@@ -65,13 +73,14 @@ final class Kept {
     private boolean isTooMuch(Duration oldest) {
         return items.size() > limits.keptMax() || bytes > limits.keptBytesMax()
                 || oldest.compareTo(limits.keptFor()) > 0
-                || isAmongFew && (items.size() > AMONG_FEW_MAX || bytes > AMONG_FEW_BYTES_MAX);
+                || isAmongFew && (items.size() > room || bytes > room * ROOM_BYTES);
     }
 
     /// A copy to answer with.
     ///
     /// @return null if it is not kept, or was asked for too often
     Changeset.@Nullable Full answer(RumorId id, ActorId asker) {
+        room = Math.min(room + ROOM_PER_QUESTION, Math.max(limits.keptMax(), AMONG_FEW_MAX));
         Item item = items.get(id);
         if (item == null || item.answered.size() >= limits.answersMax()
                 || Collections.frequency(item.answered, asker) >= ANSWERS_PER_PEER_MAX) {

@@ -429,10 +429,24 @@ class PlumtreeTest {
         assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX);
     }
 
+    @Test
+    void aNeighbourWhoAsksForAllHasAllKeptAndOneWhoSeldomDoesHasNot() {
+        assertThat(keptOf(1_000, 1)).isEqualTo(1_000);
+        assertThat(keptOf(1_000, 2 * Kept.ROOM_PER_QUESTION))
+                .isLessThanOrEqualTo(Kept.AMONG_FEW_MAX + Kept.ROOM_PER_QUESTION);
+    }
+
     private long keptOf(int versions) {
+        return keptOf(versions, Integer.MAX_VALUE);
+    }
+
+    private long keptOf(int versions, int askedOneIn) {
         Broadcast broadcast = broadcast();
         for (int version = 1; version <= versions; version++) {
             broadcast.originate(whole(SELF, version), now);
+            if (version % askedOneIn == 0) {
+                broadcast.wanted(RumorId.of(whole(SELF, version)), NEAR.actor(), now);
+            }
         }
         return broadcast.stats().kept();
     }

@@ -87,6 +87,29 @@ class NodeTest {
         cluster.assertSame();
     }
 
+    /// Its neighbour has kept only the latest until it asks: at first a sync has to help.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5, 30})
+    void aNodeThatTheWriterCannotReachKeepsUpWithAFlood(int commitsPerStep) {
+        TestCluster cluster = joined(3, commitsPerStep);
+        cluster.run(Duration.ofSeconds(20));
+        Host writer = cluster.hosts.get(0);
+        Host cutOff = cluster.hosts.get(2);
+        cluster.cut(writer, cutOff);
+        for (int step = 1; step <= 800; step++) {
+            for (int i = 0; i < commitsPerStep; i++) {
+                writer.commit(1);
+            }
+            cluster.run(Duration.ofMillis(5));
+            int stepsBehindMax = step <= 400 ? 300 : 60;
+            if (step > stepsBehindMax) {
+                assertThat(cutOff.node().book(writer.actor).held()
+                        .containsAll(1, (long) (step - stepsBehindMax) * commitsPerStep))
+                        .as("seed %d, step %d", commitsPerStep, step).isTrue();
+            }
+        }
+    }
+
     @Test
     void aNodeThatStartsEmptyCatchesUpByItselfAndQuickly() {
         var cluster = new TestCluster(4, 5, NodeConfig.DEFAULT);

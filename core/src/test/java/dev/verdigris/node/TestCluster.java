@@ -320,6 +320,10 @@ final class TestCluster {
         return !cuts.contains(link(a, b));
     }
 
+    void cut(Host a, Host b) {
+        cuts.add(link(a, b));
+    }
+
     /// Cuts every link of one host.
     void isolate(Host host) {
         hosts.forEach(other -> cuts.add(link(host, other)));
