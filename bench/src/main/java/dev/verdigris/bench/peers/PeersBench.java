@@ -126,13 +126,12 @@ public final class PeersBench {
     }
 
     /// What a product fails to do is left out, so that the others' figures are not lost with it.
-    private double[] turn(Work work, Contender contender)
-            throws IOException, InterruptedException {
+    private double[] turn(Work work, Contender contender) throws InterruptedException {
         try {
             // Two nodes have less to do than three.
             contender.cluster().nodes().forEach(ServerProcess::requireRunning);
             return work.turn(contender.cluster(), groups++);
-        } catch (IllegalStateException failure) {
+        } catch (IOException | IllegalStateException failure) {
             failures.add("%s failed at %s: %s".formatted(contender.name(), work.name(),
                     String.valueOf(failure.getMessage()).lines().findFirst().orElse("")));
             progress.accept(failures.getLast());

@@ -3,10 +3,12 @@ package dev.verdigris.bench.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +21,41 @@ class PeersBenchTest {
         public Cluster start(Site site) throws NotInstalled {
             throw new NotInstalled("apt install it");
         }
+    }
+
+    /// Starts, and refuses whatever it is asked.
+    private record Refusing(String name, String version, String promise, List<ServerProcess> nodes)
+            implements Product, Cluster {
+        @Override
+        public Cluster start(Site site) {
+            return this;
+        }
+
+        @Override
+        public Session connect() throws IOException {
+            throw new IOException("too many clients");
+        }
+
+        @Override
+        public Watch watch(int group, IntConsumer told) throws IOException {
+            throw new IOException("too many watchers");
+        }
+
+        @Override
+        public void fill(int group, int rows) throws IOException {
+            throw new IOException("too many rows");
+        }
+
+        @Override
+        public boolean isHeldBySpare(int group, int rows) {
+            return false;
+        }
+
+        @Override
+        public void replaceSpare() {}
+
+        @Override
+        public void close() {}
     }
 
     private static final List<Product> OTHERS = List.of(new Absent("One"), new Absent("Two"));
@@ -37,6 +74,15 @@ class PeersBenchTest {
                 .contains("write to event at the last of 5 watchers");
         assertThat(table.lines().filter(line -> line.endsWith("  1 of 1")))
                 .as("a place in each line").hasSize(7);
+    }
+
+    @Test
+    void whatAProductRefusesIsSaidAndTheOthersKeepTheirFigures() throws Exception {
+        var settings = new PeersSettings(List.of("join"), 0.001, 1, programs);
+        String table = PeersBench.run(settings,
+                List.of(new Refusing("Full", "1", "none", List.of())), _ -> { }).table();
+
+        assertThat(table).contains("Full failed at join: too many rows").contains("1 of 1");
     }
 
     @Test

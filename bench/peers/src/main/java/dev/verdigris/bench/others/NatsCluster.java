@@ -8,6 +8,7 @@ import dev.verdigris.cli.nodes.Waiting;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.KeyValue;
 import io.nats.client.Options;
 import io.nats.client.api.KeyValueConfiguration;
@@ -16,6 +17,7 @@ import io.nats.client.api.KeyValueWatchOption;
 import io.nats.client.api.KeyValueWatcher;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StorageType;
+import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.NatsKeyValueWatchSubscription;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +39,8 @@ import java.util.regex.Pattern;
 final class NatsCluster implements Cluster {
     private static final String BUCKET = "items";
     private static final int WRITES_UNDER_WAY = 2_000;
+    /// NATS allows 1,000 unless told, and still counts some that have just left.
+    private static final int WATCHERS_MAX = 100_000;
     private static final Duration START_MAX = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Pattern MESSAGES = Pattern.compile("(?m)^  \"messages\": (\\d+)");
@@ -76,6 +80,17 @@ final class NatsCluster implements Cluster {
         this.nodes = nodes;
         this.writer = nodes.getFirst().connect();
         this.follower = nodes.get(1).connect();
+        allowWatchers(writer.jetStreamManagement());
+    }
+
+    private static void allowWatchers(JetStreamManagement streams) throws IOException {
+        try {
+            StreamConfiguration usual = streams.getStreamInfo("KV_" + BUCKET).getConfiguration();
+            streams.updateStream(
+                    StreamConfiguration.builder(usual).maxConsumers(WATCHERS_MAX).build());
+        } catch (JetStreamApiException refusal) {
+            throw new IOException(refusal);
+        }
     }
 
     static NatsCluster start(String version, List<Node> nodes)
