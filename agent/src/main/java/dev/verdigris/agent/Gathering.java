@@ -35,8 +35,8 @@ final class Gathering {
 
     /// A bit for each of the last times that the thread was woken: whether it came late.
     private int lates;
-    private Moment lateUntil;
-    private Moment lateInFloodUntil;
+    /// When it last did; null if never.
+    private @Nullable Moment lateAt;
     private Moment fastUntil;
     private Moment countsUntil;
     private int counted;
@@ -45,8 +45,6 @@ final class Gathering {
     private Moment gathersUntil;
 
     Gathering(Moment now) {
-        lateUntil = now;
-        lateInFloodUntil = now;
         fastUntil = now;
         countsUntil = now;
         gathersUntil = now;
@@ -57,8 +55,7 @@ final class Gathering {
         lates <<= 1;
         if (now.since(called).compareTo(LATE) >= 0) {
             lates |= 1;
-            lateUntil = now.plus(PERIOD);
-            lateInFloodUntil = now.plus(FULL_FLOOD_PERIOD);
+            lateAt = now;
         }
     }
 
@@ -76,10 +73,10 @@ final class Gathering {
 
     private Duration pause(Moment now) {
         int commits = Math.max(counted, countedBefore);
-        if (commits >= FULL_FLOOD_COMMITS && lateInFloodUntil.isAfter(now)) {
+        if (commits >= FULL_FLOOD_COMMITS && wasLateWithin(FULL_FLOOD_PERIOD, now)) {
             return LONG;
         }
-        if (!lateUntil.isAfter(now)) {
+        if (!wasLateWithin(PERIOD, now)) {
             return Duration.ZERO;
         }
         boolean isMostlyLate = Integer.bitCount(lates) > Integer.SIZE / 2;
@@ -88,6 +85,10 @@ final class Gathering {
                     : Duration.ofNanos(LONG.toNanos() * commits / FULL_FLOOD_COMMITS);
         }
         return isMostlyLate && fastUntil.isAfter(now) ? SHORT : Duration.ZERO;
+    }
+
+    private boolean wasLateWithin(Duration period, Moment now) {
+        return lateAt != null && lateAt.plus(period).isAfter(now);
     }
 
     /// When to look for commits; null if each is to wake the loop.
