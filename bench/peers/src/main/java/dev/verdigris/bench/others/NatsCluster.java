@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
 final class NatsCluster implements Cluster {
     private static final String BUCKET = "items";
     private static final int WRITES_UNDER_WAY = 2_000;
-    /// NATS allows 1,000 unless told, and still counts some that have just left.
+    /// NATS allows 1,000 unless told, which leaves the work with 1,000 none to spare.
     private static final int WATCHERS_MAX = 100_000;
     private static final Duration START_MAX = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(50);
