@@ -425,8 +425,14 @@ class PlumtreeTest {
     @Test
     void aNodeThatIsAloneKeepsAsLittle() {
         peers.clear();
+        var inNoNeighbourhood = new Broadcast.Roster(() -> peers, () -> 0);
+        var broadcast = new Broadcast(BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT,
+                inNoNeighbourhood, new SplittableRandom(1));
+        for (int version = 1; version <= Kept.AMONG_FEW_MAX + 1; version++) {
+            broadcast.originate(whole(SELF, version), now);
+        }
 
-        assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX);
+        assertThat(broadcast.stats().kept()).isEqualTo(Kept.AMONG_FEW_MAX);
     }
 
     @Test
