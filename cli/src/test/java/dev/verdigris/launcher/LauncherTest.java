@@ -39,8 +39,8 @@ class LauncherTest {
         Files.createDirectories(app.resolve("bin"));
         Files.createDirectories(app.resolve("lib"));
         var build = Shell.root().resolve("build");
-        Files.copy(build.resolve("launcher"), app.resolve("bin/verdigris"));
-        Files.copy(build.resolve("find-jdk"), app.resolve("bin/find-jdk"));
+        Shell.install(app.resolve("bin/verdigris"), Files.readString(build.resolve("launcher")));
+        Shell.install(app.resolve("bin/find-jdk"), Files.readString(build.resolve("find-jdk")));
         Files.writeString(app.resolve("lib/verdigris.jar"), "jar");
         recordings = folder.resolve("recordings");
         environment = new HashMap<>(Map.of(

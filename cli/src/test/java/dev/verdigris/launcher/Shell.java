@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,19 @@ final class Shell {
     }
 
     static void executable(Path file, String script) throws IOException {
-        Files.writeString(file, "#!/bin/sh\n" + script + "\n");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+        install(file, "#!/bin/sh\n" + script + "\n");
+    }
+
+    /// Another process writes it. A file that ours had open might still be so in the child that a
+    /// test beside us is starting, and could not be run until then ("Text file busy").
+    static void install(Path program, String text) throws IOException {
+        var writer = new ProcessBuilder("/bin/sh", "-c", "cat >\"$0\" && chmod 755 \"$0\"",
+                program.toString()).start();
+        try (var in = writer.getOutputStream()) {
+            in.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        if (writer.onExit().join().exitValue() != 0) {
+            throw new IOException("cannot write " + program);
+        }
     }
 }
