@@ -141,7 +141,8 @@ class SharedStreamTest {
     void whoTakesNothingForTooLongGoesOnByItself() throws IOException {
         followAll();
         Subscription slow = followers.remove(0);
-        int last = 9 + SharedStream.UNTAKEN_MAX;
+        // One more than it takes: others may hear of an event before the slow one is let go for it.
+        int last = 10 + SharedStream.UNTAKEN_MAX;
         for (int change = 9; change <= last; change++) {
             node.says(insert(change));
             assertAllTake(change);
