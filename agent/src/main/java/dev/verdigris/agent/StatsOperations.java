@@ -184,6 +184,7 @@ record StatsOperations(NodeQuestions node, Inbox inbox, Store store, QuicTranspo
         json.put("uni_dropped", stats.uniDropped());
         json.put("open_outgoing", stats.openOutgoing());
         json.put("open_inbound", stats.openInbound());
+        json.put("open_streams", stats.openStreams());
         json.put("malformed", stats.malformed().values().stream()
                 .mapToLong(Long::longValue).sum());
         return json;

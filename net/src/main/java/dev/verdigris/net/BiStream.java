@@ -39,7 +39,8 @@ public interface BiStream extends AutoCloseable {
     /// Breaks the stream off because the peer talks nonsense, counts it and logs it.
     void reject(MalformedFrame why);
 
-    /// Resets what is not finished. Never blocks.
+    /// Resets the stream unless we have finished; then the peer has [TransportTimes#idle] to finish
+    /// too. Never blocks.
     @Override
     void close();
 }

@@ -1,5 +1,6 @@
 package dev.verdigris.net;
 
+import io.netty.channel.Channel;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -25,6 +26,7 @@ final class Counters {
     final LongAdder connectionsSilent = new LongAdder();
     final LongAdder openOutgoing = new LongAdder();
     final LongAdder openInbound = new LongAdder();
+    private final LongAdder openStreams = new LongAdder();
     private final Map<MalformedFrame.Reason, LongAdder> malformed =
             new EnumMap<>(MalformedFrame.Reason.class);
 
@@ -41,6 +43,12 @@ final class Counters {
         }
     }
 
+    /// Counts a stream until it is closed.
+    void opened(Channel stream) {
+        openStreams.increment();
+        var _ = stream.closeFuture().addListener(_ -> openStreams.decrement());
+    }
+
     void uniDropped(int bytes) {
         uniDropped.increment();
         uniDroppedBytes.add(bytes);
@@ -55,6 +63,6 @@ final class Counters {
                 uniDropped.sum(), uniDroppedBytes.sum(), biOpened.sum(), biAccepted.sum(),
                 biRefused.sum(), dials.sum(), dialsFailed.sum(), handshakesFailed.sum(),
                 connectionsRefused.sum(), connectionsSilent.sum(), openOutgoing.sum(),
-                openInbound.sum(), byReason);
+                openInbound.sum(), openStreams.sum(), byReason);
     }
 }

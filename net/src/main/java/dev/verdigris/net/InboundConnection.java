@@ -119,6 +119,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
 
     /// Sets up a stream that the peer opened.
     void accept(QuicStreamChannel stream) {
+        shared.counters().opened(stream);
         if (from == null) {
             stream.close();
         } else if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// One dial and the connection it leads to: from the first packet until the connection is gone.
 ///
 /// It is up once the peer's greeting has come. From then on it moves the peer's outbox into QUIC as
-/// fast as QUIC takes it, and looks at the path at an interval: round-trip time, path MTU, and
-/// whether the peer still answers. Owned by the peer's event loop.
+/// fast as QUIC takes it, and looks at the path at an interval: round-trip time, path MTU,
+/// whether the peer still answers, and whether it is worn out ([Wear]). Owned by the peer's event
+/// loop.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
 final class OutboundConnection extends ChannelInboundHandlerAdapter {
     /// The address a connection is for; the TLS engine checks the certificate against it.
@@ -45,6 +46,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     private final ByteBudget budget;
     private final PathWatch path;
     private final MtuWatch mtu;
+    private final Wear wear;
     private final KeptStreams<QuicStreamChannel> kept = new KeptStreams<>();
     private @Nullable QuicChannel channel;
     private @Nullable ScheduledFuture<?> timer;
@@ -52,6 +54,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     private boolean ended;
     private boolean pumping;
     private boolean quieting;
+    private boolean isRelieved;
     private int messageBytesInFlight;
     private int messagesInFlight;
     private int datagramBytesMax;
@@ -63,6 +66,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         this.budget = new ByteBudget(shared.limits().unfinishedBytes());
         this.path = new PathWatch(shared.times());
         this.mtu = new MtuWatch(shared.times());
+        this.wear = new Wear(shared.limits().streamsPerConnection(), shared.times().silence(),
+                System.nanoTime());
         this.datagramBytesMax = shared.config().datagramBytesMax();
     }
 
@@ -91,7 +96,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     /// Moves what waits into QUIC, as far as it takes it.
     void pump() {
         var quic = channel;
-        if (!up || ended || pumping || quic == null || !quic.isOpen()) {
+        if (!up || ended || isRelieved || pumping || quic == null || !quic.isOpen()) {
             return; // a channel that closes fails what it holds, and so calls back in here
         }
         pumping = true; // QUIC often takes a message at once and calls back in here
@@ -138,6 +143,11 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
             quieting = true;
             awaitQuiet(-1, System.nanoTime());
         }
+    }
+
+    /// Another has taken over: this one ends when its conversations have.
+    void relieve() {
+        isRelieved = true;
     }
 
     void greeted() {
@@ -249,6 +259,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
             write(free, message, false);
             return;
         }
+        wear.oneWayStreamOpened();
         quic.createStream(QuicStreamType.UNIDIRECTIONAL, WriteOnly.INSTANCE)
                 .addListener(opened -> {
                     if (!opened.isSuccess()) {
@@ -294,7 +305,13 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         quic.createStream(QuicStreamType.BIDIRECTIONAL, stream).addListener(opened -> {
             if (!opened.isSuccess()) {
                 request.completeExceptionally(opened.cause());
-            } else if (request.complete(stream)) {
+                return;
+            }
+            var made = (QuicStreamChannel) opened.getNow();
+            shared.counters().opened(made);
+            wear.conversationOpened();
+            made.closeFuture().addListener(_ -> wear.conversationClosed(stream.hasReadFin()));
+            if (request.complete(stream)) {
                 shared.counters().biOpened.increment();
             } else {
                 stream.reset();
@@ -306,6 +323,12 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         var quic = channel;
         if (ended || quic == null) {
             return;
+        }
+        long allowed = quic.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL);
+        if (!isRelieved && wear.isWornOut(allowed, System.nanoTime())) {
+            peer.wornOut(this);
+        } else if (isRelieved && !wear.hasConversations()) {
+            closeWhenQuiet();
         }
         quic.collectPathStats(0).addListener(collected -> {
             if (collected.isSuccess() && !ended) {

@@ -14,11 +14,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One remote address: its only outgoing connection, and what waits for it.
+/// One remote address: its outgoing connection, and what waits for it.
 ///
 /// Senders put into the outbox and wake the loop; the loop dials when there is something to send,
 /// empties the outbox while the connection takes it, and after a failed dial drops what comes until
 /// the backoff is over, so that a dead peer costs a dial now and then and no memory.
+///
+/// A connection that is worn out ([Wear]) serves until its successor is up, and then ends what it
+/// has begun. So nothing waits for the change, and there are never more than two.
 ///
 /// Owned by `loop`; the outbox has its own lock, and volatile fields may be read by any thread.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
@@ -39,6 +42,10 @@ final class Peer {
 
     private State state = State.IDLE;
     private volatile @Nullable OutboundConnection connection;
+    /// Dialled to take over from `connection`.
+    private @Nullable OutboundConnection successor;
+    /// Has handed over, and is not closed yet.
+    private @Nullable OutboundConnection predecessor;
     private int failedDials;
     private long nextDialNanos = System.nanoTime();
     private volatile long lastUsedNanos = System.nanoTime();
@@ -101,6 +108,7 @@ final class Peer {
             state = State.IDLE;
             shared.counters().openOutgoing.decrement();
             former.close(() -> {});
+            closeOthers();
             if (!outbox.isEmpty()) {
                 dial();
             }
@@ -152,6 +160,24 @@ final class Peer {
             shared.counters().openOutgoing.increment();
             tell(handler -> handler.reachable(address));
             which.pump();
+        } else if (which == successor && connection != null) {
+            takesPacked = readsPacked;
+            failedDials = 0;
+            predecessor = connection;
+            predecessor.relieve();
+            successor = null;
+            connection = which;
+            which.pump();
+        }
+    }
+
+    /// The connection should be replaced; told at an interval until it is.
+    void wornOut(OutboundConnection which) {
+        if (which == connection && successor == null && predecessor == null && closing == null
+                && System.nanoTime() - nextDialNanos >= 0) {
+            shared.counters().dials.increment();
+            successor = new OutboundConnection(shared, this);
+            successor.dial(socket);
         }
     }
 
@@ -165,10 +191,18 @@ final class Peer {
     ///
     /// @param why null if it ended in good order or was lost without blame
     void ended(OutboundConnection which, @Nullable Unreachable why) {
+        if (which == predecessor) {
+            predecessor = null;
+        } else if (which == successor) { // the worn one goes on
+            successor = null;
+            shared.counters().dialsFailed.increment();
+            backOff();
+        }
         if (which != connection) {
             return;
         }
         connection = null;
+        closeOthers();
         boolean wasUp = state == State.UP;
         if (wasUp) {
             shared.counters().openOutgoing.decrement();
@@ -243,6 +277,16 @@ final class Peer {
         connection.dial(socket);
     }
 
+    /// Successor and predecessor share the fate of the connection.
+    private void closeOthers() {
+        OutboundConnection other = successor == null ? predecessor : successor;
+        successor = null;
+        predecessor = null;
+        if (other != null) {
+            other.close(() -> {});
+        }
+    }
+
     private void backOff() {
         var times = shared.times();
         int doublings = Math.min(failedDials, 20);
@@ -271,6 +315,7 @@ final class Peer {
         if (state != State.CLOSED) {
             state = State.CLOSED;
             outbox.clear("the transport is closed");
+            closeOthers();
             var last = connection;
             if (last != null) {
                 last.close(this::settle);

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An empty frame ends a direction. It travels in one QUIC frame with FIN: end marks that depend on
 /// a separate FIN event have been seen to get lost in the library.
+///
+/// The library forgets a stream only once the peer's FIN was read. So one that is closed after our
+/// end is left to wait for the peer's, for [TransportTimes#idle].
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
 final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStream {
     private static final byte[] END = {};
@@ -35,6 +39,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
     // Owned by the event loop.
     private final FrameReader reader;
+    private boolean hasReadFin;
 
     // Set once by the event loop, before the stream is given to anyone.
     private @Nullable QuicStreamChannel channel;
@@ -150,22 +155,25 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     @Override
     public void close() {
         boolean outputLeft;
-        boolean inputLeft;
         lock.lock();
         try {
             outputLeft = !finished;
-            inputLeft = !peerFinished;
         } finally {
             lock.unlock();
         }
         if (outputLeft) {
             breakOff("closed by us", Closing.ABANDONED);
-        } else if (inputLeft) {
-            onLoop(() -> channel().shutdownInput(Closing.ABANDONED, channel().newPromise()));
+        } else {
+            onLoop(this::linger);
         }
     }
 
     // What follows runs on the event loop.
+
+    /// Whether the library can forget the stream once it is closed.
+    boolean hasReadFin() {
+        return hasReadFin;
+    }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
@@ -182,6 +190,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         var piece = (QuicStreamFrame) message;
+        hasReadFin |= piece.hasFin();
         try {
             reader.read(piece.content(), this::arrive);
             if (piece.hasFin() && !peerFinished()) {
@@ -237,6 +246,15 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
         } finally {
             lock.unlock();
         }
+    }
+
+    /// The library closes a stream when both ends have gone through. Ours never does if the peer
+    /// has stopped reading, and we are not always told of that.
+    private void linger() {
+        var stream = channel();
+        Future<?> end = stream.eventLoop().schedule(
+                this::reset, shared.times().idle().toNanos(), TimeUnit.NANOSECONDS);
+        stream.closeFuture().addListener(_ -> end.cancel(false));
     }
 
     private void send(byte[] frame, boolean fin) {

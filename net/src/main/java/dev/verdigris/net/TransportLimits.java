@@ -18,6 +18,8 @@ package dev.verdigris.net;
 /// @param uniBytesInFlight one-way messages of one peer handed to QUIC but not yet taken by it
 /// @param biBufferedBytes frames of one conversation waiting in one direction; the writer waits
 /// @param waitingOpens conversations waiting for one peer to become reachable; more fail at once
+/// @param streamsPerConnection streams that we open on one connection; at the limit another takes
+///     over. QUIC's libraries keep some 12 bytes of each at both ends until the connection goes
 public record TransportLimits(
         int peers,
         int inboundConnections,
@@ -31,17 +33,18 @@ public record TransportLimits(
         int queuedUniBytes,
         int uniBytesInFlight,
         int biBufferedBytes,
-        int waitingOpens) {
+        int waitingOpens,
+        int streamsPerConnection) {
     /// For clusters of up to some thousand nodes.
     public static final TransportLimits DEFAULT = new TransportLimits(
             8_192, 8_192, 256, 32, 512, 10 << 20, 16 << 20, 32 << 20, 512, 16 << 20, 1 << 20,
-            256 << 10, 64);
+            256 << 10, 64, 100_000);
 
     public TransportLimits {
         for (int each : new int[] {
             peers, inboundConnections, uniStreams, biStreams, biStreamsTotal, uniFrameBytes,
             biFrameBytes, unfinishedBytes, queuedDatagrams, queuedUniBytes, uniBytesInFlight,
-            biBufferedBytes, waitingOpens
+            biBufferedBytes, waitingOpens, streamsPerConnection
         }) {
             if (each < 1) {
                 throw new IllegalArgumentException("a limit below 1: " + each);

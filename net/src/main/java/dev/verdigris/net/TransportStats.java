@@ -24,6 +24,7 @@ import java.util.Map;
 /// @param connectionsSilent established connections given up for silence
 /// @param openOutgoing outgoing connections that are up now
 /// @param openInbound inbound connections now, unfinished handshakes included
+/// @param openStreams streams that we read now: conversations, and one-way streams of peers
 /// @param malformed streams and datagrams refused, by reason
 public record TransportStats(
         long datagramsSent,
@@ -45,4 +46,5 @@ public record TransportStats(
         long connectionsSilent,
         long openOutgoing,
         long openInbound,
+        long openStreams,
         Map<MalformedFrame.Reason, Long> malformed) {}

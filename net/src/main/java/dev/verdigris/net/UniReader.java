@@ -33,6 +33,7 @@ final class UniReader extends ChannelInboundHandlerAdapter {
                 frames.read(piece.content(), this::deliver);
                 if (piece.hasFin()) {
                     finish();
+                    ctx.close(); // the library would wait for our end, which this kind has none of
                 }
             }
         } catch (MalformedFrame why) {
