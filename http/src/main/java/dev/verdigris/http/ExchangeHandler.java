@@ -25,7 +25,6 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Makes exchanges of what arrives on one HTTP/1.1 connection, or on one HTTP/2 stream, and starts
@@ -310,8 +309,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             }
             var _ = connection.shutdownOutput();
             connection.config().setAutoRead(true);
-            var _ = ctx.executor().schedule(() -> ctx.close(),
-                    limits.requests().stallTimeout().toNanos(), TimeUnit.NANOSECONDS);
+            Timers.whileOpen(ctx.channel(), limits.requests().stallTimeout(), ctx::close);
         });
     }
 
@@ -356,7 +354,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     private void probe(ChannelHandlerContext ctx, Exchange exchange, Duration pause) {
         boolean canRead = exchange.head().protocolVersion().equals(HttpVersion.HTTP_1_1);
         Duration wait = canRead ? pause : limits.requests().stallTimeout();
-        var _ = ctx.executor().schedule(() -> {
+        Timers.whileOpen(ctx.channel(), wait, () -> {
             if (current != exchange || exchange.isStarted()) {
                 return;
             }
@@ -367,7 +365,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
             } else {
                 var _ = ctx.close();
             }
-        }, wait.toNanos(), TimeUnit.NANOSECONDS);
+        });
     }
 
     @Override
