@@ -149,7 +149,7 @@ record BookOperations(NodeQuestions node, Inbox inbox, Store store) {
             }
         }
         replies.log("version " + version + " is merged (rows changed by all that waited: "
-                + retried.touched().size() + ")");
+                + retried.touched().rows() + ")");
     }
 
     /// In upstream's words.

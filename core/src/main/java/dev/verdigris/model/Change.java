@@ -40,4 +40,8 @@ public record Change(String table, PackedKey key, String column, SqlValue value,
     public boolean isRow() {
         return column.equals(ROW);
     }
+
+    public boolean isOfSameRow(Change other) {
+        return table.equals(other.table) && key.equals(other.key);
+    }
 }

@@ -4,6 +4,7 @@ import dev.verdigris.model.InvariantViolation;
 import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
+import dev.verdigris.store.Feed;
 import dev.verdigris.store.Touches;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ import java.util.Set;
 /// Keys of rows that were touched, by table; each once, in the order of the touches.
 final class TouchedRows {
     /// Keys of one table for which memory is kept. Beyond it all of the table counts as touched.
-    static final int KEYS_MAX = 50_000;
+    static final int KEYS_MAX = Feed.KEYS_MAX;
 
     private final Map<String, Set<List<SqlValue>>> keys = new HashMap<>();
     private final Set<String> whole = new HashSet<>();

@@ -11,6 +11,7 @@ import dev.verdigris.crr.keys.PickedKeys;
 import dev.verdigris.crr.merge.Absence;
 import dev.verdigris.crr.merge.AttemptFailed;
 import dev.verdigris.crr.merge.Caution;
+import dev.verdigris.crr.merge.MergedRows;
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.ParkedVersion;
 import dev.verdigris.crr.merge.RemoteWrites;
@@ -399,16 +400,14 @@ public final class Engine implements AutoCloseable {
     // Remote writes.
 
     /// What a batch has done.
-    ///
-    /// @param touched the rows of which something changed, by each version that did it
-    public record Taken(List<RowKey> touched, List<ParkedVersion> parked) {}
+    public record Taken(MergedRows touched, List<ParkedVersion> parked) {}
 
     /// Takes in changesets in their order.
     ///
     /// @throws AttemptFailed if the transaction has to be rolled back and all of it done again
     public Taken take(BookDraft draft, List<Changeset> batch, Caution caution)
             throws AttemptFailed {
-        var effects = new RemoteWrites.Effects(caution);
+        RemoteWrites.Effects effects = remote.begin(caution);
         leaveReferences(caution);
         for (Changeset changeset : Chunks.joinWholes(batch)) {
             remote.take(draft, changeset, effects);
@@ -426,7 +425,9 @@ public final class Engine implements AutoCloseable {
     private Taken taken(RemoteWrites.Effects effects) {
         if (tables.haveConflicts()) {
             for (Promise promise : promises) {
-                effects.touched().addAll(promise.merged(List.copyOf(effects.touched())));
+                var changed = new ArrayList<RowKey>();
+                effects.touched().forEachPart(rows -> changed.addAll(promise.merged(rows)));
+                effects.touched().addAll(changed);
             }
             effects.touched().addAll(conflicts.takeTouched());
         }
@@ -437,7 +438,7 @@ public final class Engine implements AutoCloseable {
     ///
     /// @throws AttemptFailed if the transaction has to be rolled back and all of it done again
     public Taken retryParked(Caution caution) throws AttemptFailed {
-        var effects = new RemoteWrites.Effects(caution);
+        RemoteWrites.Effects effects = remote.begin(caution);
         leaveReferences(caution);
         merger.forget();
         remote.retryParked(effects);

@@ -5,7 +5,6 @@ import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.tables.Keys;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.schema.SchemaRefused.Code;
 import dev.verdigris.sql.AlterTable;
@@ -65,10 +64,10 @@ public final class ClusterSchema {
 
     /// Whether peers have changed the schema by what was merged.
     ///
-    /// @param touched the rows of which something changed
-    public static boolean isTouched(Tables tables, Collection<RowKey> touched) {
-        return ClusterTable.isHeardOf(tables) && (!ClusterTable.isPresent(tables)
-                || touched.stream().anyMatch(row -> row.table().equals(ClusterTable.NAME)));
+    /// @param touched the names of the tables in which something changed
+    public static boolean isTouched(Tables tables, Collection<String> touched) {
+        return ClusterTable.isHeardOf(tables)
+                && (!ClusterTable.isPresent(tables) || touched.contains(ClusterTable.NAME));
     }
 
     /// Makes the tables here what the cluster says. One that cannot be made so stays as it is, and

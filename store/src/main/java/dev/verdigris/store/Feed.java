@@ -19,6 +19,9 @@ public final class Feed {
     /// only that all of it may have changed.
     public static final long WAITING_BYTES_MAX = 32L << 20;
 
+    /// Keys of one table that a transaction names. Beyond it, it says that all may have changed.
+    public static final int KEYS_MAX = 50_000;
+
     private final ConcurrentLinkedQueue<Touches> offered = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final FeedListener listener;
@@ -82,7 +85,7 @@ public final class Feed {
             return;
         }
         keys.add(bytes, start, end);
-        if (keys.sizeBytes() + waitingBytes.get() > WAITING_BYTES_MAX) {
+        if (keys.count() > KEYS_MAX || keys.sizeBytes() + waitingBytes.get() > WAITING_BYTES_MAX) {
             keys.becomeAll();
         }
     }

@@ -283,7 +283,7 @@ public final class Replica implements AutoCloseable {
     /// others.
     public RemoteResult apply(List<Changeset> batch) {
         RemoteResult result = merge(batch);
-        if (followsCluster && ClusterSchema.isTouched(engine.tables(), result.touched())) {
+        if (followsCluster && ClusterSchema.isTouched(engine.tables(), result.touched().tables())) {
             result = result.and(followSchema(false));
         }
         return result.and(Settling.settle(this, engine.takeOurs()));
@@ -313,8 +313,7 @@ public final class Replica implements AutoCloseable {
             tell(taken);
             boolean hasParked = engine.hasParked();
             commit();
-            return new RemoteResult(
-                    book.publish(draft), taken.touched(), taken.parked(), hasParked, null, null);
+            return RemoteResult.of(book.publish(draft), taken, hasParked);
         });
     }
 
@@ -398,8 +397,8 @@ public final class Replica implements AutoCloseable {
             boolean hasParked = engine.hasParked();
             commit();
             book.publish(draft);
-            return new SchemaResult(outcome, commit, new RemoteResult(Collections.emptySortedMap(),
-                    taken.touched(), taken.parked(), hasParked, null, null));
+            return new SchemaResult(outcome, commit,
+                    RemoteResult.of(Collections.emptySortedMap(), taken, hasParked));
         });
     }
 
@@ -411,8 +410,7 @@ public final class Replica implements AutoCloseable {
             tell(taken);
             boolean hasParked = engine.hasParked();
             commit();
-            return new RemoteResult(Collections.emptySortedMap(), taken.touched(), taken.parked(),
-                    hasParked, null, null);
+            return RemoteResult.of(Collections.emptySortedMap(), taken, hasParked);
         });
     }
 
@@ -435,7 +433,7 @@ public final class Replica implements AutoCloseable {
 
     private void tell(Engine.Taken taken) {
         if (feed != null) {
-            feed.touch(taken.touched());
+            taken.touched().forEachPart(feed::touch);
         }
     }
 

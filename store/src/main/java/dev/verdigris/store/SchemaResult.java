@@ -14,8 +14,8 @@ public record SchemaResult(SchemaChange.Outcome outcome, @Nullable Commit commit
         RemoteResult unparked) {
     static final SchemaResult NOTHING = new SchemaResult(
             SchemaChange.Outcome.of(List.of(), List.of()), null, new RemoteResult(
-                    Collections.emptySortedMap(), List.of(), List.of(), false, null,
-                    null));
+                    Collections.emptySortedMap(), RemoteResult.Touched.NOTHING, List.of(), false,
+                    null, null));
 
     /// The tables that changed.
     public List<String> changed() {

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /// Keys of one table that a transaction has touched, in the order of the touches; or all of them.
 ///
-/// Bytes and positions in two arrays, as a bulk load touches millions.
+/// Bytes and positions in two arrays, as there may be many.
 public final class TouchedKeys {
     private static final int FIRST_BYTES = 64;
 

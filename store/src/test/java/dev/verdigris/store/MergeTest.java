@@ -324,13 +324,13 @@ class MergeTest {
         assertThat(result.parked()).allSatisfy(
                 parked -> assertThat(parked.reason()).contains("no b"));
         assertThat(rows(two, "SELECT id FROM t UNION SELECT id FROM u")).isEqualTo("1 4 6");
-        assertThat(result.touched()).hasSize(3);
+        assertThat(result.touched().rows()).isEqualTo(3);
         assertThat(two.books()).isEqualTo(one.books());
 
         write(two, "DROP TRIGGER refuses");
         SchemaResult schema = two.applySchema(
                 List.of(SCHEMA, "CREATE TABLE u(id INTEGER PRIMARY KEY NOT NULL, n)"));
-        assertThat(schema.unparked().touched()).hasSize(3);
+        assertThat(schema.unparked().touched().rows()).isEqualTo(3);
         assertThat(two.digest()).isEqualTo(one.digest());
     }
 

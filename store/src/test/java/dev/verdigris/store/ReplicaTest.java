@@ -395,7 +395,7 @@ class ReplicaTest {
 
         RemoteResult result = two.apply(all(one));
         assertThat(result.parked()).isEmpty();
-        assertThat(result.touched()).as("of what clients can see").hasSize(2);
+        assertThat(result.touched().rows()).as("of what clients can see").isEqualTo(2);
         assertThat(rows(two, "SELECT * FROM t")).as("what is known is there").isEqualTo(
                 "1,x,1 2,y,2");
         assertThat(two.books()).isEqualTo(one.books());

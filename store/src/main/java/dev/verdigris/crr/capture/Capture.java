@@ -36,6 +36,11 @@ import org.jspecify.annotations.Nullable;
 /// Between two of these calls within one trigger nothing else can run, so what the first finds out
 /// is left here for the second.
 public final class Capture {
+    /// Memory for what one transaction has touched: nearly all that the serial collector has for
+    /// old objects. At the limit its statement fails.
+    private static final long NOTES_BYTES_MAX =
+            Math.min(Runtime.getRuntime().maxMemory() / 8 * 5, Integer.MAX_VALUE);
+
     /// Arguments that a call may have: an id and a key, or the change masks of the widest table.
     private static final int ANY = -1;
     private static final long NO_TABLE = -1;
@@ -232,6 +237,11 @@ public final class Capture {
         key.pack(arguments, firstKey, keys);
         if (key.length() > WireFormat.KEY_BYTES_MAX) {
             result.setError("a primary key has at most " + WireFormat.KEY_BYTES_MAX + " bytes");
+            return -1;
+        }
+        if (touched.bytesToAdd(key.length()) + pending.sizeBytes() > NOTES_BYTES_MAX) {
+            result.setError("the transaction changes more rows than this node's heap allows ("
+                    + touched.count() + "): make several of it");
             return -1;
         }
         return touched.add((int) arguments.longAt(0), key.bytes(), key.length());

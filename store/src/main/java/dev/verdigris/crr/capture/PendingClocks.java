@@ -17,6 +17,7 @@ final class PendingClocks {
     }
 
     private static final long[] NONE = {};
+    private static final int STRETCH_BYTES = 48;
 
     /// The same deed done to rows that were touched for the first time one after the other.
     static final class Stretch {
@@ -50,6 +51,11 @@ final class PendingClocks {
 
     List<Stretch> stretches() {
         return stretches;
+    }
+
+    /// What it takes of memory, about.
+    long sizeBytes() {
+        return (long) STRETCH_BYTES * stretches.size();
     }
 
     void clear() {

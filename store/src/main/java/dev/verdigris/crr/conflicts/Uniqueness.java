@@ -13,7 +13,6 @@ import dev.verdigris.crr.tables.UniqueKey.Choice;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.model.PackedKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -68,7 +67,7 @@ public final class Uniqueness implements Promise {
         return settle(due(touched.count(), row -> {
             ReplicatedTable table = tables.find(row.table());
             return table != null && touched.contains(table.id(), row.key().bytes());
-        }, () -> rows(touched)), () -> rows(touched));
+        }, () -> touched.asRowKeys(tables)), () -> touched.asRowKeys(tables));
     }
 
     /// Looks at all conflicts of a table, after its rows were written anew.
@@ -131,16 +130,6 @@ public final class Uniqueness implements Promise {
             }
         }
         settle(table);
-    }
-
-    private List<RowKey> rows(TouchedRows touched) {
-        var rows = new ArrayList<RowKey>(touched.count());
-        for (int row = 0; row < touched.count(); row++) {
-            rows.add(new RowKey(tables.byId(touched.table(row)).name(), new PackedKey(
-                    Arrays.copyOfRange(
-                            touched.keyBytes(), touched.keyStart(row), touched.keyEnd(row)))));
-        }
-        return rows;
     }
 
     /// The conflicts that touched rows have, or that wait for one. Found from the shorter side.

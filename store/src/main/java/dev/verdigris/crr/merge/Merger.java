@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Merges what one remote transaction wrote, row by row.
+/// Merges what one remote transaction wrote, or a slice of it, row by row.
 ///
 /// First every name and key is looked up, so that a version this schema does not fit is refused
 /// before anything is written.
@@ -121,7 +121,7 @@ public final class Merger {
             }
             Change first = changes.get(from);
             int to = from + 1;
-            while (to < changes.size() && isSameRow(first, changes.get(to))) {
+            while (to < changes.size() && first.isOfSameRow(changes.get(to))) {
                 to++;
             }
             if (written || rows.merge(site, version, changes, columnOf, from, to)) {
@@ -137,9 +137,5 @@ public final class Merger {
             to++;
         }
         return to;
-    }
-
-    private static boolean isSameRow(Change a, Change b) {
-        return a.table().equals(b.table()) && a.key().equals(b.key());
     }
 }

@@ -4,12 +4,12 @@ import dev.verdigris.book.BookDraft;
 import dev.verdigris.book.Placement;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.ChunkBuffer;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.VersionLog;
+import dev.verdigris.crr.versions.WholeVersion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -48,20 +48,19 @@ public final class RemoteWrites {
 
     /// What an attempt at a batch has done so far.
     ///
-    /// @param touched the rows of which something changed, by each version that did it
     /// @param parked the versions that could not be merged
-    public record Effects(Caution caution, List<RowKey> touched, List<ParkedVersion> parked) {
-        public Effects(Caution caution) {
-            this(caution, new ArrayList<>(), new ArrayList<>());
-        }
+    public record Effects(Caution caution, MergedRows touched, List<ParkedVersion> parked) {}
+
+    /// Begins an attempt.
+    public Effects begin(Caution caution) {
+        return new Effects(caution, new MergedRows(log, tables), new ArrayList<>());
     }
 
     public void take(BookDraft draft, Changeset changeset, Effects effects) throws AttemptFailed {
         switch (draft.place(changeset)) {
             case Placement.AlreadyHeld() -> { }
             case Placement.Merge merge -> {
-                long site = sites.ordinal(merge.actor());
-                if (settle(site, merge.whole(), merge.supersedesBuffered(), effects)) {
+                if (whole(merge.whole(), merge.supersedesBuffered(), effects)) {
                     draft.stored(merge);
                 }
             }
@@ -84,51 +83,67 @@ public final class RemoteWrites {
         }
     }
 
+    /// @param buffered whether pieces of it wait, which it makes superfluous
+    /// @return false if the version is not taken in; nothing has changed then
+    private boolean whole(Changeset.Full whole, boolean buffered, Effects effects)
+            throws AttemptFailed {
+        long site = sites.ordinal(whole.actor());
+        Outcome outcome = settle(site, WholeVersion.of(whole), effects);
+        if (buffered && outcome != Outcome.LEFT) {
+            buffer.drop(site, whole.version());
+        }
+        if (outcome == Outcome.PARKED) {
+            Chunks.split(whole).forEach(chunk -> buffer.add(site, chunk));
+        }
+        return outcome != Outcome.LEFT;
+    }
+
     /// @return false if the version is not taken in; then its other pieces go on waiting
     private boolean complete(Changeset.Full lastPiece, Effects effects) throws AttemptFailed {
         ActorId actor = lastPiece.actor();
         long site = sites.ordinal(actor);
-        List<Changeset.Full> chunks =
-                new ArrayList<>(buffer.chunks(site, actor, lastPiece.version()));
-        chunks.add(lastPiece);
-        return settle(site, Chunks.join(chunks), true, effects);
+        Outcome outcome = settle(site,
+                WholeVersion.of(buffer, site, actor, lastPiece.version(), List.of(lastPiece)),
+                effects);
+        switch (outcome) {
+            case MERGED -> buffer.drop(site, lastPiece.version());
+            case PARKED -> buffer.add(site, lastPiece);
+            case LEFT -> { }
+        }
+        return outcome != Outcome.LEFT;
     }
 
-    /// Merges or parks a whole version.
-    ///
-    /// @param buffered whether pieces of it wait, which it makes superfluous
-    /// @return false if it is neither merged nor parked; nothing has changed then
-    private boolean settle(long site, Changeset.Full whole, boolean buffered, Effects effects)
-            throws AttemptFailed {
-        String reason = effects.caution().reasonToPark(whole.actor(), whole.version());
+    private enum Outcome {
+        MERGED,
+        /// The caller sees to it that the buffer has all of it.
+        PARKED,
+        /// Nothing has changed: it cannot be merged, and too many are parked.
+        LEFT
+    }
+
+    private Outcome settle(long site, WholeVersion whole, Effects effects) throws AttemptFailed {
+        String reason = effects.caution().reasonToPark(whole.actor(), whole.number());
         if (reason == null) {
             reason = merge(site, whole, effects);
         }
-        if (reason != null && buffer.parkedCount() >= PARKED_MAX) {
-            effects.parked().add(
-                    new ParkedVersion(whole.actor(), whole.version(), reason, false));
-            return false;
+        if (reason == null) {
+            return Outcome.MERGED;
         }
-        if (buffered) {
-            buffer.drop(site, whole.version());
+        boolean hasRoom = buffer.parkedCount() < PARKED_MAX;
+        effects.parked().add(new ParkedVersion(whole.actor(), whole.number(), reason, hasRoom));
+        if (!hasRoom) {
+            return Outcome.LEFT;
         }
-        if (reason != null) {
-            for (Changeset.Full chunk : Chunks.split(whole)) {
-                buffer.add(site, chunk);
-            }
-            buffer.park(site, whole.version(), reason);
-            effects.parked().add(new ParkedVersion(whole.actor(), whole.version(), reason, true));
-        }
-        return true;
+        buffer.park(site, whole.number(), reason);
+        return Outcome.PARKED;
     }
 
     /// @return why it could not be merged, with nothing of it written; null if it was
-    private @Nullable String merge(long site, Changeset.Full whole, Effects effects)
+    private @Nullable String merge(long site, WholeVersion whole, Effects effects)
             throws AttemptFailed {
         boolean savepoint = effects.caution().hasSavepoints();
-        int touchedBefore = effects.touched().size();
         try {
-            resolve(whole.changes());
+            resolve(whole.slices());
         } catch (Unmergeable e) {
             return e.reason();
         }
@@ -136,26 +151,45 @@ public final class RemoteWrites {
             sql.control("SAVEPOINT vg_version");
         }
         try {
-            VersionLog.RemoteVersion entries = log.remote(site, whole);
-            merger.merge(site, whole.version().value(), whole.changes(), (table, row) -> {
-                list(table, row, entries);
-                if (table.isPresent()) {
-                    effects.touched().add(new RowKey(table.name(), row.getFirst().key()));
-                }
-            });
-            entries.end();
+            write(site, whole, effects.touched());
             if (savepoint) {
                 sql.connection().requireReferences();
             }
         } catch (RuntimeException e) {
             undo(whole, e, savepoint);
-            effects.touched().subList(touchedBefore, effects.touched().size()).clear();
+            effects.touched().dropVersion();
             return reason(e);
         }
         if (savepoint) {
             sql.control("RELEASE vg_version");
         }
+        effects.touched().keepVersion(site, whole.number().value());
         return null;
+    }
+
+    private void write(long site, WholeVersion whole, MergedRows touched) {
+        VersionLog.RemoteVersion entries = log.remote(site, whole);
+        for (List<Change> slice : whole.slices()) {
+            if (!whole.isOneSlice()) {
+                resolveAgain(slice);
+            }
+            merger.merge(site, whole.number().value(), slice, (table, row) -> {
+                list(table, row, entries);
+                if (table.isPresent()) {
+                    touched.add(table, row.getFirst().key());
+                }
+            });
+        }
+        entries.end();
+    }
+
+    /// The merger knows only the slice that it has resolved last.
+    private void resolveAgain(List<Change> slice) {
+        try {
+            merger.resolve(slice);
+        } catch (Unmergeable e) {
+            throw new IllegalStateException("resolved before: " + e.reason(), e);
+        }
     }
 
     /// Lists a row at its position; at each of them if it has several, as in a version taken over
@@ -178,9 +212,11 @@ public final class RemoteWrites {
     /// Looks up the names that changes use, and learns those never heard of.
     ///
     /// @throws Unmergeable with nothing written
-    private void resolve(List<Change> changes) throws Unmergeable {
+    private void resolve(Iterable<List<Change>> slices) throws Unmergeable {
         try {
-            merger.resolve(changes);
+            for (List<Change> slice : slices) {
+                merger.resolve(slice);
+            }
             return;
         } catch (Unmergeable e) {
             if (!e.namesStranger()) {
@@ -189,9 +225,9 @@ public final class RemoteWrites {
         }
         sql.control("SAVEPOINT vg_names");
         try {
-            absence.learn(changes);
-            merger.forget();
-            merger.resolve(changes);
+            for (List<Change> slice : slices) {
+                learn(slice);
+            }
         } catch (Unmergeable e) {
             sql.control("ROLLBACK TO vg_names");
             tables.refresh();
@@ -199,6 +235,19 @@ public final class RemoteWrites {
             throw e;
         } finally {
             sql.control("RELEASE vg_names");
+        }
+    }
+
+    private void learn(List<Change> slice) throws Unmergeable {
+        try {
+            merger.resolve(slice);
+        } catch (Unmergeable e) {
+            if (!e.namesStranger()) {
+                throw e;
+            }
+            absence.learn(slice);
+            merger.forget();
+            merger.resolve(slice);
         }
     }
 
@@ -214,7 +263,7 @@ public final class RemoteWrites {
     ///
     /// What is wrong with the database or the moment is the batch's to bear and is thrown on. What
     /// nobody foresaw is the version's: it would do so each time it came, to all that came with it.
-    private void undo(Changeset.Full whole, RuntimeException thrown, boolean savepoint)
+    private void undo(WholeVersion whole, RuntimeException thrown, boolean savepoint)
             throws AttemptFailed {
         if (thrown instanceof SqliteException failure
                 && (failure.isFatal() || failure.isBusy() || failure.isInterrupted())) {
@@ -222,7 +271,7 @@ public final class RemoteWrites {
         }
         boolean ended = !sql.connection().inTransaction();
         if (ended || !savepoint) {
-            throw new AttemptFailed(whole.actor(), whole.version(), reason(thrown), ended);
+            throw new AttemptFailed(whole.actor(), whole.number(), reason(thrown), ended);
         }
         sql.control("ROLLBACK TO vg_version");
         sql.control("RELEASE vg_version");
@@ -232,10 +281,13 @@ public final class RemoteWrites {
     /// Tries the parked versions again, as the schema has changed.
     public void retryParked(Effects effects) throws AttemptFailed {
         for (ChunkBuffer.Parked parked : buffer.parked()) {
-            ActorId actor = sites.actor(parked.site());
-            List<Changeset.Full> chunks = buffer.chunks(parked.site(), actor, parked.version());
-            buffer.unpark(parked.site(), parked.version());
-            settle(parked.site(), Chunks.join(chunks), false, effects);
+            long site = parked.site();
+            var whole =
+                    WholeVersion.of(buffer, site, sites.actor(site), parked.version(), List.of());
+            buffer.unpark(site, parked.version()); // so that there is room for it
+            if (settle(site, whole, effects) == Outcome.MERGED) {
+                buffer.drop(site, parked.version());
+            }
         }
     }
 }

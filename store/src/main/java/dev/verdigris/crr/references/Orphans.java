@@ -21,7 +21,6 @@ import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -43,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 /// the reference, and if it is away by [any other][#due]. So it matters neither who does it nor how
 /// often.
 public final class Orphans implements Promise {
+    /// Of a local transaction, for whose keys memory is kept while their children are looked for.
+    private static final int ROWS_AT_ONCE = 50_000;
+
     /// Of those that wait for somebody else, how many are looked at together.
     private static final int LOOKS_MAX = 1_000;
 
@@ -90,13 +92,10 @@ public final class Orphans implements Promise {
     @Override
     public List<RowKey> written(long version, TouchedRows touched) {
         if (!references.isEmpty() && (!sql.enforcesReferences() || isAnyListed())) {
-            var rows = new LinkedHashSet<RowKey>();
-            for (int row = 0; row < touched.count(); row++) {
-                rows.add(new RowKey(tables.byId(touched.table(row)).name(),
-                        new PackedKey(Arrays.copyOfRange(touched.keyBytes(), touched.keyStart(row),
-                                touched.keyEnd(row)))));
+            List<RowKey> rows = touched.asRowKeys(tables);
+            for (int from = 0; from < rows.size(); from += ROWS_AT_ONCE) {
+                look(rows.subList(from, Math.min(rows.size(), from + ROWS_AT_ONCE)));
             }
-            look(rows);
         }
         return List.of();
     }

@@ -1,6 +1,9 @@
 package dev.verdigris.crr.tables;
 
+import dev.verdigris.model.PackedKey;
+import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.List;
 
 /// The rows a transaction has touched, each once, in the order of their first touch.
 ///
@@ -40,6 +43,32 @@ public final class TouchedRows {
     /// All keys on end.
     public byte[] keyBytes() {
         return keys;
+    }
+
+    /// The most memory that is needed while a key is added: an array that grows is there twice.
+    public long bytesToAdd(int keyLength) {
+        long numbers = 2L * ends.length + slots.length;
+        numbers += count == ends.length ? 2L * count : 0;
+        numbers += (count + 1 - rising) * 2 > slots.length ? 2L * slots.length : 0;
+        boolean isFull = keys.length - keyStart(count) < keyLength;
+        return Integer.BYTES * numbers + keys.length + (isFull ? grown(keys.length) : 0L);
+    }
+
+    /// The rows that are here now, each made when it is asked for.
+    public List<RowKey> asRowKeys(Tables known) {
+        int size = count;
+        return new AbstractList<>() {
+            @Override
+            public RowKey get(int row) {
+                return new RowKey(known.byId(table(row)).name(),
+                        new PackedKey(Arrays.copyOfRange(keys, keyStart(row), keyEnd(row))));
+            }
+
+            @Override
+            public int size() {
+                return size;
+            }
+        };
     }
 
     public void clear() {
@@ -152,16 +181,20 @@ public final class TouchedRows {
     private void append(int table, byte[] key, int length) {
         int start = count == 0 ? 0 : ends[count - 1];
         if (keys.length - start < length) {
-            keys = Arrays.copyOf(keys, Math.max(keys.length * 2, Math.addExact(start, length)));
+            keys = Arrays.copyOf(keys, Math.max(grown(keys.length), Math.addExact(start, length)));
         }
         if (count == ends.length) {
-            ends = Arrays.copyOf(ends, count * 2);
-            tables = Arrays.copyOf(tables, count * 2);
+            ends = Arrays.copyOf(ends, grown(count));
+            tables = Arrays.copyOf(tables, grown(count));
         }
         System.arraycopy(key, 0, keys, start, length);
         ends[count] = start + length;
         tables[count] = table;
         count++;
+    }
+
+    private static int grown(int length) {
+        return length + length / 2;
     }
 
     /// Fills the empty slots.

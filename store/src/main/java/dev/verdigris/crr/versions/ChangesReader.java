@@ -119,10 +119,14 @@ public final class ChangesReader {
             try (VersionLog.Reading logged = log.open(site, version, fromSeq)) {
                 if (logged == null) {
                     cleared = cleared.minus(version, version);
-                    List<Changeset.Full> buffered =
-                            buffer.chunks(site, actor, new DbVersion(version));
-                    buffered.forEach(sink::accept);
-                    bytes += sizeOf(buffered);
+                    ChunkBuffer.Page buffered = buffer.page(site, actor, new DbVersion(version),
+                            ChunkBuffer.ALL, new Seq(fromSeq), PIECE_BYTES);
+                    buffered.chunks().forEach(sink::accept);
+                    bytes += sizeOf(buffered.chunks());
+                    if (buffered.next() != null) {
+                        next = new Cursor(version, buffered.next().value());
+                        bytes = PIECE_BYTES;
+                    }
                 } else {
                     VersionLog.Header header = logged.header();
                     var builder = new ChunkBuilder(
@@ -210,18 +214,15 @@ public final class ChangesReader {
         DbVersion version = need.version();
         VersionLog.Header header = log.header(site, version.value());
         if (!book.holds(version) || header == null) {
-            boolean buffered = false;
-            for (Changeset.Full chunk : buffer.chunks(site, need.actor(), version)) {
-                buffered = true;
-                if (need.seqs().intersects(
-                        chunk.seqs().first().value(), chunk.seqs().last().value())) {
-                    sink.accept(chunk);
-                }
-            }
-            if (!buffered && book.holds(version)) {
+            ChunkBuffer.Page buffered = buffer.page(
+                    site, need.actor(), version, need.seqs(), new Seq(from.seq()), PIECE_BYTES);
+            buffered.chunks().forEach(sink::accept);
+            if (book.holds(version) && buffered.chunks().isEmpty()
+                    && buffer.lastSeq(site, version) == null) {
                 sink.accept(new Changeset.Cleared(need.actor(), VersionRange.single(version)));
             }
-            return null;
+            return buffered.next() == null
+                    ? null : new Cursor(version.value(), buffered.next().value());
         }
         int bytes = 0;
         RangeSet asked = need.seqs().intersect(RangeSet.of(SeqRange.upTo(header.last())));

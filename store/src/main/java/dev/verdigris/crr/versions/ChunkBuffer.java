@@ -6,6 +6,7 @@ import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
@@ -16,10 +17,14 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Chunks of versions that are not merged: those of which more is missing, and those that are
 /// parked.
 public final class ChunkBuffer {
+    /// All positions that a version may have.
+    static final RangeSet ALL = RangeSet.of(0, Long.MAX_VALUE - 1);
+
     private final EngineSql sql;
 
     public ChunkBuffer(EngineSql sql) {
@@ -35,20 +40,49 @@ public final class ChunkBuffer {
                 .bindBlob(7, ChangesetCodec.encode(chunk.changes())).run();
     }
 
-    /// What is here of a version, by first position.
-    public List<Changeset.Full> chunks(long site, ActorId actor, DbVersion version) {
+    /// Some chunks of a version, by first position.
+    ///
+    /// @param next where the first chunk of the next page begins; null if there is none
+    record Page(List<Changeset.Full> chunks, @Nullable Seq next) {}
+
+    /// The chunks that begin at `from` or later and have any of the wanted positions.
+    ///
+    /// @param bytesMax as they are stored; the page ends with the chunks that reach it
+    Page page(long site, ActorId actor, DbVersion version, RangeSet wanted, Seq from,
+            int bytesMax) {
         Statement rows = sql.get("SELECT first_seq, last_seq, last_of_version, ts, changes "
-                + "FROM __vg_buffer WHERE site = ?1 AND version = ?2 ORDER BY first_seq, last_seq");
-        rows.bindLong(1, site).bindLong(2, version.value());
+                + "FROM __vg_buffer WHERE site = ?1 AND version = ?2 AND first_seq >= ?3 "
+                + "ORDER BY first_seq, last_seq");
+        rows.bindLong(1, site).bindLong(2, version.value()).bindLong(3, from.value());
         var chunks = new ArrayList<Changeset.Full>();
-        while (rows.step()) {
-            chunks.add(new Changeset.Full(actor, version,
-                    decode(Objects.requireNonNull(rows.columnBlob(4))),
-                    SeqRange.of(rows.columnLong(0), rows.columnLong(1)),
-                    new Seq(rows.columnLong(2)), new Timestamp(rows.columnLong(3))));
+        long bytes = 0;
+        try {
+            while (rows.step()) {
+                SeqRange seqs = SeqRange.of(rows.columnLong(0), rows.columnLong(1));
+                if (bytes >= bytesMax && seqs.first().isAfter(chunks.getLast().seqs().first())) {
+                    return new Page(chunks, seqs.first());
+                }
+                if (wanted.intersects(seqs.first().value(), seqs.last().value())) {
+                    byte[] stored = Objects.requireNonNull(rows.columnBlob(4));
+                    chunks.add(new Changeset.Full(actor, version, decode(stored), seqs,
+                            new Seq(rows.columnLong(2)), new Timestamp(rows.columnLong(3))));
+                    bytes += stored.length;
+                }
+            }
+        } finally {
+            rows.reset();
         }
-        rows.reset();
-        return chunks;
+        return new Page(chunks, null);
+    }
+
+    /// The lowest last position that the chunks of a version name; null if none is here.
+    @Nullable Seq lastSeq(long site, DbVersion version) {
+        Statement row = sql.get("SELECT ifnull(min(last_of_version), -1) FROM __vg_buffer "
+                + "WHERE site = ?1 AND version = ?2");
+        row.bindLong(1, site).bindLong(2, version.value()).step();
+        long last = row.columnLong(0);
+        row.reset();
+        return last < 0 ? null : new Seq(last);
     }
 
     private static List<Change> decode(byte[] stored) {
@@ -71,10 +105,10 @@ public final class ChunkBuffer {
                 .bindLong(2, version.value()).bindText(3, reason).run();
     }
 
+    /// Its chunks stay.
     public void unpark(long site, DbVersion version) {
         sql.get("DELETE FROM __vg_parked WHERE site = ?1 AND version = ?2")
                 .bindLong(1, site).bindLong(2, version.value()).run();
-        drop(site, version);
     }
 
     public long parkedCount() {

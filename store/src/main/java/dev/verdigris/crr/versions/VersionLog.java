@@ -4,7 +4,6 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.tables.Varints;
-import dev.verdigris.model.Changeset;
 import dev.verdigris.model.InvariantViolation;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
@@ -141,9 +140,8 @@ public final class VersionLog {
     }
 
     /// Begins a remote version. One at a time, and nothing else is written meanwhile.
-    public RemoteVersion remote(long site, Changeset.Full whole) {
-        return new RemoteVersion(
-                site, whole.version().value(), whole.timestamp(), whole.lastSeq());
+    public RemoteVersion remote(long site, WholeVersion whole) {
+        return new RemoteVersion(site, whole.number().value(), whole.timestamp(), whole.lastSeq());
     }
 
     private void begin(long seq) {
@@ -202,9 +200,18 @@ public final class VersionLog {
         return new Growth(bytesWritten.get(), bytesOverwriting.get());
     }
 
+    /// Shows the rows of a version from a position on.
+    public void visit(long site, long version, Seq from, EntryVisitor visitor) {
+        try (Reading logged = open(site, version, from.value())) {
+            if (logged != null) {
+                logged.visit(visitor);
+            }
+        }
+    }
+
     /// Takes the rows of a version, in order, for as long as it wants.
     @FunctionalInterface
-    interface EntryVisitor {
+    public interface EntryVisitor {
         /// @return false to be shown no more
         boolean visit(Entry entry);
     }
