@@ -29,6 +29,8 @@ final class Inbox {
     static final int INPUTS_IN_A_ROW_MAX = 16;
     /// Commits in one input. So many wake the loop also if it would rather look by itself.
     static final int COMMITS_TOGETHER_MAX = 256;
+    /// Of own chunks that were read back. At the limit their reader waits.
+    static final long PRODUCED_BYTES_MAX = 4 << 20;
 
     /// Something for the loop to do: an input for the node, or a question to it.
     sealed interface Item {
@@ -39,6 +41,7 @@ final class Inbox {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition taken = lock.newCondition();
+    private final Condition producedTaken = lock.newCondition();
     private final ArrayDeque<Item> inputs = new ArrayDeque<>();
     private final ArrayDeque<Item> messages = new ArrayDeque<>();
     /// Commits that others may still join; they stand behind all inputs.
@@ -47,6 +50,7 @@ final class Inbox {
     private @Nullable ActorBook afterThem;
     /// In all inputs together.
     private int changesWaiting;
+    private long producedBytes;
     /// Whether the loop looks for commits by itself.
     private boolean gathers;
     /// Whether the loop has something to do as soon as a batch is applied.
@@ -62,6 +66,21 @@ final class Inbox {
     /// @return false if the inbox is closed; nothing of it is in it
     boolean put(Item... items) throws InterruptedException {
         return add(true, items);
+    }
+
+    /// Adds a chunk of our own that was read back, as [#put].
+    void produced(Changeset.Full chunk) throws InterruptedException {
+        long bytes = chunk.estimatedBytes();
+        lock.lockInterruptibly();
+        try {
+            while (producedBytes >= PRODUCED_BYTES_MAX && !closed) {
+                producedTaken.await();
+            }
+            producedBytes += bytes;
+        } finally {
+            lock.unlock();
+        }
+        put(new Item.ForNode(new Input.Produced(chunk)));
     }
 
     /// Tells that a batch is applied, as [#put]. Unless something is missing or waits for that, the
@@ -185,6 +204,9 @@ final class Inbox {
             Item next = inputs.remove();
             if (next instanceof Item.ForNode(Input.Committed(_, var changes))) {
                 changesWaiting -= changes.size();
+            } else if (next instanceof Item.ForNode(Input.Produced(var chunk))) {
+                producedBytes -= chunk.estimatedBytes();
+                producedTaken.signal();
             }
             taken.signal();
             return next;
@@ -210,6 +232,7 @@ final class Inbox {
         try {
             closed = true;
             taken.signalAll();
+            producedTaken.signalAll();
             sleeper = takeWake();
         } finally {
             lock.unlock();

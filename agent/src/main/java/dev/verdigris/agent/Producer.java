@@ -2,7 +2,6 @@ package dev.verdigris.agent;
 
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
-import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Store;
 import java.lang.System.Logger.Level;
@@ -106,7 +105,7 @@ final class Producer {
             if (changeset instanceof Changeset.Full chunk
                     && (!job.onlyEnd() || chunk.seqs().last().equals(chunk.lastSeq()))) {
                 try {
-                    inbox.put(new Inbox.Item.ForNode(new Input.Produced(chunk)));
+                    inbox.produced(chunk);
                 } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                     throw new Stopped();

@@ -165,8 +165,9 @@ record Running(Parts parts, Failure failure, Store store, Loop loop, HttpServer 
     }
 
     static NodeConfig nodeConfig(Config config) {
-        return Transports.fitting(NodeConfig.DEFAULT.with(Forgetting.ofCluster(config.reaper())),
-                config.gossip());
+        NodeConfig node = QueueSizes.OF_PROCESS.fit(NodeConfig.DEFAULT);
+        return Transports.fitting(
+                node.with(Forgetting.ofCluster(config.reaper())), config.gossip());
     }
 
     private static FormerDatabases prepareDatabase(Config.Db config, DatabaseLock lock)

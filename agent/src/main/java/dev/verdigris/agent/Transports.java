@@ -36,8 +36,8 @@ final class Transports {
         InetSocketAddress external = config.externalAddr();
         return new TransportConfig(config.bindAddr(), client,
                 Objects.requireNonNullElse(config.maxMtu(), 0),
-                TransportTimes.DEFAULT.withIdle(config.idleTimeout()), TransportLimits.DEFAULT,
-                takesPacked(config),
+                TransportTimes.DEFAULT.withIdle(config.idleTimeout()),
+                QueueSizes.OF_PROCESS.fit(TransportLimits.DEFAULT), takesPacked(config),
                 external == null ? null : external.getAddress());
     }
 

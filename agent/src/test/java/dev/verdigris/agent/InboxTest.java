@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.model.ActorBook;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +88,27 @@ class InboxTest {
         await().atMost(Taken.SOON).until(() -> waiting.getState() == Thread.State.WAITING);
         take();
         waiting.join();
+    }
+
+    @Test
+    void whoReadsBackLargeRowsWaitsUntilTheyAreTaken() throws Exception {
+        var seqs = SeqRange.upTo(Seq.ZERO);
+        var cell = new Change("t", PackedKey.pack(List.of(new SqlValue.Int(1))), "a",
+                new SqlValue.Blob(new byte[(int) Inbox.PRODUCED_BYTES_MAX]), 1, 1, Seq.ZERO);
+        var large = new Changeset.Full(new ActorId(0, 1), new DbVersion(1), List.of(cell), seqs,
+                seqs.last(), new Timestamp(1));
+        inbox.produced(large);
+        var second = new FutureTask<>(() -> {
+            inbox.produced(version(2));
+            return true;
+        });
+        Thread waiting = Thread.ofPlatform().start(second);
+        await().atMost(Taken.SOON).until(() -> waiting.getState() == Thread.State.WAITING);
+
+        assertThat(take()).isEqualTo(item(new Input.Produced(large)));
+
+        assertThat(second.get()).isTrue();
+        assertThat(take()).isEqualTo(item(new Input.Produced(version(2))));
     }
 
     @Test

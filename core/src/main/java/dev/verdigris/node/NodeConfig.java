@@ -21,6 +21,10 @@ public record NodeConfig(SwimConfig swim, BroadcastConfig broadcast, IntakeConfi
         return new NodeConfig(swim, other, intake, sync, stability);
     }
 
+    public NodeConfig with(IntakeConfig other) {
+        return new NodeConfig(swim, broadcast, other, sync, stability);
+    }
+
     public NodeConfig with(StabilityConfig other) {
         return new NodeConfig(swim, broadcast, intake, sync, other);
     }

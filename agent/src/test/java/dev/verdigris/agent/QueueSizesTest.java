@@ -1,0 +1,33 @@
+package dev.verdigris.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.broadcast.BroadcastLimits;
+import dev.verdigris.net.TransportLimits;
+import dev.verdigris.node.NodeConfig;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class QueueSizesTest {
+    @ParameterizedTest
+    @ValueSource(longs = {128, 256, 512, 1_024})
+    void theQueuesOfANodeWithTwoPeersTakeLessThanAQuarterOfItsHeap(long heapMib) {
+        var sizes = new QueueSizes(heapMib << 20);
+        NodeConfig node = sizes.fit(NodeConfig.DEFAULT);
+        BroadcastLimits push = node.broadcast().limits();
+        long perPeer =
+                push.peerWaitingBytesMax() + sizes.fit(TransportLimits.DEFAULT).queuedUniBytes();
+
+        assertThat(push.pendingBytesMax() + push.keptBytesMax() + node.intake().waitingBytesMax()
+                + 2 * perPeer).isLessThan(sizes.heapBytes() / 4);
+    }
+
+    @Test
+    void aLargeHeapChangesNothing() {
+        var sizes = new QueueSizes(Long.MAX_VALUE);
+
+        assertThat(sizes.fit(NodeConfig.DEFAULT)).isEqualTo(NodeConfig.DEFAULT);
+        assertThat(sizes.fit(TransportLimits.DEFAULT)).isEqualTo(TransportLimits.DEFAULT);
+    }
+}
