@@ -39,7 +39,7 @@ public final class Capture {
     /// Memory for what one transaction has touched: nearly all that the serial collector has for
     /// old objects. At the limit its statement fails.
     private static final long NOTES_BYTES_MAX =
-            Math.min(Runtime.getRuntime().maxMemory() / 8 * 5, Integer.MAX_VALUE);
+            Math.min((Runtime.getRuntime().maxMemory() - (8 << 20)) / 8 * 5, Integer.MAX_VALUE);
 
     /// Arguments that a call may have: an id and a key, or the change masks of the widest table.
     private static final int ANY = -1;

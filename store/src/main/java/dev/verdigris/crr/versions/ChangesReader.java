@@ -157,10 +157,14 @@ public final class ChangesReader {
                 break;
             }
         }
+        tellCleared(actor, cleared, sink);
+        return next;
+    }
+
+    private static void tellCleared(ActorId actor, RangeSet cleared, ChunkSink sink) {
         for (RangeSet.Range range : cleared.ranges()) {
             sink.accept(new Changeset.Cleared(actor, VersionRange.of(range.first(), range.last())));
         }
-        return next;
     }
 
     /// The versions of a range that have a log or wait in the buffer, at most [#PIECE_VERSIONS].
