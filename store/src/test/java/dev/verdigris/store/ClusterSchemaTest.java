@@ -3,8 +3,6 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.check.CheckProgress;
-import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
@@ -39,11 +37,7 @@ class ClusterSchemaTest {
 
     @AfterEach
     void checkAndClose() {
-        for (Replica replica : replicas) {
-            assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
-                    .isEmpty();
-            replica.close();
-        }
+        Replicas.checkAndClose(replicas);
     }
 
     private static void run(Replica replica, String... statements) {

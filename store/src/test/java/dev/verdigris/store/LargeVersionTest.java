@@ -2,8 +2,6 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.crr.check.CheckProgress;
-import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
@@ -44,11 +42,7 @@ class LargeVersionTest {
 
     @AfterEach
     void close() {
-        for (Replica replica : opened) {
-            assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
-                    .isEmpty();
-            replica.close();
-        }
+        Replicas.checkAndClose(opened);
     }
 
     @Test

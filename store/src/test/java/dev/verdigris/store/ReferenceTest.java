@@ -56,11 +56,7 @@ class ReferenceTest {
 
     @AfterEach
     void close() {
-        for (Replica replica : opened) {
-            assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
-                    .isEmpty();
-            replica.close();
-        }
+        Replicas.checkAndClose(opened);
     }
 
     private static void write(Replica replica, String... statements) {

@@ -44,11 +44,7 @@ class UniqueTest {
 
     @AfterEach
     void checkAndClose() {
-        for (Replica replica : replicas) {
-            assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
-                    .isEmpty();
-            replica.close();
-        }
+        Replicas.checkAndClose(replicas);
     }
 
     private static void run(Replica replica, String... statements) {
