@@ -18,25 +18,25 @@
   </licenses>
 
   <modules>
-    <module>core</module>
-    <module>access</module>
-    <module>sqlite</module>
-    <module>sql</module>
-    <module>store</module>
-    <module>live</module>
-    <module>backup</module>
-    <module>http</module>
-    <module>postgres</module>
-    <module>net</module>
-    <module>metrics</module>
-    <module>client</module>
-    <module>templates</module>
-    <module>consul</module>
-    <module>agent</module>
+    <module>engine/core</module>
+    <module>server/access</module>
+    <module>engine/sqlite</module>
+    <module>engine/sql</module>
+    <module>engine/store</module>
+    <module>engine/live</module>
+    <module>server/backup</module>
+    <module>server/http</module>
+    <module>server/postgres</module>
+    <module>engine/net</module>
+    <module>server/metrics</module>
+    <module>clients/java</module>
+    <module>server/templates</module>
+    <module>server/consul</module>
+    <module>server/agent</module>
     <module>cli</module>
-    <module>sim</module>
-    <module>sim/clusters</module>
-    <module>bench</module>
+    <module>testing/sim</module>
+    <module>testing/sim/clusters</module>
+    <module>testing/bench</module>
   </modules>
 
   <properties>
@@ -394,8 +394,6 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- Has the process that `build/keep-javac-warm` started compile, if there is one. -->
-              <arg>-J--patch-module=jdk.compiler=${project.basedir}/../target/javac</arg>
               <!-- The optimising compiler would take longer than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -421,20 +419,6 @@
               <executable>${project.basedir}/build/find-jdk</executable>
               <arguments>
                 <argument>--for-maven</argument>
-                <argument>${java.home}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>keep-javac-warm</id>
-            <phase>validate</phase>
-            <inherited>false</inherited>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.basedir}/build/keep-javac-warm</executable>
-              <arguments>
                 <argument>${java.home}</argument>
               </arguments>
             </configuration>
@@ -551,7 +535,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${project.basedir}/../build/describe-jar</executable>
+                  <executable>${maven.multiModuleProjectDirectory}/build/describe-jar</executable>
                   <arguments>
                     <argument>${java.home}</argument>
                     <argument>${project.build.directory}/${project.build.finalName}.jar</argument>

@@ -1,7 +1,7 @@
 -- Asks a PostgreSQL 14 what its catalogs look like, and what in them is the same everywhere:
 --
 --     psql -XqAt -F '	' -P 'null=\N' -f build/postgres-facts.sql \
---         > postgres/src/main/resources/dev/verdigris/postgres/catalog/facts.tsv
+--         > server/postgres/src/main/resources/dev/verdigris/postgres/catalog/facts.tsv
 --
 -- A line that begins with = is a relation: its schema, name, number, kind, the places of its key,
 -- and its columns with their types, with a ? if they may be null. Its rows follow, with arrays as

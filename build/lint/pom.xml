@@ -232,7 +232,12 @@
             </goals>
             <configuration>
               <includes>
-                <include>*/src/main/java/**/*.java</include>
+                <include>engine/*/src/main/java/**/*.java</include>
+                <include>node/src/main/java/**/*.java</include>
+                <include>server/*/src/main/java/**/*.java</include>
+                <include>cli/src/main/java/**/*.java</include>
+                <include>clients/java/src/main/java/**/*.java</include>
+                <include>testing/*/src/main/java/**/*.java</include>
               </includes>
               <excludes>
                 <exclude>**/module-info.java</exclude>
@@ -250,7 +255,12 @@
             </goals>
             <configuration>
               <testIncludes>
-                <testInclude>*/src/test/java/**/*.java</testInclude>
+                <testInclude>engine/*/src/test/java/**/*.java</testInclude>
+                <testInclude>node/src/test/java/**/*.java</testInclude>
+                <testInclude>server/*/src/test/java/**/*.java</testInclude>
+                <testInclude>cli/src/test/java/**/*.java</testInclude>
+                <testInclude>clients/java/src/test/java/**/*.java</testInclude>
+                <testInclude>testing/*/src/test/java/**/*.java</testInclude>
               </testIncludes>
               <!-- All its errors, but of its 310 warnings, which take a third of the time of javac,
                    only those about what is unused, unclosed or forgotten. -->
