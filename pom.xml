@@ -37,6 +37,8 @@
     <module>testing/sim</module>
     <module>testing/sim/clusters</module>
     <module>testing/bench</module>
+    <module>testing/documentation</module>
+    <module>testing/architecture</module>
   </modules>
 
   <properties>

@@ -1,4 +1,4 @@
-package dev.verdigris.tidy;
+package dev.verdigris.architecture;
 
 import static java.lang.constant.ConstantDescs.CD_void;
 import static org.assertj.core.api.Assertions.assertThat;

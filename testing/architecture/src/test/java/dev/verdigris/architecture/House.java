@@ -1,4 +1,4 @@
-package dev.verdigris.tidy;
+package dev.verdigris.architecture;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package dev.verdigris.tidy;
+package dev.verdigris.architecture;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package dev.verdigris.docs;
+package dev.verdigris.documentation;
 
 import java.io.File;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.verdigris.tidy;
+package dev.verdigris.architecture;
 
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;

@@ -1,4 +1,4 @@
-package dev.verdigris.docs;
+package dev.verdigris.documentation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

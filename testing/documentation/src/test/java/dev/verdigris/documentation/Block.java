@@ -1,4 +1,4 @@
-package dev.verdigris.docs;
+package dev.verdigris.documentation;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
