@@ -2,12 +2,12 @@
 module dev.verdigris.core {
     requires static org.jspecify;
 
-    exports dev.verdigris.book;
+    exports dev.verdigris.versionvector;
     exports dev.verdigris.broadcast;
     exports dev.verdigris.crdt;
     exports dev.verdigris.intake;
     exports dev.verdigris.model;
-    exports dev.verdigris.node;
+    exports dev.verdigris.statemachine;
     exports dev.verdigris.protocol;
     exports dev.verdigris.stability;
     exports dev.verdigris.swim;

@@ -5,7 +5,7 @@ module dev.verdigris.store {
     requires dev.verdigris.sql;
     requires static org.jspecify;
 
-    exports dev.verdigris.adopt;
+    exports dev.verdigris.importer;
     exports dev.verdigris.crr;
     exports dev.verdigris.crr.capture;
     exports dev.verdigris.crr.check;

@@ -1,8 +1,8 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.adopt.CorrosionImport;
-import dev.verdigris.adopt.ImportRefused;
-import dev.verdigris.adopt.ImportReport;
+import dev.verdigris.importer.CorrosionImport;
+import dev.verdigris.importer.ImportRefused;
+import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
 import java.io.IOException;

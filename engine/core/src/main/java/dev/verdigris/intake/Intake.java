@@ -1,6 +1,6 @@
 package dev.verdigris.intake;
 
-import dev.verdigris.book.BookView;
+import dev.verdigris.versionvector.BookView;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Effect;

@@ -1,6 +1,6 @@
 package dev.verdigris.sync;
 
-import dev.verdigris.book.BookView;
+import dev.verdigris.versionvector.BookView;
 import dev.verdigris.model.ActorBook;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;

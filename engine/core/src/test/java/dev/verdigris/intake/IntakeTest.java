@@ -7,9 +7,9 @@ import static dev.verdigris.model.Samples.whole;
 import static dev.verdigris.protocol.Effect.GrantSync.costOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.book.Book;
-import dev.verdigris.book.BookView;
-import dev.verdigris.book.Placement;
+import dev.verdigris.versionvector.Book;
+import dev.verdigris.versionvector.BookView;
+import dev.verdigris.versionvector.Placement;
 import dev.verdigris.intake.Intake.Sighting;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;

@@ -4,7 +4,7 @@ import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.cleared;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.book.BookView;
+import dev.verdigris.versionvector.BookView;
 import dev.verdigris.model.ActorBook;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;

@@ -1,8 +1,8 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.book.Book;
-import dev.verdigris.book.BookDelta;
-import dev.verdigris.book.BookDraft;
+import dev.verdigris.versionvector.Book;
+import dev.verdigris.versionvector.BookDelta;
+import dev.verdigris.versionvector.BookDraft;
 import dev.verdigris.crr.capture.Capture;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.Promise;

@@ -1,6 +1,6 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.book.BookDelta;
+import dev.verdigris.versionvector.BookDelta;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.Stamp;
 import dev.verdigris.crr.merge.TableRows;

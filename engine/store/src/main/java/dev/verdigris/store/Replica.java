@@ -1,7 +1,7 @@
 package dev.verdigris.store;
 
-import dev.verdigris.book.Book;
-import dev.verdigris.book.BookDraft;
+import dev.verdigris.versionvector.Book;
+import dev.verdigris.versionvector.BookDraft;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.check.Digests;
 import dev.verdigris.crr.merge.AttemptFailed;

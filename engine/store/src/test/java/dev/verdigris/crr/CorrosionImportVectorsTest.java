@@ -2,10 +2,10 @@ package dev.verdigris.crr;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.adopt.CorrosionImport;
-import dev.verdigris.adopt.ImportProgress;
-import dev.verdigris.adopt.ImportRefused;
-import dev.verdigris.adopt.ImportReport;
+import dev.verdigris.importer.CorrosionImport;
+import dev.verdigris.importer.ImportProgress;
+import dev.verdigris.importer.ImportRefused;
+import dev.verdigris.importer.ImportReport;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.crr.versions.ViewFunctions;

@@ -1,7 +1,7 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.book.Book;
-import dev.verdigris.book.BookDraft;
+import dev.verdigris.versionvector.Book;
+import dev.verdigris.versionvector.BookDraft;
 import dev.verdigris.crr.merge.Absence;
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.Unmergeable;

@@ -10,7 +10,7 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Partial;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.node.Node;
+import dev.verdigris.statemachine.Node;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.store.RemoteResult;

@@ -11,7 +11,7 @@ import dev.verdigris.http.HttpServer;
 import dev.verdigris.logs.Logging;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.net.QuicTransport;
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Store;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.node.Node;
+import dev.verdigris.statemachine.Node;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.TimerKey;

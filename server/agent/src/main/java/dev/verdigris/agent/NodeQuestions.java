@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.node.Node;
-import dev.verdigris.node.Unreached;
+import dev.verdigris.statemachine.Node;
+import dev.verdigris.statemachine.Unreached;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.time.Moment;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import dev.verdigris.broadcast.BroadcastLimits;
 import dev.verdigris.intake.IntakeConfig;
 import dev.verdigris.net.TransportLimits;
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 
 /// Fits what may wait between nodes to a small heap, which the usual limits would fill. What is
 /// dropped sooner for it comes by sync.

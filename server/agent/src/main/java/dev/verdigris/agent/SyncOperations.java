@@ -5,7 +5,7 @@ import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.model.ActorBook;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.RangeSet;
-import dev.verdigris.node.Node;
+import dev.verdigris.statemachine.Node;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.store.Store;
 import dev.verdigris.sync.LagView;

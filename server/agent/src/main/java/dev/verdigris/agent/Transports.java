@@ -10,7 +10,7 @@ import dev.verdigris.net.TransportLimits;
 import dev.verdigris.net.TransportStart;
 import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 import dev.verdigris.wire.WireFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.http.Vitals;
-import dev.verdigris.node.Node;
-import dev.verdigris.node.NodeStats;
+import dev.verdigris.statemachine.Node;
+import dev.verdigris.statemachine.NodeStats;
 import dev.verdigris.store.Store;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.broadcast.BroadcastLimits;
 import dev.verdigris.net.TransportLimits;
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,8 +1,8 @@
 package dev.verdigris.backup;
 
-import dev.verdigris.adopt.CorrosionImport;
-import dev.verdigris.adopt.ImportRefused;
-import dev.verdigris.adopt.ImportReport;
+import dev.verdigris.importer.CorrosionImport;
+import dev.verdigris.importer.ImportRefused;
+import dev.verdigris.importer.ImportReport;
 import dev.verdigris.crr.check.Finding;
 import dev.verdigris.crr.tables.ForeignDatabase;
 import dev.verdigris.model.ActorId;

@@ -2,7 +2,7 @@ package dev.verdigris.metrics;
 
 import dev.verdigris.live.LiveInfo;
 import dev.verdigris.net.TransportStats;
-import dev.verdigris.node.NodeStats;
+import dev.verdigris.statemachine.NodeStats;
 import dev.verdigris.store.StoreStats;
 import dev.verdigris.sync.LagView;
 import java.time.Duration;

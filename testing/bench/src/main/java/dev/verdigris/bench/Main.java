@@ -1,6 +1,6 @@
 package dev.verdigris.bench;
 
-import dev.verdigris.bench.peers.Product;
+import dev.verdigris.bench.comparison.Product;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,10 +1,10 @@
 package dev.verdigris.bench;
 
-import dev.verdigris.bench.peers.OurProduct;
-import dev.verdigris.bench.peers.PeersBench;
-import dev.verdigris.bench.peers.PeersReport;
-import dev.verdigris.bench.peers.PeersSettings;
-import dev.verdigris.bench.peers.Product;
+import dev.verdigris.bench.comparison.OurProduct;
+import dev.verdigris.bench.comparison.PeersBench;
+import dev.verdigris.bench.comparison.PeersReport;
+import dev.verdigris.bench.comparison.PeersSettings;
+import dev.verdigris.bench.comparison.Product;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

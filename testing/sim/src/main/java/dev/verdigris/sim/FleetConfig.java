@@ -1,6 +1,6 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.network.Even;
 import dev.verdigris.sim.network.Globe;

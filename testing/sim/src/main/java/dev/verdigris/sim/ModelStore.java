@@ -1,8 +1,8 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.book.Book;
-import dev.verdigris.book.BookDraft;
-import dev.verdigris.book.Placement;
+import dev.verdigris.versionvector.Book;
+import dev.verdigris.versionvector.BookDraft;
+import dev.verdigris.versionvector.Placement;
 import dev.verdigris.crr.versions.ChunkSink;
 import dev.verdigris.model.ActorBook;
 import dev.verdigris.model.ActorId;

@@ -1,7 +1,7 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 import dev.verdigris.sim.network.Terrain;
 
 /// What a world is made of, besides its seed.

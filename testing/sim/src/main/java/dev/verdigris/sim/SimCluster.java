@@ -1,6 +1,6 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.fault.Chaos;

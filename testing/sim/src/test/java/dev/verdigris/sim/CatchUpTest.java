@@ -7,7 +7,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.network.Even;

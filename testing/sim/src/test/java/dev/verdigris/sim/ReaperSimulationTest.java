@@ -2,7 +2,7 @@ package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.node.NodeConfig;
+import dev.verdigris.statemachine.NodeConfig;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.stability.StabilityConfig;

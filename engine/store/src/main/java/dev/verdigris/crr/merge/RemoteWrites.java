@@ -1,7 +1,7 @@
 package dev.verdigris.crr.merge;
 
-import dev.verdigris.book.BookDraft;
-import dev.verdigris.book.Placement;
+import dev.verdigris.versionvector.BookDraft;
+import dev.verdigris.versionvector.Placement;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;

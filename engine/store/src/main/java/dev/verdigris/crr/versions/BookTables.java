@@ -1,6 +1,6 @@
 package dev.verdigris.crr.versions;
 
-import dev.verdigris.book.BookDelta;
+import dev.verdigris.versionvector.BookDelta;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.model.ActorBook;

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.engine;
 
-import dev.verdigris.book.BookView;
+import dev.verdigris.versionvector.BookView;
 import dev.verdigris.intake.Intake;
 import dev.verdigris.intake.IntakeConfig;
 import dev.verdigris.model.ActorBook;

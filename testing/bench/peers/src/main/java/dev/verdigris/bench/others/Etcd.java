@@ -1,9 +1,9 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.peers.Cluster;
-import dev.verdigris.bench.peers.NotInstalled;
-import dev.verdigris.bench.peers.Product;
-import dev.verdigris.bench.peers.Site;
+import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.NotInstalled;
+import dev.verdigris.bench.comparison.Product;
+import dev.verdigris.bench.comparison.Site;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

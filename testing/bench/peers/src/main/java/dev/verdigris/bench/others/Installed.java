@@ -1,7 +1,7 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.peers.NotInstalled;
-import dev.verdigris.bench.peers.Site;
+import dev.verdigris.bench.comparison.NotInstalled;
+import dev.verdigris.bench.comparison.Site;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

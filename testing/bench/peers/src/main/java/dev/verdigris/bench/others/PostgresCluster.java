@@ -1,9 +1,9 @@
 package dev.verdigris.bench.others;
 
-import dev.verdigris.bench.peers.Cluster;
-import dev.verdigris.bench.peers.ServerProcess;
-import dev.verdigris.bench.peers.Session;
-import dev.verdigris.bench.peers.Site;
+import dev.verdigris.bench.comparison.Cluster;
+import dev.verdigris.bench.comparison.ServerProcess;
+import dev.verdigris.bench.comparison.Session;
+import dev.verdigris.bench.comparison.Site;
 import dev.verdigris.bench.postgres.Programs;
 import dev.verdigris.cli.nodes.Waiting;
 import java.io.IOException;
