@@ -44,7 +44,7 @@ final class Commands {
             Map.entry("plumtree", PlumtreeCommand.class),
             Map.entry("help", HelpCommand.class),
             Map.entry("completion", CompletionCommand.class),
-            Map.entry("train-start", TrainStart.class)));
+            Map.entry("train-start", AotTrainingCommand.class)));
 
     /// They speak of the others.
     private static final Set<String> NEED_ALL = Set.of("help", "completion", "train-start");

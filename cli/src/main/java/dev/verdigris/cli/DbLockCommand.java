@@ -1,7 +1,7 @@
 package dev.verdigris.cli;
 
 import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.store.StillDatabase;
+import dev.verdigris.store.QuiescedDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ final class DbLockCommand implements Callable<Integer> {
         Path database = Main.target(spec).database();
         DatabaseFile.requireReadable(database, "--db-path");
         try (Interruption _ = Interruption.heeded(); // the program hears of it by itself
-                StillDatabase _ = StillDatabase.hold(database, WAIT)) {
+                QuiescedDatabase _ = QuiescedDatabase.hold(database, WAIT)) {
             return new ProcessBuilder(words()).inheritIO().start().waitFor();
         } catch (SqliteException | IllegalStateException e) {
             throw new CommandFailed("cannot lock " + database + ": " + e.getMessage());

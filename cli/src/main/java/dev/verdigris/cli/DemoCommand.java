@@ -71,7 +71,7 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private void explain(LocalCluster cluster, Table table) {
-        String program = Surroundings.launcher();
+        String program = CliEnvironment.launcher();
         String first = program + " -c " + cluster.nodes().getFirst().files().config();
         String last = program + " -c " + cluster.nodes().getLast().files().config();
         PrintWriter out = spec.commandLine().getOut();

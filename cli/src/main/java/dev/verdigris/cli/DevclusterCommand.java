@@ -1,6 +1,6 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.cli.devcluster.LinkWords;
+import dev.verdigris.cli.devcluster.LinkSpecParser;
 import dev.verdigris.cli.devcluster.Memory;
 import dev.verdigris.cli.devcluster.Playground;
 import dev.verdigris.cli.devcluster.RandomTopology;
@@ -100,7 +100,7 @@ final class DevclusterCommand implements Callable<Integer> {
         }
         boolean isColoured = Terminal.isStandardOutput() && System.getenv("NO_COLOR") == null;
         var screen = new Playground.Screen(out, spec.commandLine().getErr(),
-                Surroundings.launcher(), isColoured);
+                CliEnvironment.launcher(), isColoured);
         try (LocalCluster cluster = LocalCluster.open(
                         state == null ? null : ClusterFolder.lasting(state), topology,
                         schema == null ? null : schema.toAbsolutePath(), chance);
@@ -135,7 +135,7 @@ final class DevclusterCommand implements Callable<Integer> {
 
     private Link usual() {
         try {
-            return new Link(LinkWords.delay(latency), LinkWords.loss(loss));
+            return new Link(LinkSpecParser.delay(latency), LinkSpecParser.loss(loss));
         } catch (IllegalArgumentException wrong) {
             throw misused(String.valueOf(wrong.getMessage()));
         }

@@ -70,7 +70,7 @@ public final class Main extends CommandGroup {
     }
 
     private static int run(NodeStart node, PrintWriter out) {
-        var sqlite = SqliteAhead.begin();
+        var sqlite = SqlitePreloader.begin();
         System.getLogger(Main.class.getName()); // begins the log
         sqlite.mayLog();
         try {
@@ -109,7 +109,7 @@ public final class Main extends CommandGroup {
     /// What the options and the surroundings say about the node to talk to.
     static Target target(CommandSpec spec) {
         var main = (Main) spec.root().userObject();
-        return new Target(Surroundings.current(), main.config, main.apiAddress, main.databasePath,
+        return new Target(CliEnvironment.current(), main.config, main.apiAddress, main.databasePath,
                 main.adminPath);
     }
 

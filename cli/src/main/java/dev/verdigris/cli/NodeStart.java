@@ -46,7 +46,7 @@ record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String 
         }
         try {
             String api = given.get("--api-addr");
-            var target = new Target(Surroundings.current(), path(given.get("--config")),
+            var target = new Target(CliEnvironment.current(), path(given.get("--config")),
                     api == null ? null : ApiAddress.parse(api), path(given.get("--db-path")),
                     path(given.get("--admin-path")));
             return new NodeStart(

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// folder. Nothing is read before it is needed.
 ///
 /// @param configFile and all that follow: null if the option was not given
-record Target(Surroundings around, @Nullable Path configFile, @Nullable ApiAddress apiAddress,
+record Target(CliEnvironment around, @Nullable Path configFile, @Nullable ApiAddress apiAddress,
         @Nullable Path databasePath, @Nullable Path adminPath) {
     /// Name the node to talk to; a node that is started does not look at them.
     static final String API_VARIABLE = "VERDIGRIS_API_ADDR";

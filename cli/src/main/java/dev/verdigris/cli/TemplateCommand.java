@@ -111,7 +111,7 @@ final class TemplateCommand implements Callable<Integer> {
         for (String word : words) {
             Template template;
             try {
-                template = TemplateWord.parse(word);
+                template = TemplateSpecParser.parse(word);
             } catch (IllegalArgumentException wrong) {
                 throw new ParameterException(
                         spec.commandLine(), String.valueOf(wrong.getMessage()));

@@ -1,6 +1,6 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.Credentials;
@@ -38,7 +38,7 @@ final class TlsCommand extends CommandGroup {
     void renew(@Mixin Signing signing, @Option(names = "--out", paramLabel = "FOLDER",
             defaultValue = ".", description = "Where they are (the current folder).") Path folder)
             throws TlsException {
-        Authority authority = signing.authority();
+        CertificateAuthority authority = signing.authority();
         var destination = new Destination();
         destination.folder = folder;
         destination.force = true;
@@ -85,7 +85,7 @@ final class TlsCommand extends CommandGroup {
         @Command(name = "generate",
                 description = "Write ca_cert.pem for every node, and ca_key.pem for none of them.")
         void generate(@Mixin Destination destination) throws TlsException {
-            save(this, Authority.create(Instant.now()).credentials(), "ca", destination);
+            save(this, CertificateAuthority.create(Instant.now()).credentials(), "ca", destination);
         }
     }
 
@@ -119,7 +119,7 @@ final class TlsCommand extends CommandGroup {
                         + " certificates of a user in [[access.users]]. Without it, a node's.")
                 @Nullable String name,
                 @Mixin Signing signing, @Mixin Destination destination) throws TlsException {
-            Authority authority = signing.authority();
+            CertificateAuthority authority = signing.authority();
             save(this, name == null ? authority.issueClient(Instant.now())
                     : authority.issueClient(name, Instant.now()), "client", destination);
         }
@@ -141,11 +141,11 @@ final class TlsCommand extends CommandGroup {
 
         Signing() {}
 
-        Authority authority() throws TlsException {
+        CertificateAuthority authority() throws TlsException {
             if (days < 1) {
                 throw new CommandFailed("--days must be at least 1, not " + days);
             }
-            return Authority.load(certificate, key).issuingFor(Duration.ofDays(days));
+            return CertificateAuthority.load(certificate, key).issuingFor(Duration.ofDays(days));
         }
     }
 

@@ -243,13 +243,13 @@ class DevNodeTest {
     @Test
     void commandsInItsFolderFindTheNodeWhereverItListens(@TempDir Path other) throws IOException {
         Path absent = other.resolve("config.toml");
-        VerdigrisClient found = new Target(new Surroundings(absent, node.folder, Map.of()),
+        VerdigrisClient found = new Target(new CliEnvironment(absent, node.folder, Map.of()),
                 null, null, null, null).api();
         assertThat(found.transact(List.of(Statement.of("DELETE FROM watched WHERE id < 0")), null)
                 .rowsAffected()).containsExactly(0L);
 
         Files.createDirectory(other.resolve("verdigris-data"));
-        var stopped = new Target(new Surroundings(absent, other, Map.of()), null, null, null, null);
+        var stopped = new Target(new CliEnvironment(absent, other, Map.of()), null, null, null, null);
         assertThatThrownBy(stopped::api).as("and none that runs elsewhere")
                 .isInstanceOf(CommandFailed.class).hasMessageStartingWith("no node runs in this");
     }
@@ -285,7 +285,7 @@ class DevNodeTest {
     void aNodeWhoseGossipPortAnotherTakesMeanwhileGossipsElsewhere(@TempDir Path folder)
             throws IOException, AgentException, InterruptedException {
         String variable = "VERDIGRIS__GOSSIP__BIND_ADDR";
-        var around = new Surroundings(
+        var around = new CliEnvironment(
                 folder.resolve("config.toml"), folder, Map.of(variable, "127.0.0.1:0"));
         var start = new NodeStart(new Target(around, null, ApiAddress.parse("127.0.0.1:0"), null,
                 null), true, false, null);

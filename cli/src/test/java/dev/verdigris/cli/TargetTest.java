@@ -104,7 +104,7 @@ class TargetTest {
     @Test
     void theEnvironmentComesBehindTheOptionsAndBeforeTheConfiguration() throws IOException {
         Files.writeString(defaultConfig(), CONFIG);
-        var around = new Surroundings(defaultConfig(), folder, Map.of(
+        var around = new CliEnvironment(defaultConfig(), folder, Map.of(
                 "VERDIGRIS_API_ADDR", "127.0.0.1:7", "VERDIGRIS_ADMIN_PATH", "environment.sock"));
         var unnamed = new Target(around, null, null, null, null);
         assertThat(dialled(unnamed)).contains("http://127.0.0.1:7");
@@ -117,14 +117,14 @@ class TargetTest {
         assertThat(named.adminSocket()).isEqualTo(Path.of("option.sock"));
         var configured = new Target(around, defaultConfig(), null, null, null);
         assertThat(dialled(configured)).as("--config names a node").contains("http://127.0.0.1:3");
-        var wrong = new Target(new Surroundings(defaultConfig(), folder,
+        var wrong = new Target(new CliEnvironment(defaultConfig(), folder,
                 Map.of("VERDIGRIS_API_ADDR", "nonsense")), null, null, null, null);
         assertThatThrownBy(wrong::api).hasMessageStartingWith("VERDIGRIS_API_ADDR: 'nonsense'");
     }
 
     @Test
     void theTokenOfTheEnvironmentIsShownUnlessTheNamedConfigurationHasOne() throws IOException {
-        var around = new Surroundings(
+        var around = new CliEnvironment(
                 defaultConfig(), folder, Map.of("VERDIGRIS_API_TOKEN", "given"));
         var unnamed = new Target(around, null, null, null, null);
         var named = new Target(around, defaultConfig(), null, null, null);
@@ -157,8 +157,8 @@ class TargetTest {
         return folder.resolve("config.toml");
     }
 
-    private Surroundings around() {
-        return new Surroundings(defaultConfig(), folder, Map.of());
+    private CliEnvironment around() {
+        return new CliEnvironment(defaultConfig(), folder, Map.of());
     }
 
     private Target target(@Nullable Path config) {

@@ -104,7 +104,7 @@ public final class Playground implements AutoCloseable {
 
                 """.formatted(files.config().getFileName(), files.adminSocket().getFileName(),
                 files.log().getFileName(), files.database().getFileName(),
-                FirstSteps.writeAndRead(screen.program(), first.getFirst(), first.getLast(),
+                SampleStatement.writeAndRead(screen.program(), first.getFirst(), first.getLast(),
                         hasSchema, !topology.isDirect()),
                 screen.program(), pasted(files.config())));
         screen.out().print(text);

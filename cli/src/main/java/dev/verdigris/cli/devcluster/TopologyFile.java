@@ -80,7 +80,7 @@ public final class TopologyFile {
 
     private static @Nullable Link link(String words, String where, Link usual) {
         try {
-            return LinkWords.parse(words, usual);
+            return LinkSpecParser.parse(words, usual);
         } catch (IllegalArgumentException tooMuch) {
             throw new TopologyException(where + ": " + tooMuch.getMessage());
         }

@@ -8,7 +8,7 @@ import dev.verdigris.net.tls.Revocations.RevocationList;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
-import dev.verdigris.net.tls.Verdicts;
+import dev.verdigris.net.tls.CertificateValidator;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class Certificates {
             TlsIdentity identity = TlsIdentity.load(files);
             identity.certificates().forEach(each -> validity(each, "gossip.tls"));
             lists(identity.revocations());
-            for (String objection : Verdicts.ofPeers(identity, dialled)) {
+            for (String objection : CertificateValidator.ofPeers(identity, dialled)) {
                 findings.add(Finding.fault("peers will refuse " + objection, "make a certificate"
                         + " that names this address: `verdigris tls server generate "
                         + dialled.getHostAddress() + "`"));

@@ -2,7 +2,7 @@ package dev.verdigris.cli.doctor;
 
 import dev.verdigris.config.Config;
 import dev.verdigris.schema.Ddl;
-import dev.verdigris.store.DiskRoom;
+import dev.verdigris.store.DiskSpace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -48,10 +48,10 @@ public final class Host {
             findings.add(Finding.fault(database + " cannot be written by this user",
                     "run the node, and this command, as the user that owns " + folder));
         }
-        room(DiskRoom.of(folder.toFile()), folder).ifPresent(findings::add);
+        room(DiskSpace.of(folder.toFile()), folder).ifPresent(findings::add);
     }
 
-    static Optional<Finding> room(DiskRoom room, Path folder) {
+    static Optional<Finding> room(DiskSpace room, Path folder) {
         String left = (room.freeBytes() >> 20) + " MiB are free on the disk of " + folder;
         if (room.isAlmostGone()) {
             return Optional.of(Finding.fault(left + ": writes fail when it is full",

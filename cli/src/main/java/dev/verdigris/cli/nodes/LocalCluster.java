@@ -1,7 +1,7 @@
 package dev.verdigris.cli.nodes;
 
 import dev.verdigris.cli.nodes.NodeConfigFile.Common;
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.TlsException;
@@ -42,7 +42,7 @@ public final class LocalCluster implements AutoCloseable {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final long seed;
     private final Thread cleanUp = new Thread(this::close, "clean-up");
-    private @Nullable Wires wires;
+    private @Nullable LossyUdpProxy wires;
     private boolean kept;
     private volatile boolean closed;
 
@@ -119,7 +119,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private void addNodes(boolean outlivesUs) throws IOException, TlsException {
         Instant now = Instant.now();
-        Authority trusted = Authority.create(now);
+        CertificateAuthority trusted = CertificateAuthority.create(now);
         CertificateFiles.writeCertificates(common.authority(), trusted.credentials().chain(),
                 Existing.REPLACE);
         List<InetAddress> loopback = List.of(InetAddress.ofLiteral(Ports.HOST));
@@ -193,7 +193,7 @@ public final class LocalCluster implements AutoCloseable {
             return ports.dialledDirectly();
         }
         if (wires == null) {
-            wires = new Wires(seed);
+            wires = new LossyUdpProxy(seed);
         }
         wires.add(ports.dialled(), ports.gossip(), dialler -> nodes.stream()
                 .filter(peer -> peer.ports().dialler() == dialler).findFirst()

@@ -4,7 +4,7 @@
 /// - Not here: what is tried with them (`verdigris.cli.demo`); clusters that people describe
 ///   (`verdigris.cli.devcluster`); the node itself (`verdigris.agent`).
 /// - Imports: client, config, net.tls. Imported by: cli, cli.demo, cli.devcluster, bench.
-/// - Thread: whoever made the cluster; `LocalCluster.close` may come from a shutdown hook. `Wires`
+/// - Thread: whoever made the cluster; `LocalCluster.close` may come from a shutdown hook. `LossyUdpProxy`
 ///   has two of its own.
 /// - Start at: `LocalCluster.start`, then `NodeProcess`.
 /// - Sources: none.

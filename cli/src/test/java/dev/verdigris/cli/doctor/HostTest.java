@@ -3,10 +3,10 @@ package dev.verdigris.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.config.Config;
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
-import dev.verdigris.store.DiskRoom;
+import dev.verdigris.store.DiskSpace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ class HostTest {
 
     @BeforeEach
     void makeCertificates() throws TlsException {
-        Authority authority = Authority.create(NOW);
+        CertificateAuthority authority = CertificateAuthority.create(NOW);
         authority.credentials().save(folder.resolve("ca.pem"), folder.resolve("ca.key"),
                 CertificateFiles.Existing.REFUSE);
         authority.issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), NOW).save(
@@ -78,7 +78,7 @@ class HostTest {
     @Test
     void aRevocationListThatIsLateAndAnOwnCertificateOnItAreFound() throws Exception {
         Path list = folder.resolve("crl.pem");
-        CertificateFiles.writeRevocations(list, Authority
+        CertificateFiles.writeRevocations(list, CertificateAuthority
                 .load(folder.resolve("ca.pem"), folder.resolve("ca.key"))
                 .issuingFor(Duration.ofDays(1)).revoke(null,
                         CertificateFiles.readCertificates(folder.resolve("cert.pem")), NOW));
@@ -132,10 +132,10 @@ class HostTest {
     @Test
     void aDiskThatFillsUpIsFound() {
         long gib = 1 << 30;
-        assertThat(Host.room(new DiskRoom(10 * gib, 100 * gib), folder)).isEmpty();
-        assertFound(Host.room(new DiskRoom(3 * gib, 100 * gib), folder).stream().toList(),
+        assertThat(Host.room(new DiskSpace(10 * gib, 100 * gib), folder)).isEmpty();
+        assertFound(Host.room(new DiskSpace(3 * gib, 100 * gib), folder).stream().toList(),
                 "3072 MiB are free");
-        assertFound(Host.room(new DiskRoom(gib / 10, 100 * gib), folder).stream().toList(),
+        assertFound(Host.room(new DiskSpace(gib / 10, 100 * gib), folder).stream().toList(),
                 "writes fail");
     }
 

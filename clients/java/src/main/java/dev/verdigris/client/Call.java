@@ -16,7 +16,7 @@ interface Call {
 
     /// Connects, or takes a connection that is there.
     static Call open(URI node, Request request) throws IOException {
-        var peer = Peer.of(node, !isVirtual(Thread.currentThread()));
+        var peer = Endpoint.of(node, !isVirtual(Thread.currentThread()));
         Connection kept = IdleConnections.OF_PROCESS.take(peer, System.nanoTime());
         if (kept != null) {
             return () -> body(kept, request);
@@ -36,7 +36,7 @@ interface Call {
     }
 
     private static InputStream body(Connection connection, Request request) throws IOException {
-        Answer answer;
+        Response answer;
         try {
             answer = connection.post(request);
         } catch (IOException | RuntimeException failure) {

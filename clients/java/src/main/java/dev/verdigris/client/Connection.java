@@ -29,7 +29,7 @@ final class Connection implements AutoCloseable {
     private static final int HEADERS_MAX = 1_000;
     private static final int STATUS_AT = "HTTP/1.1 ".length();
 
-    private final Peer peer;
+    private final Endpoint peer;
     private final Socket plain;
     private volatile Socket socket;
     private @Nullable Incoming incoming;
@@ -37,13 +37,13 @@ final class Connection implements AutoCloseable {
     private boolean isSpoiled;
 
     /// Leads nowhere yet.
-    Connection(Peer peer) throws IOException {
+    Connection(Endpoint peer) throws IOException {
         this.peer = peer;
-        plain = peer.isSteady() ? new SteadySocket() : SocketChannel.open().socket();
+        plain = peer.isSteady() ? new UninterruptibleSocket() : SocketChannel.open().socket();
         socket = plain;
     }
 
-    Peer peer() {
+    Endpoint peer() {
         return peer;
     }
 
@@ -106,7 +106,7 @@ final class Connection implements AutoCloseable {
 
     /// Sends a request and waits for the head of its answer. The connection is free again when the
     /// body is closed.
-    Answer post(Request request) throws IOException {
+    Response post(Request request) throws IOException {
         requests++;
         socket.setSoTimeout(request.silenceMillisMax());
         try {
@@ -134,7 +134,7 @@ final class Connection implements AutoCloseable {
         out.write(whole);
     }
 
-    private Answer answer() throws IOException {
+    private Response answer() throws IOException {
         Incoming in = Objects.requireNonNull(incoming);
         while (true) {
             String first = in.readLine();
@@ -142,8 +142,8 @@ final class Connection implements AutoCloseable {
             List<String> headers = headers(in);
             if (status >= HttpURLConnection.HTTP_OK) { // else another follows, as after 100
                 isSpoiled |= first.startsWith("HTTP/1.0")
-                        || "close".equalsIgnoreCase(Answer.header(headers, "connection"));
-                return new Answer(status, headers, body(in, status, headers));
+                        || "close".equalsIgnoreCase(Response.header(headers, "connection"));
+                return new Response(status, headers, body(in, status, headers));
             }
         }
     }
@@ -173,11 +173,11 @@ final class Connection implements AutoCloseable {
 
     /// RFC 9112, section 6.3.
     private Body body(Incoming in, int status, List<String> headers) throws IOException {
-        String length = Answer.header(headers, "content-length");
+        String length = Response.header(headers, "content-length");
         if (status == HttpURLConnection.HTTP_NO_CONTENT
                 || status == HttpURLConnection.HTTP_NOT_MODIFIED) {
             return new Body(in, Body.Form.MEASURED, 0, this::release);
-        } else if (Answer.header(headers, "transfer-encoding") != null) {
+        } else if (Response.header(headers, "transfer-encoding") != null) {
             return new Body(in, Body.Form.CHUNKED, 0, this::release);
         } else if (length != null) {
             return new Body(in, Body.Form.MEASURED, Body.length(length, 10), this::release);
@@ -202,7 +202,7 @@ final class Connection implements AutoCloseable {
         isSpoiled = true;
         socket.setSoTimeout(0);
         if (silenceMillisMax > 0) {
-            SilenceWatch.begin(Objects.requireNonNull(incoming), this, silenceMillisMax);
+            ReadTimeoutWatchdog.begin(Objects.requireNonNull(incoming), this, silenceMillisMax);
         }
     }
 

@@ -27,7 +27,7 @@ final class EventStream implements AutoCloseable {
     private final @Nullable String bearerToken;
     private volatile @Nullable Connection connection;
     private volatile boolean closed;
-    private @Nullable Answer answer;
+    private @Nullable Response answer;
     private @Nullable JsonParser events;
 
     /// The live query that this follows; null before the first change is known. Guarded by this, as
@@ -51,14 +51,14 @@ final class EventStream implements AutoCloseable {
     /// @throws ClientException if the node refuses
     void post(String path, String parameters, byte[] content) throws IOException {
         cut();
-        var next = new Connection(Peer.of(node, false));
+        var next = new Connection(Endpoint.of(node, false));
         connection = next; // from now on `close` reaches it
         if (closed) {
             throw new IOException("closed");
         }
         next.open(HEAD_MILLIS_MAX);
         String target = path + "?heartbeat=" + HEARTBEAT.toSeconds() + parameters;
-        Answer head = next.post(new Request(target, bearerToken, content, HEAD_MILLIS_MAX, true));
+        Response head = next.post(new Request(target, bearerToken, content, HEAD_MILLIS_MAX, true));
         if (head.status() != HttpURLConnection.HTTP_OK) {
             throw VerdigrisClient.refusal(head.status(), head.body());
         }

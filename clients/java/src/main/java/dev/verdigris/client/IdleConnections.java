@@ -28,7 +28,7 @@ final class IdleConnections {
     private final long nanosMax;
 
     /// The one that was used last comes first. Guarded by itself.
-    private final Map<Peer, Deque<Idle>> idle = new HashMap<>();
+    private final Map<Endpoint, Deque<Idle>> idle = new HashMap<>();
 
     IdleConnections(int perPeerMax, Duration longest) {
         this.perPeerMax = perPeerMax;
@@ -36,7 +36,7 @@ final class IdleConnections {
     }
 
     /// Null if there is none that still stands.
-    @Nullable Connection take(Peer peer, long nowNanos) {
+    @Nullable Connection take(Endpoint peer, long nowNanos) {
         while (true) {
             Idle last;
             synchronized (idle) {

@@ -22,7 +22,7 @@ final class JdkCall {
     static boolean isWanted(URI node) {
         return Authenticator.getDefault() != null || CookieHandler.getDefault() != null
                 || System.getProperty("http.agent") != null || hasProxy(node)
-                || Peer.isSecured(node) && hasTlsOfItsOwn();
+                || Endpoint.isSecured(node) && hasTlsOfItsOwn();
     }
 
     private static boolean hasProxy(URI node) {

@@ -22,7 +22,7 @@ record Request(String target, @Nullable String bearerToken, byte[] body, int sil
     }
 
     /// All that goes before the body; RFC 9112, section 3.
-    byte[] head(Peer peer) {
+    byte[] head(Endpoint peer) {
         return ("POST " + target + " HTTP/1.1\r\n"
                 + "host: " + peer + "\r\n"
                 + "content-type: application/json\r\n"

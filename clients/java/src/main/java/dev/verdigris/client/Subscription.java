@@ -25,7 +25,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
 
     private final byte[] statement;
     private final boolean skipRows;
-    private final Link link;
+    private final ReconnectingStream link;
     private final Iterator<LiveEvent> events = new BlockingEvents<>(this::read);
     private volatile @Nullable Position position;
     private @Nullable String id;
@@ -33,7 +33,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     private boolean beginsBare;
     private int failures;
 
-    Subscription(Statement statement, StreamOptions options, Link link) {
+    Subscription(Statement statement, StreamOptions options, ReconnectingStream link) {
         this.statement = Json.statement(statement);
         this.skipRows = options.skipRows();
         this.link = link;

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// For one thread; [#close] for any.
 public final class TableUpdates implements Iterable<TableEvent>, AutoCloseable {
     private final String path;
-    private final Link link;
+    private final ReconnectingStream link;
     private final Iterator<TableEvent> events = new BlockingEvents<>(this::read);
     private boolean begins;
 
-    TableUpdates(String table, Link link) {
+    TableUpdates(String table, ReconnectingStream link) {
         this.path = "/v1/updates/"
                 + URLEncoder.encode(table, StandardCharsets.UTF_8).replace("+", "%20");
         this.link = link;

@@ -70,14 +70,14 @@ public final class VerdigrisClient {
     ///
     /// @throws ClientException if a node refuses the query, or none can be reached
     public Subscription subscribe(Statement query, StreamOptions options) {
-        return new Subscription(query, options, new Link(nodes, bearerToken, options));
+        return new Subscription(query, options, new ReconnectingStream(nodes, bearerToken, options));
     }
 
     /// Follows the keys of the rows of a table that change, from now on.
     ///
     /// @throws ClientException if there is no such table, or no node can be reached
     public TableUpdates updates(String table, StreamOptions options) {
-        return new TableUpdates(table, new Link(nodes, bearerToken, options));
+        return new TableUpdates(table, new ReconnectingStream(nodes, bearerToken, options));
     }
 
     /// Runs the statements in one transaction.

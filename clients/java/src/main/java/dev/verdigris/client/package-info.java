@@ -5,7 +5,7 @@
 ///   choice.
 /// - Imports: nothing of ours. Imported by: agent, cli, consul, templates.
 /// - Thread: a client may be shared; every call blocks its caller. A stream belongs to one thread.
-/// - Start at: `VerdigrisClient.transact`, `VerdigrisClient.subscribe`, then `Link`.
+/// - Start at: `VerdigrisClient.transact`, `VerdigrisClient.subscribe`, then `ReconnectingStream`.
 /// - Sources: `docs/http.md`, `docs/client.md`.
 @NullMarked
 package dev.verdigris.client;

@@ -25,7 +25,7 @@ class IdleConnectionsTest {
     }
 
     private Connection connect(boolean isSteady) throws IOException {
-        var connection = new Connection(Peer.of(node.uri(), isSteady));
+        var connection = new Connection(Endpoint.of(node.uri(), isSteady));
         connection.open(0);
         return connection;
     }

@@ -86,7 +86,7 @@ class KeptConnectionTest {
     @ValueSource(booleans = {false, true})
     void aFarewellBehindTheFirstAnswerIsWaitedFor(boolean isSteady) throws IOException {
         try (ByteNode node = ByteNode.obliging()) {
-            var connection = new Connection(Peer.of(node.uri(), isSteady));
+            var connection = new Connection(Endpoint.of(node.uri(), isSteady));
             connection.open(0);
             connection.post(new Request("/", null, new byte[0], 0, false)).body().readAllBytes();
             long begun = System.nanoTime();

@@ -249,7 +249,7 @@ class SubscriptionTest {
     void aStreamThatHasNothingToTellIsNoFailure() throws IOException {
         String soonSilent = "verdigris-heartbeat: 0.05";
         node.cuts(ROWS, ID);
-        for (int i = 0; i <= Link.TRIES_PER_NODE; i++) {
+        for (int i = 0; i <= ReconnectingStream.TRIES_PER_NODE; i++) {
             node.holds("", ID, soonSilent);
         }
         node.holds(insert(8), ID);

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
 
 /// What waits to be sent: some may go at once, least sent first; some only after a pause.
 final class Backlog {
-    private static final Comparator<Spread> LEAST_SENT_FIRST = Comparator
-            .comparingInt((Spread spread) -> spread.sends)
+    private static final Comparator<BroadcastState> LEAST_SENT_FIRST = Comparator
+            .comparingInt((BroadcastState spread) -> spread.sends)
             .thenComparingLong(spread -> spread.number);
-    private static final Comparator<Spread> EARLIEST_DUE_FIRST = Comparator
-            .comparing((Spread spread) -> spread.due)
+    private static final Comparator<BroadcastState> EARLIEST_DUE_FIRST = Comparator
+            .comparing((BroadcastState spread) -> spread.due)
             .thenComparingLong(spread -> spread.number);
-    private static final Comparator<Spread> MOST_SENT_FIRST = Comparator
-            .comparingInt((Spread spread) -> -spread.sends)
+    private static final Comparator<BroadcastState> MOST_SENT_FIRST = Comparator
+            .comparingInt((BroadcastState spread) -> -spread.sends)
             .thenComparingLong(spread -> spread.number);
 
-    private final TreeSet<Spread> ready = new TreeSet<>(LEAST_SENT_FIRST);
-    private final TreeSet<Spread> paused = new TreeSet<>(EARLIEST_DUE_FIRST);
-    private final TreeSet<Spread> all = new TreeSet<>(MOST_SENT_FIRST);
+    private final TreeSet<BroadcastState> ready = new TreeSet<>(LEAST_SENT_FIRST);
+    private final TreeSet<BroadcastState> paused = new TreeSet<>(EARLIEST_DUE_FIRST);
+    private final TreeSet<BroadcastState> all = new TreeSet<>(MOST_SENT_FIRST);
     private long bytes;
 
     int count() {
@@ -36,15 +36,15 @@ final class Backlog {
         return !ready.isEmpty();
     }
 
-    void addReady(Spread spread) {
+    void addReady(BroadcastState spread) {
         add(ready, spread);
     }
 
-    void addPaused(Spread spread) {
+    void addPaused(BroadcastState spread) {
         add(paused, spread);
     }
 
-    private void add(Set<Spread> where, Spread spread) {
+    private void add(Set<BroadcastState> where, BroadcastState spread) {
         InvariantViolation.check(all.add(spread) && where.add(spread), "a spread waits once");
         bytes += spread.bytes;
     }
@@ -62,8 +62,8 @@ final class Backlog {
     }
 
     /// Takes the least sent of what may go at once; not empty.
-    Spread takeReady() {
-        Spread spread = ready.removeFirst();
+    BroadcastState takeReady() {
+        BroadcastState spread = ready.removeFirst();
         all.remove(spread);
         bytes -= spread.bytes;
         return spread;
@@ -71,7 +71,7 @@ final class Backlog {
 
     /// Forgets the most sent, of those the oldest; not empty.
     void dropOne() {
-        Spread spread = all.removeFirst();
+        BroadcastState spread = all.removeFirst();
         bytes -= spread.bytes;
         InvariantViolation.check(ready.remove(spread) || paused.remove(spread),
                 "what waits is ready or paused");

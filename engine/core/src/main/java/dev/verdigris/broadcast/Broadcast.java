@@ -3,7 +3,7 @@ package dev.verdigris.broadcast;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Message;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Best effort with a bounded price. The caller must [#relay] a changeset only when it sees it
 /// first; that, not a cache of ours, is what keeps relaying from going round. For one first sight a
-/// node sends what its [Duty] says, at most once to each peer, and `answersMax` copies to those who
+/// node sends what its [RelayInstruction] says, at most once to each peer, and `answersMax` copies to those who
 /// ask. Whatever gets lost beyond that sync repairs.
 public final class Broadcast {
     /// How long a map is good for at least, for each peer on it.
@@ -43,10 +43,10 @@ public final class Broadcast {
     private final RandomGenerator random;
     private final Fanout fanout;
     private final Backlog backlog = new Backlog();
-    private final Distances distances = new Distances();
-    private final Links links;
-    private final Kept kept;
-    private final Missing missing;
+    private final RttTimeouts distances = new RttTimeouts();
+    private final PeerSendQueues links;
+    private final RecentChangesetCache kept;
+    private final MissingRumors missing;
 
     private @Nullable Moment lookedAt;
     private List<Peer> peers = List.of();
@@ -87,9 +87,9 @@ public final class Broadcast {
         this.roster = roster;
         this.random = random;
         fanout = new Fanout(config.gossip(), random);
-        links = new Links(self, cluster, config.limits(), distances);
-        kept = new Kept(config.limits());
-        missing = new Missing(config.tree().asksMax(), config.limits(), distances);
+        links = new PeerSendQueues(self, cluster, config.limits(), distances);
+        kept = new RecentChangesetCache(config.limits());
+        missing = new MissingRumors(config.tree().asksMax(), config.limits(), distances);
     }
 
     /// Takes up who can be told, if that has changed: at once in a small cluster, and after a while
@@ -138,11 +138,11 @@ public final class Broadcast {
         originated++;
         switch (config.mode()) {
             case PLUMTREE -> {
-                spread(new Spread(numbers++, chunk, Spread.EVERYBODY, 1, now));
+                spread(new BroadcastState(numbers++, chunk, BroadcastState.EVERYBODY, 1, now));
                 hold(chunk, null, now);
             }
-            case GOSSIP -> spread(new Spread(numbers++, chunk,
-                    new Duty.Hops(config.gossip().hopsMax()), config.gossip().originSendsMax(),
+            case GOSSIP -> spread(new BroadcastState(numbers++, chunk,
+                    new RelayInstruction.Hops(config.gossip().hopsMax()), config.gossip().originSendsMax(),
                     now));
         }
     }
@@ -159,21 +159,21 @@ public final class Broadcast {
             }
         }
         switch (rumor.duty()) {
-            case Duty.Hops(int left) -> {
+            case RelayInstruction.Hops(int left) -> {
                 if (left > 0) {
                     // Never trusted beyond our own limit.
                     int onward = Math.min(left, config.gossip().hopsMax()) - 1;
-                    relay(rumor.changeset(), new Duty.Hops(onward),
+                    relay(rumor.changeset(), new RelayInstruction.Hops(onward),
                             config.gossip().relaySendsMax(), sender, now);
                 }
             }
-            case Duty.Slice slice -> relay(rumor.changeset(), slice, 1, sender, now);
+            case RelayInstruction.Slice slice -> relay(rumor.changeset(), slice, 1, sender, now);
         }
     }
 
-    private void relay(Changeset.Full chunk, Duty duty, int sendsMax, ActorId sender, Moment now) {
+    private void relay(Changeset.Full chunk, RelayInstruction duty, int sendsMax, ActorId sender, Moment now) {
         relayed++;
-        var spread = new Spread(numbers++, chunk, duty, sendsMax, now);
+        var spread = new BroadcastState(numbers++, chunk, duty, sendsMax, now);
         spread.told.add(sender);
         spread(spread);
     }
@@ -261,10 +261,10 @@ public final class Broadcast {
         }
         answered++;
         budget(now).take(chunk.estimatedBytes());
-        links.push(peer, new Message.Rumor(chunk, Duty.NONE), chunk.estimatedBytes(), false, now);
+        links.push(peer, new Message.Rumor(chunk, RelayInstruction.NONE), chunk.estimatedBytes(), false, now);
     }
 
-    private void spread(Spread spread) {
+    private void spread(BroadcastState spread) {
         spread.told.add(self);
         spread.told.add(spread.changeset.actor());
         backlog.addReady(spread);
@@ -288,7 +288,7 @@ public final class Broadcast {
             look(now);
         }
         while (backlog.hasReady() && bucket.isOpen(now)) {
-            Spread spread = backlog.takeReady();
+            BroadcastState spread = backlog.takeReady();
             long copies = send(spread, now);
             bucket.take(spread.bytes * copies);
             spread.sends++;
@@ -310,19 +310,19 @@ public final class Broadcast {
     }
 
     /// @return how many copies
-    private long send(Spread spread, Moment now) {
+    private long send(BroadcastState spread, Moment now) {
         return switch (spread.duty) {
-            case Duty.Hops(int left) -> sendAtRandom(spread, left, now);
-            case Duty.Slice slice -> sendDown(spread, slice, now);
+            case RelayInstruction.Hops(int left) -> sendAtRandom(spread, left, now);
+            case RelayInstruction.Slice slice -> sendDown(spread, slice, now);
         };
     }
 
-    private long sendAtRandom(Spread spread, int left, Moment now) {
+    private long sendAtRandom(BroadcastState spread, int left, Moment now) {
         Fanout.Targets targets =
                 fanout.pick(map.peers(), peer -> !spread.told.contains(peer.actor()));
         // Who is told by us that everybody is told by us has nobody to tell.
         var rumor = new Message.Rumor(spread.changeset,
-                targets.reachesAll() ? Duty.NONE : new Duty.Hops(left));
+                targets.reachesAll() ? RelayInstruction.NONE : new RelayInstruction.Hops(left));
         targets.peers().forEach(peer -> push(spread, peer, rumor, now));
         if (targets.reachesAll()) {
             spread.sends = spread.sendsMax;
@@ -330,7 +330,7 @@ public final class Broadcast {
         return targets.peers().size();
     }
 
-    private long sendDown(Spread spread, Duty.Slice slice, Moment now) {
+    private long sendDown(BroadcastState spread, RelayInstruction.Slice slice, Moment now) {
         ActorId writer = spread.changeset.actor();
         boolean bulky = spread.bytes >= config.tree().bulkyBytes();
         // Small rumors of one neighbourhood go one way, so that they meet in few messages; the
@@ -340,7 +340,7 @@ public final class Broadcast {
         var tree = new Tree(config.tree(), map, place, salt, bulky, spread.told,
                 (peer, duty) -> push(
                         spread, peer, new Message.Rumor(spread.changeset, duty), now));
-        if (slice == Spread.EVERYBODY) {
+        if (slice == BroadcastState.EVERYBODY) {
             tree.growFromRoot();
         } else {
             tree.grow(slice);
@@ -356,7 +356,7 @@ public final class Broadcast {
         return peer == null ? 0 : peer.neighbourhood();
     }
 
-    private void push(Spread spread, Peer peer, Message.Rumor rumor, Moment now) {
+    private void push(BroadcastState spread, Peer peer, Message.Rumor rumor, Moment now) {
         spread.told.add(peer.actor());
         links.push(peer, rumor, spread.bytes, spread.changeset.actor().equals(self), now);
     }
@@ -380,10 +380,10 @@ public final class Broadcast {
     }
 
     private void keepTimer(Moment now, Consumer<? super Effect> out) {
-        Moment next = Links.earlier(backlog.nextDue(), links.nextDue());
-        next = Links.earlier(next, Links.earlier(missing.nextDue(), tellAgainAt));
+        Moment next = PeerSendQueues.earlier(backlog.nextDue(), links.nextDue());
+        next = PeerSendQueues.earlier(next, PeerSendQueues.earlier(missing.nextDue(), tellAgainAt));
         if (backlog.hasReady()) {
-            next = Links.earlier(next, now.plus(budget(now).untilOpen()));
+            next = PeerSendQueues.earlier(next, now.plus(budget(now).untilOpen()));
         }
         if (next != null && (wakeAt == null || wakeAt.isAfter(next))) {
             wakeAt = next;

@@ -1,7 +1,7 @@
 package dev.verdigris.broadcast;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,7 +171,7 @@ public final class ClusterMap {
 
     /// Index after the last peer at or before `place`.
     int indexAfter(long place) {
-        return place == Duty.Slice.PLACE_MAX ? places.length : indexFrom(place + 1);
+        return place == RelayInstruction.Slice.PLACE_MAX ? places.length : indexFrom(place + 1);
     }
 
     /// The finaliser of SplitMix64.

@@ -1,8 +1,8 @@
 package dev.verdigris.broadcast;
 
 import dev.verdigris.model.ActorId;
-import dev.verdigris.protocol.Duty;
-import dev.verdigris.protocol.Duty.Slice;
+import dev.verdigris.protocol.RelayInstruction;
+import dev.verdigris.protocol.RelayInstruction.Slice;
 import dev.verdigris.protocol.Peer;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,14 +31,14 @@ final class Tree {
     private final long salt;
     private final boolean bulky;
     private final Set<ActorId> told;
-    private final BiConsumer<Peer, Duty> out;
+    private final BiConsumer<Peer, RelayInstruction> out;
     private boolean isRoot;
 
     /// @param self our own place
     /// @param bulky whether a copy costs more than the chance that one is lost
     /// @param told who needs no copy
     Tree(TreeConfig config, ClusterMap map, long self, long salt, boolean bulky, Set<ActorId> told,
-            BiConsumer<Peer, Duty> out) {
+            BiConsumer<Peer, RelayInstruction> out) {
         this.config = config;
         this.map = map;
         this.self = self;
@@ -169,7 +169,7 @@ final class Tree {
     private void tellEach(long first, long last) {
         for (int i = map.indexFrom(first); i < map.indexAfter(last); i++) {
             if (needsIt(i)) {
-                out.accept(map.peer(i), Duty.NONE);
+                out.accept(map.peer(i), RelayInstruction.NONE);
             }
         }
     }
@@ -181,7 +181,7 @@ final class Tree {
         Peer chosen = choose(first, last, from, to);
         if (chosen != null) {
             boolean alone = to - from == 1 && fellows == 0;
-            out.accept(chosen, alone ? Duty.NONE : new Slice(first, last, fellows));
+            out.accept(chosen, alone ? RelayInstruction.NONE : new Slice(first, last, fellows));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.verdigris.broadcast;
 
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import java.time.Duration;
 
 /// What the tree broadcast trades.
@@ -36,7 +36,7 @@ public record TreeConfig(int entries, int entriesBulky, long bulkyBytes, Duratio
     private static final int FANOUT_LEAST = 2;
 
     public TreeConfig {
-        if (entries < 1 || entries > Duty.Slice.FELLOWS_MAX || entriesBulky < 1
+        if (entries < 1 || entries > RelayInstruction.Slice.FELLOWS_MAX || entriesBulky < 1
                 || entriesBulky > entries || bulkyBytes < 1 || !farFrom.isPositive()
                 || fanoutMax < FANOUT_LEAST || neighbourhoodsDirectMax < 2
                 || strangersMax < 1 || listeners < 1

@@ -1,6 +1,6 @@
 package dev.verdigris.intake;
 
-import dev.verdigris.versionvector.BookView;
+import dev.verdigris.versionvector.VersionVectorView;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Effect;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// The one door through which changesets of others reach the database. Decides; never acts. Not
 /// thread-safe: the caller owns it.
 ///
-/// Two questions are kept apart. *Is it to be relayed?* is answered by [Sightings], which remember
+/// Two questions are kept apart. *Is it to be relayed?* is answered by [SeenSet], which remember
 /// everything that was ever seen. *Is it to be applied?* is answered by the book and by what waits
 /// already: a changeset that was dropped or whose batch failed may come again and is then applied,
 /// but it is not first sight again. So a failing database cannot make a node relay without end.
@@ -34,13 +34,13 @@ public final class Intake {
 
     private final IntakeConfig config;
     private final ActorId self;
-    private final BookView book;
+    private final VersionVectorView book;
     private final int actorsHeldMax;
-    private final Sightings sightings;
-    private final Waiting waiting = new Waiting();
+    private final SeenSet sightings;
+    private final ApplyQueue waiting = new ApplyQueue();
 
     /// What the [Effect.Apply] under way is about; empty if none is.
-    private List<Waiting.Item> applying = List.of();
+    private List<ApplyQueue.Item> applying = List.of();
     /// How many changesets of each sync wait or are being applied; none is not noted.
     private final TreeMap<SyncId, Integer> unapplied = new TreeMap<>();
     private int droppedNow;
@@ -60,17 +60,17 @@ public final class Intake {
         DUPLICATE
     }
 
-    public Intake(IntakeConfig config, ActorId self, BookView book) {
+    public Intake(IntakeConfig config, ActorId self, VersionVectorView book) {
         this(config, self, book, ACTORS_SEEN_MAX, ACTORS_HELD_MAX);
     }
 
-    Intake(IntakeConfig config, ActorId self, BookView book, int actorsSeenMax,
+    Intake(IntakeConfig config, ActorId self, VersionVectorView book, int actorsSeenMax,
             int actorsHeldMax) {
         this.actorsHeldMax = actorsHeldMax;
         this.config = config;
         this.self = self;
         this.book = book;
-        sightings = new Sightings(actorsSeenMax);
+        sightings = new SeenSet(actorsSeenMax);
     }
 
     /// A peer pushed a changeset. If it is new it waits for [#settle].
@@ -156,7 +156,7 @@ public final class Intake {
     public SortedMap<SyncId, Integer> applied(boolean failed) {
         batchesFailed += failed ? 1 : 0;
         var left = new TreeMap<SyncId, Integer>();
-        for (Waiting.Item item : applying) {
+        for (ApplyQueue.Item item : applying) {
             waiting.uncover(item);
             if (item.session() != null) {
                 unapplied.computeIfPresent(
@@ -180,7 +180,7 @@ public final class Intake {
         if (applying.isEmpty() && !waiting.isEmpty()) {
             applying = waiting.takeBatch(config);
             var batch = new ArrayList<Changeset>(applying.size());
-            for (Waiting.Item item : applying) {
+            for (ApplyQueue.Item item : applying) {
                 batch.add(item.changeset());
             }
             out.accept(new Effect.Apply(batch));

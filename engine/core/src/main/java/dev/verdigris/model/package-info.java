@@ -3,7 +3,7 @@
 /// - Not here: how two writes are settled (`verdigris.crdt`); messages (`verdigris.protocol`).
 /// - Imports: nothing. Imported by: everything.
 /// - Thread: every type is an immutable value.
-/// - Start at: `Changeset`, then `ActorBook`.
+/// - Start at: `Changeset`, then `ActorVersions`.
 /// - Sources: cr-sqlite's vocabulary, which our users know; `docs/vocabulary.md`.
 @NullMarked
 package dev.verdigris.model;

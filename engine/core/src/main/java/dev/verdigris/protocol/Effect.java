@@ -88,7 +88,7 @@ public sealed interface Effect {
     }
 
     /// Write this down, replacing what was written before.
-    record KeepStanding(Standing standing) implements Effect {}
+    record KeepStanding(TombstoneGcState standing) implements Effect {}
 
     /// Tombstones of deletions from before this may be removed. Rises.
     ///

@@ -86,7 +86,7 @@ public sealed interface Event {
     /// we hold must not be merged with what they hold.
     ///
     /// @param unsent how many transactions of ours the peer does not have
-    /// @param fence the peer's [Horizon#fence]
+    /// @param fence the peer's [GcWatermarks#fence]
     record LeftBehind(ActorId peer, long unsent, long fence) implements Event {}
 
     /// A peer says that we are left behind. Nothing is taken from it, and nothing else happens

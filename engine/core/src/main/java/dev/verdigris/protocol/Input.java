@@ -1,6 +1,6 @@
 package dev.verdigris.protocol;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -20,12 +20,12 @@ public sealed interface Input {
     ///
     /// @param own what we hold of ourselves after the last one
     /// @param changes those of them that are to be broadcast and are [Produced] with this
-    record Committed(ActorBook own, List<Changeset.Full> changes) implements Input {
+    record Committed(ActorVersions own, List<Changeset.Full> changes) implements Input {
         public Committed {
             changes = List.copyOf(changes);
         }
 
-        public Committed(ActorBook own) {
+        public Committed(ActorVersions own) {
             this(own, List.of());
         }
     }
@@ -38,12 +38,12 @@ public sealed interface Input {
     /// @param books what is now held of every actor that the batch moved; empty if all of it was
     ///     held already
     /// @param parked whether versions are parked in the database
-    record Applied(SortedMap<ActorId, ActorBook> books, boolean parked) implements Input {
+    record Applied(SortedMap<ActorId, ActorVersions> books, boolean parked) implements Input {
         public Applied {
             books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
         }
 
-        public Applied(SortedMap<ActorId, ActorBook> books) {
+        public Applied(SortedMap<ActorId, ActorVersions> books) {
             this(books, false);
         }
     }
@@ -55,7 +55,7 @@ public sealed interface Input {
     /// An operator has had the books read again, in order with what is [Applied].
     ///
     /// @param books of others than ourselves
-    record BooksRead(SortedMap<ActorId, ActorBook> books) implements Input {
+    record BooksRead(SortedMap<ActorId, ActorVersions> books) implements Input {
         public BooksRead {
             books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
         }

@@ -18,7 +18,7 @@ public sealed interface Message {
     /// @param updates news passed along, at most what fits
     /// @param residences the same, of who lives where
     record SwimPacket(Identity sender, long incarnation, ActorId to, NodeAddress toAddress,
-            SwimBody body, List<MemberUpdate> updates, List<Residence> residences)
+            SwimBody body, List<MemberUpdate> updates, List<LocalityUpdate> residences)
             implements Message {
         public SwimPacket {
             updates = List.copyOf(updates);
@@ -37,7 +37,7 @@ public sealed interface Message {
     /// @param sender who sends it now; the changesets name who wrote them
     /// @param held rumors that can be asked for
     /// @param wanted rumors to be sent to the sender
-    /// @param heldBefore the sender's [Horizon#held]; 0 where nobody has a fence, or if it is not
+    /// @param heldBefore the sender's [GcWatermarks#held]; 0 where nobody has a fence, or if it is not
     ///     said
     record Push(ActorId sender, ClusterId cluster, List<Rumor> rumors, List<RumorId> held,
             List<RumorId> wanted, long heldBefore) implements Message {
@@ -62,5 +62,5 @@ public sealed interface Message {
     }
 
     /// A changeset on its way through the cluster.
-    record Rumor(Changeset.Full changeset, Duty duty) {}
+    record Rumor(Changeset.Full changeset, RelayInstruction duty) {}
 }

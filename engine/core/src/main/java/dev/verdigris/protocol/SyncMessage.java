@@ -31,7 +31,7 @@ public sealed interface SyncMessage {
     }
 
     /// How far the server knows of deletions.
-    record Holds(Horizon horizon) implements SyncMessage {}
+    record Holds(GcWatermarks horizon) implements SyncMessage {}
 
     /// Our digests are the same: there is nothing to do.
     record Equal(Timestamp clock) implements SyncMessage {}

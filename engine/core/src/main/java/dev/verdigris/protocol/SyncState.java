@@ -1,6 +1,6 @@
 package dev.verdigris.protocol;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Partial;
@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// What a node holds of every actor it knows, itself included.
-public record SyncState(SortedMap<ActorId, ActorBook> books) {
+public record SyncState(SortedMap<ActorId, ActorVersions> books) {
     public SyncState {
         books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
     }
@@ -20,8 +20,8 @@ public record SyncState(SortedMap<ActorId, ActorBook> books) {
     /// they exchange states; a collision only delays a repair until either state changes.
     public long digest() {
         long digest = 0;
-        for (Map.Entry<ActorId, ActorBook> entry : books.entrySet()) {
-            ActorBook book = entry.getValue();
+        for (Map.Entry<ActorId, ActorVersions> entry : books.entrySet()) {
+            ActorVersions book = entry.getValue();
             digest = mix(mix(digest, entry.getKey().high()), entry.getKey().low());
             digest = mix(mix(digest, book.head().value()), of(book.gaps()));
             for (Map.Entry<DbVersion, Partial> partial : book.partials().entrySet()) {

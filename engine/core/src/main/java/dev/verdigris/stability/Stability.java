@@ -1,16 +1,16 @@
 package dev.verdigris.stability;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
-import dev.verdigris.protocol.Horizon;
+import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.protocol.Standing;
-import dev.verdigris.protocol.Standing.Absence;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.protocol.TombstoneGcState.Absence;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
@@ -73,15 +73,15 @@ public final class Stability {
     /// A member as of the last sync that left nothing it held to be asked for.
     ///
     /// @param clock what its clock showed then, in seconds since 1970
-    private record Synced(long clock, Horizon told) {
-        static final Synced NEVER = new Synced(0, Horizon.NONE);
+    private record Synced(long clock, GcWatermarks told) {
+        static final Synced NEVER = new Synced(0, GcWatermarks.NONE);
 
         long until() {
             return Math.min(clock, Math.min(told.held(), told.fence()));
         }
     }
 
-    public Stability(StabilityConfig config, Identity self, Standing before, HybridClock clock) {
+    public Stability(StabilityConfig config, Identity self, TombstoneGcState before, HybridClock clock) {
         this.config = config;
         this.self = self;
         this.clock = clock;
@@ -106,13 +106,13 @@ public final class Stability {
     }
 
     /// What we tell of ourselves.
-    public Horizon horizon() {
-        return new Horizon(isJoining() ? 0 : held, fenceTold, firstLife);
+    public GcWatermarks horizon() {
+        return new GcWatermarks(isJoining() ? 0 : held, fenceTold, firstLife);
     }
 
     /// Whether somebody may take part in what we relay and merge.
     ///
-    /// @param told what it says with its push: see [Horizon#held]
+    /// @param told what it says with its push: see [GcWatermarks#held]
     public boolean takesFrom(ActorId sender, long told) {
         if (fence == 0 && !isJoining()) {
             hasTakenUnfenced |= told == 0;
@@ -138,7 +138,7 @@ public final class Stability {
     }
 
     /// @param needs whether the peer holds anything that we do not
-    public Meeting meet(ActorId peer, Horizon told, SyncState ours, SyncState theirs,
+    public Meeting meet(ActorId peer, GcWatermarks told, SyncState ours, SyncState theirs,
             boolean needs, Moment now, Consumer<? super Effect> out) {
         if (told.fence() > 0 && fence == 0 && !isJoining() && !hasTakenUnfenced
                 && ours.books().keySet().stream().allMatch(self.actor()::equals)) {
@@ -167,8 +167,8 @@ public final class Stability {
     }
 
     private static boolean haveNothingInCommon(SyncState ours, SyncState theirs) {
-        for (Map.Entry<ActorId, ActorBook> entry : ours.books().entrySet()) {
-            ActorBook there = theirs.books().get(entry.getKey());
+        for (Map.Entry<ActorId, ActorVersions> entry : ours.books().entrySet()) {
+            ActorVersions there = theirs.books().get(entry.getKey());
             if (there != null && !there.held().intersect(entry.getValue().held()).isEmpty()) {
                 return false;
             }
@@ -179,7 +179,7 @@ public final class Stability {
     /// A sync has left nothing to be asked for: we hold all that the peer held then.
     ///
     /// @param at what its clock showed
-    public void caughtUp(ActorId peer, Timestamp at, Horizon told, Moment now,
+    public void caughtUp(ActorId peer, Timestamp at, GcWatermarks told, Moment now,
             Consumer<? super Effect> out) {
         synced.put(peer, new Synced(seconds(at), told));
         if (!isJoining()) {
@@ -304,7 +304,7 @@ public final class Stability {
     private void keep(Moment now, Consumer<? super Effect> out) {
         keptAt = now;
         out.accept(new Effect.KeepStanding(
-                new Standing(held, fence, door, firstLife, parked, watched, members)));
+                new TombstoneGcState(held, fence, door, firstLife, parked, watched, members)));
     }
 
     /// We belong to another cluster from now on, of whose deletions we know nothing.

@@ -3,7 +3,7 @@
 /// - Not here: any protocol's state or rule; anything that acts.
 /// - Imports: all other rooms of core but wire. Imported by: the agent and the simulator.
 /// - Thread: one owner, which calls `handle` for one input after the other.
-/// - Start at: `Node.handle`.
+/// - Start at: `NodeStateMachine.handle`.
 /// - Sources: `ARCHITECTURE.md`, the six hops.
 @NullMarked
 package dev.verdigris.statemachine;

@@ -13,7 +13,7 @@ final class Counts {
     long otherCluster;
     long implausible;
 
-    SwimStats stats(Members members, Health health, Dissemination news, Damping damping) {
+    SwimStats stats(Members members, LocalHealthMultiplier health, Dissemination news, Damping damping) {
         int suspected = members.suspectedCount();
         return new SwimStats(members.activeCount() - suspected, suspected, members.downCount(),
                 members.missedCount(), ups, suspicions, accusations, downs, verdicts, refutations,

@@ -24,14 +24,14 @@ final class Member {
     boolean heard;
     /// Whether it fell silent before it was held for down. Who leaves says goodbye.
     private boolean vanished;
-    /// Its neighbours in [Hearsay], null at the ends.
+    /// Its neighbours in [IndirectlyKnownMembers], null at the ends.
     @Nullable Member heardOfBefore;
     @Nullable Member heardOfAfter;
     /// Kept by [Damping]; null if it is full.
     @Nullable Moment allowanceFullAt;
-    /// How often we have still to tell where it lives; kept by [Residences].
+    /// How often we have still to tell where it lives; kept by [LocalityUpdateQueue].
     int residenceTellings;
-    /// Where it stands in its [Bag].
+    /// Where it stands in its [RandomAccessSet].
     int place;
     /// Whether it is next to us; kept by [Members], as the following.
     boolean isNear;

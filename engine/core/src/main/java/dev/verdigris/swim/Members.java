@@ -28,12 +28,12 @@ final class Members {
     private final int membersMax;
     /// Looked up for each piece of news; walked only where order says nothing, or sorted.
     private final HashMap<ActorId, Member> byActor = new HashMap<>();
-    private final Bag active = new Bag();
-    private final Bag down = new Bag();
+    private final RandomAccessSet active = new RandomAccessSet();
+    private final RandomAccessSet down = new RandomAccessSet();
     /// The members of `down`, the one that is down for longest first.
     private final LinkedHashSet<ActorId> downSince = new LinkedHashSet<>();
     /// The active members that never spoke to us, the one that we heard of first in front.
-    private final Hearsay hearsay = new Hearsay();
+    private final IndirectlyKnownMembers hearsay = new IndirectlyKnownMembers();
     /// The active members next to us.
     private final TreeMap<ActorId, Member> near = new TreeMap<>();
     /// Of the active members, by actor, but for what `unlisted` says: kept up to date piece by

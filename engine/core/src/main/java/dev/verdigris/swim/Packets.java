@@ -5,7 +5,7 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
-import dev.verdigris.protocol.Residence;
+import dev.verdigris.protocol.LocalityUpdate;
 import dev.verdigris.protocol.SwimBody;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +20,11 @@ final class Packets {
     private final Self self;
     private final Members members;
     private final Dissemination news;
-    private final Residences residences;
+    private final LocalityUpdateQueue residences;
     private final RandomGenerator random;
 
     Packets(SwimConfig config, Self self, Members members, Dissemination news,
-            Residences residences, RandomGenerator random) {
+            LocalityUpdateQueue residences, RandomGenerator random) {
         this.config = config;
         this.self = self;
         this.members = members;
@@ -43,7 +43,7 @@ final class Packets {
             updates.add(recipient.held());
             room -= PacketSize.of(recipient.held());
         }
-        List<Residence> told = List.of();
+        List<LocalityUpdate> told = List.of();
         switch (body) {
             case SwimBody.Announce _, SwimBody.YouAreDown _, SwimBody.TooFarAhead _ -> { }
             case SwimBody.Feed _ -> feed(actor, room, updates);

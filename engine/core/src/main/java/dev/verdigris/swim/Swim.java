@@ -17,7 +17,7 @@ import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.protocol.Residence;
+import dev.verdigris.protocol.LocalityUpdate;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
@@ -59,11 +59,11 @@ public final class Swim {
     private final Self self;
     private final Members members;
     private final Dissemination news;
-    private final Residences residences;
+    private final LocalityUpdateQueue residences;
     private final Packets packets;
-    private final FarClocks farClocks;
+    private final SkewedPeers farClocks;
     private final Probe probe;
-    private final Health health;
+    private final LocalHealthMultiplier health;
     private final Damping damping;
     /// Members that we accuse, and some that we have accused, in turn to be pinged again.
     private final ArrayDeque<ActorId> accused = new ArrayDeque<>();
@@ -84,11 +84,11 @@ public final class Swim {
         this.self = new Self(self, clock);
         this.members = new Members(self.actor(), config.limits().membersMax());
         this.news = new Dissemination(config.limits().backlogMax());
-        this.health = new Health(config.probing().healthMax());
+        this.health = new LocalHealthMultiplier(config.probing().healthMax());
         this.damping = new Damping(config.gossiping());
-        this.residences = new Residences(this.self);
+        this.residences = new LocalityUpdateQueue(this.self);
         this.packets = new Packets(config, this.self, members, news, residences, random);
-        this.farClocks = new FarClocks(this.self, packets);
+        this.farClocks = new SkewedPeers(this.self, packets);
         this.probe = new Probe(random);
     }
 
@@ -207,7 +207,7 @@ public final class Swim {
                 members.heard(member);
             }
             boolean learnt = applyAll(packet.updates(), now, out);
-            for (Residence residence : packet.residences()) {
+            for (LocalityUpdate residence : packet.residences()) {
                 learnResidence(residence.member(), residence.neighbourhood());
             }
             react(packet, learnt, now, out);

@@ -32,7 +32,7 @@ public record SwimConfig(Probing probing, Suspecting suspecting, Gossiping gossi
     ///     400 ms
     /// @param helpers how many members are asked. More survive more loss on our own links. Sane: 1
     ///     to 5. Default 3
-    /// @param healthMax how bad our own health can get ([Health]): `period` and `directTimeout` are
+    /// @param healthMax how bad our own health can get ([LocalHealthMultiplier]): `period` and `directTimeout` are
     ///     multiplied by one more than what it is. 0 switches it off. Default 8
     /// @param pauseMax a timer that fires later than this shows that we were not running, and that
     ///     answers may wait behind it: nobody is blamed for the time. Should exceed what the

@@ -2,7 +2,7 @@ package dev.verdigris.sync;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.protocol.Horizon;
+import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.time.Moment;
@@ -17,9 +17,9 @@ final class ClientSession {
     final long movesBefore;
     /// What the peer holds and we lack, in pieces, not asked for yet.
     final ArrayDeque<Need> wanted = new ArrayDeque<>();
-    final Claims asked = new Claims();
+    final InFlightRequests asked = new InFlightRequests();
     /// What the peer has said of deletions.
-    Horizon told = Horizon.NONE;
+    GcWatermarks told = GcWatermarks.NONE;
     /// What the peer held when it answered, and what its clock showed; null until then, or if we do
     /// not take it.
     SyncMessage.@Nullable State state;

@@ -1,7 +1,7 @@
 package dev.verdigris.sync;
 
-import dev.verdigris.versionvector.BookView;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.versionvector.VersionVectorView;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -27,7 +27,7 @@ public final class Lag {
     static final Duration TOLD_FOR = Duration.ofMinutes(2);
 
     private final ActorId self;
-    private final BookView books;
+    private final VersionVectorView books;
     private final HybridClock clock;
     private final TreeMap<ActorId, Behind> behind = new TreeMap<>();
 
@@ -45,7 +45,7 @@ public final class Lag {
         }
     }
 
-    public Lag(ActorId self, BookView books, HybridClock clock) {
+    public Lag(ActorId self, VersionVectorView books, HybridClock clock) {
         this.self = self;
         this.books = books;
         this.clock = clock;
@@ -88,7 +88,7 @@ public final class Lag {
         if (actor.equals(self)) {
             return;
         }
-        ActorBook book = books.get(actor);
+        ActorVersions book = books.get(actor);
         Behind entry = behind.get(actor);
         if (!book.isComplete()) {
             enter(actor, now);
@@ -113,7 +113,7 @@ public final class Lag {
     }
 
     private long missing(ActorId actor, Behind entry) {
-        ActorBook book = books.get(actor);
+        ActorVersions book = books.get(actor);
         return book.gaps().count() + book.partials().size()
                 + Math.max(0, entry.told.value() - book.head().value());
     }

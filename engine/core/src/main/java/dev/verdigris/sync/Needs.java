@@ -1,6 +1,6 @@
 package dev.verdigris.sync;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Partial;
@@ -23,9 +23,9 @@ public final class Needs {
     /// everyone. Nothing of `self` is asked for: our own history is ours alone, but for [#trace].
     public static List<Need> between(SyncState ours, SyncState theirs, ActorId self) {
         var needs = new ArrayList<Need>();
-        for (Map.Entry<ActorId, ActorBook> entry : theirs.books().entrySet()) {
+        for (Map.Entry<ActorId, ActorVersions> entry : theirs.books().entrySet()) {
             if (!entry.getKey().equals(self)) {
-                ActorBook held = ours.books().getOrDefault(entry.getKey(), ActorBook.EMPTY);
+                ActorVersions held = ours.books().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
                 addWholes(entry.getKey(), held, entry.getValue(), needs);
                 addParts(entry.getKey(), held, entry.getValue(), needs);
             }
@@ -34,13 +34,13 @@ public final class Needs {
     }
 
     /// The least that shows what a peer has under a version that it says it has.
-    static Need trace(ActorId actor, DbVersion version, ActorBook theirs) {
+    static Need trace(ActorId actor, DbVersion version, ActorVersions theirs) {
         Partial partial = theirs.partials().get(version);
         return new Need.Part(
                 actor, version, partial == null ? RangeSet.of(0, 0) : partial.held());
     }
 
-    private static void addWholes(ActorId actor, ActorBook ours, ActorBook theirs,
+    private static void addWholes(ActorId actor, ActorVersions ours, ActorVersions theirs,
             List<Need> needs) {
         RangeSet lacking =
                 theirs.held().minus(ours.held()).minus(ours.partialVersions());
@@ -49,7 +49,7 @@ public final class Needs {
         }
     }
 
-    private static void addParts(ActorId actor, ActorBook ours, ActorBook theirs,
+    private static void addParts(ActorId actor, ActorVersions ours, ActorVersions theirs,
             List<Need> needs) {
         ours.partials().forEach((version, partial) -> {
             if (theirs.holds(version)) {
@@ -96,7 +96,7 @@ public final class Needs {
     }
 
     /// Leaves of a peer's need what we hold, so that we never answer for more than we have.
-    static List<Need> clip(Need need, ActorBook held) {
+    static List<Need> clip(Need need, ActorVersions held) {
         return switch (need) {
             case Need.Whole(var actor, var versions) -> RangeSet.of(versions)
                     .intersect(held.held()).ranges().stream()

@@ -1,6 +1,6 @@
 package dev.verdigris.sync;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.SyncState;
@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class PeerLag {
     static final int PEERS_MAX = 1 << 14;
 
-    private final HeldState held;
+    private final CachedSyncState held;
     /// Who told something last is last; beyond the limit the first is forgotten.
     private final Map<ActorId, Told> peers = new LinkedHashMap<>();
 
@@ -28,21 +28,21 @@ public final class PeerLag {
     /// @param told how long ago it said what it holds
     public record Behind(long versions, Duration age, Duration told) {}
 
-    public PeerLag(HeldState held) {
+    public PeerLag(CachedSyncState held) {
         this.held = held;
     }
 
     /// A peer told what it holds, in a state that differs from ours.
     public void told(ActorId peer, SyncState theirs, Moment now) {
         long versions = 0;
-        for (Map.Entry<ActorId, ActorBook> ours : held.state().books().entrySet()) {
-            ActorBook there = theirs.books().getOrDefault(ours.getKey(), ActorBook.EMPTY);
+        for (Map.Entry<ActorId, ActorVersions> ours : held.state().books().entrySet()) {
+            ActorVersions there = theirs.books().getOrDefault(ours.getKey(), ActorVersions.EMPTY);
             versions += missing(ours.getValue(), there);
         }
         note(peer, versions, now);
     }
 
-    private static long missing(ActorBook ours, ActorBook theirs) {
+    private static long missing(ActorVersions ours, ActorVersions theirs) {
         if (ours.isComplete() && theirs.isComplete()) {
             return Math.max(0, ours.head().value() - theirs.head().value());
         }

@@ -1,6 +1,6 @@
 package dev.verdigris.sync;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -64,7 +64,7 @@ public final class SyncClient {
     private Timestamp born;
     private final DbVersion headAtStart;
     private ClusterId cluster;
-    private final HeldState held;
+    private final CachedSyncState held;
     private final Lag lag;
     private final Stability stability;
     private final HybridClock clock;
@@ -91,7 +91,7 @@ public final class SyncClient {
     private long malformed;
 
     /// @param self as of this start
-    public SyncClient(SyncConfig config, Identity self, HeldState held, Lag lag,
+    public SyncClient(SyncConfig config, Identity self, CachedSyncState held, Lag lag,
             Stability stability, HybridClock clock, RandomGenerator random) {
         this.config = config;
         this.self = self.actor();
@@ -309,7 +309,7 @@ public final class SyncClient {
             close(id, SyncEnd.REJECTED, out);
             return;
         }
-        ActorBook ofOurs = theirs.books().getOrDefault(self, ActorBook.EMPTY);
+        ActorVersions ofOurs = theirs.books().getOrDefault(self, ActorVersions.EMPTY);
         askForLostHistory(id, session, ofOurs, out);
         List<Need> needs = Needs.between(held.state(), theirs, self);
         switch (stability.meet(session.peer, session.told, held.state(), theirs,
@@ -340,7 +340,7 @@ public final class SyncClient {
                 case Need.Part _ -> 1;
             };
         }
-        for (Map.Entry<ActorId, ActorBook> entry : held.state().books().entrySet()) {
+        for (Map.Entry<ActorId, ActorVersions> entry : held.state().books().entrySet()) {
             lacking -= entry.getKey().equals(self) ? 0 : entry.getValue().held().count();
         }
         return lacking >= 0;
@@ -366,7 +366,7 @@ public final class SyncClient {
     /// If a peer says that it knows later versions of ours than we do, it is to show the last one:
     /// a node does not end its actor because of a peer's word. When we first meet, it is to show
     /// the first one since our start: we may have written as many as we have lost.
-    private void askForLostHistory(SyncId id, ClientSession session, ActorBook ofOurs,
+    private void askForLostHistory(SyncId id, ClientSession session, ActorVersions ofOurs,
             Consumer<? super Effect> out) {
         DbVersion last = ofOurs.head();
         DbVersion first = headAtStart.next();

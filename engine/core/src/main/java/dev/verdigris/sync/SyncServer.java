@@ -4,7 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
-import dev.verdigris.protocol.Horizon;
+import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
@@ -34,7 +34,7 @@ public final class SyncServer {
     private final SyncConfig config;
     private final ActorId self;
     private ClusterId cluster;
-    private final HeldState held;
+    private final CachedSyncState held;
     private final Stability stability;
     private final HybridClock clock;
     private final TreeMap<SyncId, Session> sessions = new TreeMap<>();
@@ -62,7 +62,7 @@ public final class SyncServer {
         }
     }
 
-    public SyncServer(SyncConfig config, ActorId self, ClusterId cluster, HeldState held,
+    public SyncServer(SyncConfig config, ActorId self, ClusterId cluster, CachedSyncState held,
             Stability stability, HybridClock clock) {
         this.config = config;
         this.self = self;
@@ -101,7 +101,7 @@ public final class SyncServer {
         session.offersSnapshot = snapshotBytes > 0;
         sessions.put(id, session);
         out.accept(new Effect.Announce(new Event.SyncStarted(id, first.from())));
-        SyncState told = ToldState.of(held.state(), self);
+        SyncState told = AdvertisedSyncState.of(held.state(), self);
         if (told.equals(held.state())) { // who is told less must not think that it has all
             sayWhatIsHeld(id, out);
         }
@@ -111,8 +111,8 @@ public final class SyncServer {
     }
 
     private void sayWhatIsHeld(SyncId id, Consumer<? super Effect> out) {
-        Horizon horizon = stability.horizon();
-        if (!horizon.equals(Horizon.NONE)) {
+        GcWatermarks horizon = stability.horizon();
+        if (!horizon.equals(GcWatermarks.NONE)) {
             out.accept(new Effect.SendSync(id, new SyncMessage.Holds(horizon)));
         }
     }
@@ -177,7 +177,7 @@ public final class SyncServer {
         while (!session.serving && !session.waiting.isEmpty()) {
             var servable = new ArrayList<Need>();
             // What is named again is not served again, or few bytes could ask for a great many.
-            var named = new Claims();
+            var named = new InFlightRequests();
             for (Need need : session.waiting.remove()) {
                 for (Need more : named.rest(need)) {
                     named.add(more);

@@ -1,6 +1,6 @@
 package dev.verdigris.versionvector;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Partial;
 import dev.verdigris.model.RangeSet;
@@ -12,15 +12,15 @@ final class Transitions {
     private Transitions() {}
 
     /// As [#wholesHeld] for one, which mostly is the next.
-    static ActorBook wholeHeld(ActorBook before, DbVersion version) {
+    static ActorVersions wholeHeld(ActorVersions before, DbVersion version) {
         return version.value() == before.head().value() + 1
-                ? new ActorBook(version, before.gaps(), before.partials())
+                ? new ActorVersions(version, before.gaps(), before.partials())
                 : wholesHeld(before, RangeSet.of(version.value(), version.value()));
     }
 
     /// Records that these versions are held whole. What lies between the head and a new version
     /// becomes a gap.
-    static ActorBook wholesHeld(ActorBook before, RangeSet versions) {
+    static ActorVersions wholesHeld(ActorVersions before, RangeSet versions) {
         var partials = new TreeMap<>(before.partials());
         partials.keySet().removeIf(version -> versions.contains(version.value()));
         DbVersion head = before.head();
@@ -29,16 +29,16 @@ final class Transitions {
             gaps = gapsUpTo(head, range.first(), gaps);
             head = max(head, new DbVersion(range.last()));
         }
-        return new ActorBook(head, gaps.minus(versions), partials);
+        return new ActorVersions(head, gaps.minus(versions), partials);
     }
 
     /// Records that `soFar` of the version is held.
-    static ActorBook partHeld(ActorBook before, DbVersion version, Partial soFar) {
+    static ActorVersions partHeld(ActorVersions before, DbVersion version, Partial soFar) {
         var partials = new TreeMap<>(before.partials());
         partials.put(version, soFar);
         RangeSet gaps = gapsUpTo(before.head(), version.value(), before.gaps())
                 .minus(version.value(), version.value());
-        return new ActorBook(max(before.head(), version), gaps, partials);
+        return new ActorVersions(max(before.head(), version), gaps, partials);
     }
 
     private static RangeSet gapsUpTo(DbVersion head, long version, RangeSet gaps) {

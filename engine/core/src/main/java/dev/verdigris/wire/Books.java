@@ -1,6 +1,6 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.MalformedMessage;
@@ -25,13 +25,13 @@ final class Books {
     static void write(WireWriter out, SyncState state) {
         out.count(state.books().size(), WireFormat.ACTORS_PER_STATE_MAX, "actors");
         long partials = 0;
-        for (ActorBook book : state.books().values()) {
+        for (ActorVersions book : state.books().values()) {
             partials += book.partials().size();
         }
         if (partials > WireFormat.PARTIALS_PER_STATE_MAX) {
             throw new IllegalArgumentException("partials: " + partials);
         }
-        for (Map.Entry<ActorId, ActorBook> entry : state.books().entrySet()) {
+        for (Map.Entry<ActorId, ActorVersions> entry : state.books().entrySet()) {
             Members.writeActor(out, entry.getKey());
             int section = out.open();
             writeBook(out, entry.getValue());
@@ -39,7 +39,7 @@ final class Books {
         }
     }
 
-    private static void writeBook(WireWriter out, ActorBook book) {
+    private static void writeBook(WireWriter out, ActorVersions book) {
         out.counter(book.head().value(), "head");
         writeRanges(out, book.gaps());
         NavigableMap<DbVersion, Partial> partials = book.partials();
@@ -53,7 +53,7 @@ final class Books {
 
     static SyncState read(WireReader in) throws MalformedMessage {
         int count = in.count(WireFormat.ACTORS_PER_STATE_MAX, ENTRY_BYTES_MIN, "actors");
-        var books = new TreeMap<ActorId, ActorBook>();
+        var books = new TreeMap<ActorId, ActorVersions>();
         int partialsLeft = WireFormat.PARTIALS_PER_STATE_MAX;
         for (int i = 0; i < count; i++) {
             ActorId actor = Members.readActor(in);
@@ -61,7 +61,7 @@ final class Books {
                 throw new MalformedMessage("actors out of order", i);
             }
             int outer = in.enter("book");
-            ActorBook book = readBook(in, partialsLeft);
+            ActorVersions book = readBook(in, partialsLeft);
             partialsLeft -= book.partials().size();
             books.put(actor, book);
             in.leave(outer);
@@ -71,7 +71,7 @@ final class Books {
 
     /// Refuses what cannot be true of any node: planning from it would ask for versions that are
     /// not there, or skip some that are.
-    private static ActorBook readBook(WireReader in, int partialsMax) throws MalformedMessage {
+    private static ActorVersions readBook(WireReader in, int partialsMax) throws MalformedMessage {
         long head = in.counter("head");
         RangeSet gaps = readRanges(in, "gaps");
         if (!within(gaps, 1, head - 1)) {
@@ -88,7 +88,7 @@ final class Books {
             previous = version;
             partials.put(new DbVersion(version), readPartial(in));
         }
-        return new ActorBook(new DbVersion(head), gaps, partials);
+        return new ActorVersions(new DbVersion(head), gaps, partials);
     }
 
     private static Partial readPartial(WireReader in) throws MalformedMessage {

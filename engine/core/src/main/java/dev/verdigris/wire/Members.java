@@ -9,7 +9,7 @@ import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
-import dev.verdigris.protocol.Residence;
+import dev.verdigris.protocol.LocalityUpdate;
 import dev.verdigris.protocol.SwimBody;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ final class Members {
             writeUpdate(out, update);
         }
         out.count(packet.residences().size(), WireFormat.RESIDENCES_PER_PACKET_MAX, "residences");
-        for (Residence residence : packet.residences()) {
+        for (LocalityUpdate residence : packet.residences()) {
             writeActor(out, residence.member());
             out.varint(residence.neighbourhood());
         }
@@ -76,17 +76,17 @@ final class Members {
                 sender, incarnation, to, toAddress, body, updates, readResidences(in));
     }
 
-    private static List<Residence> readResidences(WireReader in) throws MalformedMessage {
+    private static List<LocalityUpdate> readResidences(WireReader in) throws MalformedMessage {
         int count = in.count(
                 WireFormat.RESIDENCES_PER_PACKET_MAX, ActorId.BYTES + 1, "residences");
-        var residences = new ArrayList<Residence>(count);
+        var residences = new ArrayList<LocalityUpdate>(count);
         for (int i = 0; i < count; i++) {
             ActorId member = readActor(in);
             int neighbourhood = readNeighbourhood(in);
             if (neighbourhood == 0) {
                 throw new MalformedMessage("neighbourhood", neighbourhood);
             }
-            residences.add(new Residence(member, neighbourhood));
+            residences.add(new LocalityUpdate(member, neighbourhood));
         }
         return residences;
     }
@@ -243,7 +243,7 @@ final class Members {
         for (MemberUpdate update : packet.updates()) {
             size += sizeOf(update);
         }
-        for (Residence residence : packet.residences()) {
+        for (LocalityUpdate residence : packet.residences()) {
             size += ActorId.BYTES + WireWriter.sizeOf(residence.neighbourhood());
         }
         return size;

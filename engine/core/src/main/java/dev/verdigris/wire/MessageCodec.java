@@ -5,7 +5,7 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.model.SeqRange;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Message.Push;
@@ -112,13 +112,13 @@ public final class MessageCodec {
 
     private static void writeRumor(WireWriter out, Actors actors, Names names, Rumor rumor) {
         out.u8(switch (rumor.duty()) {
-            case Duty.Hops _ -> RUMOR_WITH_HOPS;
-            case Duty.Slice _ -> RUMOR_WITH_SLICE;
+            case RelayInstruction.Hops _ -> RUMOR_WITH_HOPS;
+            case RelayInstruction.Slice _ -> RUMOR_WITH_SLICE;
         });
         int section = out.open();
         switch (rumor.duty()) {
-            case Duty.Hops(int left) -> out.counter(left, "hops left");
-            case Duty.Slice(long first, long last, int fellows) -> {
+            case RelayInstruction.Hops(int left) -> out.counter(left, "hops left");
+            case RelayInstruction.Slice(long first, long last, int fellows) -> {
                 out.counter(first, "first place");
                 out.counter(last - first, "places");
                 out.varint(fellows);
@@ -172,7 +172,7 @@ public final class MessageCodec {
             throws MalformedMessage {
         int kind = in.u8("rumor kind");
         int outer = in.enter("rumor");
-        Duty duty = switch (kind) {
+        RelayInstruction duty = switch (kind) {
             case RUMOR_WITH_HOPS -> readHops(in);
             case RUMOR_WITH_SLICE -> readSlice(in);
             default -> null;
@@ -186,22 +186,22 @@ public final class MessageCodec {
         return rumor;
     }
 
-    private static Duty readHops(WireReader in) throws MalformedMessage {
+    private static RelayInstruction readHops(WireReader in) throws MalformedMessage {
         long left = in.counter("hops left");
         if (left > Integer.MAX_VALUE) {
             throw new MalformedMessage("hops left", left);
         }
-        return new Duty.Hops((int) left);
+        return new RelayInstruction.Hops((int) left);
     }
 
-    private static Duty readSlice(WireReader in) throws MalformedMessage {
+    private static RelayInstruction readSlice(WireReader in) throws MalformedMessage {
         long first = in.counter("first place");
         long last = first + in.counter("places");
         long fellows = in.varint("fellows");
-        if (last > Duty.Slice.PLACE_MAX || fellows < 0 || fellows > Duty.Slice.FELLOWS_MAX) {
+        if (last > RelayInstruction.Slice.PLACE_MAX || fellows < 0 || fellows > RelayInstruction.Slice.FELLOWS_MAX) {
             throw new MalformedMessage("slice to " + last + ", fellows", fellows);
         }
-        return new Duty.Slice(first, last, (int) fellows);
+        return new RelayInstruction.Slice(first, last, (int) fellows);
     }
 
     private static List<RumorId> readIds(WireReader in, ActorId[] actors)

@@ -6,7 +6,7 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.protocol.Horizon;
+import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncMessage.Reason;
@@ -67,7 +67,7 @@ public final class SyncCodec {
                 writeChanges(out, changeset);
             }
             case SyncMessage.RequestDone() -> out.u8(WireFormat.SYNC_REQUEST_DONE);
-            case SyncMessage.Holds(Horizon(var held, var fence, var firstLife)) -> {
+            case SyncMessage.Holds(GcWatermarks(var held, var fence, var firstLife)) -> {
                 out.u8(WireFormat.SYNC_HOLDS);
                 out.counter(held, "held");
                 out.counter(fence, "fence");
@@ -120,14 +120,14 @@ public final class SyncCodec {
         };
     }
 
-    private static Horizon readHorizon(WireReader in) throws MalformedMessage {
+    private static GcWatermarks readHorizon(WireReader in) throws MalformedMessage {
         long held = in.counter("held");
         long fence = in.counter("fence");
         long firstLife = in.counter("first life");
         if (firstLife % 2 == 0) {
             throw new MalformedMessage("first life", firstLife);
         }
-        return new Horizon(held, fence, firstLife);
+        return new GcWatermarks(held, fence, firstLife);
     }
 
     private static Decoded<SyncMessage> known(SyncMessage message, WireReader in) {

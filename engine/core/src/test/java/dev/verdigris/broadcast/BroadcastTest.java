@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Message;
@@ -53,7 +53,7 @@ class BroadcastTest {
     }
 
     private static Message.Rumor rumor(long version, int hops) {
-        return new Message.Rumor(whole(actor(1), version), new Duty.Hops(hops));
+        return new Message.Rumor(whole(actor(1), version), new RelayInstruction.Hops(hops));
     }
 
     private static BroadcastConfig config() {
@@ -107,7 +107,7 @@ class BroadcastTest {
         broadcast.originate(whole(SELF, 1), now);
         settle(broadcast, peers(3));
         assertThat(receivers()).containsExactly(1L, 2L, 3L);
-        assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(Duty.NONE));
+        assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(RelayInstruction.NONE));
         assertThat(fireTimer(broadcast)).isFalse();
         assertThat(broadcast.stats().pending()).isZero();
     }
@@ -117,11 +117,11 @@ class BroadcastTest {
         Broadcast broadcast = broadcast(BroadcastConfig.DEFAULT);
         broadcast.originate(whole(SELF, 1), now);
         settle(broadcast, peers(40));
-        assertThat(rumors()).noneMatch(rumor -> rumor.duty() instanceof Duty.Hops);
+        assertThat(rumors()).noneMatch(rumor -> rumor.duty() instanceof RelayInstruction.Hops);
         broadcast.use(BroadcastConfig.Mode.GOSSIP);
         broadcast.originate(whole(SELF, 2), now);
         settle(broadcast, peers(40));
-        assertThat(rumors()).isNotEmpty().allMatch(rumor -> rumor.duty() instanceof Duty.Hops);
+        assertThat(rumors()).isNotEmpty().allMatch(rumor -> rumor.duty() instanceof RelayInstruction.Hops);
     }
 
     @Test
@@ -142,7 +142,7 @@ class BroadcastTest {
             settle(broadcast, peers(20));
             assertThat(receivers()).as("seed " + seed).hasSize(5)
                     .doesNotHaveDuplicates().doesNotContain(1L, 2L);
-            assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(new Duty.Hops(3)));
+            assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(new RelayInstruction.Hops(3)));
         }
     }
 
@@ -151,7 +151,7 @@ class BroadcastTest {
         Broadcast broadcast = broadcast(config());
         broadcast.relay(rumor(1, Integer.MAX_VALUE), actor(2), now);
         settle(broadcast, peers(20));
-        assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(new Duty.Hops(9)));
+        assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(new RelayInstruction.Hops(9)));
     }
 
     @Test

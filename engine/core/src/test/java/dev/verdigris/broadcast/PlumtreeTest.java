@@ -9,7 +9,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Peer;
@@ -181,7 +181,7 @@ class PlumtreeTest {
         peers.add(peer(3, 4));
         peers.add(peer(4, 4));
         Broadcast broadcast = broadcast();
-        broadcast.relay(new Message.Rumor(whole(NEAR.actor(), 1), Duty.NONE), NEAR.actor(), now);
+        broadcast.relay(new Message.Rumor(whole(NEAR.actor(), 1), RelayInstruction.NONE), NEAR.actor(), now);
         now = now.plus(Duration.ofMillis(249));
         assertThat(settle(broadcast)).isEmpty();
         now = now.plus(Duration.ofMillis(1));
@@ -205,7 +205,7 @@ class PlumtreeTest {
         Broadcast broadcast = broadcast();
         Changeset.Full chunk = whole(actor(9), 1);
         broadcast.heard(RumorId.of(chunk), NEAR.actor(), now);
-        broadcast.relay(new Message.Rumor(chunk, Duty.NONE), FAR.actor(), now);
+        broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
         assertThat(asked(drain(broadcast))).isEmpty();
     }
 
@@ -235,13 +235,13 @@ class PlumtreeTest {
     void whoAsksWithoutEndGetsTwoCopies() {
         Broadcast broadcast = broadcast();
         Changeset.Full chunk = whole(actor(9), 1);
-        broadcast.relay(new Message.Rumor(chunk, Duty.NONE), FAR.actor(), now);
+        broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
         for (int i = 0; i < 100; i++) {
             broadcast.wanted(RumorId.of(chunk), NEAR.actor(), now);
             broadcast.wanted(RumorId.of(whole(actor(9), 2)), NEAR.actor(), now);
         }
-        assertThat(rumors(drain(broadcast))).hasSize(Kept.ANSWERS_PER_PEER_MAX)
-                .allMatch(rumor -> rumor.duty().equals(Duty.NONE));
+        assertThat(rumors(drain(broadcast))).hasSize(RecentChangesetCache.ANSWERS_PER_PEER_MAX)
+                .allMatch(rumor -> rumor.duty().equals(RelayInstruction.NONE));
         assertThat(broadcast.stats().refused()).isEqualTo(198);
     }
 
@@ -252,7 +252,7 @@ class PlumtreeTest {
         }
         Broadcast broadcast = broadcast(small(100, 10, 30, 20));
         Changeset.Full chunk = whole(actor(99), 1);
-        broadcast.relay(new Message.Rumor(chunk, Duty.NONE), FAR.actor(), now);
+        broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
         peers.forEach(peer -> broadcast.wanted(RumorId.of(chunk), peer.actor(), now));
         assertThat(rumors(drain(broadcast))).hasSize(10);
     }
@@ -261,7 +261,7 @@ class PlumtreeTest {
     void whatIsKeptForThoseWhoAskIsBounded() {
         Broadcast broadcast = broadcast(small(5, 10, 30, 20));
         for (int version = 1; version <= 50; version++) {
-            broadcast.relay(new Message.Rumor(whole(actor(9), version), Duty.NONE),
+            broadcast.relay(new Message.Rumor(whole(actor(9), version), RelayInstruction.NONE),
                     FAR.actor(), now);
         }
         assertThat(broadcast.stats().kept()).isEqualTo(5);
@@ -273,7 +273,7 @@ class PlumtreeTest {
     @Test
     void whatWasKeptIsForgottenInTimeAlsoWhenNothingNewComes() {
         Broadcast broadcast = broadcast();
-        broadcast.relay(new Message.Rumor(whole(actor(9), 1), Duty.NONE), FAR.actor(), now);
+        broadcast.relay(new Message.Rumor(whole(actor(9), 1), RelayInstruction.NONE), FAR.actor(), now);
         drain(broadcast);
         assertThat(broadcast.stats().kept()).isEqualTo(1);
         now = now.plus(BroadcastLimits.DEFAULT.keptFor()).plus(Duration.ofSeconds(1));
@@ -285,7 +285,7 @@ class PlumtreeTest {
     void strangersAreNeitherAskedNorAnswered() {
         Broadcast broadcast = broadcast();
         Changeset.Full chunk = whole(actor(9), 1);
-        broadcast.relay(new Message.Rumor(chunk, Duty.NONE), FAR.actor(), now);
+        broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
         broadcast.wanted(RumorId.of(chunk), actor(77), now);
         broadcast.heard(RumorId.of(whole(actor(9), 2)), actor(77), now);
         assertThat(drain(broadcast)).allMatch(push ->
@@ -323,7 +323,7 @@ class PlumtreeTest {
             Broadcast broadcast = broadcast();
             long a = ClusterMap.placeOf(actor(random.nextInt(121)), random.nextInt(6));
             long b = ClusterMap.placeOf(actor(random.nextInt(121)), random.nextInt(6));
-            broadcast.relay(new Message.Rumor(whole(actor(500), 1), new Duty.Slice(
+            broadcast.relay(new Message.Rumor(whole(actor(500), 1), new RelayInstruction.Slice(
                     Math.min(a, b), Math.max(a, b), random.nextInt(17))), actor(1), now);
             var receivers = new ArrayList<NodeAddress>();
             broadcast.settle(now, effect -> {
@@ -385,7 +385,7 @@ class PlumtreeTest {
     /// How many hear the name of a rumor from us, which comes so long after we have heard it.
     private long toldSoon(Duration late) {
         Broadcast broadcast = broadcast();
-        var rumor = new Message.Rumor(whole(actor(99), 1), Duty.NONE);
+        var rumor = new Message.Rumor(whole(actor(99), 1), RelayInstruction.NONE);
         broadcast.heard(RumorId.of(rumor.changeset()), NEAR.actor(), now);
         now = now.plus(late);
         settle(broadcast);
@@ -415,11 +415,11 @@ class PlumtreeTest {
 
     @Test
     void amongAFewNeighboursLessIsKeptForThoseWhoAsk() {
-        assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX);
+        assertThat(keptOf(RecentChangesetCache.AMONG_FEW_MAX + 1)).isEqualTo(RecentChangesetCache.AMONG_FEW_MAX);
 
         peers.add(new Peer(actor(3), new NodeAddress(0, 3, 1), Duration.ofMillis(90), null, 2,
                 false));
-        assertThat(keptOf(Kept.AMONG_FEW_MAX + 1)).isEqualTo(Kept.AMONG_FEW_MAX + 1);
+        assertThat(keptOf(RecentChangesetCache.AMONG_FEW_MAX + 1)).isEqualTo(RecentChangesetCache.AMONG_FEW_MAX + 1);
     }
 
     @Test
@@ -428,18 +428,18 @@ class PlumtreeTest {
         var inNoNeighbourhood = new Broadcast.Roster(() -> peers, () -> 0);
         var broadcast = new Broadcast(BroadcastConfig.DEFAULT, SELF, ClusterId.DEFAULT,
                 inNoNeighbourhood, new SplittableRandom(1));
-        for (int version = 1; version <= Kept.AMONG_FEW_MAX + 1; version++) {
+        for (int version = 1; version <= RecentChangesetCache.AMONG_FEW_MAX + 1; version++) {
             broadcast.originate(whole(SELF, version), now);
         }
 
-        assertThat(broadcast.stats().kept()).isEqualTo(Kept.AMONG_FEW_MAX);
+        assertThat(broadcast.stats().kept()).isEqualTo(RecentChangesetCache.AMONG_FEW_MAX);
     }
 
     @Test
     void aNeighbourWhoAsksForAllHasAllKeptAndOneWhoSeldomDoesHasNot() {
         assertThat(keptOf(1_000, 1)).isEqualTo(1_000);
-        assertThat(keptOf(1_000, 2 * Kept.ROOM_PER_QUESTION))
-                .isLessThanOrEqualTo(Kept.AMONG_FEW_MAX + Kept.ROOM_PER_QUESTION);
+        assertThat(keptOf(1_000, 2 * RecentChangesetCache.ROOM_PER_QUESTION))
+                .isLessThanOrEqualTo(RecentChangesetCache.AMONG_FEW_MAX + RecentChangesetCache.ROOM_PER_QUESTION);
     }
 
     private long keptOf(int versions) {

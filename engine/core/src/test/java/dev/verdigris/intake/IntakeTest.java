@@ -7,9 +7,9 @@ import static dev.verdigris.model.Samples.whole;
 import static dev.verdigris.protocol.Effect.GrantSync.costOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.versionvector.Book;
-import dev.verdigris.versionvector.BookView;
-import dev.verdigris.versionvector.Placement;
+import dev.verdigris.versionvector.VersionVector;
+import dev.verdigris.versionvector.VersionVectorView;
+import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.intake.Intake.Sighting;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
@@ -30,8 +30,8 @@ class IntakeTest {
     private static final ActorId A = actor(1);
     private static final SyncId SESSION = new SyncId(SyncId.Role.CLIENT, 1);
 
-    private final Book book = new Book(new TreeMap<>());
-    private final BookView view = new BookView(book.snapshot());
+    private final VersionVector book = new VersionVector(new TreeMap<>());
+    private final VersionVectorView view = new VersionVectorView(book.snapshot());
     private final List<Effect> effects = new ArrayList<>();
 
     private static final int ACTORS_HELD_MAX = 20;
@@ -53,7 +53,7 @@ class IntakeTest {
     private void store(List<Changeset> batch) {
         var draft = book.draft();
         for (Changeset changeset : batch) {
-            if (draft.place(changeset) instanceof Placement.ToStore toStore) {
+            if (draft.place(changeset) instanceof ApplyDecision.ToStore toStore) {
                 draft.stored(toStore);
             }
         }

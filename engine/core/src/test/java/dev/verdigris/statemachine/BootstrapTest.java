@@ -70,7 +70,7 @@ class BootstrapTest {
 
     @Test
     void membersAreWrittenDownOnlyIfTheyHaveChanged() {
-        var notes = new MemberNotes(members(2));
+        var notes = new MemberPersistence(members(2));
         notes.write(members(2), effects::add);
         assertThat(effects).isEmpty();
         notes.write(members(3), effects::add);

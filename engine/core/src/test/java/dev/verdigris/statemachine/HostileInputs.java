@@ -1,6 +1,6 @@
 package dev.verdigris.statemachine;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -16,12 +16,12 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
-import dev.verdigris.protocol.Horizon;
+import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.SwimBody;
@@ -91,14 +91,14 @@ final class HostileInputs {
                 oneIn(2) ? 0 : random.nextLong() >>> 2);
     }
 
-    private Duty duty() {
+    private RelayInstruction duty() {
         if (random.nextBoolean()) {
-            return new Duty.Hops(random.nextInt() & Integer.MAX_VALUE);
+            return new RelayInstruction.Hops(random.nextInt() & Integer.MAX_VALUE);
         }
-        long a = random.nextLong(Duty.Slice.PLACE_MAX);
-        long b = random.nextLong(Duty.Slice.PLACE_MAX);
-        return new Duty.Slice(Math.min(a, b), Math.max(a, b),
-                random.nextInt(Duty.Slice.FELLOWS_MAX + 1));
+        long a = random.nextLong(RelayInstruction.Slice.PLACE_MAX);
+        long b = random.nextLong(RelayInstruction.Slice.PLACE_MAX);
+        return new RelayInstruction.Slice(Math.min(a, b), Math.max(a, b),
+                random.nextInt(RelayInstruction.Slice.FELLOWS_MAX + 1));
     }
 
     SyncMessage.Start start() {
@@ -143,7 +143,7 @@ final class HostileInputs {
     }
 
     private SyncMessage holds() {
-        return new SyncMessage.Holds(new Horizon(random.nextLong() >>> 2, random.nextLong() >>> 2,
+        return new SyncMessage.Holds(new GcWatermarks(random.nextLong() >>> 2, random.nextLong() >>> 2,
                 random.nextLong() >>> 2 | 1));
     }
 
@@ -161,14 +161,14 @@ final class HostileInputs {
     }
 
     private SyncState state() {
-        var books = new TreeMap<ActorId, ActorBook>();
+        var books = new TreeMap<ActorId, ActorVersions>();
         for (int i = random.nextInt(ACTORS); i > 0; i--) {
             books.put(actor(), book());
         }
         return new SyncState(books);
     }
 
-    private ActorBook book() {
+    private ActorVersions book() {
         long head = counter(0);
         RangeSet gaps = head < 2 ? RangeSet.EMPTY : ranges(1, head - 1);
         var partials = new TreeMap<DbVersion, Partial>();
@@ -180,7 +180,7 @@ final class HostileInputs {
                         new Partial(ranges(0, lastSeq), new Seq(lastSeq)));
             }
         }
-        return new ActorBook(new DbVersion(head), gaps, partials);
+        return new ActorVersions(new DbVersion(head), gaps, partials);
     }
 
     private Need need() {

@@ -3,9 +3,9 @@ package dev.verdigris.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.verdigris.versionvector.Book;
-import dev.verdigris.versionvector.Placement;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.versionvector.VersionVector;
+import dev.verdigris.versionvector.ApplyDecision;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -57,8 +57,8 @@ class HostilePeerTest {
     private static final class Victim {
         private final SplittableRandom random;
         private final HostileInputs peers;
-        private final Book book = new Book(new TreeMap<>());
-        private final Node node;
+        private final VersionVector book = new VersionVector(new TreeMap<>());
+        private final NodeStateMachine node;
         private final LinkedHashSet<TimerKey> timers = new LinkedHashSet<>();
         private final TreeSet<SyncId> sessions = new TreeSet<>();
         private final TreeSet<SyncId> serving = new TreeSet<>();
@@ -74,7 +74,7 @@ class HostilePeerTest {
             peers = new HostileInputs(random);
             var clock = new HybridClock(() -> 1_000_000_000_000L + now.nanos());
             var self = new Identity(SELF, TestCluster.address(0), clock.now(), ClusterId.DEFAULT);
-            node = new Node(NodeConfig.DEFAULT, self, book.snapshot(), List.of(), clock,
+            node = new NodeStateMachine(ProtocolConfig.DEFAULT, self, book.snapshot(), List.of(), clock,
                     random.split());
         }
 
@@ -94,9 +94,9 @@ class HostilePeerTest {
             last = input;
             node.handle(input, now, this::act);
             assertThat(node.stats().sync().serverOpen()).isLessThanOrEqualTo(
-                    NodeConfig.DEFAULT.sync().serverSessionsMax());
+                    ProtocolConfig.DEFAULT.sync().serverSessionsMax());
             assertThat(node.stats().sync().clientOpen()).isLessThanOrEqualTo(
-                    NodeConfig.DEFAULT.sync().clientSessionsMax());
+                    ProtocolConfig.DEFAULT.sync().clientSessionsMax());
         }
 
         private Input next() {
@@ -158,11 +158,11 @@ class HostilePeerTest {
                     ? new Input.ApplyFailed() : new Input.Applied(apply(batch));
         }
 
-        private SortedMap<ActorId, ActorBook> apply(List<Changeset> batch) {
+        private SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
             var draft = book.draft();
             for (Changeset changeset : batch) {
                 assertThat(changeset.actor()).isNotEqualTo(SELF);
-                if (draft.place(changeset) instanceof Placement.ToStore placement) {
+                if (draft.place(changeset) instanceof ApplyDecision.ToStore placement) {
                     draft.stored(placement);
                 }
             }

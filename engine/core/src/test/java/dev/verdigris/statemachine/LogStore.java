@@ -1,8 +1,8 @@
 package dev.verdigris.statemachine;
 
-import dev.verdigris.versionvector.Book;
-import dev.verdigris.versionvector.Placement;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.versionvector.VersionVector;
+import dev.verdigris.versionvector.ApplyDecision;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -37,7 +37,7 @@ final class LogStore {
     private record Rows(TreeMap<Seq, Change> rows, Seq lastSeq, Timestamp timestamp) {}
 
     private final ActorId self;
-    private final Book book = new Book(new TreeMap<>());
+    private final VersionVector book = new VersionVector(new TreeMap<>());
     private final TreeMap<Key, Rows> merged = new TreeMap<>();
     private final TreeMap<Key, Rows> buffered = new TreeMap<>();
 
@@ -45,11 +45,11 @@ final class LogStore {
         this.self = self;
     }
 
-    SortedMap<ActorId, ActorBook> books() {
+    SortedMap<ActorId, ActorVersions> books() {
         return book.snapshot();
     }
 
-    ActorBook own() {
+    ActorVersions own() {
         return book.get(self);
     }
 
@@ -69,27 +69,27 @@ final class LogStore {
         return chunks(merged, own, RangeSet.of(0, rows.lastSeq().value()), self);
     }
 
-    SortedMap<ActorId, ActorBook> apply(List<Changeset> batch) {
+    SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
         var draft = book.draft();
         for (Changeset changeset : batch) {
             switch (draft.place(changeset)) {
-                case Placement.AlreadyHeld _ -> { }
-                case Placement.Merge merge -> {
+                case ApplyDecision.AlreadyHeld _ -> { }
+                case ApplyDecision.Merge merge -> {
                     merge(merge.whole());
                     draft.stored(merge);
                 }
-                case Placement.Buffer buffer -> {
+                case ApplyDecision.Buffer buffer -> {
                     put(buffered, buffer.chunk());
                     draft.stored(buffer);
                 }
-                case Placement.Complete complete -> {
+                case ApplyDecision.Complete complete -> {
                     put(buffered, complete.lastPiece());
                     Key key = key(complete.lastPiece());
                     Rows whole = Objects.requireNonNull(buffered.remove(key));
                     merged.put(key, whole);
                     draft.stored(complete);
                 }
-                case Placement.Clear clear -> draft.stored(clear);
+                case ApplyDecision.Clear clear -> draft.stored(clear);
             }
         }
         return book.publish(draft);

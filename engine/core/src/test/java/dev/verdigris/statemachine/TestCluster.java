@@ -2,7 +2,7 @@ package dev.verdigris.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -45,7 +45,7 @@ final class TestCluster {
     final List<Host> hosts = new ArrayList<>();
     double pushLoss;
     private final SplittableRandom random;
-    private final NodeConfig config;
+    private final ProtocolConfig config;
     private final PriorityQueue<Happening> agenda = new PriorityQueue<>(
             Comparator.comparing(Happening::at).thenComparingLong(Happening::number));
     private final Set<String> cuts = new HashSet<>();
@@ -53,7 +53,7 @@ final class TestCluster {
     private Moment now = Moment.START;
     private long numbers;
 
-    TestCluster(int count, long seed, NodeConfig config) {
+    TestCluster(int count, long seed, ProtocolConfig config) {
         random = new SplittableRandom(seed);
         this.config = config;
         for (int i = 0; i < count; i++) {
@@ -70,7 +70,7 @@ final class TestCluster {
         final List<Event> events = new ArrayList<>();
         boolean appliesFail;
         long rumorsReceived;
-        private @Nullable Node node;
+        private @Nullable NodeStateMachine node;
         private int life;
         private final Map<TimerKey, Long> timers = new HashMap<>();
         private final TreeMap<SyncId, Stream> streams = new TreeMap<>();
@@ -82,14 +82,14 @@ final class TestCluster {
             store = new LogStore(actor);
         }
 
-        Node node() {
+        NodeStateMachine node() {
             return Objects.requireNonNull(node);
         }
 
         void start() {
             var clock = new HybridClock(() -> 1_000_000_000_000L + now.nanos());
             var self = new Identity(actor, address(index), clock.now(), ClusterId.DEFAULT);
-            node = new Node(config, self, store.books(), List.of(), clock, random.split());
+            node = new NodeStateMachine(config, self, store.books(), List.of(), clock, random.split());
             node.start(now, this::act);
         }
 
@@ -358,8 +358,8 @@ final class TestCluster {
     }
 
     boolean allEqual() {
-        Map<ActorId, ActorBook> first = hosts.getFirst().store.books();
-        return first.values().stream().allMatch(ActorBook::isComplete)
+        Map<ActorId, ActorVersions> first = hosts.getFirst().store.books();
+        return first.values().stream().allMatch(ActorVersions::isComplete)
                 && hosts.stream().allMatch(host -> host.store.books().equals(first));
     }
 

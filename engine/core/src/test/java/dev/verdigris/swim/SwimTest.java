@@ -529,7 +529,7 @@ class SwimTest extends SwimScene {
         assertThat(announced()).isEmpty();
         receive(ahead, new SwimBody.TooFarAhead(clock.now()));
         assertThat(effects).as("two of them would go on for ever").isEmpty();
-        pass(FarClocks.REPORT_PERIOD);
+        pass(SkewedPeers.REPORT_PERIOD);
         receive(ahead, new SwimBody.Ping(3));
         assertThat(announced()).hasSize(1);
         receive(CYN, new SwimBody.Gossip(), alive(ahead, 0));

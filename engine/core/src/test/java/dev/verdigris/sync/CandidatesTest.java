@@ -3,7 +3,7 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.versionvector.BookView;
+import dev.verdigris.versionvector.VersionVectorView;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class CandidatesTest {
     private static final int FARTHEST = 5;
 
-    private final Lag lag = new Lag(actor(0), new BookView(new TreeMap<>()),
+    private final Lag lag = new Lag(actor(0), new VersionVectorView(new TreeMap<>()),
             new HybridClock(() -> 1));
     private final Candidates candidates = new Candidates(new SplittableRandom(1));
 

@@ -3,8 +3,8 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.versionvector.BookView;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.versionvector.VersionVectorView;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -29,13 +29,13 @@ class LagTest {
     private static final ActorId B = actor(2);
     private static final Duration DAY = Duration.ofDays(1);
 
-    private final BookView books = new BookView(new TreeMap<>());
+    private final VersionVectorView books = new VersionVectorView(new TreeMap<>());
     private Moment now = Moment.START;
     private final HybridClock clock = new HybridClock(() -> DAY.toNanos() * 7 + now.nanos());
     private final Lag lag = new Lag(SELF, books, clock);
 
-    private static ActorBook book(long head, RangeSet gaps) {
-        return new ActorBook(new DbVersion(head), gaps, Collections.emptyNavigableMap());
+    private static ActorVersions book(long head, RangeSet gaps) {
+        return new ActorVersions(new DbVersion(head), gaps, Collections.emptyNavigableMap());
     }
 
     private void hold(ActorId actor, long head, RangeSet gaps) {
@@ -75,7 +75,7 @@ class LagTest {
     @Test
     void aPartialVersionIsMissing() {
         var partial = new Partial(RangeSet.of(0, 3), new Seq(9));
-        books.learn(A, new ActorBook(new DbVersion(1), RangeSet.EMPTY,
+        books.learn(A, new ActorVersions(new DbVersion(1), RangeSet.EMPTY,
                 new TreeMap<>(Map.of(new DbVersion(1), partial))));
         lag.learned(A, now);
         assertThat(lag.missing(A)).isOne();

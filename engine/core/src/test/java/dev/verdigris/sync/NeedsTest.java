@@ -3,7 +3,7 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Partial;
@@ -24,24 +24,24 @@ class NeedsTest {
     private static final ActorId A = actor(1);
     private static final int LAST_SEQ = 9;
 
-    private static SyncState state(ActorId actor, ActorBook book) {
+    private static SyncState state(ActorId actor, ActorVersions book) {
         return new SyncState(new TreeMap<>(Map.of(actor, book)));
     }
 
-    private static ActorBook book(long head, RangeSet gaps, Map<Long, RangeSet> partials) {
+    private static ActorVersions book(long head, RangeSet gaps, Map<Long, RangeSet> partials) {
         var parts = new TreeMap<DbVersion, Partial>();
         partials.forEach((version, held) ->
                 parts.put(new DbVersion(version), new Partial(held, new Seq(LAST_SEQ))));
-        return new ActorBook(new DbVersion(head), gaps, parts);
+        return new ActorVersions(new DbVersion(head), gaps, parts);
     }
 
-    private static ActorBook upTo(long head) {
+    private static ActorVersions upTo(long head) {
         return book(head, RangeSet.EMPTY, Map.of());
     }
 
     @Test
     void anEmptyNodeNeedsAllThePeerHolds() {
-        assertThat(Needs.between(state(A, ActorBook.EMPTY),
+        assertThat(Needs.between(state(A, ActorVersions.EMPTY),
                 state(A, book(9, RangeSet.of(3, 4), Map.of())), SELF))
                 .containsExactly(new Need.Whole(A, VersionRange.of(1, 2)),
                         new Need.Whole(A, VersionRange.of(5, 9)));
@@ -56,13 +56,13 @@ class NeedsTest {
 
     @Test
     void nothingOfOurOwnIsAskedFor() {
-        assertThat(Needs.between(state(SELF, ActorBook.EMPTY), state(SELF, upTo(5)), SELF))
+        assertThat(Needs.between(state(SELF, ActorVersions.EMPTY), state(SELF, upTo(5)), SELF))
                 .isEmpty();
     }
 
     @Test
     void ofAPartialOnlyWhatIsMissingIsAskedFor() {
-        ActorBook ours = book(3, RangeSet.EMPTY, Map.of(3L, RangeSet.of(0, 4)));
+        ActorVersions ours = book(3, RangeSet.EMPTY, Map.of(3L, RangeSet.of(0, 4)));
         assertThat(Needs.between(state(A, ours), state(A, upTo(3)), SELF)).containsExactly(
                 new Need.Part(A, new DbVersion(3), RangeSet.of(5, LAST_SEQ)));
         assertThat(Needs.between(state(A, ours),
@@ -96,8 +96,8 @@ class NeedsTest {
     void onlyWhatIsHeldIsAskedForAndAskingForAllOfItConverges() {
         for (long seed = 0; seed < 2_000; seed++) {
             var random = new SplittableRandom(seed);
-            ActorBook ours = randomBook(random);
-            ActorBook theirs = randomBook(random);
+            ActorVersions ours = randomBook(random);
+            ActorVersions theirs = randomBook(random);
             RangeSet whole = ours.held();
             var parts = new TreeMap<>(ours.partials());
             List<Need> needs = Needs.split(
@@ -134,7 +134,7 @@ class NeedsTest {
         }
     }
 
-    private static ActorBook randomBook(SplittableRandom random) {
+    private static ActorVersions randomBook(SplittableRandom random) {
         long head = random.nextInt(15);
         RangeSet gaps = RangeSet.EMPTY;
         var partials = new TreeMap<Long, RangeSet>();
@@ -153,7 +153,7 @@ class NeedsTest {
 
     @Test
     void aRequestIsClippedToWhatIsHeld() {
-        ActorBook held = book(8, RangeSet.of(3, 4), Map.of(6L, RangeSet.of(0, 4)));
+        ActorVersions held = book(8, RangeSet.of(3, 4), Map.of(6L, RangeSet.of(0, 4)));
         assertThat(Needs.clip(new Need.Whole(A, VersionRange.of(2, 1L << 60)), held))
                 .containsExactly(new Need.Whole(A, VersionRange.of(2, 2)),
                         new Need.Whole(A, VersionRange.of(5, 5)),
@@ -173,7 +173,7 @@ class NeedsTest {
         for (long i = 1; i <= 1 << 16; i++) {
             partials.put(new DbVersion(2 * i), new Partial(RangeSet.EMPTY, Seq.ZERO));
         }
-        var book = new ActorBook(partials.lastKey(), RangeSet.EMPTY, partials);
+        var book = new ActorVersions(partials.lastKey(), RangeSet.EMPTY, partials);
         assertThat(Needs.between(new SyncState(new TreeMap<>()), state(A, book), SELF))
                 .hasSize(1 << 16)
                 .contains(new Need.Whole(A, VersionRange.of(3, 3)));

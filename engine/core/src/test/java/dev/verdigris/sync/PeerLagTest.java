@@ -3,8 +3,8 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.versionvector.BookView;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.versionvector.VersionVectorView;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
@@ -22,16 +22,16 @@ class PeerLagTest {
     private static final ActorId B = actor(2);
     private static final ActorId PEER = actor(3);
 
-    private final BookView books = new BookView(new TreeMap<>(
+    private final VersionVectorView books = new VersionVectorView(new TreeMap<>(
             Map.of(A, book(10, RangeSet.EMPTY), B, book(5, RangeSet.of(2, 3)))));
-    private final PeerLag lag = new PeerLag(new HeldState(books));
+    private final PeerLag lag = new PeerLag(new CachedSyncState(books));
     private Moment now = Moment.START;
 
-    private static ActorBook book(long head, RangeSet gaps) {
-        return new ActorBook(new DbVersion(head), gaps, Collections.emptyNavigableMap());
+    private static ActorVersions book(long head, RangeSet gaps) {
+        return new ActorVersions(new DbVersion(head), gaps, Collections.emptyNavigableMap());
     }
 
-    private void told(Map<ActorId, ActorBook> held) {
+    private void told(Map<ActorId, ActorVersions> held) {
         lag.told(PEER, new SyncState(new TreeMap<>(held)), now);
     }
 

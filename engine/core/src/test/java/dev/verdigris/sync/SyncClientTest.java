@@ -4,8 +4,8 @@ import static dev.verdigris.model.Samples.actor;
 import static dev.verdigris.model.Samples.cleared;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.versionvector.BookView;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.versionvector.VersionVectorView;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -20,7 +20,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.Peer;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
@@ -50,13 +50,13 @@ class SyncClientTest {
     private static final SyncId FIRST = new SyncId(SyncId.Role.CLIENT, 0);
     private static final SyncId SECOND = new SyncId(SyncId.Role.CLIENT, 1);
 
-    private final BookView view = new BookView(new TreeMap<>());
+    private final VersionVectorView view = new VersionVectorView(new TreeMap<>());
     private final HybridClock clock = new HybridClock(() -> 1);
     private final Lag lag = new Lag(SELF, view, clock);
     private final SyncClient client = new SyncClient(SyncConfig.DEFAULT,
             IDENTITY,
-            new HeldState(view), lag,
-            new Stability(StabilityConfig.DEFAULT, IDENTITY, Standing.NEW, clock), clock,
+            new CachedSyncState(view), lag,
+            new Stability(StabilityConfig.DEFAULT, IDENTITY, TombstoneGcState.NEW, clock), clock,
             new SplittableRandom(1));
     private final List<Effect> effects = new ArrayList<>();
     private Moment now = Moment.START;
@@ -65,12 +65,12 @@ class SyncClientTest {
         return new Peer(actor(number), new NodeAddress(0, number, 1), null, ring);
     }
 
-    private static ActorBook upTo(long head) {
-        return new ActorBook(
+    private static ActorVersions upTo(long head) {
+        return new ActorVersions(
                 new DbVersion(head), RangeSet.EMPTY, Collections.emptyNavigableMap());
     }
 
-    private void learn(ActorId actor, ActorBook book) {
+    private void learn(ActorId actor, ActorVersions book) {
         view.learn(actor, book);
         lag.learned(actor, now);
     }
@@ -201,7 +201,7 @@ class SyncClientTest {
 
     @Test
     void aPeerWhoseOwnVersionsWeLackComesFirst() {
-        learn(actor(1), new ActorBook(
+        learn(actor(1), new ActorVersions(
                 new DbVersion(9), RangeSet.of(3, 6), Collections.emptyNavigableMap()));
         settle(PEERS);
         assertThat(effects.stream().filter(Effect.OpenSync.class::isInstance)
@@ -227,7 +227,7 @@ class SyncClientTest {
         assertThat(requested()).containsExactlyElementsOf(pieces(16, 17));
     }
 
-    private void claimOfOurs(SyncId session, ActorBook theirs) {
+    private void claimOfOurs(SyncId session, ActorVersions theirs) {
         receive(session, new SyncMessage.State(
                 Timestamp.ZERO, new SyncState(new TreeMap<>(Map.of(SELF, theirs)))));
     }
@@ -300,7 +300,7 @@ class SyncClientTest {
         for (long version = 1_000; version <= 1_000_000; version += 1_000) {
             gaps = gaps.plus(version, version);
         }
-        learn(A, new ActorBook(
+        learn(A, new ActorVersions(
                 new DbVersion(1_000_000), gaps, Collections.emptyNavigableMap()));
         settle(List.of(PEERS.getFirst()));
         state(FIRST, 1_000_000);

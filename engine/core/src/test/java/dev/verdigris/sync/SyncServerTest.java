@@ -3,8 +3,8 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.versionvector.BookView;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.versionvector.VersionVectorView;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.DbVersion;
@@ -16,7 +16,7 @@ import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
@@ -40,10 +40,10 @@ class SyncServerTest {
     private static final Stability STABILITY = new Stability(
             StabilityConfig.DEFAULT,
             new Identity(SELF, new NodeAddress(0, 0, 1), Timestamp.ZERO, ClusterId.DEFAULT),
-            Standing.NEW, new HybridClock(() -> 1));
+            TombstoneGcState.NEW, new HybridClock(() -> 1));
 
-    private final HeldState held = new HeldState(new BookView(new TreeMap<>(Map.of(SELF,
-            new ActorBook(new DbVersion(10), RangeSet.EMPTY, Collections.emptyNavigableMap())))));
+    private final CachedSyncState held = new CachedSyncState(new VersionVectorView(new TreeMap<>(Map.of(SELF,
+            new ActorVersions(new DbVersion(10), RangeSet.EMPTY, Collections.emptyNavigableMap())))));
     private final SyncServer server = new SyncServer(SyncConfig.DEFAULT, SELF, ClusterId.DEFAULT,
             held, STABILITY, new HybridClock(() -> 1));
     private final List<Effect> effects = new ArrayList<>();
@@ -90,16 +90,16 @@ class SyncServerTest {
 
     @Test
     void aStateLargerThanAMessageCarriesIsToldInPart() {
-        var books = new TreeMap<ActorId, ActorBook>();
-        for (int i = 0; i <= ToldState.ACTORS_MAX; i++) {
+        var books = new TreeMap<ActorId, ActorVersions>();
+        for (int i = 0; i <= AdvertisedSyncState.ACTORS_MAX; i++) {
             books.put(actor(i), held.get(SELF));
         }
         var large = new SyncServer(SyncConfig.DEFAULT, SELF, ClusterId.DEFAULT,
-                new HeldState(new BookView(books)), STABILITY, new HybridClock(() -> 1));
+                new CachedSyncState(new VersionVectorView(books)), STABILITY, new HybridClock(() -> 1));
         large.accepted(id(1), new SyncMessage.Start(PEER, ClusterId.DEFAULT, Timestamp.ZERO, 0),
                 0, NOW, effects::add);
         assertThat(said()).singleElement().isInstanceOfSatisfying(SyncMessage.State.class,
-                state -> assertThat(state.state().books()).hasSize(ToldState.ACTORS_MAX)
+                state -> assertThat(state.state().books()).hasSize(AdvertisedSyncState.ACTORS_MAX)
                         .containsKey(SELF));
     }
 

@@ -5,7 +5,7 @@ import static dev.verdigris.model.Samples.chunk;
 import static dev.verdigris.model.Samples.cleared;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -32,7 +32,7 @@ class BookPropertyTest {
             twice.addAll(pieces.subList(0, random.nextInt(pieces.size() + 1)));
             Collections.shuffle(twice, random);
 
-            ActorBook expected = naive(pieces);
+            ActorVersions expected = naive(pieces);
             assertThat(record(pieces, random, seed)).as("seed " + seed).isEqualTo(expected);
             assertThat(record(twice, random, seed)).as("shuffled, seed " + seed)
                     .isEqualTo(expected);
@@ -63,8 +63,8 @@ class BookPropertyTest {
 
     /// Records in transactions of random size, some rolled back and repeated, and checks that the
     /// deltas, written to tables as a store would, give what the book says.
-    private static ActorBook record(List<Changeset> pieces, Random random, long seed) {
-        var book = new Book(new TreeMap<>());
+    private static ActorVersions record(List<Changeset> pieces, Random random, long seed) {
+        var book = new VersionVector(new TreeMap<>());
         var gapRows = new TreeSet<String>();
         var partialRows = new TreeMap<DbVersion, Partial>();
         int at = 0;
@@ -72,14 +72,14 @@ class BookPropertyTest {
             int end = Math.min(pieces.size(), at + 1 + random.nextInt(4));
             var draft = book.draft();
             for (Changeset piece : pieces.subList(at, end)) {
-                if (draft.place(piece) instanceof Placement.ToStore toStore) {
+                if (draft.place(piece) instanceof ApplyDecision.ToStore toStore) {
                     draft.stored(toStore);
                 }
             }
             if (random.nextInt(4) == 0) {
                 continue; // rolled back
             }
-            for (BookDelta delta : draft.deltas()) {
+            for (VersionVectorDelta delta : draft.deltas()) {
                 for (RangeSet.Range gone : delta.gapsGone()) {
                     assertThat(gapRows.remove(gone.toString())).as("seed " + seed).isTrue();
                 }
@@ -99,7 +99,7 @@ class BookPropertyTest {
         return book.get(A);
     }
 
-    private static ActorBook naive(List<Changeset> pieces) {
+    private static ActorVersions naive(List<Changeset> pieces) {
         var whole = new TreeSet<Long>();
         var parts = new TreeMap<DbVersion, Partial>();
         long head = 0;
@@ -131,6 +131,6 @@ class BookPropertyTest {
                 gaps = gaps.plus(version, version);
             }
         }
-        return new ActorBook(new DbVersion(head), gaps, parts);
+        return new ActorVersions(new DbVersion(head), gaps, parts);
     }
 }

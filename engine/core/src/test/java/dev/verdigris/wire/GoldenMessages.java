@@ -1,6 +1,6 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -15,15 +15,15 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.Identity;
-import dev.verdigris.protocol.Horizon;
+import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.Residence;
+import dev.verdigris.protocol.LocalityUpdate;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
@@ -74,8 +74,8 @@ final class GoldenMessages {
                 new MemberUpdate(NODE_B, 1, Liveness.ALIVE, List.of(), 123_456_789),
                 new MemberUpdate(NODE_A, 1, Liveness.SUSPECT, List.of(), 5)));
         cases.put("swim-packet/residences", new Message.SwimPacket(NODE_A, 2, B, NODE_B.address(),
-                new SwimBody.Gossip(), List.of(), List.of(new Residence(A, 77),
-                        new Residence(B, MemberUpdate.NEIGHBOURHOOD_MAX))));
+                new SwimBody.Gossip(), List.of(), List.of(new LocalityUpdate(A, 77),
+                        new LocalityUpdate(B, MemberUpdate.NEIGHBOURHOOD_MAX))));
         cases.put("swim-packet/you-are-down", packet(new SwimBody.YouAreDown()));
         cases.put("swim-packet/too-far-ahead", packet(new SwimBody.TooFarAhead(CLOCK)));
         cases.put("push/empty", new Message.Push(A, ClusterId.DEFAULT, List.of()));
@@ -85,10 +85,10 @@ final class GoldenMessages {
                 new Change("services", key(), Change.ROW, SqlValue.NULL, 2, 2, Seq.ZERO))));
         cases.put("push/every-value", onePush(everyValue()));
         cases.put("push/two-rumors", new Message.Push(B, new ClusterId(9), List.of(
-                new Message.Rumor(full(A, 1, newRow(0)), Duty.NONE),
-                new Message.Rumor(full(B, 70_000, newRow(0)), new Duty.Hops(15)))));
+                new Message.Rumor(full(A, 1, newRow(0)), RelayInstruction.NONE),
+                new Message.Rumor(full(B, 70_000, newRow(0)), new RelayInstruction.Hops(15)))));
         cases.put("push/slice", new Message.Push(A, ClusterId.DEFAULT, List.of(new Message.Rumor(
-                full(A, 1, newRow(0)), new Duty.Slice(7L << 32, (7L << 32) + 0xffff_ffffL, 4)))));
+                full(A, 1, newRow(0)), new RelayInstruction.Slice(7L << 32, (7L << 32) + 0xffff_ffffL, 4)))));
         cases.put("push/names", new Message.Push(A, ClusterId.DEFAULT, List.of(),
                 List.of(new RumorId(A, new DbVersion(7), SeqRange.of(0, 0)),
                         new RumorId(B, new DbVersion(70_000), SeqRange.of(3, 9))),
@@ -123,7 +123,7 @@ final class GoldenMessages {
                 new SyncMessage.Changes(new Changeset.Cleared(A, VersionRange.of(2, 1_000))));
         cases.put("request-done/plain", new SyncMessage.RequestDone());
         cases.put("holds/plain",
-                new SyncMessage.Holds(new Horizon(1_800_000_000, 1_799_900_000, 3)));
+                new SyncMessage.Holds(new GcWatermarks(1_800_000_000, 1_799_900_000, 3)));
         cases.put("state/snapshot",
                 new SyncMessage.State(CLOCK, new SyncState(new TreeMap<>()), 90_000_000));
         cases.put("want-snapshot/plain", new SyncMessage.WantSnapshot());
@@ -148,7 +148,7 @@ final class GoldenMessages {
     static Message.Push onePush(List<Change> changes) {
         return new Message.Push(
                 A, ClusterId.DEFAULT, List.of(new Message.Rumor(
-                        full(A, 1_000, changes), new Duty.Hops(10))));
+                        full(A, 1_000, changes), new RelayInstruction.Hops(10))));
     }
 
     private static Changeset.Full full(ActorId actor, long version, List<Change> changes) {
@@ -195,10 +195,10 @@ final class GoldenMessages {
         partials.put(new DbVersion(8),
                 new Partial(RangeSet.ofBounds(0, 99, 200, 299), new Seq(999)));
         partials.put(new DbVersion(10), new Partial(RangeSet.of(5, 5), new Seq(5)));
-        var books = new TreeMap<ActorId, ActorBook>();
-        books.put(A, new ActorBook(
+        var books = new TreeMap<ActorId, ActorVersions>();
+        books.put(A, new ActorVersions(
                 new DbVersion(10), RangeSet.ofBounds(1, 2, 4, 4, 9, 9), partials));
-        books.put(B, ActorBook.EMPTY);
+        books.put(B, ActorVersions.EMPTY);
         return new SyncState(books);
     }
 }

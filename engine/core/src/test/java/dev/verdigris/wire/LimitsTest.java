@@ -3,7 +3,7 @@ package dev.verdigris.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -189,17 +189,17 @@ class LimitsTest {
         for (int i = 0; i < bounds.length; i++) {
             bounds[i] = i % 2 == 0 ? i + 1L : i;
         }
-        var gappy = new ActorBook(new DbVersion(1L << 40), RangeSet.ofBounds(bounds),
+        var gappy = new ActorVersions(new DbVersion(1L << 40), RangeSet.ofBounds(bounds),
                 Collections.emptyNavigableMap());
         stateRefused(gappy, "ranges");
         var partials = new TreeMap<DbVersion, Partial>();
         for (int i = 1; i <= WireFormat.PARTIALS_PER_STATE_MAX + 1; i++) {
             partials.put(new DbVersion(i), new Partial(RangeSet.EMPTY, Seq.ZERO));
         }
-        stateRefused(new ActorBook(new DbVersion(1L << 40), RangeSet.EMPTY, partials), "partials");
+        stateRefused(new ActorVersions(new DbVersion(1L << 40), RangeSet.EMPTY, partials), "partials");
     }
 
-    private static void stateRefused(ActorBook book, String why) {
+    private static void stateRefused(ActorVersions book, String why) {
         var books = new TreeMap<>(Collections.singletonMap(GoldenMessages.A, book));
         var state = new SyncMessage.State(Timestamp.ZERO, new SyncState(books));
         assertThatThrownBy(() -> SyncCodec.encode(state))

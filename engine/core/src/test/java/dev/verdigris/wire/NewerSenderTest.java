@@ -2,10 +2,10 @@ package dev.verdigris.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message;
@@ -153,7 +153,7 @@ class NewerSenderTest {
             section(out, _ -> {});
             out.u8(1);
             section(out, fields -> {
-                fields.varint(((Duty.Hops) rumor.duty()).left());
+                fields.varint(((RelayInstruction.Hops) rumor.duty()).left());
                 fields.varint(0);
                 fields.append(rows);
             });
@@ -196,7 +196,7 @@ class NewerSenderTest {
         var known = (Decoded.Known<SyncMessage>) SyncCodec.decode(frame);
         assertThat(((SyncMessage.State) known.message()).state().books())
                 .containsOnlyKeys(GoldenMessages.A)
-                .containsValue(ActorBook.EMPTY);
+                .containsValue(ActorVersions.EMPTY);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package dev.verdigris.wire;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -15,15 +15,15 @@ import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.RumorId;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.protocol.MemberUpdate;
-import dev.verdigris.protocol.Horizon;
+import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.protocol.Residence;
+import dev.verdigris.protocol.LocalityUpdate;
 import dev.verdigris.protocol.SwimBody;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.SyncState;
@@ -58,7 +58,7 @@ final class RandomMessages {
     Message.SwimPacket swimPacket() {
         return new Message.SwimPacket(identity(), counter(0),
                 random.nextInt(5) == 0 ? ActorId.NIL : actor(), address(), swimBody(),
-                listOf(12, this::update), listOf(12, () -> new Residence(
+                listOf(12, this::update), listOf(12, () -> new LocalityUpdate(
                         actor(), 1 + random.nextInt(MemberUpdate.NEIGHBOURHOOD_MAX))));
     }
 
@@ -92,13 +92,13 @@ final class RandomMessages {
                         random.nextBoolean() ? null : (Integer) random.nextInt(0x10000)));
     }
 
-    private Duty duty() {
+    private RelayInstruction duty() {
         if (random.nextBoolean()) {
-            return new Duty.Hops(random.nextInt(300));
+            return new RelayInstruction.Hops(random.nextInt(300));
         }
-        long first = random.nextLong(Duty.Slice.PLACE_MAX);
-        return new Duty.Slice(first, random.nextLong(first, Duty.Slice.PLACE_MAX + 1),
-                random.nextInt(Duty.Slice.FELLOWS_MAX + 1));
+        long first = random.nextLong(RelayInstruction.Slice.PLACE_MAX);
+        return new RelayInstruction.Slice(first, random.nextLong(first, RelayInstruction.Slice.PLACE_MAX + 1),
+                random.nextInt(RelayInstruction.Slice.FELLOWS_MAX + 1));
     }
 
     private RumorId rumorId() {
@@ -121,7 +121,7 @@ final class RandomMessages {
             case 4 -> new SyncMessage.Request(listOf(6, this::need));
             case 5 -> new SyncMessage.Changes(changeset());
             case 6 -> new SyncMessage.Holds(
-                    new Horizon(counter(0), counter(0), 1 + 2 * random.nextLong(1_000)));
+                    new GcWatermarks(counter(0), counter(0), 1 + 2 * random.nextLong(1_000)));
             case 7 -> new SyncMessage.WantSnapshot();
             case 8 -> new SyncMessage.SnapshotPart(bytes(40));
             case 9 -> new SyncMessage.SnapshotDone(counter(0));
@@ -130,14 +130,14 @@ final class RandomMessages {
     }
 
     SyncState syncState() {
-        var books = new TreeMap<ActorId, ActorBook>();
+        var books = new TreeMap<ActorId, ActorVersions>();
         for (int i = random.nextInt(6); i > 0; i--) {
             books.put(actor(), book());
         }
         return new SyncState(books);
     }
 
-    ActorBook book() {
+    ActorVersions book() {
         long head = counter(0);
         RangeSet gaps = head < 2 ? RangeSet.EMPTY : ranges(1, head - 1);
         var partials = new TreeMap<DbVersion, Partial>();
@@ -149,7 +149,7 @@ final class RandomMessages {
                         new Partial(ranges(0, lastSeq), new Seq(lastSeq)));
             }
         }
-        return new ActorBook(new DbVersion(head), gaps, partials);
+        return new ActorVersions(new DbVersion(head), gaps, partials);
     }
 
     Need need() {

@@ -63,7 +63,7 @@ final class Channel {
 
     private final ArrayList<Place> places = new ArrayList<>(1);
     private final int lagBytesMax;
-    private final Untaken untaken;
+    private final BufferedBytes untaken;
     private long countedBytes;
     private Moment newest;
     private boolean open;
@@ -73,7 +73,7 @@ final class Channel {
     /// @param open whether there is something to be told yet
     /// @param lagBytesMax what a stream may leave untaken in memory
     /// @param untaken of all channels; while that is too much, a stream may leave nothing
-    Channel(long lastChange, boolean open, int lagBytesMax, Untaken untaken) {
+    Channel(long lastChange, boolean open, int lagBytesMax, BufferedBytes untaken) {
         this.newest = new Moment(lastChange, 0);
         this.lagBytesMax = lagBytesMax;
         this.untaken = untaken;

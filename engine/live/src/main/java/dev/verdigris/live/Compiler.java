@@ -3,7 +3,7 @@ package dev.verdigris.live;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.live.LiveRefused.Reason;
 import dev.verdigris.live.plan.Catalog;
-import dev.verdigris.live.plan.Part;
+import dev.verdigris.live.plan.ResultPartition;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.live.plan.Planned;
 import dev.verdigris.live.plan.Planner;
@@ -120,7 +120,7 @@ final class Compiler implements Authorizer {
             var all = new Rows(sql, 0);
             var touched = new TreeMap<String, List<Probe>>();
             tables.forEach(table -> touched.put(table, List.of(new Probe.Always(0))));
-            return new Planned(new Plan.Whole(touched, List.of(new Part(0, List.of(), all)), all, 0,
+            return new Planned(new Plan.Whole(touched, List.of(new ResultPartition(0, List.of(), all)), all, 0,
                     "it cannot be read: " + unreadable.getMessage()), List.of());
         }
     }

@@ -9,7 +9,7 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Feed;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.Touches;
+import dev.verdigris.store.WriteSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,12 +67,12 @@ final class LiveEngine implements AutoCloseable {
     private final LiveConfig config;
     private final LiveThread live;
     private final Registry registry;
-    private final Crew<Runner> runners;
+    private final WorkerPool<Runner> runners;
     private final Results results;
-    private final Crew<ResultLog> log;
+    private final WorkerPool<ResultLog> log;
     private final List<Runnable> afterCommit = new ArrayList<>();
     private final Shapes shapes = new Shapes();
-    private final Teller teller;
+    private final ChangePublisher teller;
 
     /// What was touched since queries that go by keys began to be run.
     private final Map<LiveQuery, TouchedRows> running = new LinkedHashMap<>();
@@ -86,14 +86,14 @@ final class LiveEngine implements AutoCloseable {
     private Snapshot before;
     private Snapshot after;
     private @Nullable Feed feed;
-    private List<Touches> unsettled = List.of();
+    private List<WriteSet> unsettled = List.of();
     private long told;
     private long upkeepNanos;
     private long forgotNanos;
     private long helpedNanos = System.nanoTime();
     private boolean cleaning = true;
     private int piecesLeft;
-    private Search.Room room = new Search.Room(BYTES_AT_ONCE);
+    private IncrementalEvaluator.Room room = new IncrementalEvaluator.Room(BYTES_AT_ONCE);
 
     /// Whether somebody has seen another schema than the snapshot has. Not every change of the
     /// schema touches a row.
@@ -115,7 +115,7 @@ final class LiveEngine implements AutoCloseable {
     }
 
     LiveEngine(Store store, LiveConfig config, LiveThread live, Registry registry,
-            Crew<Runner> runners) {
+            WorkerPool<Runner> runners) {
         this.store = store;
         this.config = config;
         this.live = live;
@@ -124,8 +124,8 @@ final class LiveEngine implements AutoCloseable {
         this.before = snapshot(store);
         this.after = snapshot(store);
         this.results = new Results(config.directory());
-        this.teller = new Teller(results, afterCommit::add);
-        this.log = new Crew<>("live-log", 1, () -> new ResultLog(config.directory()));
+        this.teller = new ChangePublisher(results, afterCommit::add);
+        this.log = new WorkerPool<>("live-log", 1, () -> new ResultLog(config.directory()));
         this.upkeepNanos = now();
         this.forgotNanos = upkeepNanos;
         for (Results.Found found : results.load()) {
@@ -231,11 +231,11 @@ final class LiveEngine implements AutoCloseable {
                     + " again");
             return new Admission.Ended();
         }
-        Shape left = query.shape();
+        QueryTemplate left = query.shape();
         if (left != null) {
             left.remove(query);
         }
-        Shape shape = shapes.of(compiled.plan());
+        QueryTemplate shape = shapes.of(compiled.plan());
         query.plan(shape, compiled.routes());
         Admission.Run run = beginRun(query);
         if (compiled.plan() instanceof Plan.Whole) {
@@ -348,7 +348,7 @@ final class LiveEngine implements AutoCloseable {
                 waiter.pending.remove(query);
             }
         });
-        Shape shape = query.shape();
+        QueryTemplate shape = query.shape();
         if (shape != null) {
             shape.remove(query);
             forgetIfEmpty(shape);
@@ -359,7 +359,7 @@ final class LiveEngine implements AutoCloseable {
         }
     }
 
-    private void forgetIfEmpty(Shape shape) {
+    private void forgetIfEmpty(QueryTemplate shape) {
         boolean used = shape.size() > 0
                 || running.keySet().stream().anyMatch(query -> query.shape() == shape);
         if (!used) {
@@ -393,7 +393,7 @@ final class LiveEngine implements AutoCloseable {
         long finished = source.finished();
         after.begin();
         outdated = false;
-        var touches = new ArrayList<Touches>(unsettled);
+        var touches = new ArrayList<WriteSet>(unsettled);
         touches.addAll(source.take());
         unsettled = touches.stream().filter(one -> one.number() > finished).toList();
         if (after.schemaVersion() != before.schemaVersion()) {
@@ -404,8 +404,8 @@ final class LiveEngine implements AutoCloseable {
         touches.forEach(touched::add);
         running.values().forEach(meanwhile -> meanwhile.add(touched));
         piecesLeft = PIECES_AT_ONCE;
-        room = new Search.Room(BYTES_AT_ONCE);
-        for (Shape shape : concerned(touched)) {
+        room = new IncrementalEvaluator.Room(BYTES_AT_ONCE);
+        for (QueryTemplate shape : concerned(touched)) {
             look(shape, touched);
         }
         if (!updates.isEmpty()) {
@@ -452,13 +452,13 @@ final class LiveEngine implements AutoCloseable {
         return true;
     }
 
-    private Set<Shape> concerned(TouchedRows touched) {
-        var concerned = new LinkedHashSet<Shape>();
+    private Set<QueryTemplate> concerned(TouchedRows touched) {
+        var concerned = new LinkedHashSet<QueryTemplate>();
         for (String table : touched.tables()) {
             concerned.addAll(shapes.reading(table, KeyRange.around(touched.keys(table))));
         }
         for (String table : touched.whole()) {
-            for (Shape shape : shapes.reading(table, KeyRange.ALL)) {
+            for (QueryTemplate shape : shapes.reading(table, KeyRange.ALL)) {
                 concerned.remove(shape);
                 shape.all().forEach(this::runAgain);
             }
@@ -467,10 +467,10 @@ final class LiveEngine implements AutoCloseable {
     }
 
     /// Finds what has changed for the queries of one shape.
-    private void look(Shape shape, TouchedRows touched) {
+    private void look(QueryTemplate shape, TouchedRows touched) {
         long started = System.nanoTime();
         try {
-            var search = new Search(
+            var search = new IncrementalEvaluator(
                     shape.plan(), before, after, routes -> !shape.with(routes).isEmpty());
             touched.tables().forEach(table -> search.touched(table, touched.keys(table)));
             search.concerned().forEach((routes, pieces) -> {
@@ -489,11 +489,11 @@ final class LiveEngine implements AutoCloseable {
         shape.spend(System.nanoTime() - started);
     }
 
-    private void differ(Search search, List<Search.Piece> pieces, List<LiveQuery> queries) {
+    private void differ(IncrementalEvaluator search, List<IncrementalEvaluator.Piece> pieces, List<LiveQuery> queries) {
         try {
             List<Difference> differences = search.differences(pieces, room);
             queries.forEach(query -> tell(query, differences));
-        } catch (Search.TooMuch _) {
+        } catch (IncrementalEvaluator.TooMuch _) {
             queries.forEach(this::runAgain);
         } catch (SqliteException | RowValues.Unsendable failure) {
             requireSound(failure);
@@ -526,19 +526,19 @@ final class LiveEngine implements AutoCloseable {
     private void join(Joining one) {
         LiveQuery query = one.query();
         TouchedRows meanwhile = Objects.requireNonNull(running.remove(query));
-        Shape shape = Objects.requireNonNull(query.shape());
+        QueryTemplate shape = Objects.requireNonNull(query.shape());
         var tables = shape.plan().touched().keySet();
         if (query.isStale() || meanwhile.whole().stream().anyMatch(tables::contains)) {
             runOnceMore(query);
             return;
         }
-        var search = new Search(shape.plan(), one.snapshot(), after, query.routes()::equals);
+        var search = new IncrementalEvaluator(shape.plan(), one.snapshot(), after, query.routes()::equals);
         var differences = new ArrayList<Difference>();
         try {
             meanwhile.tables().forEach(table -> search.touched(table, meanwhile.keys(table)));
             search.concerned().values().forEach(
                     pieces -> differences.addAll(search.differences(pieces, room)));
-        } catch (Search.TooMuch _) {
+        } catch (IncrementalEvaluator.TooMuch _) {
             runOnceMore(query);
             return;
         } catch (SqliteException | RowValues.Unsendable failure) {
@@ -611,7 +611,7 @@ final class LiveEngine implements AutoCloseable {
         boolean forget = now - forgotNanos >= config.logKept().toNanos();
         forgotNanos = forget ? now : forgotNanos;
         for (LiveQuery query : registry.all()) {
-            Shape shape = query.shape();
+            QueryTemplate shape = query.shape();
             if (shape != null && !query.isRunning()) {
                 query.spend(shape.share());
             }
@@ -628,7 +628,7 @@ final class LiveEngine implements AutoCloseable {
                 afterCommit(() -> query.channel().end(null));
             }
         }
-        shapes.all().forEach(Shape::settle);
+        shapes.all().forEach(QueryTemplate::settle);
         if (feed != null && updates.isEmpty() && registry.size() == 0) {
             feed.stop(); // writers have nothing to note any more
             feed = null;

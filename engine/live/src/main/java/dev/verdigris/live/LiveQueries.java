@@ -63,17 +63,17 @@ public final class LiveQueries implements AutoCloseable {
     private final class Session implements AutoCloseable {
         private final Registry registry = new Registry();
         private final LiveThread live;
-        private final Crew<Runner> runners;
-        private final Crew<StoredResults> readers;
+        private final WorkerPool<Runner> runners;
+        private final WorkerPool<StoredResults> readers;
         private volatile boolean failed;
 
         private Session() {
             ResultTables.prepare(config.directory());
             live = new LiveThread(this::engine, this::failed);
             var memory = new RunMemory(Runtime.getRuntime().maxMemory() / 4);
-            runners = new Crew<>("live-runner", RUNNERS, () -> new Runner(live, store,
+            runners = new WorkerPool<>("live-runner", RUNNERS, () -> new Runner(live, store,
                     new StoredResults(config.directory(), bytesInFiles), memory));
-            readers = new Crew<>("live-reader", READERS,
+            readers = new WorkerPool<>("live-reader", READERS,
                     () -> new StoredResults(config.directory(), bytesInFiles));
             live.start();
         }
@@ -85,7 +85,7 @@ public final class LiveQueries implements AutoCloseable {
         private void failed(Throwable why) {
             failed = true;
             for (LiveQuery query : registry.all()) {
-                query.accepted().fail(new Answer.Ended());
+                query.accepted().fail(new BlockingReply.Ended());
                 query.channel().end(Lines.error("live queries had to stop: " + why
                         + "; follow again from the last change"));
             }
@@ -130,7 +130,7 @@ public final class LiveQueries implements AutoCloseable {
         try {
             opened.session.live.call(_ -> true); // now what was kept is known
             return opened;
-        } catch (Answer.Ended failure) {
+        } catch (BlockingReply.Ended failure) {
             opened.close();
             throw new IllegalStateException("live queries cannot be opened", failure);
         }
@@ -216,7 +216,7 @@ public final class LiveQueries implements AutoCloseable {
             if (start instanceof Start.Changes) {
                 stream.awaitBegin(ended); // what is written from now on is a change
             }
-        } catch (Answer.Ended _) {
+        } catch (BlockingReply.Ended _) {
             stream.close();
             throw unavailable();
         } catch (RuntimeException refusal) {
@@ -262,7 +262,7 @@ public final class LiveQueries implements AutoCloseable {
     public Subscription updates(String table) {
         try {
             return session.live.call(engine -> engine.follow(table));
-        } catch (Answer.Ended _) {
+        } catch (BlockingReply.Ended _) {
             throw unavailable();
         }
     }
@@ -288,7 +288,7 @@ public final class LiveQueries implements AutoCloseable {
     /// Returns when all is told that was committed before. Queries that pause are run at once for
     /// it; for tests, and for whoever stops writing and wants to see the end.
     public void awaitTold() {
-        var told = new Answer<Boolean>();
+        var told = new BlockingReply<Boolean>();
         LiveThread live = session.live;
         live.submit(engine -> engine.whenTold(() -> told.complete(true)));
         told.get(live::isEnded);

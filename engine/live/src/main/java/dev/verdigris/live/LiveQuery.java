@@ -17,10 +17,10 @@ final class LiveQuery {
     private final UUID id;
     private final String sql;
     private final Channel channel;
-    private final Answer<Boolean> accepted = new Answer<>();
+    private final BlockingReply<Boolean> accepted = new BlockingReply<>();
     private volatile long number;
     private volatile byte[] columns = new byte[0];
-    private volatile @Nullable Shape shape;
+    private volatile @Nullable QueryTemplate shape;
     private volatile long lastChange;
     private volatile long rows;
     private volatile long pauseNanos;
@@ -39,7 +39,7 @@ final class LiveQuery {
     private long spentNanos;
 
     /// One that nobody has followed before.
-    LiveQuery(UUID id, String sql, long nowNanos, Untaken untaken) {
+    LiveQuery(UUID id, String sql, long nowNanos, BufferedBytes untaken) {
         this.id = id;
         this.sql = sql;
         this.channel = new Channel(0, false, Channel.LAG_BYTES_MAX, untaken);
@@ -47,7 +47,7 @@ final class LiveQuery {
     }
 
     /// One that is found at the start.
-    LiveQuery(Results.Found found, Untaken untaken) {
+    LiveQuery(Results.Found found, BufferedBytes untaken) {
         this.id = found.id();
         this.sql = found.sql();
         this.channel = new Channel(found.lastChange(), true, Channel.LAG_BYTES_MAX, untaken);
@@ -81,12 +81,12 @@ final class LiveQuery {
     }
 
     /// Answered when it is clear whether it can be followed.
-    Answer<Boolean> accepted() {
+    BlockingReply<Boolean> accepted() {
         return accepted;
     }
 
     LiveInfo info() {
-        Shape known = shape;
+        QueryTemplate known = shape;
         Plan plan = known == null ? null : known.plan();
         LiveInfo.Strategy strategy = switch (plan) {
             case null -> LiveInfo.Strategy.PENDING;
@@ -111,7 +111,7 @@ final class LiveQuery {
     }
 
     /// Null until it is known how its changes are found.
-    @Nullable Shape shape() {
+    @Nullable QueryTemplate shape() {
         return shape;
     }
 
@@ -139,7 +139,7 @@ final class LiveQuery {
         columns = givenColumns;
     }
 
-    void plan(@Nullable Shape found, List<SqlValue> literals) {
+    void plan(@Nullable QueryTemplate found, List<SqlValue> literals) {
         shape = found;
         routes = literals;
     }

@@ -69,9 +69,9 @@ final class LiveThread implements FeedListener, AutoCloseable {
 
     /// Has something done and waits until what it has written is durable and told.
     ///
-    /// @throws Answer.Ended if the thread ends before
+    /// @throws BlockingReply.Ended if the thread ends before
     <R> R call(Function<LiveEngine, R> task) {
-        var answer = new Answer<R>();
+        var answer = new BlockingReply<R>();
         submit(engine -> {
             try {
                 R result = task.apply(engine);

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 /// A stream of a live query: the rows if they are wanted, then changes, from memory or from disk.
 final class QueryStream extends Channel.Place {
     private final LiveQuery query;
-    private final Crew<StoredResults> readers;
+    private final WorkerPool<StoredResults> readers;
     private @Nullable Start start;
-    private @Nullable RowsOnTheWay rows;
+    private @Nullable ResultStreamBuffer rows;
     private final ReentrantLock taking = new ReentrantLock();
     private volatile boolean ended;
 
-    QueryStream(LiveQuery query, Crew<StoredResults> readers, Start start) {
+    QueryStream(LiveQuery query, WorkerPool<StoredResults> readers, Start start) {
         this.query = query;
         this.readers = readers;
         this.start = start;
@@ -21,7 +21,7 @@ final class QueryStream extends Channel.Place {
 
     /// Waits until changes are told, or never will be.
     void awaitBegin(BooleanSupplier ended) {
-        var begun = new Answer<Boolean>();
+        var begun = new BlockingReply<Boolean>();
         if (!query.channel().hasBegun(this, () -> begun.complete(true))) {
             begun.get(ended);
         }
@@ -66,10 +66,10 @@ final class QueryStream extends Channel.Place {
             }
             byte[] lines = nextRows();
             return lines == null ? nextChanges(wake) : lines;
-        } catch (StoredResults.Gone | RowsOnTheWay.NoRoom | Unknown failure) {
+        } catch (StoredResults.Gone | ResultStreamBuffer.NoRoom | Unknown failure) {
             close();
             return Lines.error(String.valueOf(failure.getMessage()));
-        } catch (Answer.Ended _) {
+        } catch (BlockingReply.Ended _) {
             close();
             return null;
         }
@@ -91,7 +91,7 @@ final class QueryStream extends Channel.Place {
         switch (from) {
             case Start.Rows _ -> {
                 if (!channel.isEnded()) {
-                    RowsOnTheWay found = readers.call(results -> results.rows(query));
+                    ResultStreamBuffer found = readers.call(results -> results.rows(query));
                     rows = found;
                     channel.moveTo(this, found.lastChange(), true);
                 }

@@ -14,10 +14,10 @@ final class Registry {
     private final Map<String, LiveQuery> bySql = new HashMap<>();
     private final Map<UUID, LiveQuery> byId = new HashMap<>();
     private long textChars;
-    private final Untaken untaken = new Untaken(Runtime.getRuntime().maxMemory() / 16);
+    private final BufferedBytes untaken = new BufferedBytes(Runtime.getRuntime().maxMemory() / 16);
 
     /// By the streams of all queries and tables.
-    Untaken untaken() {
+    BufferedBytes untaken() {
         return untaken;
     }
 

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 ///
 /// Under steady writing the log does not begin anew by itself, as some of it is always new. When it
 /// is long, the live thread copies the little that is left.
-final class ResultLog implements Crew.Tools {
+final class ResultLog implements WorkerPool.Tools {
     /// Frames after which the log is copied: about 4 MiB.
     static final int COPY_FRAMES = 1_000;
 

@@ -13,7 +13,7 @@ import java.util.List;
 
 /// Runs whole queries, on a thread and a snapshot of its own: for the first time, and whenever that
 /// is the way to find out what has changed.
-final class Runner implements Crew.Tools {
+final class Runner implements WorkerPool.Tools {
     /// Differences are handed over when they take so much memory. A result that changes by more
     /// than that at once is told in several steps.
     static final int BYTES_AT_ONCE = 256 << 10;
@@ -72,7 +72,7 @@ final class Runner implements Crew.Tools {
             if (!live.isClosing()) {
                 live.submit(engine -> engine.refuse(query, refusal));
             }
-        } catch (Answer.Ended _) {
+        } catch (BlockingReply.Ended _) {
             // there is nobody to tell
         } catch (RuntimeException bug) {
             live.submit(engine -> engine.refuse(query, bug));
@@ -104,7 +104,7 @@ final class Runner implements Crew.Tools {
                 String why = why(failure);
                 live.submit(engine -> engine.fail(run, why));
             }
-        } catch (Answer.Ended _) {
+        } catch (BlockingReply.Ended _) {
             // there is nobody to tell
         } catch (RuntimeException bug) {
             live.submit(engine -> engine.fail(run, "internal error"));

@@ -10,19 +10,19 @@ import java.util.Map;
 
 /// The shapes that live queries have, by plan and by the tables they read. The live thread's.
 final class Shapes {
-    private final Map<Plan, Shape> byPlan = new HashMap<>();
+    private final Map<Plan, QueryTemplate> byPlan = new HashMap<>();
     private final Map<String, List<Reading>> byTable = new HashMap<>();
 
     /// @param range of the table's keys that matter to the shape
-    private record Reading(Shape shape, KeyRange range) {}
+    private record Reading(QueryTemplate shape, KeyRange range) {}
 
     /// The shape with this plan, which is made if there is none.
-    Shape of(Plan plan) {
-        Shape known = byPlan.get(plan);
+    QueryTemplate of(Plan plan) {
+        QueryTemplate known = byPlan.get(plan);
         if (known != null) {
             return known;
         }
-        var made = new Shape(plan);
+        var made = new QueryTemplate(plan);
         byPlan.put(plan, made);
         plan.touched().forEach((table, probes) -> byTable.computeIfAbsent(
                 table, _ -> new ArrayList<>()).add(new Reading(made, KeyRange.ofProbes(probes))));
@@ -30,8 +30,8 @@ final class Shapes {
     }
 
     /// Those that rows of a table with such keys may matter to.
-    List<Shape> reading(String table, KeyRange keys) {
-        var found = new ArrayList<Shape>();
+    List<QueryTemplate> reading(String table, KeyRange keys) {
+        var found = new ArrayList<QueryTemplate>();
         for (Reading one : byTable.getOrDefault(table, List.of())) {
             if (one.range().mayHoldAnyOf(keys)) {
                 found.add(one.shape());
@@ -40,7 +40,7 @@ final class Shapes {
         return found;
     }
 
-    void remove(Shape shape) {
+    void remove(QueryTemplate shape) {
         byPlan.remove(shape.plan(), shape);
         for (String table : shape.plan().touched().keySet()) {
             List<Reading> reading = byTable.get(table);
@@ -56,7 +56,7 @@ final class Shapes {
         byTable.clear();
     }
 
-    Collection<Shape> all() {
+    Collection<QueryTemplate> all() {
         return byPlan.values();
     }
 }

@@ -9,13 +9,13 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Reads results and changes back, for streams that begin or are behind. One thread's.
-final class StoredResults implements Crew.Tools {
+final class StoredResults implements WorkerPool.Tools {
     private final Path directory;
     private final AtomicLong bytesInFiles;
     private final Connection connection;
     private final EngineSql sql;
 
-    /// @param bytesInFiles see [RowsOnTheWay]
+    /// @param bytesInFiles see [ResultStreamBuffer]
     StoredResults(Path directory, AtomicLong bytesInFiles) {
         this.directory = directory;
         this.bytesInFiles = bytesInFiles;
@@ -70,9 +70,9 @@ final class StoredResults implements Crew.Tools {
     /// All rows of a query, as they are now: the columns, the rows, and their end.
     ///
     /// Read to the end before anything is given, so that no client keeps a snapshot open.
-    RowsOnTheWay rows(LiveQuery query) {
+    ResultStreamBuffer rows(LiveQuery query) {
         long started = System.nanoTime();
-        var out = new RowsOnTheWay(directory, bytesInFiles);
+        var out = new ResultStreamBuffer(directory, bytesInFiles);
         sql.control("BEGIN");
         try {
             long last = lastChange(query.number());

@@ -29,7 +29,7 @@ final class TableUpdates {
     private long told;
 
     /// @param keys the columns of the primary key, in its order
-    TableUpdates(UUID id, String table, List<String> keys, Untaken untaken) {
+    TableUpdates(UUID id, String table, List<String> keys, BufferedBytes untaken) {
         this.channel = new Channel(0, true, LAG_BYTES_MAX, untaken);
         this.id = id;
         this.table = table;

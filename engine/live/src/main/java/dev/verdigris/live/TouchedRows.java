@@ -5,7 +5,7 @@ import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.store.Feed;
-import dev.verdigris.store.Touches;
+import dev.verdigris.store.WriteSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ final class TouchedRows {
     private final Map<String, Set<List<SqlValue>>> keys = new HashMap<>();
     private final Set<String> whole = new HashSet<>();
 
-    void add(Touches touches) {
+    void add(WriteSet touches) {
         touches.byTable().forEach((table, touched) -> {
             if (touched.isAll()) {
                 addAll(table);

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 
 class ShapesTest {
     private final Shapes shapes = new Shapes();
-    private final Shape low = shape(within(1, 9));
-    private final Shape twice = shape(within(20, 29), within(40, 49));
-    private final Shape asking = shape(within(1, 9), new Probe.Ask("SELECT 1", 0));
+    private final QueryTemplate low = shape(within(1, 9));
+    private final QueryTemplate twice = shape(within(20, 29), within(40, 49));
+    private final QueryTemplate asking = shape(within(1, 9), new Probe.Ask("SELECT 1", 0));
 
     @Test
     void aShapeIsNotLookedAtForRowsOutsideItsRanges() {
@@ -29,7 +29,7 @@ class ShapesTest {
 
     @Test
     void aKeyThatIsNoWholeNumberMayConcernEach() {
-        Shape empty = shape(within(5, 2));
+        QueryTemplate empty = shape(within(5, 2));
         assertThat(reading(SqlValue.of(99), SqlValue.of("x")))
                 .containsExactly(low, twice, asking, empty);
     }
@@ -40,7 +40,7 @@ class ShapesTest {
         assertThat(shapes.reading("t", KeyRange.ALL)).containsExactly(twice, asking);
     }
 
-    private List<Shape> reading(SqlValue... keys) {
+    private List<QueryTemplate> reading(SqlValue... keys) {
         return shapes.reading("t", KeyRange.around(Stream.of(keys).map(List::of).toList()));
     }
 
@@ -48,7 +48,7 @@ class ShapesTest {
         return new Probe.Same(0, new KeyRange(first, last));
     }
 
-    private Shape shape(Probe... probes) {
+    private QueryTemplate shape(Probe... probes) {
         return shapes.of(new Plan.Keyed(new TreeMap<>(Map.of("t", List.of(probes))), List.of(),
                 new Rows("SELECT 1", 0), 0));
     }

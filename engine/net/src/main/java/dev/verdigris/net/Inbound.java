@@ -18,14 +18,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /// All connections that peers opened to us and the threads of their conversations. Any thread.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
 final class Inbound {
-    private final Shared shared;
+    private final TransportContext shared;
     private final Set<QuicChannel> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger conversations = new AtomicInteger();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("conversation-", 0).factory());
 
-    Inbound(Shared shared) {
+    Inbound(TransportContext shared) {
         this.shared = shared;
     }
 
@@ -62,7 +62,7 @@ final class Inbound {
         if (conversations.incrementAndGet() > shared.limits().biStreamsTotal()) {
             conversations.decrementAndGet();
             shared.counters().biRefused.increment();
-            channel.shutdown(Closing.TOO_MANY_STREAMS, channel.newPromise())
+            channel.shutdown(CloseCode.TOO_MANY_STREAMS, channel.newPromise())
                     .addListener(_ -> channel.close());
             return;
         }
@@ -86,7 +86,7 @@ final class Inbound {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // shutting down; the thread ends here
         } catch (RuntimeException | Error bug) {
-            Shared.bug(bug);
+            TransportContext.bug(bug);
         } finally {
             conversations.decrementAndGet();
         }
@@ -96,7 +96,7 @@ final class Inbound {
     void close() throws InterruptedException {
         var closing = new ArrayList<Future<?>>();
         for (QuicChannel connection : connections) {
-            closing.add(Closing.now(connection, Closing.SHUTTING_DOWN, "shutting down"));
+            closing.add(CloseCode.now(connection, CloseCode.SHUTTING_DOWN, "shutting down"));
         }
         threads.shutdownNow();
         long deadline = System.nanoTime() + shared.times().drain().toNanos();

@@ -32,7 +32,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
     /// little memory behind until then.
     static final int REFUSED_STREAMS_MAX = 128;
 
-    private final Shared shared;
+    private final TransportContext shared;
     private final Inbound inbound;
     private final ByteBudget budget;
     private final long number;
@@ -42,7 +42,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
     private boolean explained;
     private int refusedStreams;
 
-    InboundConnection(Shared shared, Inbound inbound) {
+    InboundConnection(TransportContext shared, Inbound inbound) {
         this.shared = shared;
         this.inbound = inbound;
         this.budget = new ByteBudget(shared.limits().unfinishedBytes());
@@ -58,7 +58,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
         var quic = (QuicChannel) ctx.channel();
         channel = quic;
         if (!inbound.admit(quic)) {
-            Closing.now(quic, Closing.TOO_MANY_CONNECTIONS, "too many connections");
+            CloseCode.now(quic, CloseCode.TOO_MANY_CONNECTIONS, "too many connections");
             return;
         }
         SocketAddress sender = quic.remoteSocketAddress();
@@ -81,7 +81,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
         }
         from = address;
         up = true;
-        quic.createStream(QuicStreamType.UNIDIRECTIONAL, WriteOnly.INSTANCE)
+        quic.createStream(QuicStreamType.UNIDIRECTIONAL, OutboundStreamHandler.INSTANCE)
                 .addListener(opened -> {
                     if (opened.isSuccess()) {
                         var greeting = Unpooled.directBuffer(1).writeByte(GREETING);
@@ -124,7 +124,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
             stream.close();
         } else if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
             stream.config().setReadFrames(true);
-            LateAcks acks = stream.parent().parent().pipeline().get(LateAcks.class);
+            DelayedAcks acks = stream.parent().parent().pipeline().get(DelayedAcks.class);
             stream.pipeline().addLast(new UniReader(shared, this, from, acks));
         } else {
             inbound.converse(stream, from, budget);
@@ -136,11 +136,11 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
         if (from != null) {
             shared.malformed(from, why);
         }
-        stream.shutdownInput(Closing.MALFORMED, stream.newPromise())
+        stream.shutdownInput(CloseCode.MALFORMED, stream.newPromise())
                 .addListener(_ -> stream.close());
         refusedStreams++;
         if (refusedStreams > REFUSED_STREAMS_MAX && channel != null) {
-            Closing.now(channel, Closing.MALFORMED, "too many malformed streams");
+            CloseCode.now(channel, CloseCode.MALFORMED, "too many malformed streams");
         }
     }
 
@@ -165,7 +165,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
         } catch (MalformedFrame why) {
             shared.malformed(sender, why);
         } catch (RuntimeException | Error bug) {
-            Shared.bug(bug);
+            TransportContext.bug(bug);
         }
     }
 }

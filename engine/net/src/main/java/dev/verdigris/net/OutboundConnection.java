@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It is up once the peer's greeting has come. From then on it moves the peer's outbox into QUIC as
 /// fast as QUIC takes it, and looks at the path at an interval: round-trip time, path MTU,
-/// whether the peer still answers, and whether it is worn out ([Wear]). Owned by the peer's event
+/// whether the peer still answers, and whether it is worn out ([ConnectionRecyclePolicy]). Owned by the peer's event
 /// loop.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
 final class OutboundConnection extends ChannelInboundHandlerAdapter {
@@ -41,13 +41,13 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     private static final int QUIET_ROUND_TRIPS = 4;
     private static final long QUIET_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
-    private final Shared shared;
+    private final TransportContext shared;
     private final Peer peer;
     private final ByteBudget budget;
     private final PathWatch path;
     private final MtuWatch mtu;
-    private final Wear wear;
-    private final KeptStreams<QuicStreamChannel> kept = new KeptStreams<>();
+    private final ConnectionRecyclePolicy wear;
+    private final StreamPool<QuicStreamChannel> kept = new StreamPool<>();
     private @Nullable QuicChannel channel;
     private @Nullable ScheduledFuture<?> timer;
     private boolean up;
@@ -60,13 +60,13 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     private int datagramBytesMax;
     private @Nullable Unreachable failure;
 
-    OutboundConnection(Shared shared, Peer peer) {
+    OutboundConnection(TransportContext shared, Peer peer) {
         this.shared = shared;
         this.peer = peer;
         this.budget = new ByteBudget(shared.limits().unfinishedBytes());
         this.path = new PathWatch(shared.times());
         this.mtu = new MtuWatch(shared.times());
-        this.wear = new Wear(shared.limits().streamsPerConnection(), shared.times().silence(),
+        this.wear = new ConnectionRecyclePolicy(shared.limits().streamsPerConnection(), shared.times().silence(),
                 System.nanoTime());
         this.datagramBytesMax = shared.config().datagramBytesMax();
     }
@@ -133,7 +133,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         if (quic == null) {
             then.run();
         } else {
-            Closing.now(quic, Closing.SHUTTING_DOWN, "shutting down").addListener(_ -> then.run());
+            CloseCode.now(quic, CloseCode.SHUTTING_DOWN, "shutting down").addListener(_ -> then.run());
         }
     }
 
@@ -179,7 +179,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
             case QuicStreamLimitChangedEvent _ -> pump();
             case QuicConnectionCloseEvent close -> {
                 if (!up && failure == null) {
-                    failure = new Unreachable(Reason.REFUSED, Closing.explain(close));
+                    failure = new Unreachable(Reason.REFUSED, CloseCode.explain(close));
                 }
             }
             default -> {}
@@ -253,14 +253,14 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         messagesInFlight++;
         messageBytesInFlight += message.bytes();
         long now = System.nanoTime();
-        boolean isSmall = message.bytes() <= KeptStreams.MESSAGE_BYTES_MAX;
+        boolean isSmall = message.bytes() <= StreamPool.MESSAGE_BYTES_MAX;
         QuicStreamChannel free = isSmall ? kept.take(now, peer.minRttNanos()) : null;
         if (free != null) {
             write(free, message, false);
             return;
         }
         wear.oneWayStreamOpened();
-        quic.createStream(QuicStreamType.UNIDIRECTIONAL, WriteOnly.INSTANCE)
+        quic.createStream(QuicStreamType.UNIDIRECTIONAL, OutboundStreamHandler.INSTANCE)
                 .addListener(opened -> {
                     if (!opened.isSuccess()) {
                         sent(message, opened);

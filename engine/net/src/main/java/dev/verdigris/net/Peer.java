@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// empties the outbox while the connection takes it, and after a failed dial drops what comes until
 /// the backoff is over, so that a dead peer costs a dial now and then and no memory.
 ///
-/// A connection that is worn out ([Wear]) serves until its successor is up, and then ends what it
+/// A connection that is worn out ([ConnectionRecyclePolicy]) serves until its successor is up, and then ends what it
 /// has begun. So nothing waits for the change, and there are never more than two.
 ///
 /// Owned by `loop`; the outbox has its own lock, and volatile fields may be read by any thread.
@@ -33,7 +33,7 @@ final class Peer {
         CLOSED
     }
 
-    private final Shared shared;
+    private final TransportContext shared;
     private final InetSocketAddress address;
     private final Channel socket;
     private final EventLoop loop;
@@ -53,7 +53,7 @@ final class Peer {
     private volatile boolean takesPacked;
     private @Nullable Promise<Void> closing;
 
-    Peer(Shared shared, InetSocketAddress address, Channel socket) {
+    Peer(TransportContext shared, InetSocketAddress address, Channel socket) {
         this.shared = shared;
         this.address = address;
         this.socket = socket;
@@ -307,7 +307,7 @@ final class Peer {
         try {
             news.accept(shared.handler());
         } catch (RuntimeException | Error bug) {
-            Shared.bug(bug);
+            TransportContext.bug(bug);
         }
     }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStream {
     private static final byte[] END = {};
 
-    private final Shared shared;
+    private final TransportContext shared;
     private final InetSocketAddress remote;
 
     // Owned by the event loop.
@@ -55,7 +55,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     private int leavingBytes;
     private @Nullable String failure;
 
-    QuicBiStream(Shared shared, InetSocketAddress remote, ByteBudget budget) {
+    QuicBiStream(TransportContext shared, InetSocketAddress remote, ByteBudget budget) {
         this.shared = shared;
         this.remote = remote;
         this.reader = new FrameReader(shared.limits().biFrameBytes(), budget);
@@ -143,13 +143,13 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
     @Override
     public void reset() {
-        breakOff("reset by us", Closing.ABANDONED);
+        breakOff("reset by us", CloseCode.ABANDONED);
     }
 
     @Override
     public void reject(MalformedFrame why) {
         shared.malformed(remote, why);
-        breakOff("malformed: " + why.getMessage(), Closing.MALFORMED);
+        breakOff("malformed: " + why.getMessage(), CloseCode.MALFORMED);
     }
 
     @Override
@@ -162,7 +162,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
             lock.unlock();
         }
         if (outputLeft) {
-            breakOff("closed by us", Closing.ABANDONED);
+            breakOff("closed by us", CloseCode.ABANDONED);
         } else {
             onLoop(this::linger);
         }

@@ -20,7 +20,7 @@ final class QuicCodecs {
 
     private QuicCodecs() {}
 
-    static ChannelHandler listening(TlsContexts tls, Shared shared, Inbound inbound) {
+    static ChannelHandler listening(TlsContexts tls, TransportContext shared, Inbound inbound) {
         var limits = shared.limits();
         return common(new QuicServerCodecBuilder(), shared.config())
                 .sslEngineProvider(tls::accepting)
@@ -43,7 +43,7 @@ final class QuicCodecs {
                 .build();
     }
 
-    static ChannelHandler dialling(TlsContexts tls, Shared shared) {
+    static ChannelHandler dialling(TlsContexts tls, TransportContext shared) {
         return common(new QuicClientCodecBuilder(), shared.config())
                 .sslEngineProvider(tls::dialling)
                 .initialMaxStreamDataBidirectionalLocal(STREAM_WINDOW_BYTES)

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class QuicTransport implements AutoCloseable {
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
 
-    private final Shared shared;
+    private final TransportContext shared;
     private final TlsContexts tls;
     private final EventLoopGroup loops;
     private final Inbound inbound;
@@ -44,7 +44,7 @@ public final class QuicTransport implements AutoCloseable {
     private volatile boolean closed;
 
     QuicTransport(
-            Shared shared, TlsContexts tls, EventLoopGroup loops, Inbound inbound,
+            TransportContext shared, TlsContexts tls, EventLoopGroup loops, Inbound inbound,
             Listeners listeners, List<Channel> clients) {
         this.shared = shared;
         this.tls = tls;

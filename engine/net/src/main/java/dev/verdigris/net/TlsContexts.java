@@ -28,12 +28,12 @@ final class TlsContexts {
 
     private record Pair(QuicSslContext server, QuicSslContext client) {}
 
-    private final Shared shared;
+    private final TransportContext shared;
     private TlsIdentity identity; // guarded by this, as is what follows
     private boolean takesPacked;
     private volatile Pair contexts;
 
-    TlsContexts(TlsIdentity identity, Shared shared) {
+    TlsContexts(TlsIdentity identity, TransportContext shared) {
         this.shared = shared;
         this.identity = identity;
         this.takesPacked = shared.config().takesPacked();
@@ -85,13 +85,13 @@ final class TlsContexts {
 
     private QuicSslContext server() {
         var own = identity.server();
-        var builder = QuicSslContextBuilder.forServer(new OwnKey(own), null)
+        var builder = QuicSslContextBuilder.forServer(new SingleCertKeyManager(own), null)
                 .option(BoringSSLContextOption.SIGNATURE_ALGORITHMS, SIGNATURES)
                 .applicationProtocols(protocols())
                 .earlyData(false);
         if (identity.requiresClientCertificates()) {
             builder.clientAuth(ClientAuth.REQUIRE)
-                    .trustManager(new Trust(identity, shared.log()));
+                    .trustManager(new LoggingTrustManager(identity, shared.log()));
         } else { // nobody is asked; without this, all authorities that Java knows would be read
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         }
@@ -104,14 +104,14 @@ final class TlsContexts {
                 .applicationProtocols(protocols())
                 .earlyData(false);
         if (identity.authenticatesPeers()) {
-            builder.trustManager(new Trust(identity, shared.log()))
+            builder.trustManager(new LoggingTrustManager(identity, shared.log()))
                     .endpointIdentificationAlgorithm("HTTPS"); // the certificate names the address
         } else {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         }
         var own = identity.client();
         if (own != null) {
-            builder.keyManager(new OwnKey(own), null);
+            builder.keyManager(new SingleCertKeyManager(own), null);
         }
         return builder.build();
     }

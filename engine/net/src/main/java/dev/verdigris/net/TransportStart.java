@@ -15,13 +15,13 @@ public final class TransportStart implements AutoCloseable {
     /// Sockets that outgoing connections are spread over when the client port is free to choose.
     private static final int CLIENT_SOCKETS = 2;
 
-    private final Shared shared;
+    private final TransportContext shared;
     private final TlsContexts tls;
     private final EventLoopGroup loops;
     private final List<Channel> clients; // the sockets that we dial from
 
     private TransportStart(
-            Shared shared, TlsContexts tls, EventLoopGroup loops, List<Channel> clients) {
+            TransportContext shared, TlsContexts tls, EventLoopGroup loops, List<Channel> clients) {
         this.shared = shared;
         this.tls = tls;
         this.loops = loops;
@@ -39,11 +39,11 @@ public final class TransportStart implements AutoCloseable {
             throw new IOException(
                     "QUIC does not load on this platform", Quic.unavailabilityCause());
         }
-        var shared = new Shared(config, handler, new Counters(), new ThrottledLog());
+        var shared = new TransportContext(config, handler, new Counters(), new ThrottledLog());
         int sockets = config.clientBindAddress().getPort() == 0 ? CLIENT_SOCKETS : 1;
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
                 Math.min(1 + sockets, threadsMax()), new DefaultThreadFactory("quic", true),
-                WholeMillis.factory());
+                MillisecondIoHandler.factory());
         try {
             var tls = new TlsContexts(identity, shared);
             var clients = new ArrayList<Channel>();
@@ -73,7 +73,7 @@ public final class TransportStart implements AutoCloseable {
         try {
             var listeners = Listeners.open(config.bindAddress(), // last: it starts a thread
                     address -> Sockets.bind(loops, address, shared.config(),
-                            new LateAcks(inbound::hasConversations, System::nanoTime),
+                            new DelayedAcks(inbound::hasConversations, System::nanoTime),
                             QuicCodecs.listening(tls, shared, inbound)),
                     () -> HostAddresses.nowAnd(config.knownAs()));
             return new QuicTransport(shared, tls, loops, inbound, listeners, clients);

@@ -10,14 +10,14 @@ import java.net.InetSocketAddress;
 /// Reads one one-way stream that a peer opened. Owned by the connection's event loop.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
 final class UniReader extends ChannelInboundHandlerAdapter {
-    private final Shared shared;
+    private final TransportContext shared;
     private final InboundConnection connection;
     private final InetSocketAddress from;
     private final FrameReader frames;
-    private final LateAcks acks;
+    private final DelayedAcks acks;
     private boolean done;
 
-    UniReader(Shared shared, InboundConnection connection, InetSocketAddress from, LateAcks acks) {
+    UniReader(TransportContext shared, InboundConnection connection, InetSocketAddress from, DelayedAcks acks) {
         this.shared = shared;
         this.connection = connection;
         this.from = from;
@@ -65,7 +65,7 @@ final class UniReader extends ChannelInboundHandlerAdapter {
         try {
             shared.handler().uniFrame(from, frame);
         } catch (RuntimeException | Error bug) {
-            Shared.bug(bug);
+            TransportContext.bug(bug);
         }
     }
 

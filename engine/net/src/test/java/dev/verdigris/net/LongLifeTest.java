@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /// Nodes speak for months: what is over must leave nothing behind.
 class LongLifeTest {
-    private static final byte[] TOO_LARGE_TO_SHARE = new byte[KeptStreams.MESSAGE_BYTES_MAX + 1];
+    private static final byte[] TOO_LARGE_TO_SHARE = new byte[StreamPool.MESSAGE_BYTES_MAX + 1];
     private static final byte[] SIGN_OF_LIFE = {InboundConnection.LANE_PAYLOAD, 1};
-    private static final int STREAMS_PER_CONNECTION = 2 * Wear.STREAMS_PER_BROKEN;
+    private static final int STREAMS_PER_CONNECTION = 2 * ConnectionRecyclePolicy.STREAMS_PER_BROKEN;
 
     private final Nodes nodes = new Nodes();
     private final Recorder told = new Recorder();
@@ -87,7 +87,7 @@ class LongLifeTest {
         }));
         try (var peer = new RawPeer(Nodes.MUTUAL, receiver.localAddress())) {
             peer.write(QuicStreamType.BIDIRECTIONAL, new byte[FrameReader.PREFIX_BYTES], true)
-                    .shutdownInput(Closing.ABANDONED).sync();
+                    .shutdownInput(CloseCode.ABANDONED).sync();
             peer.datagram(SIGN_OF_LIFE);
             await().until(() -> receiver.stats().datagramsReceived() == 1);
 
@@ -145,7 +145,7 @@ class LongLifeTest {
         var receiver = nodes.start(Nodes.MUTUAL, new Recorder(BiStream::reset));
         var sender = startShortLived();
 
-        for (int i = 0; i < STREAMS_PER_CONNECTION / Wear.STREAMS_PER_BROKEN; i++) {
+        for (int i = 0; i < STREAMS_PER_CONNECTION / ConnectionRecyclePolicy.STREAMS_PER_BROKEN; i++) {
             try (var stream = sender.openBi(receiver.localAddress(), Nodes.SOON)) {
                 stream.write(bytes("anyone?"), Nodes.SOON);
                 assertThatThrownBy(() -> stream.read(Nodes.SOON)).isInstanceOf(IOException.class);
@@ -173,7 +173,7 @@ class LongLifeTest {
 
     @Test
     void aConnectionIsWornOutIfThePeerGoesOnAllowingNoConversationThoughNoneIsOpen() {
-        var wear = new Wear(STREAMS_PER_CONNECTION, Duration.ofNanos(10), 0);
+        var wear = new ConnectionRecyclePolicy(STREAMS_PER_CONNECTION, Duration.ofNanos(10), 0);
         wear.conversationOpened();
         assertThat(wear.isWornOut(0, 100)).isFalse();
 

@@ -1,6 +1,6 @@
 package dev.verdigris.net;
 
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +14,7 @@ import org.awaitility.core.ConditionFactory;
 
 /// The nodes of one test, on loopback, closed with it.
 class Nodes implements AutoCloseable {
-    static final Authority AUTHORITY = newAuthority();
+    static final CertificateAuthority AUTHORITY = newAuthority();
     static final TlsIdentity MUTUAL = mutual(AUTHORITY);
     /// As long as the busiest machine may need; where all is well that costs nothing.
     static final Duration SOON = Duration.ofSeconds(60);
@@ -31,11 +31,11 @@ class Nodes implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     }
 
-    static Authority newAuthority() {
-        return Authority.create(Instant.now());
+    static CertificateAuthority newAuthority() {
+        return CertificateAuthority.create(Instant.now());
     }
 
-    static TlsIdentity mutual(Authority authority) {
+    static TlsIdentity mutual(CertificateAuthority authority) {
         var now = Instant.now();
         return new TlsIdentity(
                 authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), now),

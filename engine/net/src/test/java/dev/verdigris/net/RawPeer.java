@@ -26,7 +26,7 @@ final class RawPeer implements AutoCloseable {
     private final QuicChannel connection;
 
     RawPeer(TlsIdentity identity, InetSocketAddress to) throws Exception {
-        var shared = new Shared(TransportConfig.at(Nodes.anyPort()).withTimes(Nodes.PATIENT),
+        var shared = new TransportContext(TransportConfig.at(Nodes.anyPort()).withTimes(Nodes.PATIENT),
                 new Recorder(), new Counters(), new ThrottledLog());
         Channel socket = new Bootstrap()
                 .group(loops)
@@ -37,8 +37,8 @@ final class RawPeer implements AutoCloseable {
                 .channel();
         connection = QuicChannel.newBootstrap(socket)
                 .attr(OutboundConnection.REMOTE, to)
-                .handler(WriteOnly.INSTANCE)
-                .streamHandler(WriteOnly.INSTANCE)
+                .handler(OutboundStreamHandler.INSTANCE)
+                .streamHandler(OutboundStreamHandler.INSTANCE)
                 .remoteAddress(to)
                 .connect()
                 .get(60, TimeUnit.SECONDS);
@@ -46,7 +46,7 @@ final class RawPeer implements AutoCloseable {
 
     /// Opens a stream, writes `bytes`, and ends it if `fin`.
     QuicStreamChannel write(QuicStreamType type, byte[] bytes, boolean fin) throws Exception {
-        var stream = connection.createStream(type, WriteOnly.INSTANCE)
+        var stream = connection.createStream(type, OutboundStreamHandler.INSTANCE)
                 .get(60, TimeUnit.SECONDS);
         stream.writeAndFlush(new DefaultQuicStreamFrame(Unpooled.copiedBuffer(bytes), fin)).sync();
         return stream;

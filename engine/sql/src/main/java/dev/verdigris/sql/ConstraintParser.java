@@ -170,7 +170,7 @@ final class ConstraintParser {
         if (!(generated() instanceof Constraint.Identity)) {
             tokens.refuse("only IDENTITY can be added to a column", start);
         }
-        return PickedDefault.next(tokens.since(start));
+        return GeneratedDefault.next(tokens.since(start));
     }
 
     /// `(START WITH 10 INCREMENT BY 1)`: keys are not counted.

@@ -139,32 +139,32 @@ public sealed interface Expression extends Node {
 
     /// In the order of how strongly they bind, the weakest first.
     enum BinaryOperator {
-        OR("OR", Strength.OR),
-        AND("AND", Strength.AND),
-        EQUAL("=", Strength.EQUALITY),
-        NOT_EQUAL("<>", Strength.EQUALITY),
+        OR("OR", Precedence.OR),
+        AND("AND", Precedence.AND),
+        EQUAL("=", Precedence.EQUALITY),
+        NOT_EQUAL("<>", Precedence.EQUALITY),
         /// Also `IS NOT DISTINCT FROM`.
-        IS("IS", Strength.EQUALITY),
+        IS("IS", Precedence.EQUALITY),
         /// Also `IS DISTINCT FROM`.
-        IS_NOT("IS NOT", Strength.EQUALITY),
-        LESS("<", Strength.ORDER),
-        LESS_OR_EQUAL("<=", Strength.ORDER),
-        GREATER(">", Strength.ORDER),
-        GREATER_OR_EQUAL(">=", Strength.ORDER),
-        BIT_AND("&", Strength.BITS),
-        BIT_OR("|", Strength.BITS),
-        SHIFT_LEFT("<<", Strength.BITS),
-        SHIFT_RIGHT(">>", Strength.BITS),
-        PLUS("+", Strength.SUM),
-        MINUS("-", Strength.SUM),
-        TIMES("*", Strength.PRODUCT),
-        DIVIDE("/", Strength.PRODUCT),
-        REMAINDER("%", Strength.PRODUCT),
-        CONCAT("||", Strength.CONCAT),
+        IS_NOT("IS NOT", Precedence.EQUALITY),
+        LESS("<", Precedence.ORDER),
+        LESS_OR_EQUAL("<=", Precedence.ORDER),
+        GREATER(">", Precedence.ORDER),
+        GREATER_OR_EQUAL(">=", Precedence.ORDER),
+        BIT_AND("&", Precedence.BITS),
+        BIT_OR("|", Precedence.BITS),
+        SHIFT_LEFT("<<", Precedence.BITS),
+        SHIFT_RIGHT(">>", Precedence.BITS),
+        PLUS("+", Precedence.SUM),
+        MINUS("-", Precedence.SUM),
+        TIMES("*", Precedence.PRODUCT),
+        DIVIDE("/", Precedence.PRODUCT),
+        REMAINDER("%", Precedence.PRODUCT),
+        CONCAT("||", Precedence.CONCAT),
         /// A part of a JSON text, as JSON.
-        JSON("->", Strength.CONCAT),
+        JSON("->", Precedence.CONCAT),
         /// A part of a JSON text, as a value.
-        JSON_VALUE("->>", Strength.CONCAT);
+        JSON_VALUE("->>", Precedence.CONCAT);
 
         final String sql;
         final int strength;

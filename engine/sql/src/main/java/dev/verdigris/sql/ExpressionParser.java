@@ -28,7 +28,7 @@ final class ExpressionParser {
     }
 
     Expression expression() {
-        return expression(Strength.OR);
+        return expression(Precedence.OR);
     }
 
     /// One expression or more, with commas between them.
@@ -50,7 +50,7 @@ final class ExpressionParser {
         return list;
     }
 
-    /// @param weakest the [Strength] an operator needs to belong to this expression
+    /// @param weakest the [Precedence] an operator needs to belong to this expression
     Expression expression(int weakest) {
         int outer = tokens.enter();
         int start = tokens.start();
@@ -79,14 +79,14 @@ final class ExpressionParser {
             tokens.take();
             return binary(left, operator, expression(operator.strength + 1), start);
         }
-        if (tokens.is(Kind.COLLATE) && weakest <= Strength.COLLATE) {
+        if (tokens.is(Kind.COLLATE) && weakest <= Precedence.COLLATE) {
             tokens.take();
             if (!tokens.kind().isAlias()) {
                 throw tokens.unexpected();
             }
             return new Expression.Collate(left, tokens.name(), tokens.since(start));
         }
-        return weakest <= Strength.EQUALITY ? test(left, start) : null;
+        return weakest <= Precedence.EQUALITY ? test(left, start) : null;
     }
 
     private Expression binary(
@@ -129,7 +129,7 @@ final class ExpressionParser {
                 not = !not;
             }
             return binary(left, not ? BinaryOperator.IS_NOT : BinaryOperator.IS,
-                    expression(Strength.ORDER), start);
+                    expression(Precedence.ORDER), start);
         }
         if (tokens.accept(Kind.ISNULL)) {
             return binary(left, BinaryOperator.IS, Literal.NULL, start);
@@ -159,19 +159,19 @@ final class ExpressionParser {
 
     private Expression like(Expression left, boolean not, Matcher matcher, int start) {
         tokens.take();
-        Expression pattern = expression(Strength.ORDER);
-        Expression escape = tokens.accept(Kind.ESCAPE) ? expression(Strength.ORDER) : null;
+        Expression pattern = expression(Precedence.ORDER);
+        Expression escape = tokens.accept(Kind.ESCAPE) ? expression(Precedence.ORDER) : null;
         return new Expression.Like(left, not, matcher, pattern, escape, tokens.since(start));
     }
 
     private Expression between(Expression left, boolean not, int start) {
         tokens.take();
-        Expression low = expression(Strength.NOT);
+        Expression low = expression(Precedence.NOT);
         if (tokens.accept(Kind.OR)) {
             expression(); // takes any AND that follows, so that the statement fails where it ends
         }
         tokens.expect(Kind.AND);
-        Expression high = expression(Strength.ORDER);
+        Expression high = expression(Precedence.ORDER);
         return new Expression.Between(left, not, low, high, tokens.since(start));
     }
 
@@ -203,10 +203,10 @@ final class ExpressionParser {
             return constant;
         }
         return switch (tokens.kind()) {
-            case NOT -> unary(UnaryOperator.NOT, Strength.NOT);
-            case MINUS -> unary(UnaryOperator.MINUS, Strength.SIGN);
-            case PLUS -> unary(UnaryOperator.PLUS, Strength.SIGN);
-            case TILDE -> unary(UnaryOperator.BIT_NOT, Strength.SIGN);
+            case NOT -> unary(UnaryOperator.NOT, Precedence.NOT);
+            case MINUS -> unary(UnaryOperator.MINUS, Precedence.SIGN);
+            case PLUS -> unary(UnaryOperator.PLUS, Precedence.SIGN);
+            case TILDE -> unary(UnaryOperator.BIT_NOT, Precedence.SIGN);
             case PARAMETER -> parameter();
             case LEFT_PAREN -> parenthesised();
             case CASE -> caseWhen();
@@ -392,7 +392,7 @@ final class ExpressionParser {
     Expression defaultValue() {
         int start = tokens.start();
         if (tokens.isPostgres() && !tokens.is(Kind.LEFT_PAREN)) {
-            Expression value = expression(Strength.SIGN);
+            Expression value = expression(Precedence.SIGN);
             if (value instanceof Expression.Call || value instanceof Expression.Cast) {
                 tokens.noteForeign(); // SQLite wants parentheses
             }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Sources: `gram.y` of PostgreSQL.
 final class PostgresExpressions {
     /// How strongly operators bind that SQLite does not have: less than `+`, more than `<`.
-    private static final int OTHER = Strength.BITS;
+    private static final int OTHER = Precedence.BITS;
 
     /// What a call counts for where others have an operator: it takes as much more of the stack of
     /// those who walk the tree, and nobody has hundreds of `::` in a row.
@@ -137,7 +137,7 @@ final class PostgresExpressions {
     /// `position(x IN y)`
     private Expression position(int start) {
         open();
-        Expression part = expressions.expression(Strength.ORDER);
+        Expression part = expressions.expression(Precedence.ORDER);
         tokens.expect(Kind.IN);
         return close("position", start, part, expressions.expression());
     }
@@ -236,7 +236,7 @@ final class PostgresExpressions {
 
     // What follows an operand.
 
-    /// @param weakest the [Strength] an operator needs to belong to this expression
+    /// @param weakest the [Precedence] an operator needs to belong to this expression
     /// @return null if nothing follows, or what SQLite has as well
     @Nullable Expression extended(Expression left, int start, int weakest) {
         Expression longer = longer(left, start, weakest);
@@ -261,7 +261,7 @@ final class PostgresExpressions {
                 yield call(".", start, left, Literal.text(tokens.label().folded()));
             }
             case PARAMETER -> tokens.is(0, "?") ? operator("?", left, start, weakest) : null;
-            case OPERATOR -> tokens.is(0, "^") && weakest <= Strength.CONCAT
+            case OPERATOR -> tokens.is(0, "^") && weakest <= Precedence.CONCAT
                     ? power(left, start)
                     : operator(tokens.text(0), left, start, weakest);
             case TILDE -> operator(
@@ -278,7 +278,7 @@ final class PostgresExpressions {
 
     private Expression power(Expression left, int start) {
         tokens.take();
-        return call("^", start, left, expressions.expression(Strength.CONCAT + 1));
+        return call("^", start, left, expressions.expression(Precedence.CONCAT + 1));
     }
 
     /// @param operator one or more tokens
@@ -307,7 +307,7 @@ final class PostgresExpressions {
     /// Takes `COLLATE "default"`, which says nothing.
     private @Nullable Expression collation(Expression left, int weakest) {
         int name = tokens.kind(2) == Kind.DOT ? 3 : 1;
-        if (weakest > Strength.COLLATE) {
+        if (weakest > Precedence.COLLATE) {
             return null;
         }
         boolean ofDatabase = tokens.is(name, "default") || tokens.is(name, "\"default\"");
@@ -327,7 +327,7 @@ final class PostgresExpressions {
 
     private @Nullable Expression quantified(Expression left, int start, int weakest) {
         boolean equality = tokens.is(Kind.EQUAL) || tokens.is(Kind.NOT_EQUAL);
-        if (weakest > (equality ? Strength.EQUALITY : Strength.ORDER)) {
+        if (weakest > (equality ? Precedence.EQUALITY : Precedence.ORDER)) {
             return null;
         }
         String operator = tokens.take();
@@ -357,15 +357,15 @@ final class PostgresExpressions {
     /// Operators that are words.
     private @Nullable Expression worded(Expression left, int start, int weakest) {
         if (tokens.is(0, "at") && tokens.is(1, "time") && tokens.is(2, "zone")
-                && weakest <= Strength.COLLATE) {
+                && weakest <= Precedence.COLLATE) {
             tokens.accept("at", "time", "zone");
-            Expression zone = expressions.expression(Strength.COLLATE + 1);
+            Expression zone = expressions.expression(Precedence.COLLATE + 1);
             return call("timezone", start, zone, left);
         }
         if (tokens.is(0, "operator") && tokens.kind(1) == Kind.LEFT_PAREN && weakest <= OTHER) {
             return named(left, start);
         }
-        if (weakest > Strength.EQUALITY) {
+        if (weakest > Precedence.EQUALITY) {
             return null;
         }
         int not = tokens.is(Kind.NOT) ? 1 : 0;
@@ -415,9 +415,9 @@ final class PostgresExpressions {
         if (isQuantifier(0)) {
             like = quantified(operator, left, start);
         } else {
-            Expression pattern = expressions.expression(Strength.ORDER);
+            Expression pattern = expressions.expression(Precedence.ORDER);
             Expression escape = tokens.accept(Kind.ESCAPE)
-                    ? expressions.expression(Strength.ORDER) : null;
+                    ? expressions.expression(Precedence.ORDER) : null;
             like = call(operator, start, left, pattern, escape);
         }
         if (!not) {

@@ -302,14 +302,14 @@ final class Printer {
         return switch (expression) {
             case Expression.Binary binary -> binary.operator().strength;
             case Expression.Unary unary ->
-                    unary.operator() == UnaryOperator.NOT ? Strength.NOT : Strength.SIGN;
+                    unary.operator() == UnaryOperator.NOT ? Precedence.NOT : Precedence.SIGN;
             case Expression.Like _,
                     Expression.Between _,
                     Expression.InList _,
                     Expression.InSelect _,
                     Expression.InTable _ ->
-                    Strength.EQUALITY;
-            case Expression.Collate _ -> Strength.COLLATE;
+                    Precedence.EQUALITY;
+            case Expression.Collate _ -> Precedence.COLLATE;
             case Expression.Literal _,
                     Expression.CurrentTime _,
                     Expression.Parameter _,
@@ -321,7 +321,7 @@ final class Printer {
                     Expression.Cast _,
                     Expression.Call _,
                     Expression.Raise _ ->
-                    Strength.WHOLE;
+                    Precedence.WHOLE;
         };
     }
 
@@ -398,9 +398,9 @@ final class Printer {
 
     private void between(Expression.Between between) {
         tested(between.not(), "BETWEEN ");
-        operand(between.low(), Strength.ORDER);
+        operand(between.low(), Precedence.ORDER);
         out.append(" AND ");
-        operand(between.high(), Strength.ORDER);
+        operand(between.high(), Precedence.ORDER);
     }
 
     private void in(Expression.InList in) {
@@ -453,10 +453,10 @@ final class Printer {
 
     private void like(Expression.Like like) {
         tested(like.not(), like.matcher() + " ");
-        operand(like.pattern(), Strength.ORDER);
+        operand(like.pattern(), Precedence.ORDER);
         if (like.escape() != null) {
             out.append(" ESCAPE ");
-            operand(like.escape(), Strength.ORDER);
+            operand(like.escape(), Precedence.ORDER);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.verdigris.sqlite;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/// Calls a native function in its [Shape]. What a function has no parameter for is zero.
+/// Calls a native function in its [NativeSignature]. What a function has no parameter for is zero.
 ///
 /// Results are words: of one that C declares as `int` only the lower half counts, so cast it before
 /// comparing it. A downcall throws nothing of its own, so a `Throwable` here is a mistake in the
@@ -12,10 +12,10 @@ import java.lang.invoke.MethodHandle;
 /// The handle is a constant where it is invoked, and the function an argument: only then does
 /// Java's first compiler too emit the call itself, instead of a walk along a chain of handles.
 final class Calls {
-    private static final MethodHandle WORDS = Shape.WORDS.prepare();
-    private static final MethodHandle VARIADIC = Shape.VARIADIC.prepare();
-    private static final MethodHandle QUICK = Shape.QUICK_WORDS.prepare();
-    private static final MethodHandle BYTES = Shape.QUICK_BYTES_THIRD.prepare();
+    private static final MethodHandle WORDS = NativeSignature.WORDS.prepare();
+    private static final MethodHandle VARIADIC = NativeSignature.VARIADIC.prepare();
+    private static final MethodHandle QUICK = NativeSignature.QUICK_WORDS.prepare();
+    private static final MethodHandle BYTES = NativeSignature.QUICK_BYTES_THIRD.prepare();
 
     private Calls() {}
 
@@ -43,7 +43,7 @@ final class Calls {
         return words(f, a, b, c, d, e, g, 0, 0, 0);
     }
 
-    /// For [Shape#WORDS].
+    /// For [NativeSignature#WORDS].
     static long words(MemorySegment f, long a, long b, long c, long d, long e, long g, long h,
             long i, long j) {
         try {
@@ -53,7 +53,7 @@ final class Calls {
         }
     }
 
-    /// For [Shape#VARIADIC].
+    /// For [NativeSignature#VARIADIC].
     static long variadic(MemorySegment f, long a, long b, long c, long d) {
         try {
             return (long) VARIADIC.invokeExact(f, a, b, c, d, 0L, 0L, 0L, 0L, 0L);
@@ -62,17 +62,17 @@ final class Calls {
         }
     }
 
-    /// For [Shape#QUICK_WORDS].
+    /// For [NativeSignature#QUICK_WORDS].
     static long quick(MemorySegment f, long a) {
         return quick(f, a, 0);
     }
 
-    /// For [Shape#QUICK_WORDS].
+    /// For [NativeSignature#QUICK_WORDS].
     static long quick(MemorySegment f, long a, long b) {
         return quick(f, a, b, 0);
     }
 
-    /// For [Shape#QUICK_WORDS].
+    /// For [NativeSignature#QUICK_WORDS].
     static long quick(MemorySegment f, long a, long b, long c) {
         try {
             return (long) QUICK.invokeExact(f, a, b, c);
@@ -81,7 +81,7 @@ final class Calls {
         }
     }
 
-    /// For [Shape#QUICK_BYTES_SECOND].
+    /// For [NativeSignature#QUICK_BYTES_SECOND].
     static long bytes(MemorySegment f, long a, MemorySegment b, long c, long d, long e) {
         try {
             return (long) Results.CALL.invokeExact(f, a, b, c, d, e);
@@ -90,7 +90,7 @@ final class Calls {
         }
     }
 
-    /// For [Shape#QUICK_BYTES_THIRD].
+    /// For [NativeSignature#QUICK_BYTES_THIRD].
     static long bytes(MemorySegment f, long a, long b, MemorySegment c, long d, long e, long g) {
         try {
             return (long) BYTES.invokeExact(f, a, b, c, d, e, g);
@@ -99,7 +99,7 @@ final class Calls {
         }
     }
 
-    /// For [Shape#QUICK_DOUBLE].
+    /// For [NativeSignature#QUICK_DOUBLE].
     static long withDouble(MemorySegment f, long a, long b, double c) {
         try {
             return (long) Doubles.GIVE.invokeExact(f, a, b, c);
@@ -108,7 +108,7 @@ final class Calls {
         }
     }
 
-    /// For [Shape#QUICK_TO_DOUBLE].
+    /// For [NativeSignature#QUICK_TO_DOUBLE].
     static double toDouble(MemorySegment f, long a, long b) {
         try {
             return (double) Doubles.TAKE.invokeExact(f, a, b);
@@ -130,12 +130,12 @@ final class Calls {
 
     /// Made when the first number with a point comes by: a node that starts has none.
     private static final class Doubles {
-        static final MethodHandle GIVE = Shape.QUICK_DOUBLE.prepare();
-        static final MethodHandle TAKE = Shape.QUICK_TO_DOUBLE.prepare();
+        static final MethodHandle GIVE = NativeSignature.QUICK_DOUBLE.prepare();
+        static final MethodHandle TAKE = NativeSignature.QUICK_TO_DOUBLE.prepare();
     }
 
     /// Made when a function of ours first returns text, bytes or a mistake.
     private static final class Results {
-        static final MethodHandle CALL = Shape.QUICK_BYTES_SECOND.prepare();
+        static final MethodHandle CALL = NativeSignature.QUICK_BYTES_SECOND.prepare();
     }
 }

@@ -32,7 +32,7 @@ public final class SqliteException extends RuntimeException {
     private static String strangeBlank(String message) {
         boolean showsSql = message.startsWith("near ") || message.startsWith("no such ")
                 || message.contains(" has no column named ");
-        String advice = showsSql ? StrangeBlank.advice(message) : "";
+        String advice = showsSql ? UnicodeSpaceHint.advice(message) : "";
         return advice.isEmpty() ? "" : ": " + advice;
     }
 

@@ -66,8 +66,8 @@ public final class SqliteLibrary {
     /// Does what takes most of the time of [#load] and logs nothing, for a process that begins with
     /// it on another thread before it has a log.
     public static void prepare() {
-        Shape.WORDS.prepare();
-        Shape.QUICK_WORDS.prepare();
+        NativeSignature.WORDS.prepare();
+        NativeSignature.QUICK_WORDS.prepare();
         Upcalls.prepare();
         BundledSqlite.prepare();
     }

@@ -16,7 +16,7 @@ import java.util.Collections;
 ///
 /// Java compiles each type of function to bytecode when it is first made callable, which takes
 /// milliseconds, and a node has a dozen types before it serves. So all of them have one, by the
-/// same conventions as in [Shape]: of arguments that SQLite does not pass there is anything in the
+/// same conventions as in [NativeSignature]: of arguments that SQLite does not pass there is anything in the
 /// registers, and of a result it reads the part that it declares.
 final class Upcalls {
     private static final int WORDS = 6;

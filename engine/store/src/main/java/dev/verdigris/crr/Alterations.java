@@ -6,17 +6,17 @@ import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.EngineSql;
-import dev.verdigris.crr.tables.KeyForm;
+import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.Shapes;
+import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TableShape;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKeys;
-import dev.verdigris.crr.tables.Unwritten;
+import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -48,17 +48,17 @@ public final class Alterations {
 
     private final EngineSql sql;
     private final Tables tables;
-    private final Shapes shapes;
-    private final AtticMoves attic;
+    private final ReplicationObjects shapes;
+    private final ShadowValueRestorer attic;
     private final Conflicts conflicts;
     private final Uniqueness uniqueness;
 
-    Alterations(EngineSql sql, Tables tables, Sites sites, Shapes shapes, Conflicts conflicts,
+    Alterations(EngineSql sql, Tables tables, Sites sites, ReplicationObjects shapes, Conflicts conflicts,
             Uniqueness uniqueness) {
         this.sql = sql;
         this.tables = tables;
         this.shapes = shapes;
-        this.attic = new AtticMoves(sql, sites, conflicts);
+        this.attic = new ShadowValueRestorer(sql, sites, conflicts);
         this.conflicts = conflicts;
         this.uniqueness = uniqueness;
     }
@@ -145,9 +145,9 @@ public final class Alterations {
     /// Peers without the collation or the type would have written keys that can name no row here.
     private void requireForms(ReplicatedTable absent, TableShape shape) {
         for (int i = 0; i < shape.keys().size(); i++) {
-            KeyForm form = shape.forms().get(i);
+            KeyNormalization form = shape.forms().get(i);
             Affinity affinity = shape.keyAffinities().get(i);
-            if (form == KeyForm.EXACT && affinity == Affinity.NONE) {
+            if (form == KeyNormalization.EXACT && affinity == Affinity.NONE) {
                 continue;
             }
             String key = quoted(absent.keys().get(i));
@@ -285,7 +285,7 @@ public final class Alterations {
 
     /// Makes a table anew with other columns but the same key. Values of columns that stay are
     /// carried over as the new definitions have them, and so are the clocks; a column that is new
-    /// or was never written is what [Unwritten] says. Its indexes are gone then.
+    /// or was never written is what [ImplicitDefault] says. Its indexes are gone then.
     ///
     /// @param create the statement that creates the table under a given name
     /// @throws Unalterable if rows do not fit
@@ -300,7 +300,7 @@ public final class Alterations {
         boolean isUnique = !makeListIfUnique(REBUILT).isEmpty();
         uniqueness.forget(table.name());
         exec(new TableSql(table).copyRows(
-                REBUILT, shape, Unwritten.of(sql, REBUILT), isUnique));
+                REBUILT, shape, ImplicitDefault.of(sql, REBUILT), isUnique));
         if (isUnique) {
             attic.copyOthers(table, REBUILT, shape);
             conflicts.rename(REBUILT, table.name());
@@ -424,9 +424,9 @@ public final class Alterations {
         TableShape shape = TableShape.of(sql, REBUILT);
         var values = new LinkedHashMap<String, String>();
         List<String> before = allColumns(table.name());
-        Map<String, Unwritten> unwritten = Unwritten.of(sql, REBUILT);
+        Map<String, ImplicitDefault> unwritten = ImplicitDefault.of(sql, REBUILT);
         for (String name : shape.all()) {
-            Unwritten otherwise = Objects.requireNonNull(unwritten.get(name));
+            ImplicitDefault otherwise = Objects.requireNonNull(unwritten.get(name));
             if (before.contains(name)) {
                 String written = new TableSql(table).written(name);
                 values.put(name, shape.storage(name).isRequired()

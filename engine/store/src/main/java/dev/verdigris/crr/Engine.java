@@ -1,21 +1,21 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.versionvector.Book;
-import dev.verdigris.versionvector.BookDelta;
-import dev.verdigris.versionvector.BookDraft;
+import dev.verdigris.versionvector.VersionVector;
+import dev.verdigris.versionvector.VersionVectorDelta;
+import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.crr.capture.Capture;
 import dev.verdigris.crr.conflicts.Conflicts;
-import dev.verdigris.crr.conflicts.Promise;
+import dev.verdigris.crr.conflicts.CrossRowConstraint;
 import dev.verdigris.crr.conflicts.Uniqueness;
-import dev.verdigris.crr.keys.PickedKeys;
-import dev.verdigris.crr.merge.Absence;
+import dev.verdigris.crr.keys.KeyGenerator;
+import dev.verdigris.crr.merge.UnknownSchemaRegistry;
 import dev.verdigris.crr.merge.AttemptFailed;
-import dev.verdigris.crr.merge.Caution;
+import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.merge.MergedRows;
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.ParkedVersion;
 import dev.verdigris.crr.merge.RemoteWrites;
-import dev.verdigris.crr.reap.NewLives;
+import dev.verdigris.crr.reap.CausalLengthUpgrade;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.Orphans;
@@ -26,9 +26,9 @@ import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.RowKey;
-import dev.verdigris.crr.tables.Shapes;
+import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.StandingTable;
+import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
@@ -38,14 +38,14 @@ import dev.verdigris.crr.versions.FreshChanges;
 import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.crr.versions.NewIdentity;
 import dev.verdigris.crr.versions.VersionLog;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
@@ -69,26 +69,26 @@ public final class Engine implements AutoCloseable {
 
     private final EngineSql sql;
     private final Tables tables;
-    private final Shapes shapes;
+    private final ReplicationObjects shapes;
     private final Alterations alterations;
     private final Sites sites;
     private final Capture capture;
-    private final PickedKeys keys;
+    private final KeyGenerator keys;
     private final VersionLog log;
     private final FreshChanges fresh;
     private final BookTables bookTables;
     private final Merger merger;
     private final RemoteWrites remote;
     private final MemberTable members;
-    private final StandingTable standing;
+    private final TombstoneGcStateTable standing;
     private final LogPruner pruner;
     private final Reaper reaper;
-    private final NewLives newLives;
+    private final CausalLengthUpgrade newLives;
     private final Conflicts conflicts;
     private final References references;
     private final Orphans orphans;
     private final Uniqueness uniqueness;
-    private final List<Promise> promises;
+    private final List<CrossRowConstraint> promises;
     private final List<Savepoint> savepoints = new ArrayList<>();
 
     /// @param touched how many rows the local transaction had touched
@@ -99,23 +99,23 @@ public final class Engine implements AutoCloseable {
         tables = new Tables(sql);
         sites = new Sites(sql);
         capture = new Capture(sql, tables);
-        keys = new PickedKeys(sql, tables, sites.actor(Sites.OWN));
+        keys = new KeyGenerator(sql, tables, sites.actor(Sites.OWN));
         log = new VersionLog(sql);
         fresh = new FreshChanges(sql, tables);
         bookTables = new BookTables(sql, sites);
         references = new References(sql, tables);
         merger = new Merger(sql, tables, sites, new Deletions(sql, references));
-        shapes = new Shapes(sql, tables);
+        shapes = new ReplicationObjects(sql, tables);
         conflicts = new Conflicts(sql, tables);
         uniqueness = new Uniqueness(sql, tables, sites, conflicts);
         alterations = new Alterations(sql, tables, sites, shapes, conflicts, uniqueness);
         remote = new RemoteWrites(
-                sql, tables, sites, merger, log, new Absence(tables, shapes));
+                sql, tables, sites, merger, log, new UnknownSchemaRegistry(tables, shapes));
         members = new MemberTable(sql);
-        standing = new StandingTable(sql);
+        standing = new TombstoneGcStateTable(sql);
         pruner = new LogPruner(sql);
         reaper = new Reaper(sql, tables);
-        newLives = new NewLives(sql, tables);
+        newLives = new CausalLengthUpgrade(sql, tables);
         orphans = new Orphans(sql, tables, references, conflicts, uniqueness);
         promises = List.of(uniqueness, orphans);
     }
@@ -227,7 +227,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /// What picks keys for clients' rows.
-    public PickedKeys keys() {
+    public KeyGenerator keys() {
         return keys;
     }
 
@@ -241,12 +241,12 @@ public final class Engine implements AutoCloseable {
         return sites.actor(Sites.OWN);
     }
 
-    public Book loadBook() {
-        return new Book(storedBooks());
+    public VersionVector loadBook() {
+        return new VersionVector(storedBooks());
     }
 
     /// What the database says is held of every actor.
-    public SortedMap<ActorId, ActorBook> storedBooks() {
+    public SortedMap<ActorId, ActorVersions> storedBooks() {
         return bookTables.load();
     }
 
@@ -380,7 +380,7 @@ public final class Engine implements AutoCloseable {
     /// @return the rows that show something else now, those of the list of conflicts too
     public List<RowKey> keepPromises(DbVersion version) {
         var changed = new ArrayList<RowKey>();
-        for (Promise promise : promises) {
+        for (CrossRowConstraint promise : promises) {
             List<RowKey> before = List.copyOf(changed);
             changed.addAll(promise.written(version.value(), capture.touched()));
             if (!before.isEmpty()) {
@@ -405,7 +405,7 @@ public final class Engine implements AutoCloseable {
     /// Takes in changesets in their order.
     ///
     /// @throws AttemptFailed if the transaction has to be rolled back and all of it done again
-    public Taken take(BookDraft draft, List<Changeset> batch, Caution caution)
+    public Taken take(PendingVersionVector draft, List<Changeset> batch, MergeRetryPolicy caution)
             throws AttemptFailed {
         RemoteWrites.Effects effects = remote.begin(caution);
         leaveReferences(caution);
@@ -416,7 +416,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /// A row may come before its parent.
-    private void leaveReferences(Caution caution) {
+    private void leaveReferences(MergeRetryPolicy caution) {
         if (caution.leavesReferences() && !references.isEmpty()) {
             sql.enforceReferences(false);
         }
@@ -424,7 +424,7 @@ public final class Engine implements AutoCloseable {
 
     private Taken taken(RemoteWrites.Effects effects) {
         if (tables.haveConflicts()) {
-            for (Promise promise : promises) {
+            for (CrossRowConstraint promise : promises) {
                 var changed = new ArrayList<RowKey>();
                 effects.touched().forEachPart(rows -> changed.addAll(promise.merged(rows)));
                 effects.touched().addAll(changed);
@@ -437,7 +437,7 @@ public final class Engine implements AutoCloseable {
     /// Tries again what was parked, as the schema has changed.
     ///
     /// @throws AttemptFailed if the transaction has to be rolled back and all of it done again
-    public Taken retryParked(Caution caution) throws AttemptFailed {
+    public Taken retryParked(MergeRetryPolicy caution) throws AttemptFailed {
         RemoteWrites.Effects effects = remote.begin(caution);
         leaveReferences(caution);
         merger.forget();
@@ -446,8 +446,8 @@ public final class Engine implements AutoCloseable {
     }
 
     /// Writes into the book what came from others.
-    public void save(BookDraft draft) {
-        for (BookDelta delta : draft.deltas()) {
+    public void save(PendingVersionVector draft) {
+        for (VersionVectorDelta delta : draft.deltas()) {
             bookTables.save(delta);
             keys.meet(delta.actor());
         }
@@ -540,11 +540,11 @@ public final class Engine implements AutoCloseable {
         return sql.number("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
     }
 
-    public Standing standing() {
+    public TombstoneGcState standing() {
         return standing.load();
     }
 
-    public void keep(Standing now) {
+    public void keep(TombstoneGcState now) {
         standing.store(now);
     }
 

@@ -1,8 +1,8 @@
 package dev.verdigris.importer;
 
-import dev.verdigris.crr.Takeover;
+import dev.verdigris.crr.MetadataImporter;
 import dev.verdigris.crr.check.CheckReport;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Timestamp;
@@ -146,7 +146,7 @@ public final class CorrosionImport {
             Source source, Path building, Contents contents, boolean isNew) {
         progress.at("versions that had come in part", 0);
         long nanos = TimeUnit.MILLISECONDS.toNanos(request.now().unixMillis());
-        Collection<ActorBook> books;
+        Collection<ActorVersions> books;
         try (Replica replica = Replica.open(
                 ReplicaConfig.file(building, null), new HybridClock(() -> nanos))) {
             new PartialVersions(source, contents.collated(), replica, notes).take();
@@ -174,7 +174,7 @@ public final class CorrosionImport {
         SourceBook book = SourceBook.read(source, sites, own,
                 replicated.stream().map(SourceTable::clock).toList(), notes);
         var tally = new ImportTally(book, own, request.now(), progress, notes);
-        try (Takeover takeover = Takeover.begin(target, own)) {
+        try (MetadataImporter takeover = MetadataImporter.begin(target, own)) {
             target.set(Setting.TRIGGERS, false);
             var tables = new ArrayList<ImportReport.Table>();
             for (SourceTable table : replicated) {
@@ -206,7 +206,7 @@ public final class CorrosionImport {
         }
     }
 
-    private static void writeBook(Takeover takeover, SourceBook book, ActorId own,
+    private static void writeBook(MetadataImporter takeover, SourceBook book, ActorId own,
             boolean hasOwnVersion) {
         for (ActorId actor : book.actors()) {
             DbVersion head = book.head(actor);

@@ -3,7 +3,7 @@ package dev.verdigris.importer;
 import dev.verdigris.crdt.Cell;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.Stamp;
-import dev.verdigris.crr.Takeover;
+import dev.verdigris.crr.MetadataImporter;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
@@ -104,7 +104,7 @@ final class SourceClock {
 
     /// Has the logs of the versions list the row wherever cr-sqlite counts something of it, so that
     /// positions mean the same on every node that was taken over.
-    void list(PackedKey key, Takeover.Rows target) {
+    void list(PackedKey key, MetadataImporter.Rows target) {
         if (record != null) {
             target.list(key, record, new Seq(recordSeq), recordTimestamp);
         }

@@ -3,7 +3,7 @@ package dev.verdigris.importer;
 import dev.verdigris.crdt.Cell;
 import dev.verdigris.crdt.RowClock;
 import dev.verdigris.crdt.Stamp;
-import dev.verdigris.crr.Takeover;
+import dev.verdigris.crr.MetadataImporter;
 import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.Seq;
@@ -36,7 +36,7 @@ final class TableImport implements AutoCloseable {
 
     private final SourceTable table;
     private final Source source;
-    private final Takeover.Rows target;
+    private final MetadataImporter.Rows target;
     private final ImportTally tally;
     private final String byRow;
     private final ClockCursor clocks;
@@ -48,7 +48,7 @@ final class TableImport implements AutoCloseable {
     private long rows;
     private long tombstones;
 
-    TableImport(SourceTable table, Source source, Connection newDatabase, Takeover.Rows target,
+    TableImport(SourceTable table, Source source, Connection newDatabase, MetadataImporter.Rows target,
             ImportTally tally) {
         this.table = table;
         this.source = source;

@@ -1,6 +1,6 @@
 package dev.verdigris.schema;
 
-import dev.verdigris.crr.tables.Unwritten;
+import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.ColumnDefinition;
 import dev.verdigris.sql.Constraint;
@@ -8,7 +8,7 @@ import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.PickedDefault;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.Sql;
 import dev.verdigris.sqlite.Connection;
@@ -99,8 +99,8 @@ final class Alteration {
             case AlterTable.SetDefault set -> alter(set.column(), column -> {
                 ColumnDefinition plain = with(column, column.type(),
                         without(column.constraints(), Constraint.Default.class));
-                return set.value() == null ? plain : with(plain, PickedDefault.is(set.value())
-                        ? PickedDefault.of(Name.of(table)) : set.value());
+                return set.value() == null ? plain : with(plain, GeneratedDefault.is(set.value())
+                        ? GeneratedDefault.of(Name.of(table)) : set.value());
             });
             case AlterTable.SetType set -> alter(set.column(),
                     column -> with(column, set.type(), column.constraints()));
@@ -115,9 +115,9 @@ final class Alteration {
         return (CreateTable) Sql.parse(drawn().sql());
     }
 
-    private Blueprint.Table drawn() {
+    private ParsedSchema.Table drawn() {
         return Objects.requireNonNull(
-                Blueprint.of(scratch, table::equals).tables().get(table));
+                ParsedSchema.of(scratch, table::equals).tables().get(table));
     }
 
     private boolean has(Name column) {
@@ -144,7 +144,7 @@ final class Alteration {
     }
 
     private ColumnDefinition changed(ColumnDefinition before, ColumnDefinition after) {
-        return isReplicated ? Unwritten.keep(before, after) : after;
+        return isReplicated ? ImplicitDefault.keep(before, after) : after;
     }
 
     static boolean hasKey(CreateTable table) {
@@ -166,12 +166,12 @@ final class Alteration {
             boolean isKey = keys.size() == 1 && keys.getFirst().is(column.name())
                     || column.constraints().stream()
                             .anyMatch(Constraint.PrimaryKey.class::isInstance);
-            if (!isKey || column.constraints().stream().noneMatch(PickedDefault::is)) {
+            if (!isKey || column.constraints().stream().noneMatch(GeneratedDefault::is)) {
                 return column;
             }
             List<Constraint> others = without(column.constraints(), Constraint.Default.class);
             return isKnown && column.type().equalsIgnoreCase("INTEGER")
-                    ? with(column, column.type(), others) : PickedDefault.key(column, others);
+                    ? with(column, column.type(), others) : GeneratedDefault.key(column, others);
         }).toList(), table.constraints());
     }
 

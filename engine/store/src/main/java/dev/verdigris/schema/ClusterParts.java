@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// What the cluster says of its tables at one moment: the parts of each, dropped ones too.
-record ClusterParts(SortedMap<String, Map<Part.Id, ClusterTable.Stored>> byTable) {
-    private static final Part.Id HEAD = new Part.Id(Part.Kind.TABLE, "");
+record ClusterParts(SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stored>> byTable) {
+    private static final SchemaElement.Id HEAD = new SchemaElement.Id(SchemaElement.Kind.TABLE, "");
 
     /// Those that were dropped too, by name.
     Set<String> tables() {
@@ -20,7 +20,7 @@ record ClusterParts(SortedMap<String, Map<Part.Id, ClusterTable.Stored>> byTable
     }
 
     /// None if the cluster has never had the table.
-    Map<Part.Id, ClusterTable.Stored> of(String table) {
+    Map<SchemaElement.Id, ClusterTable.Stored> of(String table) {
         return byTable.getOrDefault(table, Map.of());
     }
 
@@ -44,8 +44,8 @@ record ClusterParts(SortedMap<String, Map<Part.Id, ClusterTable.Stored>> byTable
 
     Stream<String> indexes(String table) {
         return of(table).values().stream().map(ClusterTable.Stored::part)
-                .filter(part -> part.kind() == Part.Kind.INDEX && part.definition() != null)
-                .map(Part::name);
+                .filter(part -> part.kind() == SchemaElement.Kind.INDEX && part.definition() != null)
+                .map(SchemaElement::name);
     }
 
     /// Names of a table's indexes that another table has, or an index of one that comes first.

@@ -51,8 +51,8 @@ public final class ClusterSchema {
     /// Tables that cannot be here what they are to be, and why.
     private final SortedMap<String, String> refused = new TreeMap<>();
     /// Those that one statement has asked for; it does so several times.
-    private final Map<Pieces, Optional<Composition.Composed>> compositions = new HashMap<>();
-    private final Map<Composition.Composed, Blueprint.Table> drawings = new HashMap<>();
+    private final Map<Pieces, Optional<TableDecomposer.Composed>> compositions = new HashMap<>();
+    private final Map<TableDecomposer.Composed, ParsedSchema.Table> drawings = new HashMap<>();
 
     /// @param isOfFiles whether schema files are in charge of a table
     public ClusterSchema(Engine engine, Predicate<String> isOfFiles) {
@@ -81,7 +81,7 @@ public final class ClusterSchema {
         }
         boolean isNew = rows.make();
         ClusterParts parts = rows.parts();
-        SortedMap<String, Map<Part.Id, ClusterTable.Followed>> before = rows.followed();
+        SortedMap<String, Map<SchemaElement.Id, ClusterTable.Followed>> before = rows.followed();
         Set<String> rivals = rivals(parts);
         Set<String> changedElsewhere = parts.tables().stream()
                 .filter(table -> !isOfFiles.test(table) && (rivals.contains(table)
@@ -120,7 +120,7 @@ public final class ClusterSchema {
     /// @param changed gets it if anything has changed
     /// @return the definitions that were overruled
     private List<String> follow(String table, ClusterParts parts,
-            @Nullable Map<Part.Id, ClusterTable.Followed> before, Set<String> changed) {
+            @Nullable Map<SchemaElement.Id, ClusterTable.Followed> before, Set<String> changed) {
         refused.remove(table);
         engine.savepoint(ORIGIN);
         try {
@@ -141,7 +141,7 @@ public final class ClusterSchema {
         return note(table, parts.of(table), before, refused.get(table));
     }
 
-    private void noteRefused(Map<String, Map<Part.Id, ClusterTable.Followed>> followed) {
+    private void noteRefused(Map<String, Map<SchemaElement.Id, ClusterTable.Followed>> followed) {
         followed.forEach((table, parts) -> parts.values().forEach(part -> {
             String reason = part.refused();
             if (reason != null) {
@@ -156,7 +156,7 @@ public final class ClusterSchema {
         if (!ClusterTable.isPresent(engine.tables())) {
             return false;
         }
-        Set<String> used = Blueprint.names(connection);
+        Set<String> used = ParsedSchema.names(connection);
         ClusterParts parts = rows.parts();
         return parts.tables().stream().filter(parts::isLive)
                 .filter(table -> !isOfFiles.test(table)).anyMatch(table ->
@@ -167,7 +167,7 @@ public final class ClusterSchema {
 
     /// Whether the table may not be what it is to be.
     private boolean isDue(String table, ClusterParts parts,
-            @Nullable Map<Part.Id, ClusterTable.Followed> before) {
+            @Nullable Map<SchemaElement.Id, ClusterTable.Followed> before) {
         if (before == null || parts.isWanted(table) && engine.tables().find(table) == null) {
             return true;
         }
@@ -183,7 +183,7 @@ public final class ClusterSchema {
     /// The tables of which an index is not here, or that have a name, of their own or of an index,
     /// which another has as well: who has it here may have changed.
     private Set<String> rivals(ClusterParts parts) {
-        Map<String, Map<String, String>> here = Blueprint.indexes(connection);
+        Map<String, Map<String, String>> here = ParsedSchema.indexes(connection);
         var rivals = new HashSet<>(parts.rivals());
         parts.tables().stream().filter(parts::isLive).filter(table ->
                 !here.getOrDefault(table, Map.of()).keySet()
@@ -194,7 +194,7 @@ public final class ClusterSchema {
     /// @return whether anything has changed
     /// @throws SchemaRefused if it is not possible; what was done must be undone
     private boolean settle(String table, ClusterParts parts) {
-        Composition.Composed wanted = composed(table, parts);
+        TableDecomposer.Composed wanted = composed(table, parts);
         if (wanted != null) {
             return SchemaChange.follow(
                     engine, SchemaText.all(ORIGIN, keepable(wanted.statements(), parts)));
@@ -217,7 +217,7 @@ public final class ClusterSchema {
                 continue;
             }
             List<String> free = parts.of(other).keySet().stream()
-                    .filter(part -> part.kind() == Part.Kind.INDEX).map(Part.Id::name)
+                    .filter(part -> part.kind() == SchemaElement.Kind.INDEX).map(SchemaElement.Id::name)
                     .filter(index -> parts.names(table).anyMatch(Name.of(index)::is))
                     .filter(index -> !hasIndex(other, index, parts)).toList();
             if (!free.isEmpty()) {
@@ -227,23 +227,23 @@ public final class ClusterSchema {
     }
 
     private boolean hasIndex(String table, String index, ClusterParts parts) {
-        Composition.Composed wanted = composed(table, parts);
+        TableDecomposer.Composed wanted = composed(table, parts);
         return wanted != null && drawn(wanted).indexes().containsKey(index);
     }
 
     /// Null if there is to be no such table. Of two indexes of one name, that of the first table
     /// counts, and none if a table has that name.
-    private Composition.@Nullable Composed composed(String table, ClusterParts parts) {
+    private TableDecomposer.@Nullable Composed composed(String table, ClusterParts parts) {
         if (!parts.isWanted(table)) {
             return null;
         }
         Set<String> taken = parts.namesOfOthers(table);
         var pieces = new Pieces(
                 parts.of(table).values().stream().map(ClusterTable.Stored::part).toList(), taken);
-        Optional<Composition.Composed> known = compositions.get(pieces);
+        Optional<TableDecomposer.Composed> known = compositions.get(pieces);
         if (known == null) {
             known = Optional.ofNullable(
-                    Composition.compose(pieces.parts(), index -> !taken.contains(index)));
+                    TableDecomposer.compose(pieces.parts(), index -> !taken.contains(index)));
             compositions.put(pieces, known);
         }
         return known.orElse(null);
@@ -252,7 +252,7 @@ public final class ClusterSchema {
     /// All that decides what a table is put together to.
     ///
     /// @param taken names of its indexes that tables, or indexes of other tables, have
-    private record Pieces(List<Part> parts, Set<String> taken) {}
+    private record Pieces(List<SchemaElement> parts, Set<String> taken) {}
 
     /// Whether a table refers to one that clients have not made.
     private boolean refersElsewhere(String table, ClusterParts parts) {
@@ -275,7 +275,7 @@ public final class ClusterSchema {
 
     /// A table to which others may refer: one of schema files, or that cannot be here what it is to
     /// be, as it is here; else as the cluster has it.
-    private Blueprint.@Nullable Table parent(Name name, ClusterParts parts) {
+    private ParsedSchema.@Nullable Table parent(Name name, ClusterParts parts) {
         String ofFiles = engine.tables().present().stream().map(ReplicatedTable::name)
                 .filter(table -> name.is(table) && !Names.isInternal(table)
                         && (isOfFiles.test(table) || !parts.tables().contains(table)))
@@ -283,37 +283,37 @@ public final class ClusterSchema {
         if (ofFiles != null) {
             return here(ofFiles);
         }
-        Blueprint.Table wanted = composed(name, parts);
+        ParsedSchema.Table wanted = composed(name, parts);
         return wanted == null || !refused.containsKey(wanted.name()) ? wanted
                 : engine.tables().find(wanted.name()) == null ? null : here(wanted.name());
     }
 
-    private Blueprint.@Nullable Table here(String table) {
-        return Blueprint.of(connection, table::equals).tables().get(table);
+    private ParsedSchema.@Nullable Table here(String table) {
+        return ParsedSchema.of(connection, table::equals).tables().get(table);
     }
 
-    private Blueprint.@Nullable Table composed(Name name, ClusterParts parts) {
+    private ParsedSchema.@Nullable Table composed(Name name, ClusterParts parts) {
         return parts.tables().stream().filter(name::is).map(table -> {
-            Composition.Composed wanted = composed(table, parts);
+            TableDecomposer.Composed wanted = composed(table, parts);
             return wanted == null ? null : drawn(wanted);
         }).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
-    private Blueprint.Table drawn(Composition.Composed composed) {
+    private ParsedSchema.Table drawn(TableDecomposer.Composed composed) {
         return drawings.computeIfAbsent(composed, wanted ->
-                Draft.draw(SchemaText.all(ORIGIN, wanted.statements())).blueprint().tables()
+                SchemaBuilder.draw(SchemaText.all(ORIGIN, wanted.statements())).blueprint().tables()
                         .values().iterator().next());
     }
 
     /// Writes down what was followed.
     ///
     /// @return the definitions that were overruled
-    private List<String> note(String table, Map<Part.Id, ClusterTable.Stored> parts,
-            @Nullable Map<Part.Id, ClusterTable.Followed> before, @Nullable String refused) {
+    private List<String> note(String table, Map<SchemaElement.Id, ClusterTable.Stored> parts,
+            @Nullable Map<SchemaElement.Id, ClusterTable.Followed> before, @Nullable String refused) {
         var overruled = new ArrayList<String>();
         rows.forget(table);
         for (ClusterTable.Stored stored : parts.values()) {
-            Part part = stored.part();
+            SchemaElement part = stored.part();
             ClusterTable.Followed former = before == null ? null : before.get(part.id());
             String lost = former == null ? null : former.overruled();
             if (former != null && !Objects.equals(former.definition(), part.definition())) {
@@ -325,7 +325,7 @@ public final class ClusterSchema {
                             + (part.definition() == null ? "nothing" : part.definition()));
                 }
             }
-            rows.note(part, lost, part.kind() == Part.Kind.TABLE ? refused : null);
+            rows.note(part, lost, part.kind() == SchemaElement.Kind.TABLE ? refused : null);
         }
         return overruled;
     }
@@ -339,7 +339,7 @@ public final class ClusterSchema {
     /// @throws dev.verdigris.sqlite.SqliteException if SQLite does
     public List<String> change(ClusterStatement statement, boolean heedsReferences) {
         String table = statement.table();
-        Blueprint.Table here = here(table);
+        ParsedSchema.Table here = here(table);
         if (here == null && statement.command() instanceof AlterTable) {
             return List.of(); // IF EXISTS
         }
@@ -350,8 +350,8 @@ public final class ClusterSchema {
         rows.make();
         noteRefused(rows.followed());
         ClusterParts parts = adopt(table, rows.parts());
-        Blueprint.Table before = withWaiting(here, parts);
-        Blueprint.Table after = drawn(before, statement, true);
+        ParsedSchema.Table before = withWaiting(here, parts);
+        ParsedSchema.Table after = drawn(before, statement, true);
         if (after != null && !after.name().equals(table)) {
             rename(table, after, (AlterTable) statement.command());
             return List.of(table, after.name());
@@ -369,7 +369,7 @@ public final class ClusterSchema {
         } else if (before != null) {
             RequiredValues.checkAll(connection, before, after);
         }
-        write(table, after == null ? List.of() : Composition.takeApart(after), parts);
+        write(table, after == null ? List.of() : TableDecomposer.takeApart(after), parts);
         var duplicates = new Duplicates(engine, before == null ? List.of() : List.of(table));
         settle(table, rows.parts());
         changed(table, after);
@@ -380,7 +380,7 @@ public final class ClusterSchema {
     /// Gives a table another name. Peers know rows by the name of their table: to them there is a
     /// new one with all the rows, and the former one is gone. SQLite has indexes, triggers, views
     /// and plain tables of this node follow.
-    private void rename(String table, Blueprint.Table after, AlterTable alter) {
+    private void rename(String table, ParsedSchema.Table after, AlterTable alter) {
         String name = after.name();
         requireNoneWaits(table, null);
         ClusterParts parts = rows.parts();
@@ -397,7 +397,7 @@ public final class ClusterSchema {
         connection.exec(alone(alter));
         Triggers.pickFor(connection, table, name);
         share(Objects.requireNonNull(
-                Blueprint.of(connection, name::equals).tables().get(name)), after);
+                ParsedSchema.of(connection, name::equals).tables().get(name)), after);
     }
 
     private static String alone(AlterTable alter) {
@@ -406,7 +406,7 @@ public final class ClusterSchema {
 
     /// Gives a column another name. To peers it is another column, in the place of the former one,
     /// with all its values.
-    private void renameColumn(Blueprint.Table before, Blueprint.Table after, AlterTable alter,
+    private void renameColumn(ParsedSchema.Table before, ParsedSchema.Table after, AlterTable alter,
             AlterTable.RenameColumn rename) {
         String table = before.name();
         String from = before.columns().keySet().stream().filter(rename.column()::is).findFirst()
@@ -424,9 +424,9 @@ public final class ClusterSchema {
                         .map(key -> key.is(from) ? rename.name() : key).toList(),
                 said.rules(), said.span()));
         ClusterTable.Stored former = Objects.requireNonNull(
-                parts.of(table).get(new Part.Id(Part.Kind.COLUMN, from)));
-        List<Part> now = Composition.takeApart(after);
-        now.stream().filter(part -> part.id().equals(new Part.Id(Part.Kind.COLUMN, to)))
+                parts.of(table).get(new SchemaElement.Id(SchemaElement.Kind.COLUMN, from)));
+        List<SchemaElement> now = TableDecomposer.takeApart(after);
+        now.stream().filter(part -> part.id().equals(new SchemaElement.Id(SchemaElement.Kind.COLUMN, to)))
                 .forEach(part -> rows.put(part.at(former.part().position()),
                         parts.of(table).get(part.id())));
         write(table, now, rows.parts());
@@ -482,7 +482,7 @@ public final class ClusterSchema {
     /// What follows from a table that is what its client wants.
     ///
     /// @param after null if it is gone
-    private void changed(String table, Blueprint.@Nullable Table after) {
+    private void changed(String table, ParsedSchema.@Nullable Table after) {
         ClusterParts parts = rows.parts();
         for (String other : parts.tables()) {
             if (!other.equals(table) && !isOfFiles.test(other)
@@ -492,19 +492,19 @@ public final class ClusterSchema {
         }
         note(table, parts.of(table), rows.followed().get(table), null);
         if (after != null) {
-            requireIncluded(Composition.takeApart(after), composed(table, parts));
+            requireIncluded(TableDecomposer.takeApart(after), composed(table, parts));
         }
         engine.alterations().finish();
     }
 
     /// Changes a table that is on this node only. Once it has a primary key it is the cluster's,
     /// with its rows. If another node has made one of its name, that one gets what it lacks.
-    private void changePlain(Blueprint.Table before, ClusterStatement statement) {
+    private void changePlain(ParsedSchema.Table before, ClusterStatement statement) {
         var plain = new PlainTables(engine);
         if (plain.isDone((AlterTable) statement.command())) {
             return;
         }
-        Blueprint.Table after = Objects.requireNonNull(drawn(before, statement, false));
+        ParsedSchema.Table after = Objects.requireNonNull(drawn(before, statement, false));
         if (after.keys().isEmpty()) {
             plain.replace(before, after);
         } else {
@@ -517,21 +517,21 @@ public final class ClusterSchema {
     /// has made one of its name, that one gets what it lacks.
     ///
     /// @param after what it is to be
-    private void share(Blueprint.Table before, Blueprint.Table after) {
+    private void share(ParsedSchema.Table before, ParsedSchema.Table after) {
         String table = after.name();
         ClusterParts parts = requireParents(after, rows.parts());
-        Composition.Composed there = composed(table, parts);
+        TableDecomposer.Composed there = composed(table, parts);
         if (there != null && !drawn(there).hasKeyOf(after)) {
             throw new SchemaRefused(Code.TABLE_DIFFERS, "other nodes have a table '" + table
                     + "' with another key: ALTER TABLE … RENAME TO … gives this one a name of its"
                     + " own");
         }
-        var all = new ArrayList<Part>();
+        var all = new ArrayList<SchemaElement>();
         if (there != null) {
             parts.of(table).values().stream().map(ClusterTable.Stored::part)
                     .filter(part -> part.definition() != null).forEach(all::add);
         }
-        Composition.takeApart(after).stream().filter(part -> all.stream()
+        TableDecomposer.takeApart(after).stream().filter(part -> all.stream()
                 .noneMatch(known -> known.id().equals(part.id()))).forEach(all::add);
         write(table, all, parts);
         boolean isNew = there == null && engine.tables().find(table, after.keys().size()) == null;
@@ -546,7 +546,7 @@ public final class ClusterSchema {
     /// Does what a client's statement says of a table that is on this node only, and stays there.
     public void changeOwn(ClusterStatement statement) {
         String table = statement.table();
-        Blueprint.Table here = here(table);
+        ParsedSchema.Table here = here(table);
         var plain = new PlainTables(engine);
         if (here != null && !plain.isDone((AlterTable) statement.command())) {
             plain.replace(here, Objects.requireNonNull(altered(here, statement, false)));
@@ -559,16 +559,16 @@ public final class ClusterSchema {
     /// @param parts what the cluster knows
     /// @return what it knows then
     private ClusterParts adopt(String table, ClusterParts parts) {
-        Blueprint.Table here = engine.tables().find(table) == null || isOfFiles.test(table)
+        ParsedSchema.Table here = engine.tables().find(table) == null || isOfFiles.test(table)
                 || parts.isLive(table) ? null : here(table);
         if (here == null) {
             return parts;
         }
-        write(table, Composition.takeApart(here), parts);
+        write(table, TableDecomposer.takeApart(here), parts);
         return adoptParents(here, rows.parts());
     }
 
-    private ClusterParts adoptParents(Blueprint.Table child, ClusterParts parts) {
+    private ClusterParts adoptParents(ParsedSchema.Table child, ClusterParts parts) {
         ClusterParts known = parts;
         for (Name parent : ReferenceRules.parents((CreateTable) Sql.parse(child.sql()))) {
             for (ReplicatedTable table : List.copyOf(engine.tables().present())) {
@@ -580,7 +580,7 @@ public final class ClusterSchema {
 
     /// @return what the cluster knows
     /// @throws SchemaRefused if the table refers to one that is there, and cannot
-    private ClusterParts requireParents(Blueprint.Table table, ClusterParts known) {
+    private ClusterParts requireParents(ParsedSchema.Table table, ClusterParts known) {
         ClusterParts parts = adoptParents(table, known);
         ReferenceRules.checkKnown(table, parent -> {
             if (parent.is(table.name())) {
@@ -604,19 +604,19 @@ public final class ClusterSchema {
     }
 
     /// A table with the references that still wait for theirs, lest a change take them away.
-    private Blueprint.@Nullable Table withWaiting(
-            Blueprint.@Nullable Table here, ClusterParts parts) {
+    private ParsedSchema.@Nullable Table withWaiting(
+            ParsedSchema.@Nullable Table here, ClusterParts parts) {
         if (here == null || parts.parents(here.name()).size()
                 == ReferenceRules.parents((CreateTable) Sql.parse(here.sql())).size()) {
             return here;
         }
-        Composition.Composed wanted = composed(here.name(), parts);
+        TableDecomposer.Composed wanted = composed(here.name(), parts);
         return wanted == null ? here : drawn(wanted);
     }
 
     private static void requireIncluded(
-            List<Part> made, Composition.@Nullable Composed wanted) {
-        for (Part part : made) {
+            List<SchemaElement> made, TableDecomposer.@Nullable Composed wanted) {
+        for (SchemaElement part : made) {
             if (wanted == null || wanted.leftOut().contains(part.id())) {
                 throw new SchemaRefused(Code.DEFINED_TWICE, part.id() + " of table '"
                         + part.table() + "' does not fit what other nodes have made of it: use "
@@ -629,7 +629,7 @@ public final class ClusterSchema {
     ///
     /// @param isReplicated whether the table is to be, with or without its key
     /// @return null if the table is gone
-    private static Blueprint.@Nullable Table altered(Blueprint.@Nullable Table before,
+    private static ParsedSchema.@Nullable Table altered(ParsedSchema.@Nullable Table before,
             ClusterStatement statement, boolean isReplicated) {
         try (Connection scratch = Connection.openMemory()) {
             if (before != null) {
@@ -641,20 +641,20 @@ public final class ClusterSchema {
             } else {
                 scratch.exec(statement.command().span().text());
             }
-            return Blueprint.of(scratch).tables().values().stream().findFirst().orElse(null);
+            return ParsedSchema.of(scratch).tables().values().stream().findFirst().orElse(null);
         }
     }
 
     /// As [#altered], and what a table must be like that can be replicated.
-    private static Blueprint.@Nullable Table drawn(Blueprint.@Nullable Table before,
+    private static ParsedSchema.@Nullable Table drawn(ParsedSchema.@Nullable Table before,
             ClusterStatement statement, boolean isReplicated) {
-        Blueprint.Table after = altered(before, statement, isReplicated);
+        ParsedSchema.Table after = altered(before, statement, isReplicated);
         if (after == null || !isReplicated && after.keys().isEmpty()) {
             return after;
         }
         var statements = new ArrayList<String>(List.of(after.sql()));
         statements.addAll(after.indexes().values());
-        return Draft.draw(SchemaText.all("", statements)).blueprint().tables().get(after.name());
+        return SchemaBuilder.draw(SchemaText.all("", statements)).blueprint().tables().get(after.name());
     }
 
     /// So that a table of the same name begins empty, as it would in any database. Triggers of
@@ -679,21 +679,21 @@ public final class ClusterSchema {
     }
 
     /// Has the rows say what a table now is. Columns that stay keep their places.
-    private void write(String table, List<Part> now, ClusterParts parts) {
-        Map<Part.Id, ClusterTable.Stored> there = parts.of(table);
+    private void write(String table, List<SchemaElement> now, ClusterParts parts) {
+        Map<SchemaElement.Id, ClusterTable.Stored> there = parts.of(table);
         long last = there.values().stream().map(ClusterTable.Stored::part)
-                .filter(part -> part.definition() != null).mapToLong(Part::position).max()
+                .filter(part -> part.definition() != null).mapToLong(SchemaElement::position).max()
                 .orElse(0);
         var left = new ArrayList<>(there.keySet());
-        for (Part part : now) {
+        for (SchemaElement part : now) {
             ClusterTable.Stored stored = there.get(part.id());
             left.remove(part.id());
             long position = stored != null && stored.part().definition() != null
-                    ? stored.part().position() : part.kind() == Part.Kind.COLUMN ? ++last : 0;
-            rows.put(new Part(table, part.kind(), part.name(), position, part.definition()),
+                    ? stored.part().position() : part.kind() == SchemaElement.Kind.COLUMN ? ++last : 0;
+            rows.put(new SchemaElement(table, part.kind(), part.name(), position, part.definition()),
                     stored);
         }
-        for (Part.Id id : left) {
+        for (SchemaElement.Id id : left) {
             ClusterTable.Stored stored = Objects.requireNonNull(there.get(id));
             if (stored.part().definition() != null) {
                 rows.put(stored.part().dropped(), stored);

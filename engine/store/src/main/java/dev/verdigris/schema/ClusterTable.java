@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated table in which the cluster's schema stands, one row for each [Part], and beside
+/// The replicated table in which the cluster's schema stands, one row for each [SchemaElement], and beside
 /// it, for this node only, what it was when the node last followed it.
 ///
 /// Both are made when they are first needed.
@@ -69,15 +69,15 @@ final class ClusterTable {
     }
 
     /// @param past definitions that were replaced, the latest last
-    record Stored(Part part, List<String> past) {}
+    record Stored(SchemaElement part, List<String> past) {}
 
     /// All that there is, dropped parts too, by table.
     ClusterParts parts() {
-        var parts = new TreeMap<String, Map<Part.Id, Stored>>();
+        var parts = new TreeMap<String, Map<SchemaElement.Id, Stored>>();
         Statement rows = sql.get("SELECT tbl, kind, name, position, definition, past FROM " + NAME
                 + " WHERE kind IN ('TABLE', 'COLUMN', 'INDEX') ORDER BY tbl, kind, name");
         while (rows.step()) {
-            var part = new Part(text(rows, 0), Part.Kind.valueOf(text(rows, 1)), text(rows, 2),
+            var part = new SchemaElement(text(rows, 0), SchemaElement.Kind.valueOf(text(rows, 1)), text(rows, 2),
                     rows.columnLong(3), rows.columnText(4));
             String past = rows.columnText(5);
             parts.computeIfAbsent(part.table(), _ -> new LinkedHashMap<>()).put(part.id(),
@@ -89,7 +89,7 @@ final class ClusterTable {
     }
 
     /// @param before what stands there; null if nothing
-    void put(Part part, @Nullable Stored before) {
+    void put(SchemaElement part, @Nullable Stored before) {
         List<String> past = before == null ? List.of() : before.past();
         if (before != null && before.part().definition() != null
                 && !before.part().definition().equals(part.definition())) {
@@ -110,15 +110,15 @@ final class ClusterTable {
     /// @param overruled the definition that it had here and that lost against another of the same
     ///     time; null if none did
     /// @param refused why the table could not be made so; only of the table itself
-    record Followed(Part.Id id, @Nullable String definition, @Nullable String overruled,
+    record Followed(SchemaElement.Id id, @Nullable String definition, @Nullable String overruled,
             @Nullable String refused) {}
 
-    SortedMap<String, Map<Part.Id, Followed>> followed() {
-        var parts = new TreeMap<String, Map<Part.Id, Followed>>();
+    SortedMap<String, Map<SchemaElement.Id, Followed>> followed() {
+        var parts = new TreeMap<String, Map<SchemaElement.Id, Followed>>();
         Statement rows = sql.get("SELECT tbl, kind, name, definition, overruled, refused "
                 + "FROM __vg_followed");
         while (rows.step()) {
-            var id = new Part.Id(Part.Kind.valueOf(text(rows, 1)), text(rows, 2));
+            var id = new SchemaElement.Id(SchemaElement.Kind.valueOf(text(rows, 1)), text(rows, 2));
             parts.computeIfAbsent(text(rows, 0), _ -> new LinkedHashMap<>()).put(id,
                     new Followed(id, rows.columnText(3), rows.columnText(4), rows.columnText(5)));
         }
@@ -130,13 +130,13 @@ final class ClusterTable {
         sql.get("DELETE FROM __vg_followed WHERE tbl = ?1").bindText(1, table).run();
     }
 
-    void note(Part part, @Nullable String overruled, @Nullable String refused) {
+    void note(SchemaElement part, @Nullable String overruled, @Nullable String refused) {
         Statement row = sql.get("INSERT INTO __vg_followed VALUES (?1, ?2, ?3, ?4, ?5, ?6)");
         bind(row, part).bindText(4, part.definition()).bindText(5, overruled)
                 .bindText(6, refused).run();
     }
 
-    private static Statement bind(Statement row, Part part) {
+    private static Statement bind(Statement row, SchemaElement part) {
         return row.bindText(1, part.table()).bindText(2, part.kind().name())
                 .bindText(3, part.name());
     }

@@ -5,7 +5,7 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.schema.SchemaRefused.Code;
 import dev.verdigris.sql.AlterTable;
 import dev.verdigris.sql.Name;
-import dev.verdigris.sql.PickedDefault;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
@@ -55,7 +55,7 @@ final class PlainTables {
             case AlterTable.RenameTo _, AlterTable.RenameColumn _ -> true;
             case AlterTable.DropColumn drop -> !drop.ifExists();
             case AlterTable.AddColumn add ->
-                    !add.ifNotExists() && !Blueprint.isInEachRow(add.column());
+                    !add.ifNotExists() && !ParsedSchema.isInEachRow(add.column());
             case AlterTable.AddConstraint _, AlterTable.DropConstraint _,
                     AlterTable.RenameConstraint _, AlterTable.SetNotNull _,
                     AlterTable.SetDefault _, AlterTable.SetType _ -> false;
@@ -63,7 +63,7 @@ final class PlainTables {
     }
 
     /// Makes a table anew, with its rows.
-    void replace(Blueprint.Table before, Blueprint.Table after) {
+    void replace(ParsedSchema.Table before, ParsedSchema.Table after) {
         replace(before, after, () -> {
             exec(after.sql());
             after.indexes().values().forEach(this::exec);
@@ -76,7 +76,7 @@ final class PlainTables {
     /// @param after what the table is to be
     /// @param create makes it; it may have rows then, which the former ones change and add to
     /// @throws SchemaRefused if there are two rows of one key, or some without
-    void replace(Blueprint.Table before, Blueprint.Table after, Runnable create) {
+    void replace(ParsedSchema.Table before, ParsedSchema.Table after, Runnable create) {
         String name = Names.quoted(before.name());
         List<String> triggers = triggers(before.name());
         before.indexes().keySet().forEach(index -> exec("DROP INDEX " + Names.quoted(index)));
@@ -101,7 +101,7 @@ final class PlainTables {
         exec("INSERT INTO " + name + "(" + list(common, column -> column, ", ")
                 + (isPicked ? ", " + Names.quoted(keys.getFirst()) : "") + ") SELECT "
                 + list(common, column -> column, ", ")
-                + (isPicked ? ", " + PickedDefault.FUNCTION + "(" + Names.literal(before.name())
+                + (isPicked ? ", " + GeneratedDefault.FUNCTION + "(" + Names.literal(before.name())
                         + ")" : "")
                 + " FROM " + FORMER + " f WHERE NOT EXISTS (SELECT 1 FROM " + name + " t WHERE "
                 + isSame + ")");

@@ -26,18 +26,18 @@ final class ReferenceRules {
     /// Finds a table as SQL does; gives null if there is none.
     @FunctionalInterface
     interface Parents {
-        Blueprint.@Nullable Table named(Name name);
+        ParsedSchema.@Nullable Table named(Name name);
     }
 
     /// What a table says of its columns and of another table.
     private record Said(List<Name> columns, Constraint.Reference reference) {}
 
     /// @throws SchemaRefused if a table refers to something that it cannot refer to
-    static void check(Draft.Drawn schema) {
-        Blueprint blueprint = schema.blueprint();
+    static void check(SchemaBuilder.Drawn schema) {
+        ParsedSchema blueprint = schema.blueprint();
         Parents parents = name -> blueprint.tables().values().stream()
                 .filter(table -> name.is(table.name())).findFirst().orElse(null);
-        for (Blueprint.Table table : blueprint.tables().values()) {
+        for (ParsedSchema.Table table : blueprint.tables().values()) {
             CreateTable child = parsed(table);
             var columns = new HashSet<List<String>>();
             for (Said said : said(child)) {
@@ -54,7 +54,7 @@ final class ReferenceRules {
     }
 
     /// @throws SchemaRefused if a table refers to another that is there, and cannot
-    static void checkKnown(Blueprint.Table table, Parents parents) {
+    static void checkKnown(ParsedSchema.Table table, Parents parents) {
         CreateTable child = parsed(table);
         for (Said said : said(child)) {
             String problem = parents.named(said.reference().table()) == null
@@ -75,7 +75,7 @@ final class ReferenceRules {
     }
 
     /// The tables to which a piece of a table refers.
-    static List<Name> parents(Part part) {
+    static List<Name> parents(SchemaElement part) {
         String definition = part.definition();
         if (definition == null || !definition.contains("REFERENCES")) {
             return List.of();
@@ -88,8 +88,8 @@ final class ReferenceRules {
     }
 
     /// A piece of a table that says otherwise what it refers to.
-    static Part changed(Part part, UnaryOperator<Constraint.Reference> change) {
-        boolean isColumn = part.kind() == Part.Kind.COLUMN;
+    static SchemaElement changed(SchemaElement part, UnaryOperator<Constraint.Reference> change) {
+        boolean isColumn = part.kind() == SchemaElement.Kind.COLUMN;
         var before = (CreateTable) Sql.parse(
                 isColumn ? "CREATE TABLE t(" + part.definition() + ")"
                         : Objects.requireNonNull(part.definition()));
@@ -101,11 +101,11 @@ final class ReferenceRules {
                         column.name(), column.type(), all.apply(column.constraints()),
                         column.span())).toList(), all.apply(before.constraints()),
                 before.withoutRowid(), before.strict(), before.select(), Span.MADE);
-        return new Part(part.table(), part.kind(), part.name(), part.position(),
+        return new SchemaElement(part.table(), part.kind(), part.name(), part.position(),
                 isColumn ? after.columns().getFirst().sql() : after.sql());
     }
 
-    private static CreateTable parsed(Blueprint.Table table) {
+    private static CreateTable parsed(ParsedSchema.Table table) {
         return (CreateTable) Sql.parse(table.sql());
     }
 
@@ -129,7 +129,7 @@ final class ReferenceRules {
     /// @return null if there is none
     private static @Nullable String problem(CreateTable child, Said said, Parents parents) {
         Name name = said.reference().table();
-        Blueprint.Table parent = parents.named(name);
+        ParsedSchema.Table parent = parents.named(name);
         if (parent == null) {
             return "refers to table '" + name.text() + "', which the schema does not define: define"
                     + " it too, or remove REFERENCES";
@@ -163,7 +163,7 @@ final class ReferenceRules {
         return null;
     }
 
-    private static boolean isKey(List<Name> columns, Blueprint.Table parent) {
+    private static boolean isKey(List<Name> columns, ParsedSchema.Table parent) {
         return columns.size() == parent.keys().size() && parent.keys().stream()
                 .allMatch(key -> columns.stream().anyMatch(column -> column.is(key)));
     }

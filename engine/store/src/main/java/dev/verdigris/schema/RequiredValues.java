@@ -13,9 +13,9 @@ final class RequiredValues {
 
     /// @param before the table as it is here
     /// @throws SchemaRefused if it has rows with NULL where that is forbidden from now on
-    static void check(Connection connection, Blueprint.Table before, Blueprint.Table after) {
+    static void check(Connection connection, ParsedSchema.Table before, ParsedSchema.Table after) {
         after.columns().forEach((name, column) -> {
-            Blueprint.Column was = before.columns().get(name);
+            ParsedSchema.Column was = before.columns().get(name);
             if (was != null && was.mayBeNull() && !column.mayBeNull()) {
                 require(connection, before.name(), name, Names.quoted(name));
             }
@@ -23,7 +23,7 @@ final class RequiredValues {
     }
 
     /// @throws SchemaRefused as [#check], and if there are rows and a new column has no default
-    static void checkAll(Connection connection, Blueprint.Table before, Blueprint.Table after) {
+    static void checkAll(Connection connection, ParsedSchema.Table before, ParsedSchema.Table after) {
         after.columns().forEach((name, column) -> {
             if (column.isRequired() && !before.columns().containsKey(name)) {
                 require(connection, before.name(), name, "NULL");

@@ -33,9 +33,9 @@ public final class SchemaChange {
     private final Engine engine;
     private final Connection connection;
     private final Alterations alterations;
-    private final Draft.Drawn wanted;
-    private final Losses losses;
-    private final Blueprint there;
+    private final SchemaBuilder.Drawn wanted;
+    private final DestructiveChanges losses;
+    private final ParsedSchema there;
     private final List<Step> steps = new ArrayList<>();
     private final Set<String> changed = new LinkedHashSet<>();
     private boolean beginsAnew; // a table whose key is another one
@@ -43,15 +43,15 @@ public final class SchemaChange {
     /// What is to be done to one table.
     private record Step(String table, Runnable work) {}
 
-    private SchemaChange(Engine engine, Draft.Drawn wanted) {
+    private SchemaChange(Engine engine, SchemaBuilder.Drawn wanted) {
         this.engine = engine;
         this.connection = engine.sql().connection();
         this.alterations = engine.alterations();
         this.wanted = wanted;
-        this.losses = new Losses(connection);
+        this.losses = new DestructiveChanges(connection);
         var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         names.addAll(wanted.blueprint().tables().keySet());
-        this.there = Blueprint.of(connection, names::contains);
+        this.there = ParsedSchema.of(connection, names::contains);
     }
 
     /// What has been done.
@@ -61,7 +61,7 @@ public final class SchemaChange {
     /// @param places where the schema defines its tables
     /// @param refused tables of the cluster that cannot be here what they are to be, and why
     /// @param overruled definitions that lost against others made at the same time, for people
-    public record Outcome(List<String> changed, List<String> unnamed, Map<String, Place> places,
+    public record Outcome(List<String> changed, List<String> unnamed, Map<String, SourceLocation> places,
             Map<String, String> refused, List<String> overruled) {
         public Outcome {
             changed = List.copyOf(changed);
@@ -80,7 +80,7 @@ public final class SchemaChange {
     /// @throws SchemaRefused if it is not possible; the transaction must be rolled back
     public static Outcome apply(Engine engine, List<SchemaText> texts, Permission permission,
             Collection<String> others) {
-        var change = new SchemaChange(engine, Draft.draw(texts));
+        var change = new SchemaChange(engine, SchemaBuilder.draw(texts));
         ReferenceRules.check(change.wanted);
         change.wanted.blueprint().tables().values().forEach(change::plan);
         List<String> unnamed = engine.tables().present().stream().map(ReplicatedTable::name)
@@ -108,7 +108,7 @@ public final class SchemaChange {
     /// @return whether anything has changed
     /// @throws SchemaRefused if it is not possible; what was done since must be undone
     static boolean follow(Engine engine, List<SchemaText> texts) {
-        var change = new SchemaChange(engine, Draft.draw(texts));
+        var change = new SchemaChange(engine, SchemaBuilder.draw(texts));
         change.beginsAnew = true;
         change.wanted.blueprint().tables().values().forEach(change::plan);
         change.carryOut();
@@ -117,15 +117,15 @@ public final class SchemaChange {
 
     /// Drops a table, as [#follow].
     static void drop(Engine engine, String table) {
-        var change = new SchemaChange(engine, Draft.draw(List.of()));
+        var change = new SchemaChange(engine, SchemaBuilder.draw(List.of()));
         change.planDrop(table);
         change.carryOut();
     }
 
     /// Drops those indexes of a table that are there, as [#follow].
     static void dropIndexes(Engine engine, String table, Collection<String> indexes) {
-        var change = new SchemaChange(engine, Draft.draw(List.of()));
-        Blueprint.Table there = Blueprint.of(change.connection, table::equals).tables().get(table);
+        var change = new SchemaChange(engine, SchemaBuilder.draw(List.of()));
+        ParsedSchema.Table there = ParsedSchema.of(change.connection, table::equals).tables().get(table);
         if (there != null && engine.tables().find(table) != null) {
             indexes.stream().filter(there.indexes()::containsKey).forEach(index -> change.add(
                     table, () -> change.alterations.index(
@@ -178,7 +178,7 @@ public final class SchemaChange {
         });
     }
 
-    private @Nullable Place place(String table) {
+    private @Nullable SourceLocation place(String table) {
         return wanted.places().get(table);
     }
 
@@ -186,9 +186,9 @@ public final class SchemaChange {
         steps.add(new Step(table, work));
     }
 
-    private void plan(Blueprint.Table table) {
+    private void plan(ParsedSchema.Table table) {
         requireSpelling(table, "table", table.name(), there.tables().keySet());
-        Blueprint.Table present = there.tables().get(table.name());
+        ParsedSchema.Table present = there.tables().get(table.name());
         if (beginsAnew && present != null && isSpelledOtherwise(table, present)) {
             planAnew(table);
             return;
@@ -213,20 +213,20 @@ public final class SchemaChange {
 
     /// What the new table has of the old one's columns comes back with its rows, if the key has the
     /// same length.
-    private void planAnew(Blueprint.Table table) {
+    private void planAnew(ParsedSchema.Table table) {
         planDrop(table.name());
         planCreation(table);
         planIndexes(table, Map.of());
     }
 
-    private static boolean isSpelledOtherwise(Blueprint.Table table, Blueprint.Table present) {
+    private static boolean isSpelledOtherwise(ParsedSchema.Table table, ParsedSchema.Table present) {
         return table.columns().keySet().stream()
                 .filter(column -> !present.columns().containsKey(column))
                 .anyMatch(column -> present.columns().keySet().stream()
                         .anyMatch(column::equalsIgnoreCase));
     }
 
-    private void planCreation(Blueprint.Table table) {
+    private void planCreation(ParsedSchema.Table table) {
         add(table.name(), () -> {
             connection.exec(table.sql());
             alterations.replicate(table.name());
@@ -235,7 +235,7 @@ public final class SchemaChange {
 
     /// SQLite takes `a` and `A` for one name, but nodes tell each other names as they are written.
     private void requireSpelling(
-            Blueprint.Table table, String what, String name, Set<String> there) {
+            ParsedSchema.Table table, String what, String name, Set<String> there) {
         for (String other : there) {
             if (name.equalsIgnoreCase(other) && !there.contains(name)) {
                 throw new SchemaRefused(Code.SPELLED_OTHERWISE, what + " '" + name + "' of the"
@@ -245,7 +245,7 @@ public final class SchemaChange {
         }
     }
 
-    private void planAdoption(Blueprint.Table table, Blueprint.Table present) {
+    private void planAdoption(ParsedSchema.Table table, ParsedSchema.Table present) {
         if (!present.hasShapeOf(table)) {
             throw new SchemaRefused(Code.TABLE_DIFFERS, "table '" + table.name()
                     + "' exists, is not replicated, and is not the same: " + present.sql()
@@ -259,7 +259,7 @@ public final class SchemaChange {
     }
 
     private void planRekey(
-            Blueprint.Table table, Blueprint.Table present, ReplicatedTable replicated) {
+            ParsedSchema.Table table, ParsedSchema.Table present, ReplicatedTable replicated) {
         if (beginsAnew) {
             planAnew(table);
             return;
@@ -282,13 +282,13 @@ public final class SchemaChange {
 
     /// @return whether the table stays, so that its indexes are still there
     private boolean planColumns(
-            Blueprint.Table table, Blueprint.Table present, ReplicatedTable replicated) {
+            ParsedSchema.Table table, ParsedSchema.Table present, ReplicatedTable replicated) {
         if (present.hasShapeOf(table)) {
             return true;
         }
         boolean isInEachRow = false;
         var added = new ArrayList<String>();
-        for (Map.Entry<String, Blueprint.Column> column : table.columns().entrySet()) {
+        for (Map.Entry<String, ParsedSchema.Column> column : table.columns().entrySet()) {
             if (!present.columns().containsKey(column.getKey())) {
                 added.add(column.getValue().definition());
                 isInEachRow |= column.getValue().isInEachRow();
@@ -316,7 +316,7 @@ public final class SchemaChange {
         return true;
     }
 
-    private void requireValues(Blueprint.Table before, Blueprint.Table after) {
+    private void requireValues(ParsedSchema.Table before, ParsedSchema.Table after) {
         try {
             RequiredValues.check(connection, before, after);
         } catch (SchemaRefused refused) {
@@ -324,14 +324,14 @@ public final class SchemaChange {
         }
     }
 
-    private static Function<String, String> naming(Blueprint.Table table) {
+    private static Function<String, String> naming(ParsedSchema.Table table) {
         Span name = ((CreateTable) Sql.parse(table.sql())).name().span();
         return other -> table.sql().substring(0, name.start()) + Names.quoted(other)
                 + table.sql().substring(name.end());
     }
 
     /// Drops what the schema no longer has, and creates what is new or differs.
-    private void planIndexes(Blueprint.Table table, Map<String, String> before) {
+    private void planIndexes(ParsedSchema.Table table, Map<String, String> before) {
         for (Map.Entry<String, String> index : before.entrySet()) {
             if (!isSame(index.getValue(), table.indexes().get(index.getKey()))) {
                 add(table.name(), () -> alterations.index(

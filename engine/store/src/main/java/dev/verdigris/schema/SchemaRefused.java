@@ -44,19 +44,19 @@ public final class SchemaRefused extends RuntimeException {
 
     private final Code code;
     private final String problem;
-    private final transient @Nullable Place place;
+    private final transient @Nullable SourceLocation place;
     private final int constraint;
 
     public SchemaRefused(Code code, String problem) {
         this(code, problem, null);
     }
 
-    SchemaRefused(Code code, String problem, @Nullable Place place) {
+    SchemaRefused(Code code, String problem, @Nullable SourceLocation place) {
         this(code, problem, place, ResultCode.CONSTRAINT);
     }
 
     /// @param constraint see [#constraint]
-    SchemaRefused(Code code, String problem, @Nullable Place place, int constraint) {
+    SchemaRefused(Code code, String problem, @Nullable SourceLocation place, int constraint) {
         super((place == null ? "" : place + ": ") + problem);
         this.code = code;
         this.problem = problem;
@@ -65,7 +65,7 @@ public final class SchemaRefused extends RuntimeException {
     }
 
     /// The same, found at a place; a place that is known already stays.
-    SchemaRefused at(@Nullable Place where) {
+    SchemaRefused at(@Nullable SourceLocation where) {
         return place != null ? this : new SchemaRefused(code, problem, where, constraint);
     }
 
@@ -79,7 +79,7 @@ public final class SchemaRefused extends RuntimeException {
     }
 
     /// Where it was found; null if it is nowhere in the schema.
-    public @Nullable Place place() {
+    public @Nullable SourceLocation place() {
         return place;
     }
 

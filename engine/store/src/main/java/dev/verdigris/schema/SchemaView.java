@@ -43,7 +43,7 @@ public record SchemaView(List<Table> tables, Map<String, String> refused, List<S
                             + " WHERE kind = 'TABLE' AND definition IS NOT NULL")
                     : List.of();
             var tables = new ArrayList<Table>();
-            Blueprint.of(sql.connection(), name -> !Names.isInternal(name)
+            ParsedSchema.of(sql.connection(), name -> !Names.isInternal(name)
                     && known.find(name) != null).tables().forEach((name, table) -> {
                         var statements = new ArrayList<String>(List.of(table.sql()));
                         statements.addAll(table.indexes().values());

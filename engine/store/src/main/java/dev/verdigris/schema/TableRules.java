@@ -29,7 +29,7 @@ public final class TableRules {
 
     /// Makes a table so that it can be replicated where published schemas leave that open. Its key
     /// is never NULL, as in all databases but SQLite. `AUTOINCREMENT` is left out: keys are
-    /// [picked][dev.verdigris.crr.keys.PickedKeys], rise, and do not come back.
+    /// [picked][dev.verdigris.crr.keys.KeyGenerator], rise, and do not come back.
     ///
     /// @param sql `CREATE TABLE` that SQLite understands, as far as this can be said before
     public static void create(Connection connection, String sql) {
@@ -74,12 +74,12 @@ public final class TableRules {
         }
     }
 
-    private static Blueprint.Table drawn(Connection connection, String table) {
+    private static ParsedSchema.Table drawn(Connection connection, String table) {
         return Objects.requireNonNull(
-                Blueprint.of(connection, table::equals).tables().get(table));
+                ParsedSchema.of(connection, table::equals).tables().get(table));
     }
 
-    static void check(Connection connection, Blueprint.Table drawn) {
+    static void check(Connection connection, ParsedSchema.Table drawn) {
         String table = drawn.name();
         checkName("table", table);
         checkKeyAndColumns(connection, drawn);
@@ -105,7 +105,7 @@ public final class TableRules {
         }
     }
 
-    private static void checkKeyAndColumns(Connection connection, Blueprint.Table drawn) {
+    private static void checkKeyAndColumns(Connection connection, ParsedSchema.Table drawn) {
         String table = drawn.name();
         boolean hasKey = false;
         try (Statement rows = connection.prepare("SELECT name, pk FROM pragma_table_xinfo(?1)")) {
@@ -124,7 +124,7 @@ public final class TableRules {
         }
     }
 
-    private static void checkKeyLength(Blueprint.Table drawn) {
+    private static void checkKeyLength(ParsedSchema.Table drawn) {
         int keys = drawn.keys().size();
         long spelled = drawn.keyCollations().values().stream()
                 .filter(collation -> !collation.equals("BINARY")).count();
@@ -136,7 +136,7 @@ public final class TableRules {
         }
     }
 
-    private static void checkIndexes(Connection connection, Blueprint.Table drawn) {
+    private static void checkIndexes(Connection connection, ParsedSchema.Table drawn) {
         String table = drawn.name();
         try (Statement rows = connection.prepare("SELECT name, origin FROM "
                 + "pragma_index_list(?1)")) {
@@ -153,7 +153,7 @@ public final class TableRules {
         }
     }
 
-    private static void checkUniqueKeys(Connection connection, Blueprint.Table drawn) {
+    private static void checkUniqueKeys(Connection connection, ParsedSchema.Table drawn) {
         if (Sql.parse(drawn.sql()) instanceof CreateTable create && Stream.concat(
                         create.constraints().stream(), create.columns().stream()
                                 .flatMap(column -> column.constraints().stream()))
@@ -179,7 +179,7 @@ public final class TableRules {
     }
 
     /// Rows are looked up by the column's collation, and told apart by the key's.
-    private static void checkCollation(Blueprint.Table drawn, String column, String collation) {
+    private static void checkCollation(ParsedSchema.Table drawn, String column, String collation) {
         String ofColumn = ((CreateTable) Sql.parse(drawn.sql())).columns().stream()
                 .filter(definition -> definition.name().is(column))
                 .flatMap(definition -> definition.constraints().stream())

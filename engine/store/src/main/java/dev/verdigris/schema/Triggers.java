@@ -1,7 +1,7 @@
 package dev.verdigris.schema;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.sql.PickedDefault;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
@@ -33,7 +33,7 @@ final class Triggers {
 
     /// Has those that pick keys for a table do so under its new name.
     static void pickFor(Connection connection, String former, String name) {
-        String pick = PickedDefault.FUNCTION + "(" + Names.literal(former) + ")";
+        String pick = GeneratedDefault.FUNCTION + "(" + Names.literal(former) + ")";
         var anew = new TreeMap<String, String>();
         try (Statement rows = connection.prepare("SELECT name, sql FROM sqlite_schema "
                 + "WHERE type = 'trigger' AND instr(sql, ?1) > 0")) {
@@ -41,7 +41,7 @@ final class Triggers {
             while (rows.step()) {
                 anew.put(Objects.requireNonNull(rows.columnText(0)),
                         Objects.requireNonNull(rows.columnText(1)).replace(pick,
-                                PickedDefault.FUNCTION + "(" + Names.literal(name) + ")"));
+                                GeneratedDefault.FUNCTION + "(" + Names.literal(name) + ")"));
             }
         }
         anew.forEach((trigger, sql) ->

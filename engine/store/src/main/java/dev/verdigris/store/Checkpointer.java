@@ -58,7 +58,7 @@ final class Checkpointer implements AutoCloseable {
     private final List<ReaderActivity> readers;
     private final Writer writer;
     private final DiskWatch disk;
-    private final WalAhead ahead;
+    private final WalPrefetcher ahead;
     private final int frameBytes;
     private final Set<ReaderActivity.Job> reported = new HashSet<>();
     private int framesBefore = -1;
@@ -88,7 +88,7 @@ final class Checkpointer implements AutoCloseable {
         this.readers = readers;
         this.writer = writer;
         this.disk = disk;
-        this.ahead = new WalAhead(file);
+        this.ahead = new WalPrefetcher(file);
         try (Statement pageSize = connection.prepare("PRAGMA page_size")) {
             pageSize.step();
             frameBytes = (int) pageSize.columnLong(0) + FRAME_HEADER_BYTES;

@@ -16,7 +16,7 @@ public final class ClientReader implements AutoCloseable {
     private static final int CACHE_KIB = 512;
 
     private final Connection connection;
-    private final Guard guard = new Guard(null);
+    private final ClientSqlAuthorizer guard = new ClientSqlAuthorizer(null);
     private final ReaderActivity activity;
     private final LongSupplier schemaChanges;
     private final Runnable closed;

@@ -20,7 +20,7 @@ final class ClientSchema {
     /// are changed, by what SQLite itself cannot do.
     ///
     /// @return false if it is no such statement; nothing was done then
-    static boolean change(Engine engine, Guard guard, String sql) {
+    static boolean change(Engine engine, ClientSqlAuthorizer guard, String sql) {
         ClusterStatement statement = ClusterStatement.read(engine, sql);
         if (statement == null || guard.placeOf(statement.table()) != null
                 || !guard.isOfCluster() && !statement.isOfPlainTable(engine.tables())) {
@@ -46,20 +46,20 @@ final class ClientSchema {
     /// To be called at the end of a transaction that has changed tables. What other nodes will make
     /// as they hear of it, since its name is free now, is made here as well: the transaction itself
     /// may have wanted that name again.
-    static void passOnNames(Engine engine, Guard guard) {
+    static void passOnNames(Engine engine, ClientSqlAuthorizer guard) {
         ClusterSchema schema = schema(engine, guard);
         if (guard.isOfCluster() && schema.isBehind()) {
             run(engine, guard, _ -> schema.follow(false).changed());
         }
     }
 
-    private static ClusterSchema schema(Engine engine, Guard guard) {
+    private static ClusterSchema schema(Engine engine, ClientSqlAuthorizer guard) {
         return new ClusterSchema(engine, table -> guard.placeOf(table) != null);
     }
 
     /// @param change told whether references are enforced; returns the tables that it has changed
     private static void run(
-            Engine engine, Guard guard, Function<Boolean, List<String>> change) {
+            Engine engine, ClientSqlAuthorizer guard, Function<Boolean, List<String>> change) {
         Connection connection = engine.sql().connection();
         engine.savepoint(SAVEPOINT);
         boolean enforced = engine.sql().enforcesReferences();
@@ -87,7 +87,7 @@ final class ClientSchema {
         connection.forgetStatements(); // made for the tables of before
     }
 
-    private static void tellOfAwaited(ClusterSchema schema, List<String> changed, Guard guard) {
+    private static void tellOfAwaited(ClusterSchema schema, List<String> changed, ClientSqlAuthorizer guard) {
         for (String table : changed) {
             List<String> awaited = schema.awaitedBy(table);
             if (!awaited.isEmpty()) {

@@ -1,6 +1,6 @@
 package dev.verdigris.store;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
@@ -13,5 +13,5 @@ import org.jspecify.annotations.Nullable;
 /// @param lastSeq the position of the last row it touched
 /// @param changes all of the version, if it is small and the listener wants that; else null, and
 ///     [Store#readVersion] has it
-public record Commit(ActorBook book, DbVersion version, Seq lastSeq, Timestamp timestamp,
+public record Commit(ActorVersions book, DbVersion version, Seq lastSeq, Timestamp timestamp,
         Changeset.@Nullable Full changes) {}

@@ -16,7 +16,7 @@ final class DiskWatch {
     private final Trouble commits = new Trouble("commits");
     private final Trouble checkpoints = new Trouble("checkpoints");
     private volatile boolean suspected;
-    private volatile DiskRoom room = new DiskRoom(0, 0);
+    private volatile DiskSpace room = new DiskSpace(0, 0);
     private boolean isFillingReported; // the maintenance thread's
 
     /// What writes.
@@ -92,7 +92,7 @@ final class DiskWatch {
 
     /// Takes what room there is now, and reports once when the disk is nearly full, until it has
     /// had twice as much as makes it so.
-    void sees(DiskRoom now) {
+    void sees(DiskSpace now) {
         room = now;
         if (!now.isNearlyFull()) {
             isFillingReported &= now.freeBytes() < 2 * now.enoughBytes();
@@ -104,7 +104,7 @@ final class DiskWatch {
         }
     }
 
-    DiskRoom room() {
+    DiskSpace room() {
         return room;
     }
 

@@ -22,7 +22,7 @@ public final class Feed {
     /// Keys of one table that a transaction names. Beyond it, it says that all may have changed.
     public static final int KEYS_MAX = 50_000;
 
-    private final ConcurrentLinkedQueue<Touches> offered = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<WriteSet> offered = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final FeedListener listener;
     private volatile long lastOffered;
@@ -30,7 +30,7 @@ public final class Feed {
     private volatile boolean stopped;
 
     // The writer's.
-    private Touches current = new Touches();
+    private WriteSet current = new WriteSet();
 
     Feed(FeedListener listener) {
         this.listener = listener;
@@ -51,9 +51,9 @@ public final class Feed {
     }
 
     /// What was offered since the last call, in its order.
-    public List<Touches> take() {
-        var taken = new ArrayList<Touches>();
-        for (Touches next = offered.poll(); next != null; next = offered.poll()) {
+    public List<WriteSet> take() {
+        var taken = new ArrayList<WriteSet>();
+        for (WriteSet next = offered.poll(); next != null; next = offered.poll()) {
             waitingBytes.addAndGet(-next.sizeBytes());
             taken.add(next);
         }
@@ -74,7 +74,7 @@ public final class Feed {
 
     void begin() {
         if (!current.isEmpty()) {
-            current = new Touches();
+            current = new WriteSet();
         }
     }
 
@@ -117,7 +117,7 @@ public final class Feed {
             if (!durable) {
                 current.undo();
             }
-            current = new Touches();
+            current = new WriteSet();
             finished = lastOffered;
             listener.finished();
         }

@@ -1,6 +1,6 @@
 package dev.verdigris.store;
 
-import dev.verdigris.crr.keys.PickedKeys;
+import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.schema.ClusterStatement;
 import dev.verdigris.sqlite.Connection;
@@ -22,11 +22,11 @@ public final class LocalSession {
 
     private final Connection connection;
 
-    private final Guard guard;
+    private final ClientSqlAuthorizer guard;
 
     private final Privileged privileged;
 
-    LocalSession(Connection connection, Guard guard, Privileged privileged) {
+    LocalSession(Connection connection, ClientSqlAuthorizer guard, Privileged privileged) {
         this.connection = connection;
         this.guard = guard;
         this.privileged = privileged;
@@ -112,7 +112,7 @@ public final class LocalSession {
     }
 
     /// The key of the row that the last statement inserted last, if this node has
-    /// [picked][PickedKeys] it; null if it was given, or no such row was inserted.
+    /// [picked][KeyGenerator] it; null if it was given, or no such row was inserted.
     public @Nullable Long pickedKey() {
         return privileged.keys().justPicked();
     }
@@ -160,7 +160,7 @@ public final class LocalSession {
         privileged.leaveReferences();
     }
 
-    /// See [PickedKeys#note].
+    /// See [KeyGenerator#note].
     void noteKeys(List<Long> former) {
         privileged.keys().note(former);
     }

@@ -17,7 +17,7 @@ final class LocalTransaction<T extends @Nullable Object, X extends Exception>
     private final boolean shares;
     private final boolean isAnsweredFirst;
     private final Consumer<LocalTransaction<T, X>> whenAnswered;
-    private final Awaited<LocalResult<T>> answer = new Awaited<>();
+    private final BlockingResult<LocalResult<T>> answer = new BlockingResult<>();
     private @Nullable LocalResult<T> result;
     private boolean begun;
     private boolean answered;
@@ -101,7 +101,7 @@ final class LocalTransaction<T extends @Nullable Object, X extends Exception>
         }
     }
 
-    /// See [Awaited#get].
+    /// See [BlockingResult#get].
     LocalResult<T> await() throws X {
         return answer.get(deadline);
     }

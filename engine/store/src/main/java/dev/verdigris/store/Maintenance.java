@@ -28,7 +28,7 @@ final class Maintenance implements AutoCloseable {
     private final LogPruning pruning;
     private final Reaping reaping;
     private final Sweeps sweeps;
-    private final Settling settling;
+    private final OrphanResolver settling;
     private final Writer writer;
     private final DiskWatch disk;
     private final Thread thread;
@@ -36,7 +36,7 @@ final class Maintenance implements AutoCloseable {
     private volatile boolean closed;
 
     Maintenance(Path file, Checkpointer checkpointer, LogPruning pruning, Reaping reaping,
-            Settling settling, Writer writer, DiskWatch disk) {
+            OrphanResolver settling, Writer writer, DiskWatch disk) {
         this.file = file.toFile();
         this.checkpointer = checkpointer;
         this.pruning = pruning;
@@ -74,7 +74,7 @@ final class Maintenance implements AutoCloseable {
     /// @return how long to wait for the next
     private long look() {
         try {
-            disk.sees(DiskRoom.of(file));
+            disk.sees(DiskSpace.of(file));
             writer.announce(); // who should have may still wait for their client
             checkpointer.step();
             probe();

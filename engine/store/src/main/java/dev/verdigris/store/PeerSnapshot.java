@@ -9,7 +9,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.BookTables;
 import dev.verdigris.crr.versions.NewIdentity;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.protocol.RememberedMember;
 import dev.verdigris.sqlite.Connection;
@@ -94,7 +94,7 @@ public final class PeerSnapshot {
     public static void takeOver(Replica replica, Path before) {
         List<RememberedMember> members = DatabaseCheck.read(before, connection -> {
             try (var sql = new EngineSql(connection)) {
-                SortedMap<ActorId, ActorBook> books = new BookTables(sql, new Sites(sql)).load();
+                SortedMap<ActorId, ActorVersions> books = new BookTables(sql, new Sites(sql)).load();
                 books.forEach((actor, book) -> SnapshotFile.takeOver(replica, sql, actor, book));
                 return new MemberTable(sql).load();
             }

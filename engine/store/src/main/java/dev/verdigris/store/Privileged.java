@@ -1,7 +1,7 @@
 package dev.verdigris.store;
 
 import dev.verdigris.crr.Engine;
-import dev.verdigris.crr.keys.PickedKeys;
+import dev.verdigris.crr.keys.KeyGenerator;
 import dev.verdigris.schema.PostgresSteps;
 import dev.verdigris.sqlite.Statement;
 import java.util.function.Consumer;
@@ -17,14 +17,14 @@ final class Privileged {
             Pattern.CASE_INSENSITIVE);
 
     private final Engine engine;
-    private final Guard guard;
+    private final ClientSqlAuthorizer guard;
 
-    Privileged(Engine engine, Guard guard) {
+    Privileged(Engine engine, ClientSqlAuthorizer guard) {
         this.engine = engine;
         this.guard = guard;
     }
 
-    PickedKeys keys() {
+    KeyGenerator keys() {
         return engine.keys();
     }
 

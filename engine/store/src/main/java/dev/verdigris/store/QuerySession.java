@@ -14,7 +14,7 @@ public final class QuerySession {
             Runtime.getRuntime().maxMemory() / 8, Connections.ENGINE_ROW_BYTES_MAX, 64 << 20);
 
     private final Connection connection;
-    private final Guard guard;
+    private final ClientSqlAuthorizer guard;
     private final ReaderActivity activity;
 
     QuerySession(Readers.Reader reader) {

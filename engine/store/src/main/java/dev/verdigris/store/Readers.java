@@ -32,7 +32,7 @@ final class Readers implements AutoCloseable {
     /// One connection and what stands on it.
     ///
     /// @param guard on while a client's query is compiled
-    record Reader(ReaderActivity activity, Connection connection, Guard guard, EngineSql sql,
+    record Reader(ReaderActivity activity, Connection connection, ClientSqlAuthorizer guard, EngineSql sql,
             ChangesReader changes, Digests digests, MemberTable members) {
         static Reader open(String name, Path file, int cacheKib) {
             return open(new ReaderActivity(name), file, cacheKib);
@@ -40,7 +40,7 @@ final class Readers implements AutoCloseable {
 
         private static Reader open(ReaderActivity activity, Path file, int cacheKib) {
             Connection connection = Connections.reader(file, cacheKib);
-            var guard = new Guard(null);
+            var guard = new ClientSqlAuthorizer(null);
             connection.authorizer(guard);
             var sql = new EngineSql(connection);
             return new Reader(activity, connection, guard, sql,

@@ -2,7 +2,7 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.merge.ParkedVersion;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import java.util.Collections;
 import java.util.HashSet;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param schema what following the cluster's schema has done; null if it is as before
 /// @param settled a version of our own that does what the schema says with rows of ours whose
 ///     parent the batch has deleted; null if there is none
-public record RemoteResult(SortedMap<ActorId, ActorBook> books, Touched touched,
+public record RemoteResult(SortedMap<ActorId, ActorVersions> books, Touched touched,
         List<ParkedVersion> parked, boolean hasParked,
         @Nullable SchemaResult schema, @Nullable Commit settled) {
     /// @param rows of which something changed; one that several versions changed counts for each
@@ -44,7 +44,7 @@ public record RemoteResult(SortedMap<ActorId, ActorBook> books, Touched touched,
     }
 
     static RemoteResult of(
-            SortedMap<ActorId, ActorBook> books, Engine.Taken taken, boolean hasParked) {
+            SortedMap<ActorId, ActorVersions> books, Engine.Taken taken, boolean hasParked) {
         var touched = new Touched(taken.touched().count(), taken.touched().tables());
         return new RemoteResult(books, touched, taken.parked(), hasParked, null, null);
     }

@@ -1,11 +1,11 @@
 package dev.verdigris.store;
 
-import dev.verdigris.versionvector.Book;
-import dev.verdigris.versionvector.BookDraft;
+import dev.verdigris.versionvector.VersionVector;
+import dev.verdigris.versionvector.PendingVersionVector;
 import dev.verdigris.crr.Engine;
 import dev.verdigris.crr.check.Digests;
 import dev.verdigris.crr.merge.AttemptFailed;
-import dev.verdigris.crr.merge.Caution;
+import dev.verdigris.crr.merge.MergeRetryPolicy;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.RowKey;
@@ -14,7 +14,7 @@ import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.ChunkSink;
 import dev.verdigris.crr.versions.LogPruner;
 import dev.verdigris.crr.versions.VersionLog;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -23,7 +23,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.ClusterSchema;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
@@ -53,11 +53,11 @@ public final class Replica implements AutoCloseable {
     private final Connection connection;
     private final HybridClock clock;
     private final Engine engine;
-    private final Guard guard;
+    private final ClientSqlAuthorizer guard;
     private final ChangesReader reader;
     private final Digests digests;
     private final ActorId actor;
-    private final Book book;
+    private final VersionVector book;
     private Runnable beforeCommit = () -> { };
     private @Nullable Feed feed;
     private boolean readsFresh;
@@ -69,7 +69,7 @@ public final class Replica implements AutoCloseable {
         this.connection = connection;
         this.engine = engine;
         this.clock = clock;
-        this.guard = new Guard(engine.tables());
+        this.guard = new ClientSqlAuthorizer(engine.tables());
         this.reader = new ChangesReader(engine.sql());
         this.digests = new Digests(engine.sql());
         this.actor = engine.actor();
@@ -116,7 +116,7 @@ public final class Replica implements AutoCloseable {
     }
 
     /// What is held of every actor heard of, ourselves included.
-    public SortedMap<ActorId, ActorBook> books() {
+    public SortedMap<ActorId, ActorVersions> books() {
         return book.snapshot();
     }
 
@@ -141,7 +141,7 @@ public final class Replica implements AutoCloseable {
     /// the first, before which there is nothing to keep. Only what makes SQLite end the whole
     /// transaction hurts all, and then none is durable; see [#isLost].
     final class Group implements AutoCloseable {
-        private final BookDraft draft = book.draft();
+        private final PendingVersionVector draft = book.draft();
         private int members;
         private boolean begun;
 
@@ -243,7 +243,7 @@ public final class Replica implements AutoCloseable {
     }
 
     /// Writes down in the log what the transaction has captured, and in the draft that it did.
-    private @Nullable Commit record(BookDraft draft, DbVersion version) {
+    private @Nullable Commit record(PendingVersionVector draft, DbVersion version) {
         if (!connection.inTransaction() || engine.isLost()) {
             throw new TransactionLost();
         }
@@ -286,7 +286,7 @@ public final class Replica implements AutoCloseable {
         if (followsCluster && ClusterSchema.isTouched(engine.tables(), result.touched().tables())) {
             result = result.and(followSchema(false));
         }
-        return result.and(Settling.settle(this, engine.takeOurs()));
+        return result.and(OrphanResolver.settle(this, engine.takeOurs()));
     }
 
     /// Does what the schema says with rows whose parent was deleted by a node that did not know of
@@ -296,7 +296,7 @@ public final class Replica implements AutoCloseable {
     /// @return null if nothing was written
     public @Nullable Commit settleOrphans(Duration patience) {
         engine.recall();
-        return Settling.settle(this, engine.due(patience));
+        return OrphanResolver.settle(this, engine.due(patience));
     }
 
     /// Whether [#settleOrphans] may find something. From any thread.
@@ -305,9 +305,9 @@ public final class Replica implements AutoCloseable {
     }
 
     private RemoteResult merge(List<Changeset> batch) {
-        return attempt(Caution.none(), caution -> {
+        return attempt(MergeRetryPolicy.none(), caution -> {
             engine.refresh();
-            BookDraft draft = book.draft();
+            PendingVersionVector draft = book.draft();
             Engine.Taken taken = merging(() -> engine.take(draft, batch, caution));
             engine.save(draft);
             tell(taken);
@@ -368,13 +368,13 @@ public final class Replica implements AutoCloseable {
         inTransaction(engine::makeTriggersAnew);
     }
 
-    /// See [dev.verdigris.crr.conflicts.Luggage].
+    /// See [dev.verdigris.crr.conflicts.PendingUniqueValues].
     void unpackConflicts() {
         inTransaction(() -> keepPromises(engine::unpackConflicts));
     }
 
     private SchemaResult changeTables(Supplier<SchemaChange.Outcome> change) {
-        return attempt(Caution.savepoints(), caution -> {
+        return attempt(MergeRetryPolicy.savepoints(), caution -> {
             engine.refresh();
             engine.sql().enforceReferences(false); // or tables could not be made anew
             SchemaChange.Outcome outcome;
@@ -389,7 +389,7 @@ public final class Replica implements AutoCloseable {
             engine.lookAtReferences(outcome.changed());
             engine.settleTriggers();
             connection.forgetStatements(); // made for the tables of before
-            BookDraft draft = book.draft();
+            PendingVersionVector draft = book.draft();
             Commit commit = record(draft, book.get(actor).head().next());
             Engine.Taken taken = merging(() -> engine.retryParked(caution));
             tell(taken);
@@ -404,7 +404,7 @@ public final class Replica implements AutoCloseable {
 
     /// Tries again to merge what is parked.
     RemoteResult retryParked() {
-        return attempt(Caution.none(), caution -> {
+        return attempt(MergeRetryPolicy.none(), caution -> {
             engine.refresh();
             Engine.Taken taken = merging(() -> engine.retryParked(caution));
             tell(taken);
@@ -415,7 +415,7 @@ public final class Replica implements AutoCloseable {
     }
 
     /// What is held of every actor, as the database says.
-    SortedMap<ActorId, ActorBook> storedBooks() {
+    SortedMap<ActorId, ActorVersions> storedBooks() {
         return engine.storedBooks();
     }
 
@@ -461,11 +461,11 @@ public final class Replica implements AutoCloseable {
     /// A transaction that merges others' versions, from after BEGIN until after COMMIT.
     @FunctionalInterface
     private interface Attempt<T> {
-        T run(Caution caution) throws AttemptFailed;
+        T run(MergeRetryPolicy caution) throws AttemptFailed;
     }
 
     /// Runs it as often as it takes: an attempt that fails makes the next one more cautious.
-    private <T> T attempt(Caution caution, Attempt<T> transaction) {
+    private <T> T attempt(MergeRetryPolicy caution, Attempt<T> transaction) {
         while (true) {
             begin();
             boolean durable = false;
@@ -615,7 +615,7 @@ public final class Replica implements AutoCloseable {
         boolean durable = false;
         try {
             engine.refresh();
-            BookDraft draft = book.draft();
+            PendingVersionVector draft = book.draft();
             DbVersion version = draft.get(actor).head().next();
             engine.beginCapture(version);
             Reaper.Position next;
@@ -676,11 +676,11 @@ public final class Replica implements AutoCloseable {
         return removed[0];
     }
 
-    public Standing standing() {
+    public TombstoneGcState standing() {
         return engine.standing();
     }
 
-    public void keep(Standing standing) {
+    public void keep(TombstoneGcState standing) {
         inTransaction(() -> engine.keep(standing));
     }
 

@@ -1,6 +1,6 @@
 package dev.verdigris.store;
 
-import dev.verdigris.crr.conflicts.Luggage;
+import dev.verdigris.crr.conflicts.PendingUniqueValues;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForeignDatabase;
 import dev.verdigris.crr.tables.Layout;
@@ -11,7 +11,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.BookTables;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.NewIdentity;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
@@ -126,7 +126,7 @@ public final class SnapshotFile {
             if (before != null) {
                 takeOver(replica, actor, before);
             }
-            if (!replica.books().getOrDefault(actor, ActorBook.EMPTY).isComplete()) {
+            if (!replica.books().getOrDefault(actor, ActorVersions.EMPTY).isComplete()) {
                 return false;
             }
         }
@@ -139,16 +139,16 @@ public final class SnapshotFile {
         DatabaseCheck.read(before, connection -> {
             try (var sql = new EngineSql(connection)) {
                 takeOver(replica, sql, actor, new BookTables(sql, new Sites(sql)).load()
-                        .getOrDefault(actor, ActorBook.EMPTY));
+                        .getOrDefault(actor, ActorVersions.EMPTY));
             }
             return true;
         });
     }
 
     /// Brings what another database holds of an actor and the replica lacks.
-    static void takeOver(Replica replica, EngineSql from, ActorId actor, ActorBook held) {
+    static void takeOver(Replica replica, EngineSql from, ActorId actor, ActorVersions held) {
         RangeSet missing = held.held().minus(
-                replica.books().getOrDefault(actor, ActorBook.EMPTY).held());
+                replica.books().getOrDefault(actor, ActorVersions.EMPTY).held());
         var reader = new ChangesReader(from);
         for (RangeSet.Range range : missing.ranges()) {
             for (long version = range.first(); version <= range.last(); version++) {
@@ -174,10 +174,10 @@ public final class SnapshotFile {
         rewrite(copy, stop, (sql, known) -> {
             cluster.set(new MemberTable(sql).clusterId() + 1 & CLUSTER_ID_MAX);
             known.present().forEach(table -> tables.add(table.name()));
-            Luggage.pack(sql);
+            PendingUniqueValues.pack(sql);
             for (String type : List.of("trigger", "view", "table")) {
                 internal(sql, type).stream()
-                        .filter(name -> !tables.contains(name) && !Luggage.is(name))
+                        .filter(name -> !tables.contains(name) && !PendingUniqueValues.is(name))
                         .forEach(name -> sql.connection().exec(
                                 "DROP " + type + " " + Names.quoted(name)));
             }

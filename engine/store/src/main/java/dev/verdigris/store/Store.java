@@ -1,19 +1,19 @@
 package dev.verdigris.store;
 
-import dev.verdigris.crr.SchemaStock;
+import dev.verdigris.crr.HiddenSchemaStats;
 import dev.verdigris.crr.check.Digests;
 import dev.verdigris.crr.conflicts.ListedConflict;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.ChunkSink;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaChange;
@@ -56,7 +56,7 @@ public final class Store implements AutoCloseable {
     private final Writer writer;
     private final Readers clientReaders;
     private final Readers ownReaders;
-    private final BriefReaders briefReaders;
+    private final InlineReaderPool briefReaders;
     private final DiskWatch disk = new DiskWatch();
     private final GroupCommit groupCommit;
     private final List<ReaderActivity> longReaders = new CopyOnWriteArrayList<>();
@@ -64,19 +64,19 @@ public final class Store implements AutoCloseable {
     private final LogPruning pruning;
     private final Reaping reaping;
     private final Maintenance maintenance;
-    private final Announcements announcements;
+    private final CommitNotifier announcements;
     private final LongSupplier schemaChanges;
-    private final SortedMap<ActorId, ActorBook> books; // guarded by itself
+    private final SortedMap<ActorId, ActorVersions> books; // guarded by itself
     private volatile int cacheKib;
 
     private Store(StoreConfig config, WalPolicy wal, Path file, Replica replica,
             HybridClock clock, StoreListener listener) {
         this.actor = replica.actor();
         this.file = file;
-        this.disk.sees(DiskRoom.of(file.toFile()));
+        this.disk.sees(DiskSpace.of(file.toFile()));
         this.cacheKib = readerCacheKib(config);
         this.books = new TreeMap<>(replica.books());
-        this.announcements = new Announcements(listener);
+        this.announcements = new CommitNotifier(listener);
         this.schemaChanges = replica::schemaChanges;
         this.groupCommit = new GroupCommit(
                 replica, disk, System::nanoTime, this::durable, announcements::tell);
@@ -84,13 +84,13 @@ public final class Store implements AutoCloseable {
                 listener::stopped);
         this.clientReaders = new Readers("reader", file, config.readers(), cacheKib);
         this.ownReaders = new Readers("own-reader", file, OWN_READERS, cacheKib);
-        this.briefReaders = new BriefReaders(file, schemaChanges);
+        this.briefReaders = new InlineReaderPool(file, schemaChanges);
         this.longReaders.addAll(clientReaders.activities());
         this.checkpointer = new Checkpointer(file, wal, longReaders, writer, disk);
         this.pruning = new LogPruning(file, writer, replica::logGrowth);
         this.reaping = new Reaping(config.reaper(), clock, file, writer, pruning::sweepSoon,
                 listener::livesBegin);
-        var settling = new Settling(replica.actor(), replica::mayHaveOrphans, writer,
+        var settling = new OrphanResolver(replica.actor(), replica::mayHaveOrphans, writer,
                 settled -> tell(List.of(settled)));
         this.maintenance = new Maintenance(
                 file, checkpointer, pruning, reaping, settling, writer, disk);
@@ -160,7 +160,7 @@ public final class Store implements AutoCloseable {
     }
 
     /// What is held of every actor as of the last commit.
-    public SortedMap<ActorId, ActorBook> books() {
+    public SortedMap<ActorId, ActorVersions> books() {
         synchronized (books) {
             return Collections.unmodifiableSortedMap(new TreeMap<>(books));
         }
@@ -177,7 +177,7 @@ public final class Store implements AutoCloseable {
     }
 
     /// What is free on the disk, as of a second ago.
-    public DiskRoom room() {
+    public DiskSpace room() {
         return disk.room();
     }
 
@@ -261,8 +261,8 @@ public final class Store implements AutoCloseable {
 
     /// Begins a transaction whose client decides on each step by what the last one answered.
     /// Nothing is held before the first.
-    public Dialogue dialogue() {
-        return new Dialogue(writer::addLocal, writer::hasWaiting);
+    public InteractiveTransaction dialogue() {
+        return new InteractiveTransaction(writer::addLocal, writer::hasWaiting);
     }
 
     private <T extends @Nullable Object, X extends Exception> LocalResult<T> run(
@@ -281,7 +281,7 @@ public final class Store implements AutoCloseable {
     }
 
     /// As [#query] for a thread that serves others as well and must not wait: runs the query there
-    /// if that takes no longer than [BriefReaders#NANOS_MAX]. For one statement, which is its own
+    /// if that takes no longer than [InlineReaderPool#NANOS_MAX]. For one statement, which is its own
     /// transaction: what columns it has is sure only after its first step.
     ///
     /// @return null if it does, or no connection is free; `work` may have begun
@@ -428,12 +428,12 @@ public final class Store implements AutoCloseable {
 
     /// What is held of every actor, as the database says and not, as [#books], what we remember of
     /// it.
-    public SortedMap<ActorId, ActorBook> storedBooks() {
+    public SortedMap<ActorId, ActorVersions> storedBooks() {
         return write(Deadline.NONE, Replica::storedBooks);
     }
 
     /// As the other, handed over on the writer's thread before anything else is written.
-    public void storedBooks(Consumer<SortedMap<ActorId, ActorBook>> taker) {
+    public void storedBooks(Consumer<SortedMap<ActorId, ActorVersions>> taker) {
         this.<@Nullable Object, RuntimeException>write(Deadline.NONE, replica -> {
             taker.accept(replica.storedBooks());
             return null;
@@ -460,10 +460,10 @@ public final class Store implements AutoCloseable {
     ///
     /// @param writersWaitMax if it takes longer, nothing is changed
     public Vacuum vacuum(Duration writersWaitMax) {
-        return vacuum(writersWaitMax, () -> DiskRoom.of(file.toFile()));
+        return vacuum(writersWaitMax, () -> DiskSpace.of(file.toFile()));
     }
 
-    Vacuum vacuum(Duration writersWaitMax, Supplier<DiskRoom> room) {
+    Vacuum vacuum(Duration writersWaitMax, Supplier<DiskSpace> room) {
         return new Vacuum(this, file, checkpointer, writersWaitMax, room);
     }
 
@@ -485,7 +485,7 @@ public final class Store implements AutoCloseable {
     ///     written: for a first snapshot
     /// @throws StoreException if the store closes or has too much to do
     public Feed listen(FeedListener listener, Consumer<Feed> begun) {
-        var still = new Awaited<Feed>();
+        var still = new BlockingResult<Feed>();
         var goOn = new CountDownLatch(1);
         writer.addLocal(new Writer.Alone() {
             @Override
@@ -549,8 +549,8 @@ public final class Store implements AutoCloseable {
     }
 
     /// What is held beside what the schema shows.
-    public SchemaStock schemaStock() {
-        return read(ownReaders, Deadline.NONE, reader -> SchemaStock.read(reader.sql()));
+    public HiddenSchemaStats schemaStock() {
+        return read(ownReaders, Deadline.NONE, reader -> HiddenSchemaStats.read(reader.sql()));
     }
 
     /// The conflicts that nobody has settled.
@@ -582,11 +582,11 @@ public final class Store implements AutoCloseable {
         });
     }
 
-    public Standing standing() {
+    public TombstoneGcState standing() {
         return write(Deadline.NONE, Replica::standing);
     }
 
-    public void keep(Standing standing) {
+    public void keep(TombstoneGcState standing) {
         this.<@Nullable Object, RuntimeException>write(Deadline.NONE, replica -> {
             replica.keep(standing);
             return null;
@@ -659,7 +659,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    private void learn(SortedMap<ActorId, ActorBook> moved) {
+    private void learn(SortedMap<ActorId, ActorVersions> moved) {
         synchronized (books) {
             books.putAll(moved);
         }
@@ -667,7 +667,7 @@ public final class Store implements AutoCloseable {
 
     private <T extends @Nullable Object, X extends Exception> T write(
             Deadline deadline, Function<Replica, T> work) throws X {
-        var result = new Awaited<T>();
+        var result = new BlockingResult<T>();
         writer.addLocal(new Writer.Alone() {
             @Override
             public void run(Replica replica) {
@@ -701,7 +701,7 @@ public final class Store implements AutoCloseable {
 
     private static <T extends @Nullable Object, X extends Exception> T read(
             Readers readers, Deadline deadline, Function<Readers.Reader, T> work) throws X {
-        var result = new Awaited<T>();
+        var result = new BlockingResult<T>();
         readers.add(new Readers.Job() {
             @Override
             public void run(Readers.Reader reader) {

@@ -93,12 +93,12 @@ public final class Vacuum {
     private final Path copy;
     private final Checkpointer log;
     private final Duration writersWaitMax;
-    private final Supplier<DiskRoom> room;
+    private final Supplier<DiskSpace> room;
     private volatile Progress progress = new Progress(Stage.WAITING, 0, 0);
     private volatile boolean isStopped;
 
     Vacuum(Store store, Path file, Checkpointer log, Duration writersWaitMax,
-            Supplier<DiskRoom> room) {
+            Supplier<DiskSpace> room) {
         this.store = store;
         this.file = file;
         this.copy = copyOf(file);
@@ -149,7 +149,7 @@ public final class Vacuum {
         long pageBytes = number(writer, "page_size");
         long used = pageBytes * number(writer, "page_count") - FreePages.read(writer).bytes();
         long needed = 2 * used + RESERVE_BYTES;
-        DiskRoom now = room.get();
+        DiskSpace now = room.get();
         if (now.allBytes() > 0 && now.freeBytes() < needed) {
             return new Outcome.NoRoom(needed, now.freeBytes());
         }

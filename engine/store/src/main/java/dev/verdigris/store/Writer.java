@@ -67,7 +67,7 @@ final class Writer implements AutoCloseable {
     private final Replica replica;
     private final GroupCommit groupCommit;
     private final int localJobsMax;
-    private final Announcements announcements;
+    private final CommitNotifier announcements;
     private final Consumer<Throwable> stopped;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -85,7 +85,7 @@ final class Writer implements AutoCloseable {
 
     /// @param stopped is told what ended the writer, if not [#close]
     Writer(Replica replica, GroupCommit groupCommit, int localJobsMax,
-            Announcements announcements, Consumer<Throwable> stopped) {
+            CommitNotifier announcements, Consumer<Throwable> stopped) {
         this.replica = replica;
         this.groupCommit = groupCommit;
         this.localJobsMax = localJobsMax;
@@ -318,7 +318,7 @@ final class Writer implements AutoCloseable {
     ///
     /// @throws StoreException if there is no room, or the writer ends before
     <T> T call(Function<Replica, T> work) {
-        var result = new Awaited<T>();
+        var result = new BlockingResult<T>();
         addRemote(new Alone() {
             @Override
             public void run(Replica owned) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.tables.Affinity;
 import dev.verdigris.crr.tables.ChangesView;
-import dev.verdigris.crr.tables.KeyForm;
+import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.sqlite.Connection;
@@ -18,7 +18,7 @@ class ChangesViewTest {
     @Test
     void aSchemaMayHaveMoreTablesThanSqliteTakesQueriesInOneUnion() {
         List<ReplicatedTable> tables = IntStream.range(0, 1_200).mapToObj(i -> new ReplicatedTable(
-                i, "t" + i, List.of("id"), List.of(KeyForm.EXACT),
+                i, "t" + i, List.of("id"), List.of(KeyNormalization.EXACT),
                 List.of(Affinity.NONE), List.of("a"),
                 List.of(new Storage(Affinity.NONE, false)), 1, true, new BitSet(), new BitSet(), 1))
                 .toList();

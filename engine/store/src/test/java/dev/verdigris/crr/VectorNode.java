@@ -1,15 +1,15 @@
 package dev.verdigris.crr;
 
-import dev.verdigris.versionvector.Book;
-import dev.verdigris.versionvector.BookDraft;
-import dev.verdigris.crr.merge.Absence;
+import dev.verdigris.versionvector.VersionVector;
+import dev.verdigris.versionvector.PendingVersionVector;
+import dev.verdigris.crr.merge.UnknownSchemaRegistry;
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.Unmergeable;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.Shapes;
+import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.crr.tables.TableShape;
@@ -46,7 +46,7 @@ final class VectorNode implements AutoCloseable {
 
     private final Connection connection;
     private final Engine engine;
-    private final Book book;
+    private final VersionVector book;
     private Sites sites;
     private Merger merger;
     private int impact;
@@ -112,7 +112,7 @@ final class VectorNode implements AutoCloseable {
             work.run();
             engine.endCapture();
             engine.refresh();
-            BookDraft draft = book.draft();
+            PendingVersionVector draft = book.draft();
             if (engine.hasCaptured()) {
                 engine.record(version, Timestamp.ZERO);
                 draft.ownStored(engine.actor(), version);
@@ -213,7 +213,7 @@ final class VectorNode implements AutoCloseable {
             if (!changes.stream().allMatch(this::isOfKnownColumn)) {
                 throw e;
             }
-            new Absence(engine.tables(), new Shapes(engine.sql(), engine.tables())).learn(changes);
+            new UnknownSchemaRegistry(engine.tables(), new ReplicationObjects(engine.sql(), engine.tables())).learn(changes);
             merger.forget();
             merger.resolve(changes);
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.CorrosionFile;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -60,8 +60,8 @@ class CorrosionImportTest {
         return Replica.open(ReplicaConfig.file(file, null), CLOCK);
     }
 
-    private static ActorBook book(Replica replica, ActorId actor) {
-        return replica.books().getOrDefault(actor, ActorBook.EMPTY);
+    private static ActorVersions book(Replica replica, ActorId actor) {
+        return replica.books().getOrDefault(actor, ActorVersions.EMPTY);
     }
 
     private static String rows(Path file, String query) {
@@ -112,8 +112,8 @@ class CorrosionImportTest {
         assertThat(report.missing()).isEqualTo(2);
         assertThat(report.notes()).anyMatch(note -> note.contains("2 versions had come in part"));
         try (Replica replica = open(to())) {
-            ActorBook other = book(replica, ActorId.parse(TWO));
-            assertThat(other).isEqualTo(new ActorBook(new DbVersion(9), RangeSet.of(3, 4),
+            ActorVersions other = book(replica, ActorId.parse(TWO));
+            assertThat(other).isEqualTo(new ActorVersions(new DbVersion(9), RangeSet.of(3, 4),
                     new TreeMap<>(Map.of(
                             new DbVersion(6),
                             new Partial(RangeSet.of(0, 3).plus(5, 5), new Seq(8)),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
@@ -155,7 +155,7 @@ class ClusterSchemaConvergenceTest {
             return;
         }
         ActorId actor = any(actors, random);
-        long head = from.books().getOrDefault(actor, ActorBook.EMPTY).head().value();
+        long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
         var told = new ArrayList<Changeset>();
         from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)),
                 told::add);

@@ -4,7 +4,7 @@ import static dev.verdigris.store.Peers.tellWhatIsMissing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.SchemaStock;
+import dev.verdigris.crr.HiddenSchemaStats;
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.tables.EngineSql;
@@ -94,8 +94,8 @@ class ColumnTypeTest {
                 .isEqualTo("'007' 'x'");
         assertThat(old.digest()).isEqualTo(upgraded.digest());
         try (var sql = new EngineSql(old.connection())) {
-            assertThat(SchemaStock.read(sql).altered())
-                    .containsExactly(new SchemaStock.Altered("t", "v", 1));
+            assertThat(HiddenSchemaStats.read(sql).altered())
+                    .containsExactly(new HiddenSchemaStats.Altered("t", "v", 1));
         }
 
         tellWhatIsMissing(old, third);

@@ -3,7 +3,7 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.tables.SqlValues;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -154,7 +154,7 @@ class ConvergenceTest {
             return;
         }
         ActorId actor = actors.get(random.nextInt(actors.size()));
-        long head = from.books().getOrDefault(actor, ActorBook.EMPTY).head().value();
+        long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
         long first = 1 + random.nextLong(head);
         var told = new ArrayList<Changeset>();
         from.read(new Need.Whole(actor, VersionRange.of(first, head)), told::add);
@@ -195,7 +195,7 @@ class ConvergenceTest {
 
     private static void repair(Replica from, Replica to) {
         from.books().forEach((actor, theirs) -> {
-            ActorBook ours = to.books().getOrDefault(actor, ActorBook.EMPTY);
+            ActorVersions ours = to.books().getOrDefault(actor, ActorVersions.EMPTY);
             var needs = new ArrayList<Need>();
             theirs.held().minus(ours.held()).ranges().forEach(range -> needs.add(
                     new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));
@@ -212,7 +212,7 @@ class ConvergenceTest {
         for (Replica replica : replicas) {
             assertThat(replica.books()).as("books, seed %d", seed)
                     .isEqualTo(replicas.getFirst().books());
-            assertThat(replica.books().values()).allMatch(ActorBook::isComplete);
+            assertThat(replica.books().values()).allMatch(ActorVersions::isComplete);
             assertThat(replica.digest()).as("digests, seed %d", seed)
                     .isEqualTo(replicas.getFirst().digest());
         }

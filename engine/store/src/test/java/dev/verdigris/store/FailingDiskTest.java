@@ -3,7 +3,7 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.ResultCode;
@@ -35,7 +35,7 @@ class FailingDiskTest {
     }
 
     private void assertBookAgrees(long head) {
-        ActorBook book = node.store.books().getOrDefault(node.store.actor(), ActorBook.EMPTY);
+        ActorVersions book = node.store.books().getOrDefault(node.store.actor(), ActorVersions.EMPTY);
         assertThat(book.head()).isEqualTo(new DbVersion(head));
         node.assertSound();
         node.close();

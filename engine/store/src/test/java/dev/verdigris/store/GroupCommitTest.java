@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.VersionRange;
@@ -99,7 +99,7 @@ class GroupCommitTest {
     }
 
     private void assertBookAgrees(long head) {
-        ActorBook book = replica.books().getOrDefault(replica.actor(), ActorBook.EMPTY);
+        ActorVersions book = replica.books().getOrDefault(replica.actor(), ActorVersions.EMPTY);
         assertThat(book.head()).isEqualTo(new DbVersion(head));
         var clock = new HybridClock(() -> 1_000_000_000L);
         try (Replica stored = Replica.open(ReplicaConfig.image(replica.image()), clock)) {

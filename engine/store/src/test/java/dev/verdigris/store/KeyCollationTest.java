@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
@@ -74,7 +74,7 @@ class KeyCollationTest {
     private void meet() {
         tell(one, two);
         tell(two, one);
-        assertThat(one.books().values()).allMatch(ActorBook::isComplete);
+        assertThat(one.books().values()).allMatch(ActorVersions::isComplete);
         assertThat(one.books()).isEqualTo(two.books());
         assertThat(one.digest()).isEqualTo(two.digest());
         for (Replica replica : List.of(one, two)) {

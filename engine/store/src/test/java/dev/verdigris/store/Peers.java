@@ -1,6 +1,6 @@
 package dev.verdigris.store;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
@@ -22,7 +22,7 @@ public final class Peers {
     public static void tellWhatIsMissing(Replica from, Replica to) {
         var changesets = new ArrayList<Changeset>();
         from.books().forEach((actor, book) -> {
-            var held = to.books().getOrDefault(actor, ActorBook.EMPTY).held();
+            var held = to.books().getOrDefault(actor, ActorVersions.EMPTY).held();
             book.held().minus(held).ranges().forEach(range -> from.read(new Need.Whole(
                     actor, VersionRange.of(range.first(), range.last())), changesets::add));
         });

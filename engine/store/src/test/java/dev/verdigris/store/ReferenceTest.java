@@ -262,7 +262,7 @@ class ReferenceTest {
         Replica former = open(1, PARENT, child);
         write(former, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
         Replica anew = open(2, PARENT, child);
-        OwnWrites.writeAgain(former, anew.books(), anew::transact);
+        LocalWriteReplayer.writeAgain(former, anew.books(), anew::transact);
         assertThat(rows(anew, "SELECT * FROM c")).isEqualTo("1,1 2,1");
         assertThat(conflicts(anew)).isEmpty();
     }

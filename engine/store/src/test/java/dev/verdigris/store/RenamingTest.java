@@ -3,7 +3,7 @@ package dev.verdigris.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.crr.SchemaStock;
+import dev.verdigris.crr.HiddenSchemaStats;
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
 import dev.verdigris.model.ActorId;
@@ -146,8 +146,8 @@ class RenamingTest {
         run(a, "ALTER TABLE t RENAME x TO z", "ALTER TABLE t RENAME TO u");
         run(b, "INSERT INTO t VALUES (2, 2, 2)");
         onBoth("SELECT * FROM u", "1,1,1");
-        assertThat(SchemaStock.read(a.sql()).absent())
-                .contains(new SchemaStock.Absent("t", 1, false, List.of("x", "y", "z"), 1, 2));
+        assertThat(HiddenSchemaStats.read(a.sql()).absent())
+                .contains(new HiddenSchemaStats.Absent("t", 1, false, List.of("x", "y", "z"), 1, 2));
         run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x, y)");
         onBoth("SELECT * FROM t", "2,2,2");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -99,8 +99,8 @@ class ReplicaTest {
     }
 
     /// What is held of the first replica.
-    private ActorBook book(Replica replica) {
-        return replica.books().getOrDefault(one.actor(), ActorBook.EMPTY);
+    private ActorVersions book(Replica replica) {
+        return replica.books().getOrDefault(one.actor(), ActorVersions.EMPTY);
     }
 
     @Test
@@ -383,7 +383,7 @@ class ReplicaTest {
         List<Changeset> last = told(one, new Need.Whole(one.actor(), VersionRange.of(5, 5)));
         two.apply(last);
         assertThat(book(two)).isNotNull()
-                .extracting(ActorBook::gaps).isEqualTo(RangeSet.of(1, 4));
+                .extracting(ActorVersions::gaps).isEqualTo(RangeSet.of(1, 4));
         assertThat(told(two, new Need.Whole(one.actor(), VersionRange.of(1, 9)))).isEqualTo(last);
     }
 
@@ -504,7 +504,7 @@ class ReplicaTest {
         var part = new Changeset.Full(two.actor(), new DbVersion(3), List.of(),
                 SeqRange.of(2, 4), new Seq(9), clock.now());
         ContentDigest digest;
-        var books = new TreeMap<ActorId, ActorBook>();
+        var books = new TreeMap<ActorId, ActorVersions>();
         try (Replica replica = Replica.open(ReplicaConfig.file(file, new ActorId(0, 9)), clock)) {
             replica.applySchema(List.of(SCHEMA));
             replica.apply(all(one).reversed());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -239,7 +239,7 @@ class SchemaConvergenceTest {
             return;
         }
         ActorId actor = actors.get(random.nextInt(actors.size()));
-        long head = from.books().getOrDefault(actor, ActorBook.EMPTY).head().value();
+        long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
         var told = new ArrayList<Changeset>();
         from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)),
                 told::add);
@@ -267,7 +267,7 @@ class SchemaConvergenceTest {
         for (Replica replica : replicas) {
             assertThat(replica.books()).as("books, seed %d", seed)
                     .isEqualTo(replicas.getFirst().books());
-            assertThat(replica.books().values()).allMatch(ActorBook::isComplete);
+            assertThat(replica.books().values()).allMatch(ActorVersions::isComplete);
             assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
                     .as("check, seed %d", seed).isEmpty();
             assertThat(replica.digest()).as("digests, seed %d", seed)
@@ -312,7 +312,7 @@ class SchemaConvergenceTest {
 
     private static void repair(Replica from, Replica to) {
         from.books().forEach((actor, theirs) -> {
-            ActorBook ours = to.books().getOrDefault(actor, ActorBook.EMPTY);
+            ActorVersions ours = to.books().getOrDefault(actor, ActorVersions.EMPTY);
             var needs = new ArrayList<Need>();
             theirs.held().minus(ours.held()).ranges().forEach(range -> needs.add(
                     new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));

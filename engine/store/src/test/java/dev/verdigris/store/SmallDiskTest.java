@@ -54,7 +54,7 @@ class SmallDiskTest {
 
     @Test
     void aDiskThatIsNearlyFullIsSaidWhileItStillTakesWrites() {
-        DiskRoom room = node.store.room();
+        DiskSpace room = node.store.room();
         assertThat(room.allBytes()).isEqualTo(disk.folder().toFile().getTotalSpace());
         assertThat(node.store.health()).isInstanceOf(Health.Well.class);
         if (disk.isMounted()) { // else it is whatever disk the test runs on

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.tables.ForeignDatabase;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.Statement;
@@ -111,7 +111,7 @@ class SnapshotFileTest {
             assertThat(node.digest()).isEqualTo(former.digest());
             assertThat(node.books()).isEqualTo(former.books());
             write(node, "INSERT INTO t VALUES (7, 7, 7)");
-            assertThat(node.books().getOrDefault(NODE, ActorBook.EMPTY).head())
+            assertThat(node.books().getOrDefault(NODE, ActorVersions.EMPTY).head())
                     .isEqualTo(new DbVersion(4));
             Peers.tellWhatIsMissing(node, former);
             assertThat(rows(former)).endsWith("777");

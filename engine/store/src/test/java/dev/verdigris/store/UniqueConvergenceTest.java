@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -150,7 +150,7 @@ class UniqueConvergenceTest {
             return;
         }
         ActorId actor = actors.get(random.nextInt(actors.size()));
-        long head = from.books().getOrDefault(actor, ActorBook.EMPTY).head().value();
+        long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
         var told = new ArrayList<Changeset>();
         from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)),
                 told::add);
@@ -160,7 +160,7 @@ class UniqueConvergenceTest {
 
     private static void repair(Replica from, Replica to) {
         from.books().forEach((actor, theirs) -> {
-            ActorBook ours = to.books().getOrDefault(actor, ActorBook.EMPTY);
+            ActorVersions ours = to.books().getOrDefault(actor, ActorVersions.EMPTY);
             var needs = new ArrayList<Need>();
             theirs.held().minus(ours.held()).ranges().forEach(range -> needs.add(
                     new Need.Whole(actor, VersionRange.of(range.first(), range.last()))));

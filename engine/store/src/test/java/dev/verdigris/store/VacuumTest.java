@@ -102,7 +102,7 @@ class VacuumTest {
     @Test
     void aDiskWithoutRoomForTheCopyIsNotFilled() throws IOException {
         long before = fileBytes();
-        Vacuum vacuum = node.store.vacuum(LONG, () -> new DiskRoom(1, 2));
+        Vacuum vacuum = node.store.vacuum(LONG, () -> new DiskSpace(1, 2));
         assertThat(vacuum.run()).isInstanceOfSatisfying(Vacuum.Outcome.NoRoom.class,
                 refused -> assertThat(refused.neededBytes()).isGreaterThan(before));
         assertThat(fileBytes()).isEqualTo(before);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Identities {
     private record KnownToken(byte[] hash, User user, TokenHash token) {}
 
-    private record Known(Map<String, User> users, List<KnownToken> tokens, Stranger stranger) {}
+    private record Known(Map<String, User> users, List<KnownToken> tokens, DecoyCredentials stranger) {}
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Known known;
@@ -41,7 +41,7 @@ public final class Identities {
             user.tokens().forEach(token ->
                     tokens.add(new KnownToken(token.bytes(), user, token)));
         }
-        return new Known(byName, List.copyOf(tokens), Stranger.among(users));
+        return new Known(byName, List.copyOf(tokens), DecoyCredentials.among(users));
     }
 
     /// Has `listener` run after each change, on the thread that makes it; it must not wait. Those

@@ -3,8 +3,8 @@ package dev.verdigris.agent;
 import dev.verdigris.config.Config;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.statemachine.Node;
-import dev.verdigris.statemachine.NodeStats;
+import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.Store;
 import java.lang.System.Logger.Level;
@@ -21,10 +21,10 @@ public final class Agent implements AutoCloseable {
     private final Config config;
     private final StopRequest stopRequest;
     private final Object lifecycle = new Object();
-    private volatile Running running; // written under `lifecycle`
+    private volatile NodeRuntime running; // written under `lifecycle`
     private boolean isClosed; // guarded by `lifecycle`
 
-    private Agent(Config config, StopRequest stopRequest, Running running) {
+    private Agent(Config config, StopRequest stopRequest, NodeRuntime running) {
         this.config = config;
         this.stopRequest = stopRequest;
         this.running = running;
@@ -34,12 +34,12 @@ public final class Agent implements AutoCloseable {
     ///
     /// @throws AgentException if it cannot start; nothing is left running
     public static Agent start(Config config) throws AgentException, InterruptedException {
-        ChangingKeys.setLog(config.log());
+        ReloadBindings.setLog(config.log());
         for (String oddity : config.warnings()) {
             LOG.log(Level.WARNING, "configuration: {0}", oddity);
         }
         var stopRequest = new StopRequest();
-        return new Agent(config, stopRequest, Running.start(config, config, stopRequest, true));
+        return new Agent(config, stopRequest, NodeRuntime.start(config, config, stopRequest, true));
     }
 
     public ActorId actor() {
@@ -69,9 +69,9 @@ public final class Agent implements AutoCloseable {
     ///
     /// @return how the node is, one line for people
     public String condition() throws InterruptedException {
-        Running now = running;
+        NodeRuntime now = running;
         now.http().awaitTurn();
-        NodeStats stats = now.loop().ask(Node::stats);
+        ProtocolStats stats = now.loop().ask(NodeStateMachine::stats);
         if (stats == null) {
             return "beginning anew, or ending";
         }
@@ -129,7 +129,7 @@ public final class Agent implements AutoCloseable {
                 running.parts().close();
                 boolean inOrder = running.snapshots().putInPlace();
                 try {
-                    running = Running.start(
+                    running = NodeRuntime.start(
                             config, running.reloading().config(), stopRequest, inOrder);
                     return true;
                 } catch (AgentException problem) {

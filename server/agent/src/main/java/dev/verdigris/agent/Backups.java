@@ -2,7 +2,7 @@ package dev.verdigris.agent;
 
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.config.Config;
-import dev.verdigris.metrics.Figures;
+import dev.verdigris.metrics.MetricsSnapshot;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -37,10 +37,10 @@ final class Backups implements AutoCloseable {
         return now == null ? null : now.stats();
     }
 
-    Figures.Backups figures() {
+    MetricsSnapshot.Backups figures() {
         ScheduledBackups now = current;
         Duration age = now == null ? null : now.age();
-        return new Figures.Backups(now != null && now.isFailing(),
+        return new MetricsSnapshot.Backups(now != null && now.isFailing(),
                 age == null ? Double.NaN : age.toNanos() / 1e9);
     }
 

@@ -4,7 +4,7 @@ import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
-import dev.verdigris.net.tls.Verdicts;
+import dev.verdigris.net.tls.CertificateValidator;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -26,7 +26,7 @@ final class Certificates implements AutoCloseable {
     private final InstantSource clock;
     private final InetAddress dialled;
     private @Nullable TlsFiles files; // guarded by this, as is what follows
-    private FileChanges changes;
+    private FileWatcher changes;
     private TlsIdentity identity;
     private Instant remindAt = Instant.MIN;
     private @Nullable Thread thread;
@@ -75,7 +75,7 @@ final class Certificates implements AutoCloseable {
         if (changes.haveCome()) {
             try {
                 takeUp();
-            } catch (NotTakenUp problem) {
+            } catch (ReloadFailedException problem) {
                 LOG.log(Level.WARNING, "{0}", problem.getMessage());
             }
         }
@@ -83,13 +83,13 @@ final class Certificates implements AutoCloseable {
     }
 
     /// Goes on with other files, or with none.
-    synchronized void use(@Nullable TlsFiles other) throws NotTakenUp {
+    synchronized void use(@Nullable TlsFiles other) throws ReloadFailedException {
         files = other;
         changes = changes(other);
         takeUp();
     }
 
-    private void takeUp() throws NotTakenUp {
+    private void takeUp() throws ReloadFailedException {
         try {
             identity = read(files);
             user.accept(identity);
@@ -99,7 +99,7 @@ final class Certificates implements AutoCloseable {
                     identity.server().certificate().getNotAfter().toInstant());
             tellObjections();
         } catch (TlsException | IllegalArgumentException problem) {
-            throw new NotTakenUp("certificates have changed and cannot be used, the former stay in"
+            throw new ReloadFailedException("certificates have changed and cannot be used, the former stay in"
                     + " use: " + problem.getMessage(), problem);
         }
     }
@@ -109,7 +109,7 @@ final class Certificates implements AutoCloseable {
             LOG.log(Level.WARNING, "peers are not authenticated: anyone who reaches {0} can join;"
                     + " configure gossip.tls to change that", dialled.getHostAddress());
         }
-        for (String objection : Verdicts.ofPeers(identity, dialled)) {
+        for (String objection : CertificateValidator.ofPeers(identity, dialled)) {
             LOG.log(Level.ERROR, "peers that have our gossip.tls.ca_file will refuse {0}",
                     objection);
         }
@@ -118,13 +118,13 @@ final class Certificates implements AutoCloseable {
     private void remind() {
         Instant now = clock.instant();
         if (files != null && now.isAfter(remindAt)) {
-            Expiry.tell(identity, now);
+            CertificateExpiryWarner.tell(identity, now);
             remindAt = now.plus(REMINDER);
         }
     }
 
-    private static FileChanges changes(@Nullable TlsFiles files) {
-        return new FileChanges(files == null ? List.of() : files.all());
+    private static FileWatcher changes(@Nullable TlsFiles files) {
+        return new FileWatcher(files == null ? List.of() : files.all());
     }
 
     @Override

@@ -5,7 +5,7 @@ import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.statemachine.Node;
+import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.Unreached;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param memberId which part of every cluster we belong to; gives null unless it is configured
 record ClusterOperations(
-        NodeQuestions node, Inbox inbox, Store store, Supplier<@Nullable Integer> memberId) {
+        LoopCaller node, Inbox inbox, Store store, Supplier<@Nullable Integer> memberId) {
     void handle(AdminCommand.Cluster command, Replies replies)
             throws IOException, InterruptedException {
         switch (command) {
             case AdminCommand.Members _ -> {
-                SortedMap<ActorId, Timestamp> syncs = node.ask(Node::lastSyncs);
-                for (MemberView member : node.ask(Node::members)) {
+                SortedMap<ActorId, Timestamp> syncs = node.ask(NodeStateMachine::lastSyncs);
+                for (MemberView member : node.ask(NodeStateMachine::members)) {
                     if (member.liveness().isActive()) {
                         replies.json(member(member, syncs.get(member.identity().actor())));
                     }
@@ -40,12 +40,12 @@ record ClusterOperations(
             }
             case AdminCommand.MembershipStates _ -> {
                 replies.log("gathering membership states");
-                for (MemberView member : node.ask(Node::members)) {
+                for (MemberView member : node.ask(NodeStateMachine::members)) {
                     replies.json(membershipState(member));
                 }
             }
             case AdminCommand.ClusterLag _ -> {
-                replies.json(SyncOperations.lag(node.lag(), node.ask(Node::stats).peers()));
+                replies.json(SyncOperations.lag(node.lag(), node.ask(NodeStateMachine::stats).peers()));
                 for (PeerBehind peer : node.peersBehind()) {
                     replies.json(lagOf(peer));
                 }

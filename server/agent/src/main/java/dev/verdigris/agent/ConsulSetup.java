@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.config.ConsulConfig;
-import dev.verdigris.consul.ConsulLink;
+import dev.verdigris.consul.ConsulClient;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.consul.Rows;
 import dev.verdigris.consul.SyncOptions;
@@ -30,10 +30,10 @@ public final class ConsulSetup {
     /// @throws IOException if nothing says what this host is called
     public static ConsulSync sync(ConsulConfig config, Rows rows)
             throws TlsException, IOException {
-        var scope = new ConsulLink.Scope(config.token(), config.namespace(), config.partition(),
+        var scope = new ConsulClient.Scope(config.token(), config.namespace(), config.partition(),
                 config.datacenter());
         String node = config.node() == null ? hostName() : config.node();
-        return new ConsulSync(new ConsulLink(config.address(), tls(config.tls()), scope), rows,
+        return new ConsulSync(new ConsulClient(config.address(), tls(config.tls()), scope), rows,
                 new SyncOptions(node, Set.copyOf(config.services()), Set.copyOf(config.tags())));
     }
 

@@ -91,7 +91,7 @@ public final class DatabaseLock implements AutoCloseable {
 
     /// Has the next node begin with an empty database. From any thread.
     ///
-    /// @param peersFence see [dev.verdigris.protocol.Horizon#fence]
+    /// @param peersFence see [dev.verdigris.protocol.GcWatermarks#fence]
     void leaveBehind(long peersFence) throws IOException {
         endsInOrder = false;
         write(LEFT_BEHIND + peersFence + '.');

@@ -9,7 +9,7 @@ import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
@@ -29,21 +29,21 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
     private final QuicTransport transport;
     private final SyncSessions sessions;
     private final Store store;
-    private final Producer producer;
+    private final LocalChangePublisher producer;
     private final Bootstrap bootstrap;
     private final Inbox inbox;
     private final RecentLag lag;
-    private final FormerDatabases former;
+    private final RetiredDatabases former;
     private final MergeListener listener;
     private final Consumer<Throwable> failed;
-    private final DropSums announcer = new DropSums(System::nanoTime, Announcer::tell);
+    private final DropLogAggregator announcer = new DropLogAggregator(System::nanoTime, EventLogger::tell);
     /// Made when the first peer that reads packed frames is there.
-    private @Nullable Packer packer;
+    private @Nullable FrameCompressor packer;
 
     /// @param lag is told how long changes of others took
     /// @param failed told if the database can no longer be written
-    Driver(QuicTransport transport, SyncSessions sessions, Store store, Producer producer,
-            Bootstrap bootstrap, Inbox inbox, RecentLag lag, FormerDatabases former,
+    Driver(QuicTransport transport, SyncSessions sessions, Store store, LocalChangePublisher producer,
+            Bootstrap bootstrap, Inbox inbox, RecentLag lag, RetiredDatabases former,
             MergeListener listener, Consumer<Throwable> failed) {
         this.transport = transport;
         this.sessions = sessions;
@@ -113,7 +113,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
 
     private byte[] packed(byte[] frame) {
         if (packer == null) {
-            packer = new Packer();
+            packer = new FrameCompressor();
         }
         return packer.pack(frame);
     }
@@ -180,7 +180,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
         }
     }
 
-    private void keep(Standing standing) {
+    private void keep(TombstoneGcState standing) {
         try {
             store.keep(standing);
         } catch (StoreException failure) {

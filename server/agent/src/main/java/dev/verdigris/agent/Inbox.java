@@ -1,6 +1,6 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.protocol.Input;
 import java.util.ArrayDeque;
@@ -47,7 +47,7 @@ final class Inbox {
     /// Commits that others may still join; they stand behind all inputs.
     private final List<Changeset.Full> together = new ArrayList<>();
     /// What we hold of ourselves after them; null if there are none.
-    private @Nullable ActorBook afterThem;
+    private @Nullable ActorVersions afterThem;
     /// In all inputs together.
     private int changesWaiting;
     private long producedBytes;
@@ -87,7 +87,7 @@ final class Inbox {
     /// loop finds it when it is next woken.
     void applied(Input.Applied applied) throws InterruptedException {
         boolean isUrgent = applied.parked();
-        for (ActorBook book : applied.books().values()) {
+        for (ActorVersions book : applied.books().values()) {
             isUrgent |= !book.isComplete();
         }
         add(isUrgent, new Item.ForNode(applied));
@@ -118,7 +118,7 @@ final class Inbox {
     ///
     /// @param own what we hold of ourselves after it
     /// @param changes null if they come later
-    void committed(ActorBook own, Changeset.@Nullable Full changes) throws InterruptedException {
+    void committed(ActorVersions own, Changeset.@Nullable Full changes) throws InterruptedException {
         Runnable sleeper = () -> { };
         lock.lockInterruptibly();
         try {

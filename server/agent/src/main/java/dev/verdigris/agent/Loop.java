@@ -1,6 +1,6 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.statemachine.Node;
+import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.TimerKey;
@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The production driver of a [Node]: feeds it what comes in and the timers that are due, and hands
+/// The production driver of a [NodeStateMachine]: feeds it what comes in and the timers that are due, and hands
 /// its effects on. The simulator is its twin.
 ///
 /// It has no thread of its own. It is a guest on an event loop of the transport, so that most of
@@ -29,13 +29,13 @@ final class Loop {
     /// What is taken from the inbox before timers that are due have their turn.
     static final int BEFORE_TIMER_MAX = 64;
 
-    private final Node node;
+    private final NodeStateMachine node;
     private final Inbox inbox;
     private final Supplier<Moment> clock;
     private final Consumer<? super Effect> driver;
     private final Consumer<Throwable> failed;
     private final ScheduledExecutorService thread;
-    private final Gathering gathering;
+    private final CommitBatchPolicy gathering;
     /// These two are made once, not for each step.
     private final Runnable waking = this::wake;
     private final Consumer<Effect> performing = this::perform;
@@ -50,7 +50,7 @@ final class Loop {
     /// @param thread the only one that touches the node; it outlives the loop
     /// @param driver carries out everything but timers; must not block
     /// @param failed told once, on the loop's thread, if it ends by anything but [#close]
-    Loop(Node node, Inbox inbox, Supplier<Moment> clock, ScheduledExecutorService thread,
+    Loop(NodeStateMachine node, Inbox inbox, Supplier<Moment> clock, ScheduledExecutorService thread,
             Consumer<? super Effect> driver, Consumer<Throwable> failed) {
         this.node = node;
         this.inbox = inbox;
@@ -58,7 +58,7 @@ final class Loop {
         this.thread = thread;
         this.driver = driver;
         this.failed = failed;
-        this.gathering = new Gathering(clock.get());
+        this.gathering = new CommitBatchPolicy(clock.get());
     }
 
     void start() {
@@ -179,12 +179,12 @@ final class Loop {
     /// Asks the node something on its own thread and waits for the answer.
     ///
     /// @return null if the loop has ended, or ends before it comes to the question
-    <T> @Nullable T ask(Function<Node, T> question) throws InterruptedException {
+    <T> @Nullable T ask(Function<NodeStateMachine, T> question) throws InterruptedException {
         return askNow((asked, _) -> question.apply(asked));
     }
 
     /// [#ask] for what depends on the time at which it is answered.
-    <T> @Nullable T askNow(BiFunction<Node, Moment, T> question) throws InterruptedException {
+    <T> @Nullable T askNow(BiFunction<NodeStateMachine, Moment, T> question) throws InterruptedException {
         var answer = new CompletableFuture<T>();
         boolean asked = inbox.put(new Inbox.Item.Ask(() -> {
             try {

@@ -16,16 +16,16 @@ final class Operations implements AdminHandler {
     private final LiveOperations live;
     private final StatsOperations stats;
     private final LogOperations log;
-    private final BookOperations books;
-    private final LifeOperations life;
+    private final VersionOperations books;
+    private final LifecycleOperations life;
     private final TemplateFiles templates;
-    private final Reloading config;
+    private final ConfigReloader config;
     private final Store store;
 
-    Operations(Loop loop, Inbox inbox, Store store, LiveQueries live, SchemaKeeper schema,
-            QuicTransport transport, Producer producer, Backups backups, TemplateFiles templates,
-            Reloading config, LifeOperations.Whereabouts where, StopRequest stop) {
-        var node = new NodeQuestions(loop);
+    Operations(Loop loop, Inbox inbox, Store store, LiveQueries live, SchemaReconciler schema,
+            QuicTransport transport, LocalChangePublisher producer, Backups backups, TemplateFiles templates,
+            ConfigReloader config, LifecycleOperations.Whereabouts where, StopRequest stop) {
+        var node = new LoopCaller(loop);
         this.cluster = new ClusterOperations(node, inbox, store,
                 () -> config.config().gossip().memberId());
         this.sync = new SyncOperations(node, store);
@@ -33,11 +33,11 @@ final class Operations implements AdminHandler {
         this.live = new LiveOperations(live);
         this.stats = new StatsOperations(node, inbox, store, transport, producer, backups);
         this.log = new LogOperations(() -> config.config().log().filter());
-        this.books = new BookOperations(node, inbox, store);
+        this.books = new VersionOperations(node, inbox, store);
         this.templates = templates;
         this.config = config;
         this.store = store;
-        this.life = new LifeOperations(node, store, live, where, stop);
+        this.life = new LifecycleOperations(node, store, live, where, stop);
     }
 
     @Override

@@ -21,7 +21,7 @@ final class PeerLink implements TransportHandler {
     private static final System.Logger LOG = System.getLogger(PeerLink.class.getName());
 
     private final Inbox inbox;
-    private final PeerLives lives = new PeerLives();
+    private final PeerRestartDetector lives = new PeerRestartDetector();
     private volatile @Nullable SyncSessions sessions;
     private volatile @Nullable QuicTransport transport;
 
@@ -58,7 +58,7 @@ final class PeerLink implements TransportHandler {
     private static @Nullable Message receive(byte[] frame, Class<? extends Message> expected)
             throws MalformedFrame {
         try {
-            return switch (MessageCodec.decode(Packer.unpack(frame, WireFormat.PUSH_BYTES_MAX))) {
+            return switch (MessageCodec.decode(FrameCompressor.unpack(frame, WireFormat.PUSH_BYTES_MAX))) {
                 case Decoded.Known<Message>(var message, _) -> {
                     if (!expected.isInstance(message)) {
                         throw new MalformedFrame("a message on the wrong lane");

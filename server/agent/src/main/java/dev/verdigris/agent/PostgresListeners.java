@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import dev.verdigris.access.Identities;
 import dev.verdigris.config.PostgresConfig;
 import dev.verdigris.config.PostgresConfig.Tls;
-import dev.verdigris.net.Trust;
+import dev.verdigris.net.LoggingTrustManager;
 import dev.verdigris.net.tls.Credentials;
 import dev.verdigris.net.tls.Revocations;
 import dev.verdigris.net.tls.TlsException;
@@ -30,7 +30,7 @@ final class PostgresListeners implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PostgresListeners.class.getName());
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(10);
 
-    private record Renewed(Tls files, ServerTls tls, FileChanges changes) {}
+    private record Renewed(Tls files, ServerTls tls, FileWatcher changes) {}
 
     private final @Nullable PostgresServer server;
     private volatile List<Renewed> certificates;
@@ -43,7 +43,7 @@ final class PostgresListeners implements AutoCloseable {
 
     /// Without any, nothing of the protocol is loaded.
     static PostgresListeners start(PostgresConfig config, Store store, Identities identities,
-            Path spillFolder, SessionListener told, Parts parts) throws IOException, TlsException {
+            Path spillFolder, SessionListener told, ShutdownStack parts) throws IOException, TlsException {
         if (config.listeners().isEmpty()) {
             return new PostgresListeners(null, List.of());
         }
@@ -63,7 +63,7 @@ final class PostgresListeners implements AutoCloseable {
     }
 
     /// Has clients that connect from now on follow other rules, at the addresses there are.
-    void use(PostgresConfig config) throws NotTakenUp {
+    void use(PostgresConfig config) throws ReloadFailedException {
         if (server == null) {
             return;
         }
@@ -72,7 +72,7 @@ final class PostgresListeners implements AutoCloseable {
             server.use(rules(config, next));
             certificates = List.copyOf(next);
         } catch (TlsException | IllegalArgumentException problem) {
-            throw new NotTakenUp("the certificates of api.pg cannot be used, what held there before"
+            throw new ReloadFailedException("the certificates of api.pg cannot be used, what held there before"
                     + " still does: " + problem.getMessage(), problem);
         }
     }
@@ -95,7 +95,7 @@ final class PostgresListeners implements AutoCloseable {
     }
 
     private static Renewed certificate(Tls files) throws TlsException {
-        var changes = new FileChanges(Stream.of(
+        var changes = new FileWatcher(Stream.of(
                 Stream.of(files.own().certificate(), files.own().key()),
                 Stream.ofNullable(files.caFile()), files.crlFiles().stream())
                 .flatMap(each -> each).toList());
@@ -109,12 +109,12 @@ final class PostgresListeners implements AutoCloseable {
     }
 
     /// Who checks their certificates; null if none are asked for.
-    private static @Nullable Trust clients(Tls files) throws TlsException {
+    private static @Nullable LoggingTrustManager clients(Tls files) throws TlsException {
         if (files.caFile() == null) {
             return null;
         }
         var revocations = Revocations.load(files.crlFiles());
-        return Trust.ofClients(revocations.authorities(files.caFile()), revocations);
+        return LoggingTrustManager.ofClients(revocations.authorities(files.caFile()), revocations);
     }
 
     private void watch() {
@@ -137,7 +137,7 @@ final class PostgresListeners implements AutoCloseable {
 
     private static void remind(Renewed each) {
         try {
-            Expiry.tell(Revocations.load(each.files().crlFiles()), Instant.now());
+            CertificateExpiryWarner.tell(Revocations.load(each.files().crlFiles()), Instant.now());
         } catch (TlsException problem) {
             LOG.log(Level.WARNING, "a revocation list of api.pg cannot be read, what it said"
                     + " before counts: {0}", problem.getMessage());

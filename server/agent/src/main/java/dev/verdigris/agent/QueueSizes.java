@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import dev.verdigris.broadcast.BroadcastLimits;
 import dev.verdigris.intake.IntakeConfig;
 import dev.verdigris.net.TransportLimits;
-import dev.verdigris.statemachine.NodeConfig;
+import dev.verdigris.statemachine.ProtocolConfig;
 
 /// Fits what may wait between nodes to a small heap, which the usual limits would fill. What is
 /// dropped sooner for it comes by sync.
@@ -13,7 +13,7 @@ record QueueSizes(long heapBytes) {
     /// From here on the limits are as they are; below, they shrink with the heap.
     private static final long AMPLE_HEAP_BYTES = 1L << 30;
 
-    NodeConfig fit(NodeConfig node) {
+    ProtocolConfig fit(ProtocolConfig node) {
         BroadcastLimits push = node.broadcast().limits();
         IntakeConfig intake = node.intake();
         return node.with(node.broadcast().with(new BroadcastLimits(push.bytesPerSecond(),

@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import dev.verdigris.backup.BackupRefused;
 import dev.verdigris.backup.SnapshotBucket;
 import dev.verdigris.backup.SnapshotFolder;
-import dev.verdigris.backup.SnapshotPlace;
+import dev.verdigris.backup.BackupTarget;
 import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.config.BackupConfig;
 import dev.verdigris.config.FileProblem;
@@ -71,7 +71,7 @@ final class ScheduledBackups implements AutoCloseable {
 
     /// @return null if the configuration asks for none
     static @Nullable ScheduledBackups start(BackupConfig wanted, Path database) {
-        SnapshotPlace place = place(wanted);
+        BackupTarget place = place(wanted);
         if (place == null) {
             return null;
         }
@@ -81,7 +81,7 @@ final class ScheduledBackups implements AutoCloseable {
         return backups;
     }
 
-    static @Nullable SnapshotPlace place(BackupConfig wanted) {
+    static @Nullable BackupTarget place(BackupConfig wanted) {
         if (wanted.bucket() != null) {
             BackupConfig.Bucket in = wanted.bucket();
             return new SnapshotBucket(new SnapshotBucket.Bucket(in.endpoint(), in.region(),

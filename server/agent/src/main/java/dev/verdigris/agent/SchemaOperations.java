@@ -8,7 +8,7 @@ import dev.verdigris.store.Store;
 import java.io.IOException;
 
 /// What the schema is, and reading its files and the configuration again.
-record SchemaOperations(Reloading config, SchemaKeeper schema, Store store) {
+record SchemaOperations(ConfigReloader config, SchemaReconciler schema, Store store) {
     void handle(AdminCommand.Schema command, Replies replies) throws IOException {
         switch (command) {
             case AdminCommand.Reload(var allowDestructive) -> reload(
@@ -21,7 +21,7 @@ record SchemaOperations(Reloading config, SchemaKeeper schema, Store store) {
     }
 
     private void reload(Permission permission, Replies replies) throws IOException {
-        Reloading.Outcome outcome = config.read();
+        ConfigReloader.Outcome outcome = config.read();
         for (String line : outcome.lines()) {
             replies.log(line);
         }
@@ -33,7 +33,7 @@ record SchemaOperations(Reloading config, SchemaKeeper schema, Store store) {
     }
 
     private void apply(Permission permission, Replies replies) throws IOException {
-        SchemaKeeper.Applied applied = schema.apply(permission);
+        SchemaReconciler.Applied applied = schema.apply(permission);
         for (String path : applied.unreadable()) {
             replies.log("schema file left out: " + path);
         }

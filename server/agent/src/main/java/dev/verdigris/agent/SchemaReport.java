@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.crr.SchemaStock;
-import dev.verdigris.schema.Place;
+import dev.verdigris.crr.HiddenSchemaStats;
+import dev.verdigris.schema.SourceLocation;
 import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.schema.SchemaView;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ final class SchemaReport {
     private SchemaReport() {}
 
     static Map<String, @Nullable Object> of(
-            SchemaKeeper keeper, SchemaStock stock, SchemaView view) {
+            SchemaReconciler keeper, HiddenSchemaStats stock, SchemaView view) {
         var json = new LinkedHashMap<String, @Nullable Object>();
         SchemaRefused refusal = keeper.refusal();
         json.put("paths", keeper.paths().stream().map(Path::toString).toList());
@@ -34,14 +34,14 @@ final class SchemaReport {
     }
 
     /// Who says what the table is; null if that is nobody any more.
-    private static @Nullable String origin(SchemaKeeper keeper, SchemaView.Table table) {
-        Place place = keeper.places().get(table.name());
+    private static @Nullable String origin(SchemaReconciler keeper, SchemaView.Table table) {
+        SourceLocation place = keeper.places().get(table.name());
         return place != null ? place.origin() + " line " + place.line()
                 : table.isOfCluster() ? "cluster" : null;
     }
 
     /// The schema as a file of one, with where each table comes from.
-    static String sql(SchemaKeeper keeper, SchemaView view) {
+    static String sql(SchemaReconciler keeper, SchemaView view) {
         var text = new StringBuilder();
         for (SchemaView.Table table : view.tables()) {
             String origin = origin(keeper, table);
@@ -54,7 +54,7 @@ final class SchemaReport {
     }
 
     private static Map<String, @Nullable Object> refused(SchemaRefused refusal) {
-        Place place = refusal.place();
+        SourceLocation place = refusal.place();
         var json = new LinkedHashMap<String, @Nullable Object>();
         json.put("code", refusal.code().name());
         json.put("file", place == null ? null : place.origin());
@@ -64,7 +64,7 @@ final class SchemaReport {
         return json;
     }
 
-    private static Map<String, @Nullable Object> altered(SchemaStock.Altered altered) {
+    private static Map<String, @Nullable Object> altered(HiddenSchemaStats.Altered altered) {
         var json = new LinkedHashMap<String, @Nullable Object>();
         json.put("table", altered.table());
         json.put("column", altered.column());
@@ -72,7 +72,7 @@ final class SchemaReport {
         return json;
     }
 
-    private static Map<String, @Nullable Object> absent(SchemaStock.Absent absent) {
+    private static Map<String, @Nullable Object> absent(HiddenSchemaStats.Absent absent) {
         var json = new LinkedHashMap<String, @Nullable Object>();
         json.put("table", absent.table());
         json.put("key_columns", absent.keyColumns());

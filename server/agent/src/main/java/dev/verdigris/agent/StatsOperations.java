@@ -5,12 +5,12 @@ import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.intake.PeerClocks;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportStats;
-import dev.verdigris.statemachine.Node;
-import dev.verdigris.statemachine.NodeStats;
+import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.stability.Blocker;
 import dev.verdigris.stability.Stability;
 import dev.verdigris.store.ContentDigest;
-import dev.verdigris.store.DiskRoom;
+import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.ReaperStats;
 import dev.verdigris.store.Store;
@@ -24,14 +24,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Figures of all parts of the node.
-record StatsOperations(NodeQuestions node, Inbox inbox, Store store, QuicTransport transport,
-        Producer producer, Backups backups) {
+record StatsOperations(LoopCaller node, Inbox inbox, Store store, QuicTransport transport,
+        LocalChangePublisher producer, Backups backups) {
     Map<String, Object> all() throws InterruptedException {
-        NodeStats node = this.node.ask(Node::stats);
+        ProtocolStats node = this.node.ask(NodeStateMachine::stats);
         var json = new LinkedHashMap<String, Object>();
         json.put("peers", node.peers());
         json.put("membership", membership(node.swim()));
-        json.put("clocks", clocks(this.node.ask(Node::clocks)));
+        json.put("clocks", clocks(this.node.ask(NodeStateMachine::clocks)));
         json.put("lag", SyncOperations.lag(this.node.lag(), node.peers()));
         json.put("broadcast", broadcast(node.broadcast(), producer.skipped()));
         json.put("intake", intake(node.intake(), inbox.dropped()));
@@ -64,7 +64,7 @@ record StatsOperations(NodeQuestions node, Inbox inbox, Store store, QuicTranspo
     }
 
     /// Whether the database is well, and if not, since when and why; and what room it has.
-    static Map<String, Object> health(Health health, DiskRoom room) {
+    static Map<String, Object> health(Health health, DiskSpace room) {
         var json = new LinkedHashMap<String, Object>();
         switch (health) {
             case Health.Well() -> json.put("health", "well");

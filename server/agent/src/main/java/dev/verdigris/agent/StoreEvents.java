@@ -5,7 +5,7 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.StoreListener;
 
 /// Hands on what the store tells.
-record StoreEvents(Producer producer, Inbox inbox, ActorEnd end) implements StoreListener {
+record StoreEvents(LocalChangePublisher producer, Inbox inbox, ActorResetHandler end) implements StoreListener {
     @Override
     public void livesBegin(long from) {
         try {

@@ -2,10 +2,10 @@ package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.RangeSet;
-import dev.verdigris.statemachine.Node;
+import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.store.Store;
 import dev.verdigris.sync.LagView;
@@ -19,17 +19,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What the node holds of every actor, and what it misses.
-record SyncOperations(NodeQuestions node, Store store) {
+record SyncOperations(LoopCaller node, Store store) {
     void handle(AdminCommand.Sync command, Replies replies)
             throws IOException, InterruptedException {
         switch (command) {
             case AdminCommand.SyncState _ -> {
                 replies.log("generating the sync state");
-                replies.json(syncState(store.actor(), node.ask(Node::syncState)));
+                replies.json(syncState(store.actor(), node.ask(NodeStateMachine::syncState)));
             }
             case AdminCommand.Lag _ -> {
                 LagView lag = node.lag();
-                replies.json(lag(lag, node.ask(Node::stats).peers()));
+                replies.json(lag(lag, node.ask(NodeStateMachine::stats).peers()));
                 for (LagView.OfActor actor : lag.actors()) {
                     replies.json(lagOf(actor));
                 }
@@ -63,9 +63,9 @@ record SyncOperations(NodeQuestions node, Store store) {
         var heads = new LinkedHashMap<String, Object>();
         var need = new LinkedHashMap<String, Object>();
         var partialNeed = new LinkedHashMap<String, Object>();
-        for (Map.Entry<ActorId, ActorBook> entry : state.books().entrySet()) {
+        for (Map.Entry<ActorId, ActorVersions> entry : state.books().entrySet()) {
             String actor = entry.getKey().toUuidString();
-            ActorBook book = entry.getValue();
+            ActorVersions book = entry.getValue();
             heads.put(actor, book.head().value());
             if (!book.gaps().isEmpty()) {
                 need.put(actor, ranges(book.gaps()));

@@ -53,13 +53,13 @@ final class SyncSessions implements AutoCloseable {
     private final QuicTransport transport;
     private final Store store;
     private final Inbox inbox;
-    private final SnapshotGiver giver;
-    private final SnapshotTaker taker;
+    private final SnapshotSender giver;
+    private final SnapshotReceiver taker;
     private final Map<SyncId, Session> sessions = new ConcurrentHashMap<>();
     private final AtomicLong accepted = new AtomicLong();
 
-    SyncSessions(QuicTransport transport, Store store, Inbox inbox, SnapshotGiver giver,
-            SnapshotTaker taker) {
+    SyncSessions(QuicTransport transport, Store store, Inbox inbox, SnapshotSender giver,
+            SnapshotReceiver taker) {
         this.transport = transport;
         this.store = store;
         this.inbox = inbox;
@@ -157,7 +157,7 @@ final class SyncSessions implements AutoCloseable {
 
     private static @Nullable SyncMessage decode(byte[] frame) throws MalformedFrame {
         try {
-            return switch (SyncCodec.decode(Packer.unpack(frame, WireFormat.SYNC_BYTES_MAX))) {
+            return switch (SyncCodec.decode(FrameCompressor.unpack(frame, WireFormat.SYNC_BYTES_MAX))) {
                 case Decoded.Known<SyncMessage>(var message, _) -> message;
                 case Decoded.Unknown<SyncMessage> _ -> null;
             };
@@ -263,7 +263,7 @@ final class SyncSessions implements AutoCloseable {
         private @Nullable SyncMessage readSnapshot(BiStream open, @Nullable SyncMessage first)
                 throws MalformedFrame, IOException, InterruptedException {
             SyncMessage message = first;
-            try (SnapshotTaker.Arrival arrival = taker.new Arrival(snapshotBytes)) {
+            try (SnapshotReceiver.Arrival arrival = taker.new Arrival(snapshotBytes)) {
                 while (message instanceof SyncMessage.SnapshotPart(var bytes)) {
                     arrival.add(bytes);
                     byte[] frame = open.read(SNAPSHOT_TIMEOUT);
@@ -327,7 +327,7 @@ final class SyncSessions implements AutoCloseable {
 
         private void serve(BiStream open, List<Need> needs)
                 throws IOException, InterruptedException {
-            try (Packer packer = open.takesPacked() ? new Packer() : null) {
+            try (FrameCompressor packer = open.takesPacked() ? new FrameCompressor() : null) {
                 store.read(needs, new Delivery(open, packer, chunkSize));
             }
             open.write(SyncCodec.encode(new SyncMessage.RequestDone()), WRITE_TIMEOUT);
@@ -375,12 +375,12 @@ final class SyncSessions implements AutoCloseable {
     /// Writes what is read for a peer to its stream, no faster than clients can bear.
     private final class Delivery implements ChunkSink {
         private final BiStream to;
-        private final @Nullable Packer packer;
+        private final @Nullable FrameCompressor packer;
         private final ChunkSize chunkSize;
-        private final Pace pace = new Pace(Runtime.getRuntime().availableProcessors());
+        private final SyncThrottle pace = new SyncThrottle(Runtime.getRuntime().availableProcessors());
         private long workingSince = System.nanoTime();
 
-        Delivery(BiStream to, @Nullable Packer packer, ChunkSize chunkSize) {
+        Delivery(BiStream to, @Nullable FrameCompressor packer, ChunkSize chunkSize) {
             this.to = to;
             this.packer = packer;
             this.chunkSize = chunkSize;

@@ -4,7 +4,7 @@ import dev.verdigris.client.VerdigrisClient;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.TemplatesConfig;
 import dev.verdigris.http.HttpServer;
-import dev.verdigris.metrics.Figures;
+import dev.verdigris.metrics.MetricsSnapshot;
 import dev.verdigris.templates.Delays;
 import dev.verdigris.templates.LiveTemplate;
 import dev.verdigris.templates.LiveTemplates;
@@ -54,7 +54,7 @@ final class TemplateFiles implements TemplateListener, AutoCloseable {
     }
 
     /// Those of `config`, which run already.
-    static TemplateFiles of(Config config, HttpServer http, OwnAccess access) {
+    static TemplateFiles of(Config config, HttpServer http, InternalApiToken access) {
         var files = new TemplateFiles(
                 client(http.localAddresses().getFirst(), access), InstantSource.system());
         files.use(config.get(TemplatesConfig.class));
@@ -62,7 +62,7 @@ final class TemplateFiles implements TemplateListener, AutoCloseable {
     }
 
     /// Of the API that listens there.
-    private static VerdigrisClient client(InetSocketAddress bound, OwnAccess access) {
+    private static VerdigrisClient client(InetSocketAddress bound, InternalApiToken access) {
         InetAddress address = bound.getAddress().isAnyLocalAddress()
                 ? InetAddress.getLoopbackAddress() : bound.getAddress();
         return new VerdigrisClient(URI.create("http://"
@@ -148,9 +148,9 @@ final class TemplateFiles implements TemplateListener, AutoCloseable {
         return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    Figures.Templates figures() {
+    MetricsSnapshot.Templates figures() {
         List<State> now = List.copyOf(states.values());
-        return new Figures.Templates(now.size(),
+        return new MetricsSnapshot.Templates(now.size(),
                 now.stream().filter(state -> state.problem() != null).count(), written.get());
     }
 

@@ -10,7 +10,7 @@ import dev.verdigris.net.TransportLimits;
 import dev.verdigris.net.TransportStart;
 import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
-import dev.verdigris.statemachine.NodeConfig;
+import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.wire.WireFormat;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,7 +27,7 @@ final class Transports {
     }
 
     static boolean takesPacked(Config.Gossip config) {
-        return config.compression() && Packer.isAvailable();
+        return config.compression() && FrameCompressor.isAvailable();
     }
 
     static TransportConfig config(Config.Gossip config) {
@@ -42,7 +42,7 @@ final class Transports {
     }
 
     /// With SWIM packets that fit the datagrams of this transport on every path.
-    static NodeConfig fitting(NodeConfig node, Config.Gossip config) {
+    static ProtocolConfig fitting(ProtocolConfig node, Config.Gossip config) {
         int bytes = Math.min(WireFormat.DATAGRAM_BYTES_SAFE, config(config).datagramBytesMax());
         return node.with(node.swim().withPacketBytesMax(bytes))
                 .with(node.broadcast().with(switch (config.broadcast()) {

@@ -32,7 +32,7 @@ final class AccessSection implements Section<AccessConfig> {
             try {
                 return parser.apply(String.valueOf(setting.value()));
             } catch (IllegalArgumentException _) {
-                throw new Unfit(setting, "what " + command + " prints: secrets do not stand here"
+                throw new InvalidValueException(setting, "what " + command + " prints: secrets do not stand here"
                         + " themselves, only their hashes");
             }
         };

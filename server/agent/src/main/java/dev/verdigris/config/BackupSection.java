@@ -30,7 +30,7 @@ final class BackupSection implements Section<BackupConfig> {
     private static final Key<String> SECRET =
             Key.of("backup.s3.secret_access_key", Types.TEXT).secret().live();
 
-    private static URI url(Setting setting) throws Unfit {
+    private static URI url(Setting setting) throws InvalidValueException {
         try {
             URI url = new URI(String.valueOf(setting.value()));
             boolean isWeb = "https".equals(url.getScheme()) || "http".equals(url.getScheme());
@@ -40,7 +40,7 @@ final class BackupSection implements Section<BackupConfig> {
         } catch (URISyntaxException _) {
             // Said below.
         }
-        throw new Unfit(setting, "a URL, such as \"https://s3.example.com\"");
+        throw new InvalidValueException(setting, "a URL, such as \"https://s3.example.com\"");
     }
 
     @Override

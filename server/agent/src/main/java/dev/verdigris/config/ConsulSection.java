@@ -39,7 +39,7 @@ final class ConsulSection implements Section<ConsulConfig> {
         return Key.of(path, Types.listOf(Types.TEXT)).orElse(List.of()).live();
     }
 
-    private static String address(Setting setting) throws Unfit {
+    private static String address(Setting setting) throws InvalidValueException {
         String text = Types.TEXT.read(setting);
         if (text.startsWith(ConsulConfig.UNIX + "/")) {
             return text;
@@ -53,7 +53,7 @@ final class ConsulSection implements Section<ConsulConfig> {
         } catch (URISyntaxException _) {
             // Said below.
         }
-        throw new Unfit(setting, "a host and a port, as in \"" + ConsulConfig.ADDRESS
+        throw new InvalidValueException(setting, "a host and a port, as in \"" + ConsulConfig.ADDRESS
                 + "\", or a socket, as in \"unix:///run/consul.sock\"");
     }
 

@@ -44,7 +44,7 @@ final class ReaperSection implements Section<Reaper> {
         return List.of(RETENTION, TABLE_RETENTION, MATCH_FILTER, CHECK_INTERVAL, ROW_LIMIT);
     }
 
-    private static Duration retention(Setting setting) throws Unfit {
+    private static Duration retention(Setting setting) throws InvalidValueException {
         Matcher text = RETENTION_TEXT.matcher(setting.value().toString().strip());
         if (text.matches()) {
             BigInteger seconds = new BigInteger(text.group(1))
@@ -55,7 +55,7 @@ final class ReaperSection implements Section<Reaper> {
                 return Duration.ofSeconds(seconds.longValueExact());
             }
         }
-        throw new Unfit(setting, "a number and a unit of s, m, h, d, w or y, as \"30d\", up to"
+        throw new InvalidValueException(setting, "a number and a unit of s, m, h, d, w or y, as \"30d\", up to"
                 + " 100 years");
     }
 

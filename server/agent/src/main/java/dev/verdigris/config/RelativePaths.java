@@ -57,7 +57,7 @@ final class RelativePaths {
     private static boolean isToFile(Setting said) {
         try {
             return PathsSection.RELATIVE_TO.type().read(said) == RelativeTo.FILE;
-        } catch (Unfit _) {
+        } catch (InvalidValueException _) {
             return false; // It is refused later.
         }
     }
@@ -86,7 +86,7 @@ final class RelativePaths {
     private static boolean isRelative(Setting setting) {
         try {
             return !Types.PATH.read(setting).isAbsolute();
-        } catch (Unfit _) {
+        } catch (InvalidValueException _) {
             return false;
         }
     }

@@ -51,7 +51,7 @@ final class SecretFiles {
                     new Setting(line, named.name(), origin, named.line())).toList();
             settings.put(secret, isList ? new Setting(lines, named.name(), origin, named.line())
                     : lines.getFirst());
-        } catch (Unfit _) {
+        } catch (InvalidValueException _) {
             // Said of every value that is no path.
         } catch (TextFileException problem) {
             settings.refuse(named, named.name() + " (" + named.origin() + ") names a file that"

@@ -34,7 +34,7 @@ final class TelemetrySection implements Section<Telemetry> {
         return List.of(BIND_ADDR, OPEN_TELEMETRY, ENDPOINT);
     }
 
-    private static URI url(Setting setting) throws Unfit {
+    private static URI url(Setting setting) throws InvalidValueException {
         try {
             URI url = URI.create(Types.TEXT.read(setting));
             if (url.getHost() != null && ("http".equals(url.getScheme())
@@ -44,7 +44,7 @@ final class TelemetrySection implements Section<Telemetry> {
         } catch (IllegalArgumentException _) {
             // It is refused below.
         }
-        throw new Unfit(setting, "a URL such as \"http://localhost:" + HTTP_PORT + "\"");
+        throw new InvalidValueException(setting, "a URL such as \"http://localhost:" + HTTP_PORT + "\"");
     }
 
     /// Who writes the table wants metrics.

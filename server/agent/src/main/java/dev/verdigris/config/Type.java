@@ -2,8 +2,8 @@ package dev.verdigris.config;
 
 /// How the value of a key is read; [Types] has those there are.
 interface Type<T> {
-    /// @throws Unfit if `setting` is no such value
-    T read(Setting setting) throws Unfit;
+    /// @throws InvalidValueException if `setting` is no such value
+    T read(Setting setting) throws InvalidValueException;
 
     /// Whether it is a path, or a list of them.
     default boolean isOfPaths() {

@@ -23,7 +23,7 @@ final class Types {
     /// `~/` is the home folder, as shells have it, unless there is a folder of that name.
     static final Type<Path> PATH = new Type<>() {
         @Override
-        public Path read(Setting setting) throws Unfit {
+        public Path read(Setting setting) throws InvalidValueException {
             return path(setting);
         }
 
@@ -43,7 +43,7 @@ final class Types {
         return setting -> {
             long number = whole(setting);
             if (number < least || number > most) {
-                throw new Unfit(setting, "a number from " + least + " to " + most);
+                throw new InvalidValueException(setting, "a number from " + least + " to " + most);
             }
             return number;
         };
@@ -64,7 +64,7 @@ final class Types {
                     return choice;
                 }
             }
-            throw new Unfit(setting, "one of "
+            throw new InvalidValueException(setting, "one of "
                     + all.stream().map(Types::written).collect(Collectors.joining(", ")));
         };
     }
@@ -85,13 +85,13 @@ final class Types {
 
     private record ListType<T>(Type<T> element, int least) implements Type<List<T>> {
         @Override
-        public List<T> read(Setting setting) throws Unfit {
+        public List<T> read(Setting setting) throws InvalidValueException {
             var list = new ArrayList<T>();
             for (Setting written : setting.elements()) {
                 list.add(element.read(written));
             }
             if (list.size() < least) {
-                throw new Unfit(setting, "a list of at least " + least);
+                throw new InvalidValueException(setting, "a list of at least " + least);
             }
             return List.copyOf(list);
         }
@@ -107,32 +107,32 @@ final class Types {
         }
     }
 
-    private static String text(Setting setting) throws Unfit {
+    private static String text(Setting setting) throws InvalidValueException {
         String text = switch (setting.value()) {
             case String given -> given;
             case Long _, Double _, Boolean _ -> setting.value().toString();
-            default -> throw new Unfit(setting, "text in quotes");
+            default -> throw new InvalidValueException(setting, "text in quotes");
         };
         if (text.isBlank()) {
-            throw new Unfit(setting, "text that is not empty; to leave it out, remove the line");
+            throw new InvalidValueException(setting, "text that is not empty; to leave it out, remove the line");
         }
         return text;
     }
 
-    private static Path path(Setting setting) throws Unfit {
+    private static Path path(Setting setting) throws InvalidValueException {
         if (!(setting.value() instanceof String text) || text.isBlank()) {
-            throw new Unfit(setting, "a path in quotes, such as \"/var/lib/verdigris/state.db\"");
+            throw new InvalidValueException(setting, "a path in quotes, such as \"/var/lib/verdigris/state.db\"");
         }
         try {
             boolean isAtHome = text.startsWith("~/") && !Files.exists(Path.of("~"));
             return isAtHome ? Path.of(System.getProperty("user.home"), text.substring(2))
                     : Path.of(text);
         } catch (InvalidPathException _) {
-            throw new Unfit(setting, "a path");
+            throw new InvalidValueException(setting, "a path");
         }
     }
 
-    private static boolean flag(Setting setting) throws Unfit {
+    private static boolean flag(Setting setting) throws InvalidValueException {
         return switch (setting.value()) {
             case Boolean flag -> flag;
             case Long number -> number != 0;
@@ -140,13 +140,13 @@ final class Types {
             case String text -> switch (text.strip().toLowerCase(Locale.ROOT)) {
                 case "1", "true", "on", "yes" -> true;
                 case "0", "false", "off", "no" -> false;
-                default -> throw new Unfit(setting, "true or false");
+                default -> throw new InvalidValueException(setting, "true or false");
             };
-            default -> throw new Unfit(setting, "true or false");
+            default -> throw new InvalidValueException(setting, "true or false");
         };
     }
 
-    private static long whole(Setting setting) throws Unfit {
+    private static long whole(Setting setting) throws InvalidValueException {
         return switch (setting.value()) {
             case Long value -> value;
             case Boolean value -> value ? 1L : 0L;
@@ -154,14 +154,14 @@ final class Types {
                 try {
                     yield new BigDecimal(setting.value().toString().strip()).longValueExact();
                 } catch (ArithmeticException | NumberFormatException _) {
-                    throw new Unfit(setting, "a whole number");
+                    throw new InvalidValueException(setting, "a whole number");
                 }
             }
-            default -> throw new Unfit(setting, "a whole number");
+            default -> throw new InvalidValueException(setting, "a whole number");
         };
     }
 
-    private static InetSocketAddress address(Setting setting) throws Unfit {
+    private static InetSocketAddress address(Setting setting) throws InvalidValueException {
         String text = setting.value().toString().strip();
         int colon = text.lastIndexOf(':');
         String host = text.substring(0, Math.max(colon, 0));
@@ -174,10 +174,10 @@ final class Types {
             }
             return new InetSocketAddress(HostName.address(host), port);
         } catch (HostName.Unclear unclear) {
-            throw new Unfit(setting, "a place with one address: " + host + " "
+            throw new InvalidValueException(setting, "a place with one address: " + host + " "
                     + unclear.getMessage());
         } catch (IllegalArgumentException _) {
-            throw new Unfit(setting, "an IP address, or the name of an interface or host, and a"
+            throw new InvalidValueException(setting, "an IP address, or the name of an interface or host, and a"
                     + " port, as in \"127.0.0.1:8787\", \"[::1]:8787\" or \"eth0:8787\"");
         }
     }

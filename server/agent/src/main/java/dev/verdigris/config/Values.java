@@ -19,7 +19,7 @@ final class Values {
         this.settings = settings;
         problems.addAll(settings.problems());
         for (Setting unknown : settings.unknown()) {
-            warn(unknown.name() + " (" + unknown.origin() + ") " + Unused.why(unknown.name())
+            warn(unknown.name() + " (" + unknown.origin() + ") " + IgnoredCorrosionKeys.why(unknown.name())
                     .map(why -> "has no effect: " + why)
                     .orElseGet(() -> "is no key of this version and has no effect"
                             + Keys.meantBy(unknown.name())
@@ -49,7 +49,7 @@ final class Values {
         }
         try {
             place.key().type().read(setting);
-        } catch (Unfit unfit) {
+        } catch (InvalidValueException unfit) {
             Setting wrong = unfit.setting();
             refuse(wrong, place.path() + " (" + wrong.origin() + ") must be " + unfit.getMessage()
                     + (place.key().is(Key.Trait.SECRET) ? "" : ", not " + wrong.shown()));
@@ -92,7 +92,7 @@ final class Values {
         try {
             return Optional.ofNullable(setting == null ? key.fallback()
                     : key.type().read(setting));
-        } catch (Unfit _) {
+        } catch (InvalidValueException _) {
             return Optional.ofNullable(key.fallback()); // It was refused already.
         }
     }

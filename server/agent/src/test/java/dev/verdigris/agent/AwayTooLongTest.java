@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.Replica;
@@ -55,7 +55,7 @@ class AwayTooLongTest {
             replica.reap(_ -> new Reaper.Rule(Long.MAX_VALUE, null));
         }
         long now = System.currentTimeMillis() / 1_000;
-        replica.keep(new Standing(now, now - 1, 0, replica.firstLife(), false, Duration.ofDays(9),
+        replica.keep(new TombstoneGcState(now, now - 1, 0, replica.firstLife(), false, Duration.ofDays(9),
                 Collections.emptySortedMap()));
     }
 

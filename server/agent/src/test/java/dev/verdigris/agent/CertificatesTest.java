@@ -6,7 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
@@ -37,7 +37,7 @@ class CertificatesTest {
     };
     private final List<TlsIdentity> used = new ArrayList<>();
     private final Instant now = Instant.now();
-    private final Authority authority = Authority.create(now);
+    private final CertificateAuthority authority = CertificateAuthority.create(now);
     @TempDir
     private Path folder;
 

@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.config.Config;
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.Credentials;
@@ -56,7 +56,7 @@ class CompanyTlsTest {
     @Test
     void aClientWhoseCertificateWasRevokedIsNotLetIn() throws Exception {
         Instant now = Instant.now();
-        Authority authority = Authority.create(now);
+        CertificateAuthority authority = CertificateAuthority.create(now);
         authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
         Credentials node = authority.issueServer(
                 List.of(InetAddress.getLoopbackAddress()), List.of(), now);
@@ -74,7 +74,7 @@ class CompanyTlsTest {
         }
     }
 
-    private Credentials client(Authority authority, String name) throws Exception {
+    private Credentials client(CertificateAuthority authority, String name) throws Exception {
         Credentials client = authority.issueClient(name, Instant.now());
         CertificateFiles.writeCertificates(
                 file(name + ".pem"), client.chain(), Existing.REFUSE);

@@ -9,8 +9,8 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.verdigris.client.Statement;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
-import dev.verdigris.model.ActorBook;
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.KeyFiles;
 import java.io.IOException;
@@ -104,7 +104,7 @@ class ConsulTest {
     }
 
     private void certificates() throws Exception {
-        Authority authority = Authority.create(Instant.now());
+        CertificateAuthority authority = CertificateAuthority.create(Instant.now());
         authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
         authority.issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())
                 .save(file("server.pem"), file("server.key"), Existing.REFUSE);
@@ -143,6 +143,6 @@ class ConsulTest {
 
     /// The last version that the node has written.
     private static long head(Agent agent) {
-        return agent.store().books().getOrDefault(agent.actor(), ActorBook.EMPTY).head().value();
+        return agent.store().books().getOrDefault(agent.actor(), ActorVersions.EMPTY).head().value();
     }
 }

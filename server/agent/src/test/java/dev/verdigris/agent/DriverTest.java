@@ -21,7 +21,7 @@ import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.TransportLimits;
 import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
@@ -51,10 +51,10 @@ class DriverTest {
     @TempDir
     Path folder;
     private final Inbox inbox = new Inbox();
-    private final Parts parts = new Parts();
+    private final ShutdownStack parts = new ShutdownStack();
     private Store store;
     private final RecentLag lag = new RecentLag(System::nanoTime);
-    private Producer producer;
+    private LocalChangePublisher producer;
     private Driver driver;
 
     @BeforeEach
@@ -64,7 +64,7 @@ class DriverTest {
                 "store", Stores.open(
                         config, new Config.Perf(64), ReaperConfig.OFF,
                         new HybridClock(() -> 1), commit -> producer.committed(commit)));
-        producer = new Producer(new AtomicReference<>(store), inbox);
+        producer = new LocalChangePublisher(new AtomicReference<>(store), inbox);
         var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         QuicTransport transport = parts.add("transport", QuicTransport.start(
                 new TransportConfig(anyPort, anyPort, 0, TransportTimes.DEFAULT,
@@ -72,7 +72,7 @@ class DriverTest {
                 TlsIdentity.throwAway(), new PeerLink(inbox)));
         driver = new Driver(transport, Snapshots.none(transport, store, inbox), store, producer,
                 new Bootstrap(List.of(), anyPort), inbox, lag,
-                new FormerDatabases(folder.resolve("db.sqlite")), MergeListener.NONE,
+                new RetiredDatabases(folder.resolve("db.sqlite")), MergeListener.NONE,
                 _ -> { });
     }
 
@@ -101,7 +101,7 @@ class DriverTest {
     private static Message.Push push(List<Change> changes) {
         var whole = new Changeset.Full(WRITER, new DbVersion(1), changes,
                 SeqRange.upTo(Seq.ZERO), Seq.ZERO, Timestamp.ZERO);
-        var rumor = new Message.Rumor(whole, new Duty.Hops(3));
+        var rumor = new Message.Rumor(whole, new RelayInstruction.Hops(3));
         return new Message.Push(WRITER, ClusterId.DEFAULT, List.of(rumor));
     }
 

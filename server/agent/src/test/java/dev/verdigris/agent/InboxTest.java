@@ -3,7 +3,7 @@ package dev.verdigris.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -161,47 +161,47 @@ class InboxTest {
 
     @Test
     void commitsThatWaitAreOneInput() throws InterruptedException {
-        inbox.committed(ActorBook.EMPTY, version(1));
-        inbox.committed(ActorBook.EMPTY, null);
-        inbox.committed(ActorBook.EMPTY, version(3));
+        inbox.committed(ActorVersions.EMPTY, version(1));
+        inbox.committed(ActorVersions.EMPTY, null);
+        inbox.committed(ActorVersions.EMPTY, version(3));
         inbox.put(item(new Input.Rejoin()));
-        inbox.committed(ActorBook.EMPTY, version(4));
+        inbox.committed(ActorVersions.EMPTY, version(4));
         assertThat(take()).isEqualTo(item(
-                new Input.Committed(ActorBook.EMPTY, List.of(version(1), version(3)))));
+                new Input.Committed(ActorVersions.EMPTY, List.of(version(1), version(3)))));
         assertThat(take()).isEqualTo(item(new Input.Rejoin()));
         assertThat(take()).isEqualTo(item(
-                new Input.Committed(ActorBook.EMPTY, List.of(version(4)))));
+                new Input.Committed(ActorVersions.EMPTY, List.of(version(4)))));
     }
 
     @Test
     void whoLooksForCommitsByItselfIsWokenOnlyByMany() throws InterruptedException {
         assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
         for (int i = 1; i < Inbox.COMMITS_TOGETHER_MAX; i++) {
-            inbox.committed(ActorBook.EMPTY, version(i));
+            inbox.committed(ActorVersions.EMPTY, version(i));
         }
         assertThat(woken).hasValue(0);
-        inbox.committed(ActorBook.EMPTY, version(Inbox.COMMITS_TOGETHER_MAX));
+        inbox.committed(ActorVersions.EMPTY, version(Inbox.COMMITS_TOGETHER_MAX));
         assertThat(woken).hasValue(1);
     }
 
     @Test
     void whoLooksForCommitsByItselfIsWokenByAllElse() throws InterruptedException {
         assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
-        inbox.committed(ActorBook.EMPTY, version(1));
+        inbox.committed(ActorVersions.EMPTY, version(1));
         inbox.offer(message(1));
         assertThat(woken).hasValue(1);
     }
 
     @Test
     void commitsThatGatherAreLeftUntilTheirTimeOrTheEnd() throws InterruptedException {
-        inbox.committed(ActorBook.EMPTY, version(1));
+        inbox.committed(ActorVersions.EMPTY, version(1));
         assertThat(inbox.take(woken::incrementAndGet, true, false)).isNull();
 
         inbox.close();
 
         assertThat(inbox.isOver()).isFalse();
         assertThat(inbox.take(woken::incrementAndGet, true, false))
-                .isEqualTo(item(new Input.Committed(ActorBook.EMPTY, List.of(version(1)))));
+                .isEqualTo(item(new Input.Committed(ActorVersions.EMPTY, List.of(version(1)))));
     }
 
     @Test
@@ -232,6 +232,6 @@ class InboxTest {
 
     private static Input.Applied applied(RangeSet gaps) {
         return new Input.Applied(new TreeMap<>(Map.of(
-                new ActorId(0, 2), new ActorBook(new DbVersion(2), gaps, new TreeMap<>()))));
+                new ActorId(0, 2), new ActorVersions(new DbVersion(2), gaps, new TreeMap<>()))));
     }
 }

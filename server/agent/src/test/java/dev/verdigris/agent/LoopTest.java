@@ -2,7 +2,7 @@ package dev.verdigris.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.ClusterId;
@@ -11,9 +11,9 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.statemachine.Node;
-import dev.verdigris.statemachine.NodeConfig;
-import dev.verdigris.protocol.Duty;
+import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.statemachine.ProtocolConfig;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
@@ -49,11 +49,11 @@ class LoopTest {
         thread.shutdownNow();
     }
 
-    private static Node node() {
+    private static NodeStateMachine node() {
         var clock = new HybridClock(() -> 1);
         var self = new Identity(
                 new ActorId(0, 1), new NodeAddress(0, 1, 1), clock.now(), ClusterId.DEFAULT);
-        return new Node(NodeConfig.DEFAULT, self, new TreeMap<>(), List.of(), clock,
+        return new NodeStateMachine(ProtocolConfig.DEFAULT, self, new TreeMap<>(), List.of(), clock,
                 new SplittableRandom(1));
     }
 
@@ -85,13 +85,13 @@ class LoopTest {
 
     @Test
     void commitsThatComeFastGatherWhileTheThreadComesLate() throws Exception {
-        assertThat(alarmsAfterCommits(Gathering.LATE)).contains(Gathering.SHORT);
+        assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE)).contains(CommitBatchPolicy.SHORT);
     }
 
     @Test
     void commitsThatComeFastGoAtOnceWhileTheThreadComesInTime() throws Exception {
-        assertThat(alarmsAfterCommits(Gathering.LATE.minusNanos(1)))
-                .doesNotContain(Gathering.SHORT);
+        assertThat(alarmsAfterCommits(CommitBatchPolicy.LATE.minusNanos(1)))
+                .doesNotContain(CommitBatchPolicy.SHORT);
     }
 
     /// @param lateness how long the thread takes to come each time it is woken
@@ -102,7 +102,7 @@ class LoopTest {
                     failure::complete).start();
             for (int commits = 0; commits <= 20; commits++) {
                 byHand.run(() -> nanos.addAndGet(lateness.toNanos()));
-                inbox.committed(ActorBook.EMPTY, null);
+                inbox.committed(ActorVersions.EMPTY, null);
             }
             return byHand.alarms;
         }
@@ -140,7 +140,7 @@ class LoopTest {
                 var changes = new Changeset.Full(writer, new DbVersion(version), List.of(),
                         SeqRange.upTo(Seq.ZERO), Seq.ZERO, new Timestamp(version));
                 inbox.offer(new Input.Received(new Message.Push(writer, ClusterId.DEFAULT,
-                        List.of(new Message.Rumor(changes, Duty.NONE)))));
+                        List.of(new Message.Rumor(changes, RelayInstruction.NONE)))));
             }
             byHand.run(() -> { });
             assertThat(done).filteredOn(Effect.Apply.class::isInstance).hasSize(1);
@@ -189,7 +189,7 @@ class LoopTest {
 
     private static Object ask(Loop loop) {
         try {
-            Object answer = loop.ask(Node::self);
+            Object answer = loop.ask(NodeStateMachine::self);
             return answer == null ? "nothing" : answer;
         } catch (InterruptedException interrupted) {
             throw new AssertionError(interrupted);

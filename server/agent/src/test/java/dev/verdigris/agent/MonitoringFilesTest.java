@@ -16,7 +16,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// The dashboard and the alerts ask for metrics that there are. `ObserversTest` holds the page that
+/// The dashboard and the alerts ask for metrics that there are. `TelemetryServiceTest` holds the page that
 /// names them against a node.
 class MonitoringFilesTest {
     private static final Path DOCS = Path.of("../..", "docs");

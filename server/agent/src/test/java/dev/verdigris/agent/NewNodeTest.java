@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NewNodeTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);";
-    /// More than [SnapshotGiver#BYTES_MIN].
+    /// More than [SnapshotSender#BYTES_MIN].
     private static final String MUCH =
             "INSERT INTO t SELECT value, hex(randomblob(500)) FROM generate_series(1, 33000)";
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.broadcast.BroadcastLimits;
 import dev.verdigris.net.TransportLimits;
-import dev.verdigris.statemachine.NodeConfig;
+import dev.verdigris.statemachine.ProtocolConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,7 +14,7 @@ class QueueSizesTest {
     @ValueSource(longs = {128, 256, 512, 1_024})
     void theQueuesOfANodeWithTwoPeersTakeLessThanAQuarterOfItsHeap(long heapMib) {
         var sizes = new QueueSizes(heapMib << 20);
-        NodeConfig node = sizes.fit(NodeConfig.DEFAULT);
+        ProtocolConfig node = sizes.fit(ProtocolConfig.DEFAULT);
         BroadcastLimits push = node.broadcast().limits();
         long perPeer =
                 push.peerWaitingBytesMax() + sizes.fit(TransportLimits.DEFAULT).queuedUniBytes();
@@ -27,7 +27,7 @@ class QueueSizesTest {
     void aLargeHeapChangesNothing() {
         var sizes = new QueueSizes(Long.MAX_VALUE);
 
-        assertThat(sizes.fit(NodeConfig.DEFAULT)).isEqualTo(NodeConfig.DEFAULT);
+        assertThat(sizes.fit(ProtocolConfig.DEFAULT)).isEqualTo(ProtocolConfig.DEFAULT);
         assertThat(sizes.fit(TransportLimits.DEFAULT)).isEqualTo(TransportLimits.DEFAULT);
     }
 }

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportConfig;
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsIdentity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,7 +34,7 @@ class RefusedPeersTest {
         }
     };
     private final Instant now = Instant.now();
-    private final Authority authority = Authority.create(now);
+    private final CertificateAuthority authority = CertificateAuthority.create(now);
 
     @BeforeEach
     void listen() {
@@ -47,7 +47,7 @@ class RefusedPeersTest {
         logger.detachAppender(appender);
     }
 
-    private TlsIdentity identity(Authority issuer, String address) throws Exception {
+    private TlsIdentity identity(CertificateAuthority issuer, String address) throws Exception {
         return new TlsIdentity(
                 issuer.issueServer(List.of(InetAddress.getByName(address)), List.of(), now),
                 List.of(issuer.credentials().certificate()), issuer.issueClient(now));
@@ -78,7 +78,7 @@ class RefusedPeersTest {
 
     @Test
     void aClientOfAnotherAuthorityIsNamedByBothSides() throws Exception {
-        var stranger = identity(Authority.create(now), "127.0.0.1");
+        var stranger = identity(CertificateAuthority.create(now), "127.0.0.1");
         var own = identity(authority, "127.0.0.1");
         dialled(new TlsIdentity(stranger.server(), own.authorities(), stranger.client()), own,
                 "of a peer that dialled us", "does not accept our certificate");

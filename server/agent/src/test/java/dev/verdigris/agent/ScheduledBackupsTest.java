@@ -12,7 +12,7 @@ import dev.verdigris.config.BackupConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles.Existing;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.store.DatabaseCheck;
@@ -141,7 +141,7 @@ class ScheduledBackupsTest {
 
     /// Lists one backup to whoever trusts the authority, which it writes into a file.
     private HttpsServer store(Path authorityFile) throws Exception {
-        Authority authority = Authority.create(Instant.now());
+        CertificateAuthority authority = CertificateAuthority.create(Instant.now());
         authority.credentials().save(authorityFile, folder.resolve("ca.key"), Existing.REFUSE);
         var own = new KeyFiles(folder.resolve("store.pem"), folder.resolve("store.key"));
         authority.issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())

@@ -14,8 +14,8 @@ final class Snapshots {
     static SyncSessions none(QuicTransport transport, Store store, Inbox inbox) {
         var config = new Config.Db(Path.of("none"), List.of(), false, -2_000);
         return new SyncSessions(transport, store, inbox,
-                new SnapshotGiver(config.path(), store),
-                new SnapshotTaker(config, new SchemaKeeper(store, config), new HybridClock(() -> 1),
+                new SnapshotSender(config.path(), store),
+                new SnapshotReceiver(config, new SchemaReconciler(store, config), new HybridClock(() -> 1),
                         false, () -> { }));
     }
 }

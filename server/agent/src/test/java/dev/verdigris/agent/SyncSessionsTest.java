@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.config.Config;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -60,7 +60,7 @@ class SyncSessionsTest {
     @TempDir
     Path folder;
     private final Inbox inbox = new Inbox();
-    private final Parts parts = new Parts();
+    private final ShutdownStack parts = new ShutdownStack();
     private SyncSessions sessions;
     private QuicTransport transport;
     private Store store;
@@ -117,7 +117,7 @@ class SyncSessionsTest {
         for (long version = 1; version <= WireFormat.PARTIALS_PER_STATE_MAX + 1; version++) {
             partials.put(new DbVersion(version), new Partial(RangeSet.EMPTY, Seq.ZERO));
         }
-        var books = new TreeMap<>(Map.of(new ActorId(0, 1), new ActorBook(
+        var books = new TreeMap<>(Map.of(new ActorId(0, 1), new ActorVersions(
                 partials.lastKey(), RangeSet.EMPTY, partials)));
         try (BiStream client = dial()) {
             var id = ((Input.SyncAccepted) next()).session();

@@ -1,7 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.config.Config;
-import dev.verdigris.net.tls.Authority;
+import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     private void certificates(int nodes) throws TlsException {
-        Authority authority = Authority.create(Instant.now());
+        CertificateAuthority authority = CertificateAuthority.create(Instant.now());
         authority.credentials().save(folder.resolve("ca.pem"), folder.resolve("ca.key"),
                 CertificateFiles.Existing.REFUSE);
         List<InetAddress> hosts =

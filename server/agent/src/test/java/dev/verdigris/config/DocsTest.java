@@ -44,11 +44,11 @@ class DocsTest {
 
     @Test
     void theKeysWithoutEffectAreThoseOfTheTableInTheCode() {
-        String rows = Unused.ALL.stream().map(unused -> "| `"
+        String rows = IgnoredCorrosionKeys.ALL.stream().map(unused -> "| `"
                 + String.join("`, `", unused.keys()) + "` | " + unused.why() + " |\n")
                 .collect(Collectors.joining());
         assertThat(page).contains("\n|---|---|\n" + rows);
-        assertThat(Unused.ALL).flatExtracting(Unused::keys)
+        assertThat(IgnoredCorrosionKeys.ALL).flatExtracting(IgnoredCorrosionKeys::keys)
                 .noneMatch(key -> Sections.KEYS.stream().anyMatch(read ->
                         Keys.isIn(key, read.path())));
     }

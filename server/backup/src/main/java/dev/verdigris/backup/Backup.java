@@ -56,7 +56,7 @@ public final class Backup {
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        try (Workplace workplace = Workplace.beside(target, ".partial")) {
+        try (StagingDirectory workplace = StagingDirectory.beside(target, ".partial")) {
             Path made = workplace.file("snapshot.db");
             List<Finding> findings = make(database, made, clocks, progress, stop);
             requireFree(database, target, replace);

@@ -20,11 +20,11 @@ final class Replacement {
     /// How long to wait for another program that writes.
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Workplace workplace;
+    private final StagingDirectory workplace;
     private final Path database;
     private final BackupProgress progress;
 
-    Replacement(Workplace workplace, Path database, BackupProgress progress) {
+    Replacement(StagingDirectory workplace, Path database, BackupProgress progress) {
         this.workplace = workplace;
         this.database = database;
         this.progress = progress;

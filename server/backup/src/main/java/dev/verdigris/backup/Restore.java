@@ -79,7 +79,7 @@ public final class Restore {
             case Identity.Of(var given) -> given;
         };
         Files.createDirectories(Objects.requireNonNull(database.getParent()));
-        try (Workplace workplace = Workplace.beside(database, ".restoring")) {
+        try (StagingDirectory workplace = StagingDirectory.beside(database, ".restoring")) {
             Path made = workplace.file("restored.db");
             boolean isReseed = identity instanceof Identity.NewCluster;
             if (!prepare(made) && (isReseed || actor != null)) {

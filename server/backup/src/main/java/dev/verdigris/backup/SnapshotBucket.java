@@ -35,7 +35,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 ///
 /// A snapshot is made beside the database first, and sent in parts that become an object when all
 /// are there.
-public final class SnapshotBucket implements SnapshotPlace {
+public final class SnapshotBucket implements BackupTarget {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
 
@@ -138,7 +138,7 @@ public final class SnapshotBucket implements SnapshotPlace {
                 request.bucket(bucket.name()).key(key)).uploadId()));
         brokenOff.removeIf(this::isGivenUp);
         boolean sent = false;
-        try (Workplace workplace = Workplace.beside(database, ".uploading")) {
+        try (StagingDirectory workplace = StagingDirectory.beside(database, ".uploading")) {
             Path made = workplace.file("snapshot.db");
             List<Finding> findings = Backup.make(
                     database, made, Backup.Clocks.KEEP, BackupProgress.NONE, stop);

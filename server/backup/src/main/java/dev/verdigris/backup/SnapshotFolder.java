@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// A folder, which is made when it is missing.
-public final class SnapshotFolder implements SnapshotPlace {
+public final class SnapshotFolder implements BackupTarget {
     private final Path folder;
 
     public SnapshotFolder(Path folder) {

@@ -19,13 +19,13 @@ public final class SnapshotSeries {
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private final Path database;
-    private final SnapshotPlace place;
+    private final BackupTarget place;
     private final int keep;
     private final String prefix;
     private final Pattern ours;
 
     /// @param keep how many, at least one
-    public SnapshotSeries(Path database, SnapshotPlace place, int keep) {
+    public SnapshotSeries(Path database, BackupTarget place, int keep) {
         this.database = database;
         this.place = place;
         this.keep = keep;

@@ -18,7 +18,7 @@ final class AgentList<E extends Entry> {
     /// How old the list may be if some entries have been amended since.
     static final Duration AMENDED_AGE_MAX = Duration.ofSeconds(1);
 
-    private final ConsulLink consul;
+    private final ConsulClient consul;
     private final String path;
     private final BiFunction<String, Map<?, ?>, E> entry;
     private final Watch watch;
@@ -30,7 +30,7 @@ final class AgentList<E extends Entry> {
 
     /// @param entry makes one of an id and what Consul says of it, or throws [Malformed]
     /// @param watch tells of changes
-    AgentList(ConsulLink consul, String path, BiFunction<String, Map<?, ?>, E> entry,
+    AgentList(ConsulClient consul, String path, BiFunction<String, Map<?, ?>, E> entry,
             Watch watch) {
         this.consul = consul;
         this.path = path;

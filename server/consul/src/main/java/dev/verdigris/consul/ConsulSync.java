@@ -1,7 +1,7 @@
 package dev.verdigris.consul;
 
 import dev.verdigris.client.Statement;
-import dev.verdigris.consul.Mirror.Changes;
+import dev.verdigris.consul.TableReconciler.Changes;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -45,17 +45,17 @@ public final class ConsulSync implements AutoCloseable {
     /// all the time is not asked all the time.
     private static final Duration BREATH = Duration.ofMillis(20);
 
-    private final ConsulLink consul;
+    private final ConsulClient consul;
     private final Rows rows;
     private final SyncOptions options;
     private final InstantSource clock;
     private final RandomGenerator random;
-    private final Mirror services;
-    private final Mirror checks;
+    private final TableReconciler services;
+    private final TableReconciler checks;
     private final Semaphore news = new Semaphore(0);
     private final AgentList<Service> agentServices;
     private final AgentList<Check> agentChecks;
-    private final Alarms alarms;
+    private final FailingChecksPoller alarms;
     private Set<String> wantedServices = Set.of();
     private Duration pause = Duration.ZERO;
     private Map<String, String> malformed = Map.of();
@@ -66,24 +66,24 @@ public final class ConsulSync implements AutoCloseable {
     private @Nullable String problem;
 
     /// @param consul is closed with this
-    public ConsulSync(ConsulLink consul, Rows rows, SyncOptions options) {
+    public ConsulSync(ConsulClient consul, Rows rows, SyncOptions options) {
         this(consul, rows, options, InstantSource.system(), RandomGenerator.getDefault());
     }
 
-    ConsulSync(ConsulLink consul, Rows rows, SyncOptions options, InstantSource clock,
+    ConsulSync(ConsulClient consul, Rows rows, SyncOptions options, InstantSource clock,
             RandomGenerator random) {
         this.consul = consul;
         this.rows = rows;
         this.options = options;
         this.clock = clock;
         this.random = random;
-        services = new Mirror(Table.SERVICES, options.node());
-        checks = new Mirror(Table.CHECKS, options.node());
+        services = new TableReconciler(Table.SERVICES, options.node());
+        checks = new TableReconciler(Table.CHECKS, options.node());
         agentServices = new AgentList<>(consul, "agent/services", Service::of,
                 new Watch(consul, "catalog/node/", "ID", news::release));
         agentChecks = new AgentList<>(consul, "agent/checks", Check::of,
                 new Watch(consul, "health/node/", "CheckID", news::release));
-        alarms = new Alarms(consul, AgentList.ANSWER_TIMEOUT);
+        alarms = new FailingChecksPoller(consul, AgentList.ANSWER_TIMEOUT);
     }
 
     /// Goes on until the thread is interrupted.

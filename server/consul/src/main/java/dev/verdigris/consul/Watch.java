@@ -24,7 +24,7 @@ final class Watch {
 
     private static final int SERVER_ERROR = 500;
 
-    private final ConsulLink consul;
+    private final ConsulClient consul;
     private final String path;
     private final String id;
     private final Runnable news;
@@ -36,7 +36,7 @@ final class Watch {
     /// @param id the name of a field that is never empty: the answer shall have an index, and no
     ///     entries
     /// @param news is called on any thread when there may be some
-    Watch(ConsulLink consul, String path, String id, Runnable news) {
+    Watch(ConsulClient consul, String path, String id, Runnable news) {
         this.consul = consul;
         this.path = path;
         this.id = id;
@@ -68,7 +68,7 @@ final class Watch {
                 parameters.put("index", Long.toString(index));
                 parameters.put("wait", WAIT.toSeconds() + "s");
             }
-            asked = consul.ask(path + ConsulLink.encoded(host), parameters,
+            asked = consul.ask(path + ConsulClient.encoded(host), parameters,
                     WAIT.plus(WAIT.dividedBy(16)).plus(GRACE));
             asked.whenComplete((_, _) -> news.run());
         }

@@ -5,7 +5,7 @@
 ///   `agent`).
 /// - Imports: client, unix. Imported by: agent, cli.
 /// - Thread: whoever runs a `ConsulSync`; answers of Consul come on others and only wake it.
-/// - Start at: `ConsulSync.run`, then `Mirror`.
+/// - Start at: `ConsulSync.run`, then `TableReconciler`.
 /// - Sources: `docs/consul.md`; Consul's documentation of its agent, catalog and health endpoints
 ///   and of blocking queries.
 @NullMarked

@@ -34,7 +34,7 @@ class ConsulSyncTest {
     }
 
     private ConsulSync sync(SyncOptions options) {
-        return new ConsulSync(new ConsulLink(consul.address(), null, ConsulLink.Scope.NONE), rows,
+        return new ConsulSync(new ConsulClient(consul.address(), null, ConsulClient.Scope.NONE), rows,
                 options, () -> now, new Random(7));
     }
 

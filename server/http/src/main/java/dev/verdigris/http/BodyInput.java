@@ -84,7 +84,7 @@ final class BodyInput extends InputStream implements Body {
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
-    /// @throws Refused with 400 if the body breaks off or pauses too long, 413 or 503 if it takes
+    /// @throws HttpStatusException with 400 if the body breaks off or pauses too long, 413 or 503 if it takes
     ///     too much memory
     @Override
     public int read(byte[] to, int from, int length) {
@@ -177,7 +177,7 @@ final class BodyInput extends InputStream implements Body {
         }
     }
 
-    private static Refused unread(String why) {
-        return Refused.text(400, "Failed to buffer the request body: " + why);
+    private static HttpStatusException unread(String why) {
+        return HttpStatusException.text(400, "Failed to buffer the request body: " + why);
     }
 }

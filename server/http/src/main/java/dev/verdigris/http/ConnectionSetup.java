@@ -58,7 +58,7 @@ final class ConnectionSetup extends ChannelInitializer<Channel> {
                 .setMaxChunkSize(PIECE_BYTES_MAX);
         ctx.pipeline()
                 .addLast(new RequestDecoder(config))
-                .addLast(new AnswerEncoder())
+                .addLast(new ResponseEncoder())
                 .addLast(new FlowControlHandler())
                 .addLast(new ExchangeHandler(connections, dispatcher, limits));
     }

@@ -29,7 +29,7 @@ final class Connections {
     private final Backlog backlog;
     private final AtomicInteger openCount = new AtomicInteger();
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final Set<Running> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<ActiveExchange> underWay = ConcurrentHashMap.newKeySet();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();
     private volatile boolean draining;
@@ -84,11 +84,11 @@ final class Connections {
 
     /// To be called once a second.
     void tick() {
-        underWay.forEach(Running::tick);
+        underWay.forEach(ActiveExchange::tick);
     }
 
     /// Notes the end of one. On the event loop of its connection.
-    void ended(Channel channel, Running running) {
+    void ended(Channel channel, ActiveExchange running) {
         Use use = use(channel);
         use.exchanges--;
         use.idleSinceNanos = System.nanoTime();
@@ -117,11 +117,11 @@ final class Connections {
     /// Lets what is under way end, and what is just coming, and closes everything. To be called
     /// after [#admitNoMore].
     void drain() {
-        underWay.forEach(Running::closeAfter);
+        underWay.forEach(ActiveExchange::closeAfter);
         open.newCloseFuture().awaitUninterruptibly(limits.farewell().toMillis());
         closeUnused(0);
         awaitEnd(limits.drainTimeout());
-        underWay.forEach(Running::abort);
+        underWay.forEach(ActiveExchange::abort);
         open.close().awaitUninterruptibly(1_000);
     }
 

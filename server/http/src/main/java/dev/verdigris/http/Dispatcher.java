@@ -14,14 +14,14 @@ import java.util.function.Supplier;
 /// Safe for any thread.
 final class Dispatcher {
     private static final Logger LOG = System.getLogger(Dispatcher.class.getName());
-    private static final Answer INTERNAL_ERROR = Answer.json(500,
+    private static final Response INTERNAL_ERROR = Response.json(500,
             new JsonBytes().raw("{\"error\":\"internal error\"}\n").toByteArray());
 
-    private final Gate gate;
+    private final RequestAuthenticator gate;
     private final List<Route> routes;
     private final RequestMemory memory;
 
-    Dispatcher(Gate gate, List<Route> routes, RequestMemory memory) {
+    Dispatcher(RequestAuthenticator gate, List<Route> routes, RequestMemory memory) {
         this.gate = gate;
         this.routes = routes;
         this.memory = memory;
@@ -53,7 +53,7 @@ final class Dispatcher {
             route.check(exchange.guest());
             handler = prompt;
             permit = route.acquire();
-        } catch (Refused _) {
+        } catch (HttpStatusException _) {
             return false;
         }
         RequestMemory.Share share = memory.share(exchange.body().length());
@@ -63,7 +63,7 @@ final class Dispatcher {
         }
         var next = new Route.Next() {
             @Override
-            public void answer(Supplier<Answer> made) {
+            public void answer(Supplier<Response> made) {
                 (share.hasLongAnswer() ? toThread : toLoop).accept(() -> {
                     try (permit; share) {
                         Dispatcher.answer(exchange, () -> exchange.send(made.get()));
@@ -94,7 +94,7 @@ final class Dispatcher {
     private static void answer(Exchange exchange, Runnable steps) {
         try {
             steps.run();
-        } catch (Refused refused) {
+        } catch (HttpStatusException refused) {
             sendInstead(exchange, refused.answer());
         } catch (ClientGone gone) {
             LOG.log(Level.DEBUG, "http client gone: {0}", gone.getMessage());
@@ -127,11 +127,11 @@ final class Dispatcher {
             }
         }
         if (found == null) {
-            throw new Refused(Answer.empty(404));
+            throw new HttpStatusException(Response.empty(404));
         }
         boolean isHead = method.equals("HEAD") && found.method().equals("GET");
         if (!isHead && !found.method().equals(method)) {
-            throw new Refused(new Answer(405, null, found.method(), new byte[0]));
+            throw new HttpStatusException(new Response(405, null, found.method(), new byte[0]));
         }
         return found;
     }
@@ -150,7 +150,7 @@ final class Dispatcher {
         return target.substring(start, query < 0 ? target.length() : query);
     }
 
-    private static void sendInstead(Exchange exchange, Answer answer) {
+    private static void sendInstead(Exchange exchange, Response answer) {
         try {
             if (exchange.isStarted()) {
                 exchange.abort(); // the client must not take half an answer for a whole one

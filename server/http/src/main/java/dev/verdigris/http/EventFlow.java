@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// What is in memory is told by the thread that serves the connection anyway. Only where that
 /// would have to wait, for the disk or for a client that is slow, there is a thread for as long as
 /// there is something to tell. So an idle client costs its connection and this object.
-final class EventFlow implements Running, Runnable {
+final class EventFlow implements ActiveExchange, Runnable {
     /// Bytes handed to the transport that the client may not have taken yet. Then the thread waits,
     /// and the stream keeps its place.
     static final int WINDOW_BYTES = 64 * 1024;
@@ -38,7 +38,7 @@ final class EventFlow implements Running, Runnable {
     }
 
     private final EventStream events;
-    private final Outlet outlet;
+    private final ResponseStream outlet;
     private final Runnable release;
     private final boolean mayKeepConnection;
     private final BooleanSupplier isWelcome;
@@ -54,7 +54,7 @@ final class EventFlow implements Running, Runnable {
     /// @param release gives back what the stream takes of the limits
     /// @param mayKeepConnection whether the client was told that it can ask again on it
     /// @param isWelcome whether the client may still listen; looked at once a second
-    EventFlow(EventStream events, Outlet outlet, Duration heartbeat, Runnable release,
+    EventFlow(EventStream events, ResponseStream outlet, Duration heartbeat, Runnable release,
             boolean mayKeepConnection, BooleanSupplier isWelcome) {
         this.events = events;
         this.outlet = outlet;

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// One request and its answer, as its thread sees them: blocking, and alike for HTTP/1.1 and
 /// HTTP/2.
 ///
-/// Used by one thread, but for what [Running] says, [#isGone], [#isStarted] and
+/// Used by one thread, but for what [ActiveExchange] says, [#isGone], [#isStarted] and
 /// [#inputEnded].
-final class Exchange implements Running {
+final class Exchange implements ActiveExchange {
     /// Bytes handed to the transport that the client may not have taken yet. Then the writer waits.
     static final int WINDOW_BYTES = 256 * 1024;
 
@@ -41,10 +41,10 @@ final class Exchange implements Running {
     private final RequestHead head;
     private final Body body;
     private final Backlog backlog;
-    private final Outlet outlet;
+    private final ResponseStream outlet;
     private volatile boolean mayKeepConnection = true;
     private volatile @Nullable EventFlow following;
-    private @Nullable Guest guest;
+    private @Nullable RequestPrincipal guest;
     private Map<String, String> more = Map.of();
     private boolean keepConnection;
     private volatile boolean started;
@@ -56,7 +56,7 @@ final class Exchange implements Running {
         this.head = head;
         this.body = body;
         this.backlog = backlog;
-        this.outlet = new Outlet(channel, stallTimeout, backlog);
+        this.outlet = new ResponseStream(channel, stallTimeout, backlog);
     }
 
     RequestHead head() {
@@ -68,11 +68,11 @@ final class Exchange implements Running {
     }
 
     /// Notes who asks, before the request is looked at.
-    void admit(Guest asking) {
+    void admit(RequestPrincipal asking) {
         guest = asking;
     }
 
-    Guest guest() {
+    RequestPrincipal guest() {
         return Objects.requireNonNull(guest);
     }
 
@@ -142,7 +142,7 @@ final class Exchange implements Running {
     /// answers, or the connection is to be closed after this one; and not on an event loop.
     ///
     /// @throws ClientGone if nobody takes it
-    void send(Answer answer) {
+    void send(Response answer) {
         start();
         outlet.write(isUsual(answer) ? answer : response(answer), answer.body().length);
         boolean mayWait = !channel.eventLoop().inEventLoop();
@@ -152,13 +152,13 @@ final class Exchange implements Running {
         }
     }
 
-    private boolean isUsual(Answer answer) {
-        return AnswerEncoder.isUsual(answer) && keepConnection && more.isEmpty() && !isHead()
+    private boolean isUsual(Response answer) {
+        return ResponseEncoder.isUsual(answer) && keepConnection && more.isEmpty() && !isHead()
                 && head.protocolVersion().isKeepAliveDefault()
                 && !(channel instanceof Http2StreamChannel);
     }
 
-    private HttpResponse response(Answer answer) {
+    private HttpResponse response(Response answer) {
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(answer.status()),
                 isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body()));
@@ -180,7 +180,7 @@ final class Exchange implements Running {
 
     private void open(int status, String contentType, Map<String, String> headers) {
         HttpResponse response = isHead()
-                ? new AnswerEncoder.HeadOnly(HttpResponseStatus.valueOf(status))
+                ? new ResponseEncoder.HeadOnly(HttpResponseStatus.valueOf(status))
                 : new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
         headers.forEach(response.headers()::set);
         boolean chunked = !head.protocolVersion().equals(HttpVersion.HTTP_1_0);
@@ -218,14 +218,14 @@ final class Exchange implements Running {
     /// @param release called when all is over, unless this throws
     void follow(Map<String, String> headers, EventStream events, Duration stallTimeout,
             Duration heartbeat, Runnable release) {
-        open(200, Answer.NDJSON, headers);
+        open(200, Response.NDJSON, headers);
         if (isHead()) {
             events.close();
             end();
             release.run();
             return;
         }
-        following = new EventFlow(events, new Outlet(channel, stallTimeout, backlog), heartbeat,
+        following = new EventFlow(events, new ResponseStream(channel, stallTimeout, backlog), heartbeat,
                 release, keepConnection, guest().isWelcome());
     }
 

@@ -47,7 +47,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     private final Connections connections;
     private final Dispatcher dispatcher;
     private final HttpLimits limits;
-    private @Nullable Running current;
+    private @Nullable ActiveExchange current;
     private @Nullable BodyInput body;
     /// Begins the request that waits for the answer before it.
     private @Nullable Runnable next;
@@ -262,7 +262,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void ended(ChannelHandlerContext ctx, Running running) {
+    private void ended(ChannelHandlerContext ctx, ActiveExchange running) {
         connections.ended(ctx.channel(), running);
         current = null;
         if (ctx.channel() instanceof Http2StreamChannel) {
@@ -359,7 +359,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (canRead) { // past the codec, which would take it for the answer
-                var _ = ctx.pipeline().context(AnswerEncoder.class)
+                var _ = ctx.pipeline().context(ResponseEncoder.class)
                         .writeAndFlush(Unpooled.wrappedBuffer(PROBE));
                 probe(ctx, exchange, pause.multipliedBy(2));
             } else {

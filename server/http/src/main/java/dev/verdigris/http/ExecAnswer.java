@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class ExecAnswer {
     private ExecAnswer() {}
 
-    static Answer committed(
+    static Response committed(
             List<Executed> executed, long nanos, @Nullable Commit commit, List<String> notices,
             String actor) {
         var json = new JsonBytes().raw("{\"results\":[");
@@ -40,14 +40,14 @@ final class ExecAnswer {
         if (!notices.isEmpty()) {
             json.raw("]");
         }
-        return Answer.json(200, actor(json, actor));
+        return Response.json(200, actor(json, actor));
     }
 
     /// A transaction of which nothing was done: one result, whatever the statement it failed at.
-    static Answer failed(int status, String error, String actor) {
+    static Response failed(int status, String error, String actor) {
         var json = new JsonBytes().raw("{\"results\":[{\"error\":").string(error)
                 .raw("}],\"time\":0.0,\"version\":null");
-        return Answer.json(status, actor(json, actor));
+        return Response.json(status, actor(json, actor));
     }
 
     private static byte[] actor(JsonBytes json, String actor) {

@@ -10,25 +10,25 @@ import org.jspecify.annotations.Nullable;
 final class HealthCheck implements Route.Handler {
     static final String PATH = "/v1/health";
 
-    private final Vitals.Source source;
+    private final HealthStatus.Source source;
 
-    HealthCheck(Vitals.Source source) {
+    HealthCheck(HealthStatus.Source source) {
         this.source = source;
     }
 
     @Override
     public void handle(Exchange exchange, RequestMemory.Share memory, Route.Permit permit) {
         var query = new QueryString(exchange.head().uri());
-        Vitals vitals = take();
+        HealthStatus vitals = take();
         if (vitals == null) {
-            throw new Refused(Answer.json(503, RowJson.error("the node is stopping")));
+            throw new HttpStatusException(Response.json(503, RowJson.error("the node is stopping")));
         }
         boolean isWell = isWithin(query, vitals) && vitals.health() instanceof Health.Well;
         int status = isWell ? 200 : failureStatus(query);
-        exchange.send(Answer.json(status, json(vitals)));
+        exchange.send(Response.json(status, json(vitals)));
     }
 
-    private @Nullable Vitals take() {
+    private @Nullable HealthStatus take() {
         try {
             return source.take();
         } catch (InterruptedException _) {
@@ -38,7 +38,7 @@ final class HealthCheck implements Route.Handler {
     }
 
     /// As upstream decides: a lag is excused while few changes wait.
-    private static boolean isWithin(QueryString query, Vitals vitals) {
+    private static boolean isWithin(QueryString query, HealthStatus vitals) {
         Double gapsMax = query.number("gaps");
         Double queueMax = query.number("max_queue");
         Double lagMax = query.number("p99_lag");
@@ -55,7 +55,7 @@ final class HealthCheck implements Route.Handler {
         return wanted == null || wanted < 200 || wanted > 999 ? 503 : wanted.intValue();
     }
 
-    private static byte[] json(Vitals vitals) {
+    private static byte[] json(HealthStatus vitals) {
         JsonBytes json = health(new JsonBytes().raw("{\"response\":{"), vitals.health())
                 .raw(",\"gaps\":").number(vitals.gaps())
                 .raw(",\"members\":").number(vitals.members()).raw(",\"p99_lag\":");
@@ -69,7 +69,7 @@ final class HealthCheck implements Route.Handler {
                 .raw(",\"behind_seconds\":").number(seconds(vitals.behindFor()))
                 .raw(",\"peers_behind\":[");
         String between = "";
-        for (Vitals.Peer peer : vitals.peersBehind()) {
+        for (HealthStatus.Peer peer : vitals.peersBehind()) {
             json.raw(between).raw("{\"id\":").string(peer.id())
                     .raw(",\"versions\":").number(peer.versions())
                     .raw(",\"seconds\":").number(seconds(peer.age())).raw("}");

@@ -40,11 +40,11 @@ public final class HttpServer implements AutoCloseable {
 
     private final Connections connections;
     private final List<Route> routes;
-    private final Gate gate;
+    private final RequestAuthenticator gate;
     private final EventLoopGroup eventLoops;
     private final List<Channel> listeners = new ArrayList<>();
 
-    private HttpServer(Connections connections, List<Route> routes, Gate gate) {
+    private HttpServer(Connections connections, List<Route> routes, RequestAuthenticator gate) {
         this.gate = gate;
         this.connections = connections;
         this.routes = routes;
@@ -54,7 +54,7 @@ public final class HttpServer implements AutoCloseable {
 
     /// [#start(HttpConfig, Store, LiveQueries, Vitals.Source, RequestListener)] for nobody to hear.
     public static HttpServer start(HttpConfig config, Store store, LiveQueries live,
-            Vitals.Source vitals) throws IOException {
+            HealthStatus.Source vitals) throws IOException {
         return start(config, store, live, vitals, RequestListener.NONE);
     }
 
@@ -63,12 +63,12 @@ public final class HttpServer implements AutoCloseable {
     ///
     /// @throws IOException if an address cannot be had or the spill folder not be made
     public static HttpServer start(HttpConfig config, Store store, LiveQueries live,
-            Vitals.Source vitals, RequestListener listener) throws IOException {
+            HealthStatus.Source vitals, RequestListener listener) throws IOException {
         HttpLimits limits = config.limits();
         var connections = new Connections(limits.connections(),
                 new Backlog(limits.requests().memoryBytes() / PART_FOR_BACKLOG));
         List<Route> routes = routes(config, store, live, vitals, listener);
-        var gate = new Gate(config.endpointName(), config.identities());
+        var gate = new RequestAuthenticator(config.endpointName(), config.identities());
         var dispatcher = new Dispatcher(gate, routes, new RequestMemory(limits.requests()));
         var server = new HttpServer(connections, routes, gate);
         try {
@@ -93,7 +93,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private static List<Route> routes(HttpConfig config, Store store, LiveQueries live,
-            Vitals.Source vitals, RequestListener listener) throws IOException {
+            HealthStatus.Source vitals, RequestListener listener) throws IOException {
         HttpLimits limits = config.limits();
         var space = new SpillSpace(config.spillFolder(), limits.results());
         var subscriptions = new Subscriptions(live, limits.streams());
@@ -102,7 +102,7 @@ public final class HttpServer implements AutoCloseable {
                 new Route("POST", Transactions.PATH, Role.WRITE, new Semaphore(permits),
                         new Transactions(store, listener)),
                 reading("POST", Queries.PATH, permits, new Queries(
-                        store, space, limits.results(), new BehindHeaders(vitals), listener)),
+                        store, space, limits.results(), new LagHeaders(vitals), listener)),
                 reading("POST", Subscriptions.PATH, permits, subscriptions::subscribe),
                 reading("GET", Subscriptions.PATH_OF_ONE, permits, subscriptions::follow),
                 reading("POST", Subscriptions.PATH_OF_TABLE, permits, subscriptions::updates),

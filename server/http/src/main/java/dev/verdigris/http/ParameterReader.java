@@ -42,7 +42,7 @@ final class ParameterReader {
 
     /// The current string.
     ///
-    /// @throws Refused if half of a surrogate pair is missing: no database could give it back
+    /// @throws HttpStatusException if half of a surrogate pair is missing: no database could give it back
     String string() {
         String text = json.getString();
         for (int i = 0; i < text.length(); i++) {
@@ -51,7 +51,7 @@ final class ParameterReader {
                 boolean isPair = Character.isHighSurrogate(c) && i + 1 < text.length()
                         && Character.isLowSurrogate(text.charAt(i + 1));
                 if (!isPair) {
-                    throw Refused.text(400, "Failed to parse the request body as JSON: lone"
+                    throw HttpStatusException.text(400, "Failed to parse the request body as JSON: lone"
                             + " surrogate in a string");
                 }
                 i++;
@@ -76,7 +76,7 @@ final class ParameterReader {
     private SqlValue real() {
         double value = json.getDoubleValue();
         if (Double.isInfinite(value) && !RealText.isInfinite(json.getString())) {
-            throw Refused.text(
+            throw HttpStatusException.text(
                     400, "Failed to parse the request body as JSON: number out of range");
         }
         return SqlValue.of(value);

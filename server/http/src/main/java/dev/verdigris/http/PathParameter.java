@@ -9,7 +9,7 @@ final class PathParameter {
     /// The value in the target of a request, decoded.
     ///
     /// @param route the path of the route, such as `/v1/subscriptions/{id}`
-    /// @throws Refused with 400 if its escapes are malformed
+    /// @throws HttpStatusException with 400 if its escapes are malformed
     static String of(String route, String target) {
         String path = Dispatcher.path(target);
         String value = path.substring(route.indexOf('{'));
@@ -20,8 +20,8 @@ final class PathParameter {
         }
     }
 
-    static Refused invalid(String name, String value, String why) {
-        return Refused.text(400,
+    static HttpStatusException invalid(String name, String value, String why) {
+        return HttpStatusException.text(400,
                 "Invalid URL: Cannot parse `" + name + "` with value `" + value + "`: " + why);
     }
 

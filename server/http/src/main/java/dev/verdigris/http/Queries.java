@@ -28,10 +28,10 @@ final class Queries implements Route.Prompt {
     private final Semaphore streams;
     private final int streamsMax;
     private final long readerWaitNanos;
-    private final BehindHeaders behind;
+    private final LagHeaders behind;
     private final RequestListener listener;
 
-    Queries(Store store, SpillSpace space, HttpLimits.Results limits, BehindHeaders behind,
+    Queries(Store store, SpillSpace space, HttpLimits.Results limits, LagHeaders behind,
             RequestListener listener) {
         this.store = store;
         this.space = space;
@@ -61,7 +61,7 @@ final class Queries implements Route.Prompt {
             next.onThread(permit -> answer(exchange, memory, permit, statement,
                     Deadline.after(TIMEOUT_DEFAULT)));
         } else {
-            next.answer(() -> new Answer(200, Answer.NDJSON, null, result));
+            next.answer(() -> new Response(200, Response.NDJSON, null, result));
         }
     }
 
@@ -101,7 +101,7 @@ final class Queries implements Route.Prompt {
     private void answer(Exchange exchange, RequestMemory.Share memory, Route.Permit permit,
             SqlStatement statement, Deadline deadline) {
         if (!streams.tryAcquire()) {
-            throw Refused.text(503, "too many results are on their way to clients");
+            throw HttpStatusException.text(503, "too many results are on their way to clients");
         }
         try (var spool = new Spool(space, readerWaitNanos)) {
             exchange.whenGone(spool::abandon);
@@ -121,17 +121,17 @@ final class Queries implements Route.Prompt {
         try {
             part = spool.take(exchange::hasInputEnded);
         } catch (SqlFailure failure) {
-            throw new Refused(Answer.json(
+            throw new HttpStatusException(Response.json(
                     failure.kind().queryStatus, RowJson.error(errors.query(failure))));
         }
         if (part != null && spool.isTaken()) { // a short result goes out at once
             permit.close();
-            exchange.send(new Answer(200, Answer.NDJSON, null, part));
+            exchange.send(new Response(200, Response.NDJSON, null, part));
             return;
         }
         memory.keep(Spool.BYTES_MAX + Exchange.WINDOW_BYTES);
         permit.close();
-        exchange.open(200, Answer.NDJSON);
+        exchange.open(200, Response.NDJSON);
         try {
             for (; part != null; part = spool.take(exchange::hasInputEnded)) {
                 exchange.write(part);

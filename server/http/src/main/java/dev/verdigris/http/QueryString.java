@@ -23,7 +23,7 @@ final class QueryString {
     /// The deadline that `timeout` asks for, in whole seconds from now; 0 means none.
     ///
     /// @param otherwise if there is no `timeout`; zero for none
-    /// @throws Refused with 400 if it is not a number, or there are two
+    /// @throws HttpStatusException with 400 if it is not a number, or there are two
     Deadline deadline(Duration otherwise) {
         Long seconds = count("timeout");
         if (seconds == null) {
@@ -36,7 +36,7 @@ final class QueryString {
     /// A number from 0 that fits into 64 bits; one above the largest `long` counts as that.
     ///
     /// @return null if it is not given
-    /// @throws Refused with 400 if it is not a number, or there are two
+    /// @throws HttpStatusException with 400 if it is not a number, or there are two
     @Nullable Long count(String name) {
         String text = value(name);
         if (text == null) {
@@ -56,7 +56,7 @@ final class QueryString {
     /// A number, also below 0 and with a fraction.
     ///
     /// @return null if it is not given
-    /// @throws Refused with 400 if it is not a number, or there are two
+    /// @throws HttpStatusException with 400 if it is not a number, or there are two
     @Nullable Double number(String name) {
         String text = value(name);
         if (text == null) {
@@ -71,7 +71,7 @@ final class QueryString {
 
     /// True if the value says so; false also if there is none.
     ///
-    /// @throws Refused with 400 if it is neither `true` nor `false`, or there are two
+    /// @throws HttpStatusException with 400 if it is neither `true` nor `false`, or there are two
     boolean flag(String name) {
         String text = value(name);
         if (text != null && !text.equals("true") && !text.equals("false")) {
@@ -100,7 +100,7 @@ final class QueryString {
         }
     }
 
-    private static Refused invalid(String message) {
-        return Refused.text(400, "Failed to deserialize query string: " + message);
+    private static HttpStatusException invalid(String message) {
+        return HttpStatusException.text(400, "Failed to deserialize query string: " + message);
     }
 }

@@ -19,8 +19,8 @@ final class RequestDecoder extends HttpRequestDecoder {
     /// next read comes when they are answered.
     static final int PIPELINED_MAX = 128;
 
-    private @Nullable KnownHead transaction;
-    private @Nullable KnownHead query;
+    private @Nullable CachedRequestHead transaction;
+    private @Nullable CachedRequestHead query;
     private boolean isBetweenRequests = true;
     private int pipelined;
 
@@ -61,7 +61,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         Object last = out.size() > before ? out.getLast() : null;
         boolean isSound = last instanceof HttpObject parsed && parsed.decoderResult().isSuccess();
         if (isBetweenRequests && isSound && last instanceof HttpRequest head
-                && in.readerIndex() - from <= KnownHead.BYTES_MAX) {
+                && in.readerIndex() - from <= CachedRequestHead.BYTES_MAX) {
             remember(head, ByteBufUtil.getBytes(in, from, in.readerIndex() - from));
         }
         isBetweenRequests = isSound && last instanceof LastHttpContent;
@@ -69,9 +69,9 @@ final class RequestDecoder extends HttpRequestDecoder {
 
     private void remember(HttpRequest head, byte[] bytes) {
         if (head.uri().startsWith(Transactions.PATH)) {
-            transaction = KnownHead.of(head, bytes);
+            transaction = CachedRequestHead.of(head, bytes);
         } else if (head.uri().startsWith(Queries.PATH)) {
-            query = KnownHead.of(head, bytes);
+            query = CachedRequestHead.of(head, bytes);
         }
     }
 }

@@ -22,14 +22,14 @@ record RequestHead(HttpMethod method, String uri, HttpVersion protocolVersion, b
     static RequestHead of(HttpRequest request) {
         HttpHeaders headers = request.headers();
         return new RequestHead(request.method(), request.uri(), request.protocolVersion(),
-                HttpUtil.isKeepAlive(request), headers.get(Gate.ENDPOINT_HEADER), token(headers),
+                HttpUtil.isKeepAlive(request), headers.get(RequestAuthenticator.ENDPOINT_HEADER), token(headers),
                 notJson(headers), ErrorText.of(headers), headers.get("traceparent"));
     }
 
-    /// @throws Refused with 415 if the body does not claim to be JSON, or is compressed
+    /// @throws HttpStatusException with 415 if the body does not claim to be JSON, or is compressed
     void requireJson() {
         if (notJson != null) {
-            throw Refused.text(415, notJson);
+            throw HttpStatusException.text(415, notJson);
         }
     }
 

@@ -66,8 +66,8 @@ final class RequestMemory {
         return (int) Math.min((bytes + UNIT_BYTES - 1) / UNIT_BYTES, Integer.MAX_VALUE / 2);
     }
 
-    private static Refused busy() {
-        return Refused.text(503, "the requests under way take all memory there is for them");
+    private static HttpStatusException busy() {
+        return HttpStatusException.text(503, "the requests under way take all memory there is for them");
     }
 
     /// What one request has taken; given back as a whole.
@@ -103,7 +103,7 @@ final class RequestMemory {
 
         /// Makes room for the body before it is read, unless that is done. May wait.
         ///
-        /// @throws Refused with 413 if the body is too large, 503 if others keep the memory
+        /// @throws HttpStatusException with 413 if the body is too large, 503 if others keep the memory
         void admit() {
             if (admitted || admitAtOnce()) {
                 return;
@@ -201,8 +201,8 @@ final class RequestMemory {
             }
         }
 
-        private Refused tooLarge(long bytes) {
-            return Refused.text(413, "the request takes more than " + bytes + " bytes of memory");
+        private HttpStatusException tooLarge(long bytes) {
+            return HttpStatusException.text(413, "the request takes more than " + bytes + " bytes of memory");
         }
 
         private void await(Semaphore part, int units) {

@@ -16,7 +16,7 @@ record Route(String method, String path, Role needed, Semaphore permits,
     interface Handler {
         /// Answers. On the virtual thread of the request.
         ///
-        /// @throws Refused if the request is not carried out
+        /// @throws HttpStatusException if the request is not carried out
         /// @throws ClientGone if nobody is left to be answered
         void handle(Exchange exchange, RequestMemory.Share memory, Permit permit);
     }
@@ -26,7 +26,7 @@ record Route(String method, String path, Role needed, Semaphore permits,
     interface Prompt extends Handler {
         /// Begins to answer. On an event loop, which must not wait.
         ///
-        /// @throws Refused if the request is not carried out; then `next` gets nothing
+        /// @throws HttpStatusException if the request is not carried out; then `next` gets nothing
         void begin(Exchange exchange, RequestMemory.Share memory, Next next);
 
         /// Does what had to wait until the client was answered.
@@ -38,7 +38,7 @@ record Route(String method, String path, Role needed, Semaphore permits,
         /// From any thread.
         ///
         /// @param made what makes the answer
-        void answer(Supplier<Answer> made);
+        void answer(Supplier<Response> made);
 
         /// Goes on as [Handler#handle] does.
         void onThread(Consumer<Permit> steps);
@@ -62,17 +62,17 @@ record Route(String method, String path, Role needed, Semaphore permits,
         }
     }
 
-    /// @throws Refused with 403 if `guest` may not use it
-    void check(Guest guest) {
+    /// @throws HttpStatusException with 403 if `guest` may not use it
+    void check(RequestPrincipal guest) {
         if (!guest.may(needed)) {
-            throw Refused.text(403, guest.refusal(method + " " + path, needed));
+            throw HttpStatusException.text(403, guest.refusal(method + " " + path, needed));
         }
     }
 
-    /// @throws Refused with 503 if all permits are taken
+    /// @throws HttpStatusException with 503 if all permits are taken
     Permit acquire() {
         if (!permits.tryAcquire()) {
-            throw Refused.text(503, "max concurrency limit reached");
+            throw HttpStatusException.text(503, "max concurrency limit reached");
         }
         return new Permit(permits);
     }

@@ -68,14 +68,14 @@ final class StatementReader implements AutoCloseable {
 
     /// Reads the body of `/v1/transactions`.
     ///
-    /// @throws Refused with 400 if it is not JSON, 422 if it is something else
+    /// @throws HttpStatusException with 400 if it is not JSON, 422 if it is something else
     static List<SqlStatement> readList(Body body, RequestMemory.Share memory) {
         return read(body, memory, StatementReader::list);
     }
 
     /// Reads the body of `/v1/queries` and `/v1/subscriptions`.
     ///
-    /// @throws Refused as [#readList]
+    /// @throws HttpStatusException as [#readList]
     static SqlStatement readOne(Body body, RequestMemory.Share memory) {
         return read(body, memory, reader -> {
             reader.first();
@@ -85,7 +85,7 @@ final class StatementReader implements AutoCloseable {
 
     /// Reads the body of `/v1/table_stats`, `{"tables": ["a", "b"]}`.
     ///
-    /// @throws Refused as [#readList]
+    /// @throws HttpStatusException as [#readList]
     static List<String> readTables(Body body, RequestMemory.Share memory) {
         return read(body, memory, StatementReader::tables);
     }
@@ -100,24 +100,24 @@ final class StatementReader implements AutoCloseable {
         } catch (JacksonException malformed) {
             throw malformed(malformed);
         } catch (WrongShape wrong) {
-            throw Refused.text(422, "Failed to deserialize the JSON body into the target type: "
+            throw HttpStatusException.text(422, "Failed to deserialize the JSON body into the target type: "
                     + wrong.getMessage());
         }
     }
 
-    private static Refused malformed(JacksonException malformed) {
+    private static HttpStatusException malformed(JacksonException malformed) {
         var at = malformed.getLocation();
         String place = at == null
                 ? "" : " at line " + at.getLineNr() + " column " + at.getColumnNr();
         // The parser also names its own settings, which mean nothing to clients.
         String what = malformed.getOriginalMessage()
                 .replaceFirst(" \\(start marker at .*|, from `StreamReadConstraints[^`]*`", "");
-        return Refused.text(400, "Failed to parse the request body as JSON: " + what + place);
+        return HttpStatusException.text(400, "Failed to parse the request body as JSON: " + what + place);
     }
 
     private void first() {
         if (json.nextToken() == null) {
-            throw Refused.text(400, "Failed to parse the request body as JSON: EOF while parsing a"
+            throw HttpStatusException.text(400, "Failed to parse the request body as JSON: EOF while parsing a"
                     + " value at line 1 column 0");
         }
     }

@@ -51,7 +51,7 @@ final class Subscriptions {
         stream(exchange, () -> {
             try {
                 return live.subscribe(sent.sql(),
-                        statement -> FilledQuery.of(statement, sent.parameters()), start);
+                        statement -> ExpandedQuery.of(statement, sent.parameters()), start);
             } catch (SqliteException failure) {
                 throw refused(errors, SqlFailure.of(failure, sent.sql(), null));
             }
@@ -65,7 +65,7 @@ final class Subscriptions {
         stream(exchange, () -> {
             Subscription subscription = live.follow(id, start);
             if (subscription == null) {
-                throw new Refused(Answer.json(404,
+                throw new HttpStatusException(Response.json(404,
                         RowJson.error("could not find subscription with id " + id)));
             }
             return subscription;
@@ -95,7 +95,7 @@ final class Subscriptions {
     private void stream(Exchange exchange, Supplier<Subscription> opening) {
         Duration heartbeat = heartbeat(exchange);
         if (!places.tryAcquire()) {
-            throw Refused.text(503, "too many streams are open");
+            throw HttpStatusException.text(503, "too many streams are open");
         }
         boolean goesOn = false;
         try {
@@ -104,7 +104,7 @@ final class Subscriptions {
                     limits.stallTimeout(), heartbeat, places::release);
             goesOn = true;
         } catch (LiveRefused refusal) {
-            throw new Refused(Answer.json(
+            throw new HttpStatusException(Response.json(
                     status(refusal.reason()), RowJson.error(refusal.message())));
         } catch (StoreException failure) {
             throw refused(ErrorText.PLAIN, SqlFailure.of(failure));
@@ -124,8 +124,8 @@ final class Subscriptions {
         };
     }
 
-    private static Refused refused(ErrorText errors, SqlFailure failure) {
-        return new Refused(Answer.json(
+    private static HttpStatusException refused(ErrorText errors, SqlFailure failure) {
+        return new HttpStatusException(Response.json(
                 failure.kind().queryStatus, RowJson.error(errors.query(failure))));
     }
 

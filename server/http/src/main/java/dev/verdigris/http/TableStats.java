@@ -27,7 +27,7 @@ final class TableStats implements Route.Handler {
         exchange.head().requireJson();
         List<String> tables = StatementReader.readTables(exchange.body(), memory);
         Deadline deadline = Deadline.after(Queries.TIMEOUT_DEFAULT);
-        Answer answer;
+        Response answer;
         try {
             Counted counted = store.query(
                     deadline.orWhen(exchange::isGone), session -> count(session, tables));
@@ -63,7 +63,7 @@ final class TableStats implements Route.Handler {
         }
     }
 
-    private static Answer answer(int status, Counted counted) {
+    private static Response answer(int status, Counted counted) {
         var json = new JsonBytes().raw("{\"total_row_count\":").number(counted.rows())
                 .raw(",\"invalid_tables\":[");
         for (int i = 0; i < counted.unknown().size(); i++) {
@@ -72,6 +72,6 @@ final class TableStats implements Route.Handler {
             }
             json.string(counted.unknown().get(i));
         }
-        return Answer.json(status, json.raw("]}\n").toByteArray());
+        return Response.json(status, json.raw("]}\n").toByteArray());
     }
 }

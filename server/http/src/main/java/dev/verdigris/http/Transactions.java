@@ -56,7 +56,7 @@ final class Transactions implements Route.Prompt {
         Asked asked = Asked.now(exchange);
         Deadline deadline = deadline(exchange);
         List<SqlStatement> statements = statements(exchange, memory);
-        Guest guest = exchange.guest();
+        RequestPrincipal guest = exchange.guest();
         exchange.send(answer(asked,
                 () -> store.transact(deadline,
                         session -> run(session, statements, guest, memory))));
@@ -67,12 +67,12 @@ final class Transactions implements Route.Prompt {
         Asked asked = Asked.now(exchange);
         Deadline deadline = deadline(exchange);
         List<SqlStatement> statements = statements(exchange, memory);
-        Guest guest = exchange.guest();
+        RequestPrincipal guest = exchange.guest();
         try {
             store.begin(deadline, session -> run(session, statements, guest, memory),
                     isSmall(statements), outcome -> next.answer(() -> answer(asked, outcome)));
         } catch (StoreException busy) {
-            throw new Refused(failed(asked, SqlFailure.of(busy)));
+            throw new HttpStatusException(failed(asked, SqlFailure.of(busy)));
         }
     }
 
@@ -98,13 +98,13 @@ final class Transactions implements Route.Prompt {
         exchange.head().requireJson();
         List<SqlStatement> statements = StatementReader.readList(exchange.body(), memory);
         if (statements.isEmpty()) {
-            throw new Refused(ExecAnswer.failed(
+            throw new HttpStatusException(ExecAnswer.failed(
                     400, "at least 1 statement is required", actor));
         }
         return statements;
     }
 
-    private Answer answer(Asked asked, Store.Outcome<Work, RuntimeException> outcome) {
+    private Response answer(Asked asked, Store.Outcome<Work, RuntimeException> outcome) {
         try {
             LocalResult<Work> result = outcome.get();
             Work work = result.value();
@@ -130,13 +130,13 @@ final class Transactions implements Route.Prompt {
         }
     }
 
-    private Answer failed(Asked asked, SqlFailure failure) {
+    private Response failed(Asked asked, SqlFailure failure) {
         listener.transacted(System.nanoTime() - asked.nanos(), false);
         return ExecAnswer.failed(failure.kind().transactionStatus,
                 asked.errors().transaction(failure), actor);
     }
 
-    private static Work run(LocalSession session, List<SqlStatement> statements, Guest guest,
+    private static Work run(LocalSession session, List<SqlStatement> statements, RequestPrincipal guest,
             RequestMemory.Share memory) {
         long started = System.nanoTime();
         String schemaRule = guest.schemaRule();

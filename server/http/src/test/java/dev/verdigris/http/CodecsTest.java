@@ -67,7 +67,7 @@ class CodecsTest {
             }
             try {
                 assertThat(read(body)).isNotNull();
-            } catch (Refused refused) {
+            } catch (HttpStatusException refused) {
                 assertThat(refused.answer().status())
                         .as("seed %d: %s", seed, new String(body, StandardCharsets.UTF_8))
                         .isIn(400, 422);
@@ -78,12 +78,12 @@ class CodecsTest {
     @Test
     void nestingIsBounded() {
         String deep = "[[\"x\",[" + "[".repeat(100_000);
-        assertThatThrownBy(() -> read(deep)).isInstanceOf(Refused.class);
+        assertThatThrownBy(() -> read(deep)).isInstanceOf(HttpStatusException.class);
     }
 
     @Test
     void halfASurrogatePairIsRefused() {
-        assertThatThrownBy(() -> read("[\"\\ud800\"]")).isInstanceOf(Refused.class);
+        assertThatThrownBy(() -> read("[\"\\ud800\"]")).isInstanceOf(HttpStatusException.class);
     }
 
     private static List<SqlStatement> read(String body) {

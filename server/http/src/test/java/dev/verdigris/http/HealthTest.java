@@ -2,7 +2,7 @@ package dev.verdigris.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.store.DiskRoom;
+import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// `GET /v1/health` and `POST /v1/table_stats`, case by case.
 class HealthTest {
-    static final DiskRoom ROOMY = new DiskRoom(60L << 30, 100L << 30);
+    static final DiskSpace ROOMY = new DiskSpace(60L << 30, 100L << 30);
 
     private static final Health WELL = new Health.Well();
 
@@ -78,8 +78,8 @@ class HealthTest {
         "?p99_lag=0.2&queue_size=9&failure_status=7, 503",
         "?gaps=x, 400"})
     void case124TheStatusSaysWhetherTheLimitsHold(String query, int status) {
-        node.vitals = new Vitals(WELL, ROOMY, 3, Duration.ofSeconds(2), 2, Duration.ofMillis(250),
-                10, List.of(new Vitals.Peer("x", 4, Duration.ofSeconds(9))));
+        node.vitals = new HealthStatus(WELL, ROOMY, 3, Duration.ofSeconds(2), 2, Duration.ofMillis(250),
+                10, List.of(new HealthStatus.Peer("x", 4, Duration.ofSeconds(9))));
         HttpResponse<String> health = health(query);
         assertThat(health.statusCode()).isEqualTo(status);
         if (status != 400) {
@@ -94,7 +94,7 @@ class HealthTest {
     @ParameterizedTest
     @CsvSource({"'', 503", "?gaps=9, 503", "?failure_status=418, 418"})
     void aNodeThatCannotWriteIsNotHealthyAndSaysWhy(String query, int status) {
-        node.vitals = new Vitals(new Health.Unwell(Instant.EPOCH, "the \"disk\" is full"),
+        node.vitals = new HealthStatus(new Health.Unwell(Instant.EPOCH, "the \"disk\" is full"),
                 ROOMY, 0, Duration.ZERO, 2, null, 0, List.of());
         HttpResponse<String> health = health(query);
         assertThat(health.statusCode()).isEqualTo(status);
@@ -105,7 +105,7 @@ class HealthTest {
 
     @Test
     void aNodeWhoseDiskIsNearlyFullSaysSoAndIsWellAsLongAsItWrites() {
-        node.vitals = new Vitals(WELL, new DiskRoom(3L << 30, 100L << 30),
+        node.vitals = new HealthStatus(WELL, new DiskSpace(3L << 30, 100L << 30),
                 0, Duration.ZERO, 2, null, 0, List.of());
         HttpResponse<String> health = health("");
         assertThat(health.statusCode()).isEqualTo(200);
@@ -115,7 +115,7 @@ class HealthTest {
 
     @Test
     void aNodeThatIsBehindSaysSoToWhoReadsFromIt() {
-        node.vitals = new Vitals(WELL, ROOMY, 3, Duration.ofMillis(1500), 2, null, 0, List.of());
+        node.vitals = new HealthStatus(WELL, ROOMY, 3, Duration.ofMillis(1500), 2, null, 0, List.of());
         HttpResponse<String> behind = node.post(Queries.PATH, "\"SELECT 1\"");
         assertThat(behind.headers().firstValue("verdigris-behind-versions")).contains("3");
         assertThat(behind.headers().firstValue("verdigris-behind-seconds")).contains("1.5");
@@ -123,7 +123,7 @@ class HealthTest {
 
     @Test
     void aNodeThatHasAllButTheLatestSaysNothing() {
-        node.vitals = new Vitals(WELL, ROOMY, 3, Duration.ofMillis(900), 2, null, 0, List.of());
+        node.vitals = new HealthStatus(WELL, ROOMY, 3, Duration.ofMillis(900), 2, null, 0, List.of());
         assertThat(node.post(Queries.PATH, "\"SELECT 1\"").headers().map().keySet())
                 .noneMatch(name -> name.startsWith("verdigris-"));
     }

@@ -55,7 +55,7 @@ final class HttpNode implements AutoCloseable {
     final Path folder;
     final Store store;
     final LiveQueries live;
-    volatile @Nullable Vitals vitals = new Vitals(
+    volatile @Nullable HealthStatus vitals = new HealthStatus(
             new Health.Well(), HealthTest.ROOMY, 0, Duration.ZERO, 1, null, 0, List.of());
     final HttpServer server;
     final HttpClient client =

@@ -48,7 +48,7 @@ class RequestDecoderTest {
     void whatIsLargeOrExpectsAWordIsParsedEachTime() {
         for (String request : List.of(
                 RawClient.post(Queries.PATH, "1".repeat(RequestMemory.SMALL_BODY_BYTES_MAX + 1)),
-                RawClient.post(Queries.PATH, "1", "x: " + "y".repeat(KnownHead.BYTES_MAX)),
+                RawClient.post(Queries.PATH, "1", "x: " + "y".repeat(CachedRequestHead.BYTES_MAX)),
                 RawClient.post(Queries.PATH, "1", "expect: 100-continue"))) {
             assertThat(List.of(isWhole(request), isWhole(request))).containsOnly(false);
         }

@@ -128,7 +128,7 @@ class RequestMemoryTest {
     }
 
     private static void assertRefused(int status, ThrowingCallable action) {
-        assertThatThrownBy(action).isInstanceOfSatisfying(Refused.class,
+        assertThatThrownBy(action).isInstanceOfSatisfying(HttpStatusException.class,
                 refused -> assertThat(refused.answer().status()).isEqualTo(status));
     }
 }

@@ -37,14 +37,14 @@ public final class Metrics implements AutoCloseable {
     /// it, so that it takes them for gauges.
     private final Set<String> plainCounters = new HashSet<>();
 
-    private @Nullable Figures figures; // guarded by this
+    private @Nullable MetricsSnapshot figures; // guarded by this
 
     /// @param version of this program
     public Metrics(String version) {
         registry.config().namingConvention(new Names());
         Gauge.builder("corro_build_info", () -> 1).tag("version", version)
                 .description("1; the `version` that runs.").register(registry);
-        Readings.all(timings).forEach(this::register);
+        PolledMetrics.all(timings).forEach(this::register);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
@@ -62,8 +62,8 @@ public final class Metrics implements AutoCloseable {
         }
     }
 
-    private void register(Reading reading) {
-        boolean isCounter = reading.kind() == Reading.Kind.COUNTER;
+    private void register(PolledMetric reading) {
+        boolean isCounter = reading.kind() == PolledMetric.Kind.COUNTER;
         ToDoubleFunction<Metrics> value =
                 metrics -> reading.value().applyAsDouble(metrics.figures());
         if (isCounter && reading.name().endsWith("_total")) {
@@ -78,7 +78,7 @@ public final class Metrics implements AutoCloseable {
                 .description(reading.help()).register(registry);
     }
 
-    private synchronized Figures figures() {
+    private synchronized MetricsSnapshot figures() {
         return Objects.requireNonNull(figures);
     }
 
@@ -88,7 +88,7 @@ public final class Metrics implements AutoCloseable {
     }
 
     /// All metrics in the text format of Prometheus.
-    synchronized String text(Figures now) {
+    synchronized String text(MetricsSnapshot now) {
         figures = now;
         return TYPE_OF_GAUGE.matcher(registry.scrape()).replaceAll(this::type);
     }

@@ -33,12 +33,12 @@ public final class MetricsServer implements AutoCloseable {
             1, new DefaultThreadFactory("metrics", true), NioIoHandler.newFactory());
     private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
     private final Metrics metrics;
-    private final Figures.Source figures;
+    private final MetricsSnapshot.Source figures;
     private final Channel listener;
 
     /// @param figures is asked at each scrape
     /// @throws IOException if the address cannot be had
-    public MetricsServer(InetSocketAddress address, Metrics metrics, Figures.Source figures)
+    public MetricsServer(InetSocketAddress address, Metrics metrics, MetricsSnapshot.Source figures)
             throws IOException {
         this.metrics = metrics;
         this.figures = figures;

@@ -19,10 +19,10 @@ final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final System.Logger LOG = System.getLogger(Scrape.class.getName());
 
     private final Metrics metrics;
-    private final Figures.Source figures;
+    private final MetricsSnapshot.Source figures;
     private boolean isAnswered;
 
-    Scrape(Metrics metrics, Figures.Source figures) {
+    Scrape(Metrics metrics, MetricsSnapshot.Source figures) {
         this.metrics = metrics;
         this.figures = figures;
     }
@@ -48,7 +48,7 @@ final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private void scrape(ChannelHandlerContext ctx) {
         try {
-            Figures now = figures.take();
+            MetricsSnapshot now = figures.take();
             if (now == null) {
                 answer(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE, "the node is stopping\n");
             } else {

@@ -4,7 +4,7 @@ import dev.verdigris.access.Identities;
 import dev.verdigris.access.Login;
 import dev.verdigris.access.ScramException;
 import dev.verdigris.access.ScramServer;
-import dev.verdigris.postgres.Greeting.LogIn;
+import dev.verdigris.postgres.StartupHandshake.LogIn;
 import dev.verdigris.postgres.wire.Incoming;
 import dev.verdigris.postgres.wire.Outgoing;
 import java.io.IOException;

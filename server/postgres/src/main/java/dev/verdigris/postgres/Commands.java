@@ -246,7 +246,7 @@ final class Commands {
     }
 
     private static Started texts(String column, List<String> values) {
-        var rows = new KeptRows.Gathering();
+        var rows = new BufferedRows.Gathering();
         Outgoing out = rows.messages();
         try {
             for (String value : values) {
@@ -257,7 +257,7 @@ final class Commands {
             throw new UncheckedIOException(impossible);
         }
         return new Started(List.of(new Column(column, PgType.TEXT)), Formats.TEXT,
-                new KeptRows(rows.bytes()), "SHOW", false);
+                new BufferedRows(rows.bytes()), "SHOW", false);
     }
 
     private void reset(@Nullable String name) {

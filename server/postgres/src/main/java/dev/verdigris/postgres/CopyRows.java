@@ -3,7 +3,7 @@ package dev.verdigris.postgres;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.Dialogue;
+import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalSession;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.List;
 /// Some of the rows that `COPY FROM` inserts, at the writer.
 ///
 /// @param insert with a parameter for each column
-record CopyRows(String insert, List<Row> rows, long bytes) implements Dialogue.Step<Long> {
+record CopyRows(String insert, List<Row> rows, long bytes) implements InteractiveTransaction.Step<Long> {
     /// @param where it stands in the data, for failures
     record Row(List<Value> values, String where) {}
 

@@ -120,7 +120,7 @@ final class Executor {
     private Started read(Run run, Portal portal, RowForm.Maker form) {
         long began = System.nanoTime();
         beginRead();
-        LiveRows.End end = isWell -> {
+        StreamingRows.End end = isWell -> {
             endRead();
             listener.queried(System.nanoTime() - began, isWell);
         };
@@ -140,7 +140,7 @@ final class Executor {
             RowForm written = form.of(columns);
             isWell = true;
             isOpen = !looks || isAtRow;
-            Rows rows = isOpen ? new LiveRows(statement, written, isAtRow, end) : KeptRows.none();
+            Rows rows = isOpen ? new StreamingRows(statement, written, isAtRow, end) : BufferedRows.none();
             return new Started(columns, portal.formats(), rows, "SELECT", true);
         } catch (SqliteException failure) {
             throw SqlStates.of(failure, reader.refusal(), run);
@@ -187,7 +187,7 @@ final class Executor {
         if (answer.notice() != null) {
             session.notice(answer.notice());
         }
-        return new Started(answer.columns(), portal.formats(), new KeptRows(answer.rows()),
+        return new Started(answer.columns(), portal.formats(), new BufferedRows(answer.rows()),
                 tag(run.tag(), answer.changes(), reads), reads);
     }
 

@@ -1,8 +1,8 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Login;
-import dev.verdigris.postgres.Greeting.Cancel;
-import dev.verdigris.postgres.Greeting.LogIn;
+import dev.verdigris.postgres.StartupHandshake.Cancel;
+import dev.verdigris.postgres.StartupHandshake.LogIn;
 import dev.verdigris.postgres.wire.Outgoing;
 import dev.verdigris.postgres.wire.ProtocolViolation;
 import dev.verdigris.sqlite.SqliteException;
@@ -47,7 +47,7 @@ final class Listener implements AutoCloseable {
 
     private volatile ListenerConfig config;
     private final Services services;
-    private final Desks desks;
+    private final BackendRegistry desks;
     private final ServerSocket server;
     /// For those who have logged in.
     private final Places room;
@@ -76,7 +76,7 @@ final class Listener implements AutoCloseable {
         }
     }
 
-    private Listener(ListenerConfig config, Services services, Desks desks, ServerSocket server) {
+    private Listener(ListenerConfig config, Services services, BackendRegistry desks, ServerSocket server) {
         this.config = config;
         this.services = services;
         this.desks = desks;
@@ -85,7 +85,7 @@ final class Listener implements AutoCloseable {
         this.seats = new Places(config.connectionsMax() + LOGGING_IN_MAX);
     }
 
-    static Listener open(ListenerConfig config, Services services, Desks desks)
+    static Listener open(ListenerConfig config, Services services, BackendRegistry desks)
             throws IOException {
         var server = new ServerSocket();
         try {
@@ -173,8 +173,8 @@ final class Listener implements AutoCloseable {
         socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEP_ALIVE_PROBES);
         socket.setSoTimeout(Math.toIntExact(LOGIN_MAX.toMillis()));
         ListenerConfig rules = config;
-        switch (Greeting.hear(socket, rules.tls())) {
-            case Greeting.Nothing _ -> { }
+        switch (StartupHandshake.hear(socket, rules.tls())) {
+            case StartupHandshake.Nothing _ -> { }
             case Cancel(var wire, int session, int secret) -> {
                 desks.cancel(session, secret);
                 wire.socket().close(); // in order, if it is encrypted
@@ -210,7 +210,7 @@ final class Listener implements AutoCloseable {
     }
 
     private static void refuse(Outgoing out, PgError reason) throws IOException {
-        Report.error(out, reason.asFatal());
+        ErrorResponseWriter.error(out, reason.asFatal());
         out.flush();
     }
 
@@ -238,7 +238,7 @@ final class Listener implements AutoCloseable {
 
     private void run(LogIn client, ListenerConfig rules, Login login, Socket socket)
             throws IOException {
-        Desk desk = desks.open(login, rules.idleTransactionMax(), client.wire(), socket);
+        BackendHandle desk = desks.open(login, rules.idleTransactionMax(), client.wire(), socket);
         services.listener().began();
         try (ClientReader reader = services.store().openClientReader(
                 "postgres-" + desk.number(), desk.interruption()::isDue)) {

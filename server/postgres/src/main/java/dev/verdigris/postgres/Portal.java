@@ -22,7 +22,7 @@ final class Portal implements AutoCloseable {
             boolean countsRows) {
         /// What gives no rows.
         static Started done(String tag) {
-            return new Started(List.of(), Formats.TEXT, KeptRows.none(), tag, false);
+            return new Started(List.of(), Formats.TEXT, BufferedRows.none(), tag, false);
         }
     }
 

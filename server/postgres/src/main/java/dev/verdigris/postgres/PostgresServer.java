@@ -15,10 +15,10 @@ import java.util.List;
 ///
 /// Safe for any thread.
 public final class PostgresServer implements AutoCloseable {
-    private final Desks desks;
+    private final BackendRegistry desks;
     private final List<Listener> listeners = new ArrayList<>();
 
-    private PostgresServer(Desks desks) {
+    private PostgresServer(BackendRegistry desks) {
         this.desks = desks;
     }
 
@@ -35,7 +35,7 @@ public final class PostgresServer implements AutoCloseable {
         });
         var services = new Services(store, identities, told, new Catalogs(), new AdvisoryLocks(),
                 spillFolder, Instant.now());
-        var desks = new Desks(identities);
+        var desks = new BackendRegistry(identities);
         var server = new PostgresServer(desks);
         try {
             for (ListenerConfig config : configs) {

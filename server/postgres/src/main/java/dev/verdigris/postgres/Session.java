@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Role;
-import dev.verdigris.postgres.Greeting.LogIn;
+import dev.verdigris.postgres.StartupHandshake.LogIn;
 import dev.verdigris.postgres.Portal.Started;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.wire.Incoming;
@@ -28,7 +28,7 @@ final class Session implements SessionState {
     /// What gathers for the client while the writer waits for us.
     private static final int HELD_BYTES_MAX = 1 << 20;
 
-    private final Desk desk;
+    private final BackendHandle desk;
     private final ListenerConfig listener;
     private final Incoming in;
     private final Outgoing out;
@@ -42,7 +42,7 @@ final class Session implements SessionState {
     private boolean skipsToSync;
     private boolean isAtWriter;
 
-    Session(Desk desk, LogIn client, ListenerConfig listener, ClientReader reader,
+    Session(BackendHandle desk, LogIn client, ListenerConfig listener, ClientReader reader,
             Services services) {
         this.desk = desk;
         this.listener = listener;
@@ -88,7 +88,7 @@ final class Session implements SessionState {
     private void tell(String severity, String sqlState, String message) {
         if (variables.wants(severity)) {
             try {
-                Report.notice(out, severity, sqlState, message);
+                ErrorResponseWriter.notice(out, severity, sqlState, message);
             } catch (IOException gone) {
                 throw new ClientGone(gone);
             }
@@ -171,7 +171,7 @@ final class Session implements SessionState {
         if (error.isFatal()) {
             throw error; // whoever runs the session tells the client
         }
-        Report.error(out, error);
+        ErrorResponseWriter.error(out, error);
         if (kind == 'Q' || kind == 'S') {
             skipsToSync = false;
             ready();

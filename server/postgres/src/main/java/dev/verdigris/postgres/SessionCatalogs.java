@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 final class SessionCatalogs implements SessionFacts {
     private final Services services;
     private final Connection connection;
-    private final Desk desk;
+    private final BackendHandle desk;
     private final String database;
     private final Variables variables;
     private final AdvisoryLocks.Holder locks;
     private boolean isRegistered;
     private InsertedKeys keys = InsertedKeys.NONE;
 
-    SessionCatalogs(Services services, Connection connection, Desk desk, String database,
+    SessionCatalogs(Services services, Connection connection, BackendHandle desk, String database,
             Variables variables) {
         this.services = services;
         this.connection = connection;

@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.store.Commit;
-import dev.verdigris.store.Dialogue;
+import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.Store;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class Transaction {
     private final Interruption interruption;
     private final SessionListener listener;
     private State state = State.NONE;
-    private @Nullable Dialogue dialogue;
+    private @Nullable InteractiveTransaction dialogue;
     private int schemaChanges;
     /// Savepoints from before the first write.
     private final List<String> early = new ArrayList<>();
@@ -77,7 +77,7 @@ final class Transaction {
     /// Runs a statement at the writer.
     ///
     /// @param isAlone whether nothing else belongs to its transaction
-    <T extends @Nullable Object> T write(Dialogue.Step<T> step, boolean isAlone) {
+    <T extends @Nullable Object> T write(InteractiveTransaction.Step<T> step, boolean isAlone) {
         if (isAlone && state == State.NONE) {
             return writeAlone(step);
         }
@@ -101,7 +101,7 @@ final class Transaction {
         }
     }
 
-    private <T extends @Nullable Object> T writeAlone(Dialogue.Step<T> step) {
+    private <T extends @Nullable Object> T writeAlone(InteractiveTransaction.Step<T> step) {
         long began = System.nanoTime();
         boolean hasSucceeded = false;
         try {
@@ -143,7 +143,7 @@ final class Transaction {
     /// @return false if it had failed, and nothing is kept
     boolean commit() {
         boolean hasFailed = state == State.FAILED;
-        Dialogue written = dialogue;
+        InteractiveTransaction written = dialogue;
         dialogue = null;
         state = State.NONE;
         if (written == null) {

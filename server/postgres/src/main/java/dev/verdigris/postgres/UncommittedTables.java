@@ -1,12 +1,12 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.functions.Functions;
-import dev.verdigris.sql.PickedDefault;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.FunctionFlag;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.Dialogue;
+import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalSession;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ final class UncommittedTables implements AutoCloseable {
     private static Connection draw(List<String> definitions) {
         Connection connection = Connection.openMemory();
         Functions.register(connection);
-        connection.createFunction(PickedDefault.FUNCTION, 1, Set.of(FunctionFlag.INNOCUOUS),
+        connection.createFunction(GeneratedDefault.FUNCTION, 1, Set.of(FunctionFlag.INNOCUOUS),
                 (_, result) -> result.setNull());
         for (String definition : definitions) {
             try {
@@ -52,7 +52,7 @@ final class UncommittedTables implements AutoCloseable {
     }
 
     /// What makes the tables, views and indexes of the transaction.
-    private record Definitions() implements Dialogue.Step<List<String>> {
+    private record Definitions() implements InteractiveTransaction.Step<List<String>> {
         @Override
         public List<String> run(LocalSession session) {
             var definitions = new ArrayList<String>();

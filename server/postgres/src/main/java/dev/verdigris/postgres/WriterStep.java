@@ -4,7 +4,7 @@ import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.Dialogue;
+import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalSession;
 import dev.verdigris.store.PickedKey;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keys that were picked for the session before
 record WriterStep(Run run, List<Value> parameters, RowForm.Maker form,
         @Nullable List<Column> described, KnownTables tables, InsertedKeys keys)
-        implements Dialogue.Step<WriterStep.Answer> {
+        implements InteractiveTransaction.Step<WriterStep.Answer> {
     private static final int BYTES_EACH = 200;
 
     /// @param rows as messages
@@ -41,7 +41,7 @@ record WriterStep(Run run, List<Value> parameters, RowForm.Maker form,
             List<Column> columns = described != null ? described
                     : Columns.of(statement, run.outputs(), tables, false);
             RowForm writer = form.of(columns);
-            var gathering = new KeptRows.Gathering();
+            var gathering = new BufferedRows.Gathering();
             while (statement.step()) {
                 writer.write(gathering.messages(), statement);
             }
@@ -57,7 +57,7 @@ record WriterStep(Run run, List<Value> parameters, RowForm.Maker form,
 
     @Override
     public long digest(Answer answer) {
-        return (KeptRows.digest(answer.rows()) * 31 + answer.changes()) * 31
+        return (BufferedRows.digest(answer.rows()) * 31 + answer.changes()) * 31
                 + Objects.hashCode(answer.key());
     }
 

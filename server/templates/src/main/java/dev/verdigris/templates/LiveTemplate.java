@@ -20,9 +20,9 @@ public final class LiveTemplate implements AutoCloseable {
     private final Template template;
     private final TemplateListener listener;
     private final Renderer renderer;
-    private final Followed followed;
+    private final TemplateSubscriptions followed;
     private final SourceChanges source;
-    private final Pace pace;
+    private final RenderDebouncer pace;
     private final Semaphore news = new Semaphore(0);
     private boolean hasBegun;
     private long lookedAt;
@@ -34,9 +34,9 @@ public final class LiveTemplate implements AutoCloseable {
         this.listener = listener;
         this.renderer = new Renderer(
                 template, api, commandLimit, line -> listener.printed(template, line));
-        this.followed = new Followed(api, news::release);
+        this.followed = new TemplateSubscriptions(api, news::release);
         this.source = new SourceChanges(template.source());
-        this.pace = new Pace(delays, RandomGenerator.getDefault());
+        this.pace = new RenderDebouncer(delays, RandomGenerator.getDefault());
     }
 
     /// Returns when the thread is interrupted; then nothing is followed any more.

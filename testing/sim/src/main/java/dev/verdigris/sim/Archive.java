@@ -1,6 +1,6 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -28,7 +28,7 @@ final class Archive {
 
     private final Map<ActorId, List<List<Changeset.Full>>> transactions = new HashMap<>();
     /// By head: what is held of an actor of which everything up to the head is held.
-    private final List<ActorBook> completeBooks = new ArrayList<>(List.of(ActorBook.EMPTY));
+    private final List<ActorVersions> completeBooks = new ArrayList<>(List.of(ActorVersions.EMPTY));
 
     /// Writes down the next transaction of an actor.
     ///
@@ -63,9 +63,9 @@ final class Archive {
     }
 
     /// One book for all who hold everything up to a head.
-    ActorBook complete(DbVersion head) {
+    ActorVersions complete(DbVersion head) {
         while (completeBooks.size() <= head.value()) {
-            completeBooks.add(new ActorBook(new DbVersion(completeBooks.size()), RangeSet.EMPTY,
+            completeBooks.add(new ActorVersions(new DbVersion(completeBooks.size()), RangeSet.EMPTY,
                     new TreeMap<>()));
         }
         return completeBooks.get((int) head.value());

@@ -10,11 +10,11 @@ import dev.verdigris.sim.figures.Deliveries;
 import dev.verdigris.sim.figures.Membership;
 import dev.verdigris.sim.figures.Queues;
 import dev.verdigris.sim.figures.Traffic;
-import dev.verdigris.sim.network.Terrain;
+import dev.verdigris.sim.network.LatencyModel;
 import dev.verdigris.sim.baseline.OurBroadcast;
 import dev.verdigris.sim.baseline.PlainGossip;
 import dev.verdigris.sim.baseline.PlainPlumtree;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.time.HybridClock;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -49,9 +49,9 @@ public final class Fleet {
 
     private final FleetConfig config;
     private final long seed;
-    private final Chance chance;
+    private final SeededRandom chance;
     private final World world;
-    private final Terrain terrain;
+    private final LatencyModel terrain;
     private final Deliveries deliveries;
     private final Traffic traffic = new Traffic();
     private final Membership membership = new Membership();
@@ -68,23 +68,23 @@ public final class Fleet {
     public static FleetReport run(FleetConfig config, long seed) {
         return switch (config.protocol()) {
             case OURS -> new Fleet(config, seed).run();
-            case OUR_BROADCAST -> new RivalFleet(config, seed, OurBroadcast::new).run();
-            case PLAIN_GOSSIP -> new RivalFleet(config, seed, PlainGossip::new).run();
-            case PLAIN_PLUMTREE -> new RivalFleet(config, seed, PlainPlumtree::new).run();
+            case OUR_BROADCAST -> new BaselineFleet(config, seed, OurBroadcast::new).run();
+            case PLAIN_GOSSIP -> new BaselineFleet(config, seed, PlainGossip::new).run();
+            case PLAIN_PLUMTREE -> new BaselineFleet(config, seed, PlainPlumtree::new).run();
         };
     }
 
     private Fleet(FleetConfig config, long seed) {
         this.config = config;
         this.seed = seed;
-        chance = new Chance(seed);
+        chance = new SeededRandom(seed);
         terrain = config.map().terrain(config.nodes(), chance);
         deliveries = new Deliveries(config.load().messages(), config.nodes());
         measure = new Measure(terrain, deliveries, traffic, membership);
         var archive = new Archive();
         var setting = new Setting(terrain, config.node(), ServiceTimes.MEASURED,
                 (_, actor) -> new ModelStore(actor, archive, List.of()), false, false, measure,
-                Tampering.NONE);
+                BugInjection.NONE);
         world = new World(setting, chance);
         measure.watch(world);
         world.network.weather(world.network.weather().withLoss(config.trouble().loss()));
@@ -277,7 +277,7 @@ public final class Fleet {
     }
 
     private void starve(SimHost host, RandomGenerator random) {
-        schedule(Chance.between(RUN_MIN, RUN_MAX, random).toNanos(), () -> {
+        schedule(SeededRandom.between(RUN_MIN, RUN_MAX, random).toNanos(), () -> {
             double millis = PAUSE_MIN_MILLIS
                     * StrictMath.pow(2, random.nextDouble() * PAUSE_DOUBLINGS);
             long nanos = Duration.ofMillis((long) millis).toNanos();
@@ -287,7 +287,7 @@ public final class Fleet {
     }
 
     private void flap(SimHost host, RandomGenerator random) {
-        schedule(Chance.between(FLAP_MIN, FLAP_MAX, random).toNanos(), () -> {
+        schedule(SeededRandom.between(FLAP_MIN, FLAP_MAX, random).toNanos(), () -> {
             if (!flapping) {
                 return;
             }

@@ -1,11 +1,11 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.statemachine.NodeConfig;
+import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.sim.fault.Fault;
-import dev.verdigris.sim.network.Even;
-import dev.verdigris.sim.network.Globe;
-import dev.verdigris.sim.network.Terrain;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.network.UniformLatency;
+import dev.verdigris.sim.network.GeoLatency;
+import dev.verdigris.sim.network.LatencyModel;
+import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
@@ -20,7 +20,7 @@ import java.util.TreeSet;
 /// @param node of every node that runs the production protocols
 /// @param load what is written
 /// @param trouble what goes wrong
-public record FleetConfig(int nodes, Map map, Protocol protocol, NodeConfig node, Load load,
+public record FleetConfig(int nodes, Map map, Protocol protocol, ProtocolConfig node, Load load,
         Trouble trouble) {
     public static final int NODES_MAX = 10_000;
 
@@ -33,11 +33,11 @@ public record FleetConfig(int nodes, Map map, Protocol protocol, NodeConfig node
         /// 100 ms between any two.
         GLOMERS;
 
-        Terrain terrain(int nodes, Chance chance) {
+        LatencyModel terrain(int nodes, SeededRandom chance) {
             return switch (this) {
-                case GEO19 -> new Globe(nodes, chance.stream("places"));
-                case LAN -> Even.lan(nodes);
-                case GLOMERS -> Even.glomers(nodes);
+                case GEO19 -> new GeoLatency(nodes, chance.stream("places"));
+                case LAN -> UniformLatency.lan(nodes);
+                case GLOMERS -> UniformLatency.glomers(nodes);
             };
         }
 
@@ -165,7 +165,7 @@ public record FleetConfig(int nodes, Map map, Protocol protocol, NodeConfig node
 
     /// Every node commits one transaction, 200 a second, on the nineteen regions.
     public static FleetConfig geo19(int nodes) {
-        return new FleetConfig(nodes, Map.GEO19, Protocol.OURS, NodeConfig.DEFAULT,
+        return new FleetConfig(nodes, Map.GEO19, Protocol.OURS, ProtocolConfig.DEFAULT,
                 Load.of(200, nodes), Trouble.NONE);
     }
 
@@ -188,7 +188,7 @@ public record FleetConfig(int nodes, Map map, Protocol protocol, NodeConfig node
         return new FleetConfig(nodes, map, other, node, load, trouble);
     }
 
-    public FleetConfig with(NodeConfig other) {
+    public FleetConfig with(ProtocolConfig other) {
         return new FleetConfig(nodes, map, protocol, other, load, trouble);
     }
 

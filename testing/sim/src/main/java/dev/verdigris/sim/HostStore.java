@@ -1,7 +1,7 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.crr.versions.ChunkSink;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -9,7 +9,7 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
@@ -58,7 +58,7 @@ interface HostStore extends AutoCloseable {
     @Nullable Commit transact(List<Workload.Sql> statements);
 
     /// @return what is held now of the actors that the batch moved
-    SortedMap<ActorId, ActorBook> apply(List<Changeset> batch);
+    SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch);
 
     /// What was written by [#apply], as others have deleted what rows of the host refer to.
     default List<Commit> takeSettled() {
@@ -75,7 +75,7 @@ interface HostStore extends AutoCloseable {
         return false;
     }
 
-    SortedMap<ActorId, ActorBook> books();
+    SortedMap<ActorId, ActorVersions> books();
 
     /// The chunks of a transaction of the host's own.
     List<Changeset.Full> read(DbVersion own);
@@ -86,10 +86,10 @@ interface HostStore extends AutoCloseable {
 
     List<RememberedMember> remembered();
 
-    default void keep(Standing standing) {}
+    default void keep(TombstoneGcState standing) {}
 
-    default Standing standing() {
-        return Standing.NEW;
+    default TombstoneGcState standing() {
+        return TombstoneGcState.NEW;
     }
 
     /// Removes the tombstones of deletions from before this.
@@ -105,7 +105,7 @@ interface HostStore extends AutoCloseable {
     }
 
     /// Sets the database aside and begins another one; between two processes.
-    default void beginAnew(ActorId fresh, Standing standing) {
+    default void beginAnew(ActorId fresh, TombstoneGcState standing) {
         throw new UnsupportedOperationException("there are no rows");
     }
 

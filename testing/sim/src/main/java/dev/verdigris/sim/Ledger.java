@@ -1,10 +1,10 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.sim.check.Claims;
-import dev.verdigris.sim.check.Holdings;
+import dev.verdigris.sim.check.ReplicaState;
 import dev.verdigris.sim.check.ModelReplica;
 import java.util.List;
 import java.util.TreeMap;
@@ -12,13 +12,13 @@ import java.util.TreeMap;
 /// Every transaction that any node ever committed: what the cluster owes.
 final class Ledger {
     private final ModelReplica model = new ModelReplica();
-    private final TreeMap<ActorId, ActorBook> owed = new TreeMap<>();
+    private final TreeMap<ActorId, ActorVersions> owed = new TreeMap<>();
     private long commits;
 
     /// A node has committed a transaction of its own.
     ///
     /// @param chunks all of it, read back at once
-    void committed(ActorId actor, ActorBook own, List<Changeset.Full> chunks) {
+    void committed(ActorId actor, ActorVersions own, List<Changeset.Full> chunks) {
         commits++;
         owed.put(actor, own);
         chunks.forEach(chunk -> model.merge(new Changeset.Full(chunk.actor(), chunk.version(),
@@ -31,8 +31,8 @@ final class Ledger {
     }
 
     /// What everyone holds of an actor once everything has arrived everywhere.
-    ActorBook owed(ActorId actor) {
-        return owed.getOrDefault(actor, ActorBook.EMPTY);
+    ActorVersions owed(ActorId actor) {
+        return owed.getOrDefault(actor, ActorVersions.EMPTY);
     }
 
     /// @throws dev.verdigris.model.InvariantViolation if the node claims what its rows do not show
@@ -45,7 +45,7 @@ final class Ledger {
         Claims.checkAtRest(holdings(host), model);
     }
 
-    private static Holdings holdings(SimHost host) {
-        return new Holdings(host.toString(), host.books(), host.store.rows());
+    private static ReplicaState holdings(SimHost host) {
+        return new ReplicaState(host.toString(), host.books(), host.store.rows());
     }
 }

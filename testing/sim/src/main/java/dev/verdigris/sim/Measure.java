@@ -1,6 +1,6 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -11,7 +11,7 @@ import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.figures.Deliveries;
 import dev.verdigris.sim.figures.Membership;
 import dev.verdigris.sim.figures.Traffic;
-import dev.verdigris.sim.network.Terrain;
+import dev.verdigris.sim.network.LatencyModel;
 import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.store.Commit;
 import java.time.Duration;
@@ -25,12 +25,12 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Watches production nodes and draws the figures of a fleet from what it sees.
-final class Measure implements Onlooker {
+final class Measure implements SimObserver {
     /// Where a link counts as long-haul.
     static final long LONG_HAUL_NANOS = Duration.ofMillis(150).toNanos();
     private static final int UNMEASURED = -1;
 
-    private final Terrain terrain;
+    private final LatencyModel terrain;
     private final Deliveries deliveries;
     private final Traffic traffic;
     private final Membership membership;
@@ -48,7 +48,7 @@ final class Measure implements Onlooker {
         int firstOpen;
     }
 
-    Measure(Terrain terrain, Deliveries deliveries, Traffic traffic, Membership membership) {
+    Measure(LatencyModel terrain, Deliveries deliveries, Traffic traffic, Membership membership) {
         this.terrain = terrain;
         this.deliveries = deliveries;
         this.traffic = traffic;
@@ -89,7 +89,7 @@ final class Measure implements Onlooker {
     }
 
     @Override
-    public void applied(SimHost host, SortedMap<ActorId, ActorBook> moved) {
+    public void applied(SimHost host, SortedMap<ActorId, ActorVersions> moved) {
         moved.forEach((actor, book) -> {
             Origin origin = origin(actor);
             for (int i = origin.firstOpen; i < origin.messages.size(); i++) {

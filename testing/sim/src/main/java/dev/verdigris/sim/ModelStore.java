@@ -1,10 +1,10 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.versionvector.Book;
-import dev.verdigris.versionvector.BookDraft;
-import dev.verdigris.versionvector.Placement;
+import dev.verdigris.versionvector.VersionVector;
+import dev.verdigris.versionvector.PendingVersionVector;
+import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.crr.versions.ChunkSink;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -36,7 +36,7 @@ final class ModelStore implements HostStore {
     private final ActorId actor;
     private final Archive archive;
     /// Looked up for every delivery; walked only as a sorted copy.
-    private final HashMap<ActorId, ActorBook> books = new HashMap<>();
+    private final HashMap<ActorId, ActorVersions> books = new HashMap<>();
     private List<RememberedMember> remembered;
     private @Nullable HybridClock clock;
 
@@ -48,7 +48,7 @@ final class ModelStore implements HostStore {
     }
 
     /// Begins with a history.
-    void hold(ActorId of, ActorBook book) {
+    void hold(ActorId of, ActorVersions book) {
         books.put(of, book);
     }
 
@@ -70,21 +70,21 @@ final class ModelStore implements HostStore {
         DbVersion version = get(actor).head().next();
         Timestamp now = clock.now();
         List<Changeset.Full> chunks = archive.commit(actor, version, statements.size(), now);
-        ActorBook book = archive.complete(version);
+        ActorVersions book = archive.complete(version);
         books.put(actor, book);
         return new Commit(book, version, chunks.getLast().lastSeq(), now, null);
     }
 
-    private ActorBook get(ActorId of) {
-        return books.getOrDefault(of, ActorBook.EMPTY);
+    private ActorVersions get(ActorId of) {
+        return books.getOrDefault(of, ActorVersions.EMPTY);
     }
 
     @Override
-    public SortedMap<ActorId, ActorBook> apply(List<Changeset> batch) {
-        var moved = new TreeMap<ActorId, ActorBook>();
+    public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
+        var moved = new TreeMap<ActorId, ActorVersions>();
         for (Changeset changeset : batch) {
-            ActorBook before = get(changeset.actor());
-            ActorBook after = with(before, changeset);
+            ActorVersions before = get(changeset.actor());
+            ActorVersions after = with(before, changeset);
             if (!after.equals(before)) {
                 books.put(changeset.actor(), after);
                 moved.put(changeset.actor(), after);
@@ -93,26 +93,26 @@ final class ModelStore implements HostStore {
         return moved;
     }
 
-    private ActorBook with(ActorBook before, Changeset changeset) {
+    private ActorVersions with(ActorVersions before, Changeset changeset) {
         boolean next = changeset instanceof Changeset.Full full && full.isWhole()
                 && before.isComplete() && full.version().value() == before.head().value() + 1;
-        ActorBook after = next
+        ActorVersions after = next
                 ? archive.complete(before.head().next())
                 : placed(before, changeset);
         return after.isComplete() ? archive.complete(after.head()) : after;
     }
 
-    private static ActorBook placed(ActorBook before, Changeset changeset) {
-        var book = new Book(new TreeMap<>(Collections.singletonMap(changeset.actor(), before)));
-        BookDraft draft = book.draft();
-        if (draft.place(changeset) instanceof Placement.ToStore placement) {
+    private static ActorVersions placed(ActorVersions before, Changeset changeset) {
+        var book = new VersionVector(new TreeMap<>(Collections.singletonMap(changeset.actor(), before)));
+        PendingVersionVector draft = book.draft();
+        if (draft.place(changeset) instanceof ApplyDecision.ToStore placement) {
             draft.stored(placement);
         }
         return draft.get(changeset.actor());
     }
 
     @Override
-    public SortedMap<ActorId, ActorBook> books() {
+    public SortedMap<ActorId, ActorVersions> books() {
         return new TreeMap<>(books);
     }
 
@@ -123,7 +123,7 @@ final class ModelStore implements HostStore {
 
     @Override
     public void read(Need need, ChunkSink sink) {
-        ActorBook book = get(need.actor());
+        ActorVersions book = get(need.actor());
         switch (need) {
             case Need.Whole(var of, VersionRange versions) -> {
                 long last = Math.min(versions.last().value(), book.head().value());

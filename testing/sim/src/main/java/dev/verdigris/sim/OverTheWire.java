@@ -4,7 +4,7 @@ import dev.verdigris.model.InvariantViolation;
 import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.sim.check.Must;
+import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.wire.Decoded;
 import dev.verdigris.wire.MessageCodec;
 import dev.verdigris.wire.SyncCodec;
@@ -32,7 +32,7 @@ final class OverTheWire {
     private static <T> T same(T sent, Decoded<T> decoded) {
         return switch (decoded) {
             case Decoded.Known<T>(var received, _) -> {
-                Must.hold(received.equals(sent),
+                LazyAssert.hold(received.equals(sent),
                         () -> "sent " + sent + ", received " + received);
                 yield received;
             }

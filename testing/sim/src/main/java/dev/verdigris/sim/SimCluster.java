@@ -1,13 +1,13 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.statemachine.NodeConfig;
+import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.fault.Chaos;
 import dev.verdigris.sim.fault.Fault;
 import dev.verdigris.sim.fault.FaultyHosts;
-import dev.verdigris.sim.network.Places;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.network.RegionLatency;
+import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.sim.schedule.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,35 +35,35 @@ public final class SimCluster implements AutoCloseable {
     private final long seed;
     private final World world;
     private final Schedule schedule;
-    private final Rest rest;
+    private final ConvergenceCheck rest;
     private final Workload workload;
     private final List<Schedule.Entry> starts = new ArrayList<>();
 
     /// Starts all nodes within the first second.
     public SimCluster(SimConfig config, long seed) {
-        this(config, seed, Tampering.NONE);
+        this(config, seed, BugInjection.NONE);
     }
 
-    SimCluster(SimConfig config, long seed, Tampering tampering) {
-        this(config, NodeConfig.DEFAULT, seed, tampering);
+    SimCluster(SimConfig config, long seed, BugInjection tampering) {
+        this(config, ProtocolConfig.DEFAULT, seed, tampering);
     }
 
-    SimCluster(SimConfig config, NodeConfig nodes, long seed, Tampering tampering) {
+    SimCluster(SimConfig config, ProtocolConfig nodes, long seed, BugInjection tampering) {
         this.config = config;
         this.seed = seed;
-        var chance = new Chance(seed);
-        var terrain = new Places(config.nodes(), chance.of("network").stream("places"));
+        var chance = new SeededRandom(seed);
+        var terrain = new RegionLatency(config.nodes(), chance.of("network").stream("places"));
         world = new World(new Setting(terrain, nodes, ServiceTimes.COARSE,
                 (host, actor) -> new SqliteStore(actor, config.clientsTables(),
                         config.changesTables() && host == config.nodes() - 1), config.encoded(),
-                true, Onlooker.NONE,
+                true, SimObserver.NONE,
                 tampering), chance);
         schedule = world.schedule;
-        rest = new Rest(world, config.restMax());
+        rest = new ConvergenceCheck(world, config.restMax());
         workload = new Workload(world.chance.stream("workload"));
         RandomGenerator delays = world.chance.stream("starts");
         for (SimHost host : world.hosts) {
-            starts.add(schedule.after(Chance.between(Duration.ZERO, START_SPREAD, delays),
+            starts.add(schedule.after(SeededRandom.between(Duration.ZERO, START_SPREAD, delays),
                     () -> start(host)));
         }
         if (config.changesTables()) {
@@ -107,7 +107,7 @@ public final class SimCluster implements AutoCloseable {
             int host = times.nextInt(config.nodes());
             List<Workload.Sql> statements = i == large
                     ? workload.lot(config.largeRows()) : workload.transaction();
-            schedule.after(Chance.between(Duration.ZERO, config.busy(), times),
+            schedule.after(SeededRandom.between(Duration.ZERO, config.busy(), times),
                     () -> write(host, statements));
         }
     }
@@ -117,7 +117,7 @@ public final class SimCluster implements AutoCloseable {
         RandomGenerator times = world.chance.stream("writes");
         Integer[] all = IntStream.range(0, config.nodes()).boxed().toArray(Integer[]::new);
         for (int written = 0; written < config.writes(); written += config.nodes()) {
-            Duration at = Chance.between(Duration.ZERO, config.busy().minus(APART), times);
+            Duration at = SeededRandom.between(Duration.ZERO, config.busy().minus(APART), times);
             schedule.after(at, () -> {
                 List.of(all).forEach(this::isolate);
                 List<List<Workload.Sql>> transactions = workload.apart(config.nodes());

@@ -1,7 +1,7 @@
 package dev.verdigris.sim;
 
 import dev.verdigris.sim.fault.Fault;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
@@ -33,7 +33,7 @@ public record SimConfig(int nodes, Set<Fault> faults, Duration busy, int writes,
     /// The run of a seed in the default tests: a random half of the faults and a short workload.
     /// One run in four has a large transaction, another one in four turns messages into bytes.
     public static SimConfig swarm(int nodes, long seed) {
-        RandomGenerator random = new Chance(seed).stream("config");
+        RandomGenerator random = new SeededRandom(seed).stream("config");
         Set<Fault> faults = Fault.swarm(random);
         int writes = 15 + random.nextInt(30);
         int largeRows = random.nextInt(4) == 0 ? 200 + random.nextInt(1_000) : 0;

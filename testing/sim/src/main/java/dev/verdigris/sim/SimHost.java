@@ -1,10 +1,10 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.protocol.Standing;
-import dev.verdigris.sim.check.Watch;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.sim.check.InvariantChecker;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.WallClock;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class SimHost {
     final NodeAddress address;
     final HostStore store;
     /// Goes on over all lives of the host.
-    final Watch watch;
+    final InvariantChecker watch;
     Duration commitDelay = Duration.ZERO;
     double failingApplies;
     /// Whether its processes get processor time only now and then.
@@ -34,7 +34,7 @@ final class SimHost {
     private long clockErrorNanos;
     private @Nullable SimProcess process;
 
-    SimHost(int index, ActorId actor, HostStore store, Watch watch, WallClock trueTime) {
+    SimHost(int index, ActorId actor, HostStore store, InvariantChecker watch, WallClock trueTime) {
         this.index = index;
         this.actor = actor;
         this.store = store;
@@ -68,7 +68,7 @@ final class SimHost {
         store.open(clock);
     }
 
-    SortedMap<ActorId, ActorBook> books() {
+    SortedMap<ActorId, ActorVersions> books() {
         return store.books();
     }
 
@@ -98,7 +98,7 @@ final class SimHost {
     /// Sets the database aside and begins another; between two processes.
     void beginAnew(ActorId fresh, long fence) {
         actor = fresh;
-        store.beginAnew(fresh, Standing.joining(fence, unixNanos() / 1_000_000_000));
+        store.beginAnew(fresh, TombstoneGcState.joining(fence, unixNanos() / 1_000_000_000));
         watch.lostMemory();
     }
 

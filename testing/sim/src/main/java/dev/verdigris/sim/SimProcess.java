@@ -1,11 +1,11 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.statemachine.Node;
-import dev.verdigris.statemachine.NodeStats;
+import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
@@ -16,7 +16,7 @@ import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
-import dev.verdigris.sim.check.Must;
+import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.figures.Queues;
 import dev.verdigris.sim.network.SimStream;
 import dev.verdigris.sim.schedule.Schedule;
@@ -48,7 +48,7 @@ final class SimProcess {
     private final World world;
     private final SimHost host;
     private final Schedule schedule;
-    private final Node node;
+    private final NodeStateMachine node;
     private final ServiceTimes times;
     private final LinkedHashMap<TimerKey, Schedule.Entry> timers = new LinkedHashMap<>();
     private final LinkedHashMap<SyncId, Session> sessions = new LinkedHashMap<>();
@@ -79,7 +79,7 @@ final class SimProcess {
         }
     }
 
-    SimProcess(World world, SimHost host, Node node) {
+    SimProcess(World world, SimHost host, NodeStateMachine node) {
         this.world = world;
         this.host = host;
         this.node = node;
@@ -100,7 +100,7 @@ final class SimProcess {
         return host;
     }
 
-    NodeStats stats() {
+    ProtocolStats stats() {
         return node.stats();
     }
 
@@ -109,7 +109,7 @@ final class SimProcess {
         if (!isWaiting) {
             return Queues.EMPTY;
         }
-        NodeStats stats = node.stats();
+        ProtocolStats stats = node.stats();
         return new Queues(stats.broadcast().pending(), stats.broadcast().pendingBytes(),
                 stats.intake().waiting(), stats.intake().waitingBytes());
     }
@@ -198,7 +198,7 @@ final class SimProcess {
     }
 
     private void decide(Runnable decision) {
-        Must.hold(!deciding, () -> "an input came while another was being handled");
+        LazyAssert.hold(!deciding, () -> "an input came while another was being handled");
         deciding = true;
         loopBusyUntilNanos = Math.max(loopBusyUntilNanos, schedule.elapsedNanos())
                 + times.handle().toNanos();
@@ -221,8 +221,8 @@ final class SimProcess {
     }
 
     private void perform(Effect wanted) {
-        Tampering tampering = world.setting.tampering();
-        if (tampering == Tampering.NONE) {
+        BugInjection tampering = world.setting.tampering();
+        if (tampering == BugInjection.NONE) {
             carryOut(wanted);
         } else {
             tampering.done(host.index, wanted).forEach(this::carryOut);
@@ -308,7 +308,7 @@ final class SimProcess {
                 handle(new Input.ApplyFailed());
                 return;
             }
-            SortedMap<ActorId, ActorBook> moved =
+            SortedMap<ActorId, ActorVersions> moved =
                     host.store.apply(world.setting.tampering().applied(host.index, batch));
             moved.forEach(host.watch::moved);
             host.store.takeSettled().forEach(this::committed);

@@ -2,21 +2,21 @@ package dev.verdigris.sim;
 
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.crr.versions.ChunkSink;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.protocol.RememberedMember;
-import dev.verdigris.protocol.Standing;
+import dev.verdigris.protocol.TombstoneGcState;
 import dev.verdigris.schema.Ddl;
-import dev.verdigris.sim.check.Must;
+import dev.verdigris.sim.check.LazyAssert;
 import dev.verdigris.sim.check.RowKey;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.ContentDigest;
-import dev.verdigris.store.OwnWrites;
+import dev.verdigris.store.LocalWriteReplayer;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Replica;
 import dev.verdigris.store.ReplicaConfig;
@@ -199,7 +199,7 @@ final class SqliteStore implements HostStore {
         }
         SchemaResult result = replica().applySchema(
                 schemaChanged ? Workload.SCHEMA_LATER : Workload.SCHEMA);
-        Must.hold(result.commit() == null, () -> "a new schema has written rows");
+        LazyAssert.hold(result.commit() == null, () -> "a new schema has written rows");
     }
 
     @Override
@@ -220,10 +220,10 @@ final class SqliteStore implements HostStore {
     }
 
     @Override
-    public SortedMap<ActorId, ActorBook> apply(List<Changeset> batch) {
+    public SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
         RemoteResult result = replica().apply(batch);
         hasParked = result.hasParked();
-        Must.hold(result.schema() == null || result.schema().commit() == null,
+        LazyAssert.hold(result.schema() == null || result.schema().commit() == null,
                 () -> "following the cluster's schema has written rows");
         Commit forOthers = isImpatient ? replica().settleOrphans(Duration.ZERO) : null;
         Stream.of(result.settled(), forOthers).filter(Objects::nonNull).forEach(commit -> {
@@ -253,7 +253,7 @@ final class SqliteStore implements HostStore {
     }
 
     @Override
-    public SortedMap<ActorId, ActorBook> books() {
+    public SortedMap<ActorId, ActorVersions> books() {
         return replica().books();
     }
 
@@ -284,12 +284,12 @@ final class SqliteStore implements HostStore {
     }
 
     @Override
-    public void keep(Standing standing) {
+    public void keep(TombstoneGcState standing) {
         replica().keep(standing);
     }
 
     @Override
-    public Standing standing() {
+    public TombstoneGcState standing() {
         return replica().standing();
     }
 
@@ -307,7 +307,7 @@ final class SqliteStore implements HostStore {
     }
 
     @Override
-    public void beginAnew(ActorId fresh, Standing standing) {
+    public void beginAnew(ActorId fresh, TombstoneGcState standing) {
         former.add(disk);
         try (Replica made = Replica.open(new ReplicaConfig(empty(fresh), null, CACHE_KIB,
                 ReplicaConfig.Durability.NORMAL), new HybridClock(() -> 0))) {
@@ -323,7 +323,7 @@ final class SqliteStore implements HostStore {
         for (ReplicaConfig.Location one : former) {
             try (Replica old = Replica.open(new ReplicaConfig(one, null, CACHE_KIB,
                     ReplicaConfig.Durability.NORMAL), new HybridClock(() -> 0))) {
-                OwnWrites.writeAgain(old, replica().books(), work -> {
+                LocalWriteReplayer.writeAgain(old, replica().books(), work -> {
                     @Nullable Commit commit = replica().transact(work).commit();
                     if (commit != null) {
                         commits.add(commit);

@@ -3,15 +3,15 @@ package dev.verdigris.sim;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
-import dev.verdigris.statemachine.Node;
+import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.sim.check.Watch;
+import dev.verdigris.sim.check.InvariantChecker;
 import dev.verdigris.sim.network.SimNetwork;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.sim.schedule.Schedule;
 import dev.verdigris.time.HybridClock;
 import java.time.Duration;
@@ -31,7 +31,7 @@ final class World {
     private static final Duration RESTART_TIME = Duration.ofSeconds(2);
 
     final Setting setting;
-    final Chance chance;
+    final SeededRandom chance;
     final Schedule schedule = new Schedule();
     final SimNetwork network;
     final Trace trace = new Trace();
@@ -47,7 +47,7 @@ final class World {
     /// Who nodes are that begin anew.
     private final RandomGenerator anew;
 
-    World(Setting setting, Chance chance) {
+    World(Setting setting, SeededRandom chance) {
         this.setting = setting;
         this.chance = chance;
         network = new SimNetwork(setting.terrain(), schedule, chance.of("network"));
@@ -58,7 +58,7 @@ final class World {
         for (int i = 0; i < setting.terrain().hosts(); i++) {
             var actor = new ActorId(actors.nextLong(), actors.nextLong());
             hosts.add(new SimHost(i, actor, setting.stores().of(i, actor),
-                    new Watch("node " + i, setting.thorough()), this::trueUnixNanos));
+                    new InvariantChecker("node " + i, setting.thorough()), this::trueUnixNanos));
         }
     }
 
@@ -67,7 +67,7 @@ final class World {
     }
 
     void happened(SimHost host, Input input) {
-        trace.note(schedule.elapsedNanos(), host.index, Kinds.of(input));
+        trace.note(schedule.elapsedNanos(), host.index, InputCodes.of(input));
     }
 
     void announced(SimHost host, Event event) {
@@ -108,13 +108,13 @@ final class World {
     }
 
     void start(SimHost host) {
-        trace.note(schedule.elapsedNanos(), host.index, Kinds.START);
+        trace.note(schedule.elapsedNanos(), host.index, InputCodes.START);
         var clock = new HybridClock(host::unixNanos);
         host.open(clock);
         host.watch.restarted(host.books());
         var self = new Identity(host.actor, host.address, clock.now(), ClusterId.DEFAULT);
         RandomGenerator random = chance.stream("node " + host.index + " life " + host.lives++);
-        var node = new Node(
+        var node = new NodeStateMachine(
                 setting.nodes(), self, host.books(), host.store.remembered(),
                 host.store.standing(), clock, random);
         var process = new SimProcess(this, host, node);
@@ -132,7 +132,7 @@ final class World {
 
     private void end(SimHost host, Runnable how) {
         if (host.isUp()) {
-            trace.note(schedule.elapsedNanos(), host.index, Kinds.CRASH);
+            trace.note(schedule.elapsedNanos(), host.index, InputCodes.CRASH);
             tally.crashes++;
             how.run();
             network.hostDown(host.index);

@@ -1,6 +1,6 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// Bugs as one would make them.
 final class Bugs {
     /// Nodes apply what they hear and tell nobody.
-    static final Tampering DROPPED_RELAY = new Tampering() {
+    static final BugInjection DROPPED_RELAY = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return effect instanceof Effect.OpenSync || isRelay(effect)
@@ -32,7 +32,7 @@ final class Bugs {
     };
 
     /// One node pings and does not answer.
-    static final Tampering NO_ACK = new Tampering() {
+    static final BugInjection NO_ACK = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return host == 1 && effect instanceof Effect.Send(_, Message.SwimPacket packet)
@@ -44,7 +44,7 @@ final class Bugs {
     };
 
     /// Suspicion is raised, and nobody waits for its end.
-    static final Tampering ENDLESS_SUSPICION = new Tampering() {
+    static final BugInjection ENDLESS_SUSPICION = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return effect instanceof Effect.StartTimer(TimerKey.Suspicion _, _)
@@ -54,7 +54,7 @@ final class Bugs {
     };
 
     /// What a node said of itself to refute a suspicion is forgotten again.
-    static final Tampering FORGOTTEN_INCARNATION = new Tampering() {
+    static final BugInjection FORGOTTEN_INCARNATION = new BugInjection() {
         private int packets;
 
         @Override
@@ -69,7 +69,7 @@ final class Bugs {
     };
 
     /// What was pushed is pushed again, as when a failed apply re-arms relaying.
-    static final Tampering REPEATED_RELAY = new Tampering() {
+    static final BugInjection REPEATED_RELAY = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return isRelay(effect) ? List.of(effect, effect) : List.of(effect);
@@ -77,7 +77,7 @@ final class Bugs {
     };
 
     /// A second batch is begun although one is under way.
-    static final Tampering TWO_BATCHES = new Tampering() {
+    static final BugInjection TWO_BATCHES = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return host == 1 && effect instanceof Effect.Apply
@@ -87,7 +87,7 @@ final class Bugs {
     };
 
     /// Servers stop one version short of what was asked.
-    static final Tampering LAST_VERSION_NOT_SERVED = new Tampering() {
+    static final BugInjection LAST_VERSION_NOT_SERVED = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return effect instanceof Effect.Serve(var session, var needs)
@@ -98,7 +98,7 @@ final class Bugs {
     };
 
     /// Servers read no parts of versions; so that there are some, later chunks get lost.
-    static final Tampering PARTS_NOT_SERVED = new Tampering() {
+    static final BugInjection PARTS_NOT_SERVED = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return switch (effect) {
@@ -113,7 +113,7 @@ final class Bugs {
     };
 
     /// Clients go away without a word.
-    static final Tampering SESSION_NOT_CLOSED = new Tampering() {
+    static final BugInjection SESSION_NOT_CLOSED = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return effect instanceof Effect.CloseSync ? List.of() : List.of(effect);
@@ -121,19 +121,19 @@ final class Bugs {
     };
 
     /// Nodes say that they hold one version more than they do.
-    static final Tampering HEAD_ONE_TOO_HIGH = new Tampering() {
+    static final BugInjection HEAD_ONE_TOO_HIGH = new BugInjection() {
         @Override
-        public SortedMap<ActorId, ActorBook> published(int host,
-                SortedMap<ActorId, ActorBook> books) {
-            var higher = new TreeMap<ActorId, ActorBook>();
+        public SortedMap<ActorId, ActorVersions> published(int host,
+                SortedMap<ActorId, ActorVersions> books) {
+            var higher = new TreeMap<ActorId, ActorVersions>();
             books.forEach((actor, book) -> higher.put(actor,
-                    new ActorBook(book.head().next(), book.gaps(), book.partials())));
+                    new ActorVersions(book.head().next(), book.gaps(), book.partials())));
             return higher;
         }
     };
 
     /// Rows that were deleted elsewhere stay.
-    static final Tampering DELETIONS_IGNORED = new Tampering() {
+    static final BugInjection DELETIONS_IGNORED = new BugInjection() {
         @Override
         public List<Changeset> applied(int host, List<Changeset> batch) {
             return batch.stream().map(Bugs::withoutDeletions).toList();
@@ -141,19 +141,19 @@ final class Bugs {
     };
 
     /// What is missing below a head is not remembered as missing.
-    static final Tampering LOST_GAP = new Tampering() {
+    static final BugInjection LOST_GAP = new BugInjection() {
         @Override
-        public SortedMap<ActorId, ActorBook> published(int host,
-                SortedMap<ActorId, ActorBook> books) {
-            var complete = new TreeMap<ActorId, ActorBook>();
+        public SortedMap<ActorId, ActorVersions> published(int host,
+                SortedMap<ActorId, ActorVersions> books) {
+            var complete = new TreeMap<ActorId, ActorVersions>();
             books.forEach((actor, book) -> complete.put(actor,
-                    new ActorBook(book.head(), RangeSet.EMPTY, book.partials())));
+                    new ActorVersions(book.head(), RangeSet.EMPTY, book.partials())));
             return complete;
         }
     };
 
     /// One node records what it hears without keeping the rows.
-    static final Tampering RECORDED_BUT_NOT_STORED = new Tampering() {
+    static final BugInjection RECORDED_BUT_NOT_STORED = new BugInjection() {
         @Override
         public List<Changeset> applied(int host, List<Changeset> batch) {
             return host != 1 ? batch : batch.stream().map(Bugs::claimOnly).toList();
@@ -161,7 +161,7 @@ final class Bugs {
     };
 
     /// Every node takes the smaller column version for the greater.
-    static final Tampering BROKEN_MERGE_RULE = new Tampering() {
+    static final BugInjection BROKEN_MERGE_RULE = new BugInjection() {
         @Override
         public List<Changeset> applied(int host, List<Changeset> batch) {
             return batch.stream().map(Bugs::upsideDown).toList();
@@ -169,7 +169,7 @@ final class Bugs {
     };
 
     /// A part of a transaction passes for all of it.
-    static final Tampering PART_TAKEN_FOR_WHOLE = new Tampering() {
+    static final BugInjection PART_TAKEN_FOR_WHOLE = new BugInjection() {
         @Override
         public List<Changeset> applied(int host, List<Changeset> batch) {
             return batch.stream().map(Bugs::wholeAlready).toList();
@@ -177,7 +177,7 @@ final class Bugs {
     };
 
     /// One node takes all that others have written for written at the same time.
-    static final Tampering FORGOTTEN_TIMES = new Tampering() {
+    static final BugInjection FORGOTTEN_TIMES = new BugInjection() {
         @Override
         public List<Changeset> applied(int host, List<Changeset> batch) {
             return host != 1 ? batch : batch.stream().map(Bugs::withoutTime).toList();

@@ -49,10 +49,10 @@ class BugsAreFoundTest {
     @Test
     void aNodeThatDoesNotAnswerIsSuspectedInPeace() {
         assertThat(suspicionsInPeace(Bugs.NO_ACK)).isPositive();
-        assertThat(suspicionsInPeace(Tampering.NONE)).isZero();
+        assertThat(suspicionsInPeace(BugInjection.NONE)).isZero();
     }
 
-    private static long suspicionsInPeace(Tampering bug) {
+    private static long suspicionsInPeace(BugInjection bug) {
         try (var cluster = new SimCluster(SimConfig.calm(6), 1, bug)) {
             cluster.run(Duration.ofSeconds(30));
             return cluster.stats().suspicions();
@@ -112,7 +112,7 @@ class BugsAreFoundTest {
     }
 
     /// Some seed out of a few is enough: each run is short.
-    private static void found(Tampering bug, Set<Fault> faults, String symptom) {
+    private static void found(BugInjection bug, Set<Fault> faults, String symptom) {
         Duration restMax = faults.isEmpty() ? Duration.ofSeconds(30) : Duration.ofMinutes(3);
         var config = new SimConfig(
                 NODES, faults, Duration.ofSeconds(15), 60, 600, false, restMax);

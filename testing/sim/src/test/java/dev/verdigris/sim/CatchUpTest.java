@@ -2,16 +2,16 @@ package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.statemachine.NodeConfig;
+import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.sim.network.Even;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.network.UniformLatency;
+import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Objects;
@@ -32,7 +32,7 @@ class CatchUpTest {
     private int messages;
 
     private World world() {
-        var onlooker = new Onlooker() {
+        var onlooker = new SimObserver() {
             private @Nullable World world;
 
             @Override
@@ -47,15 +47,15 @@ class CatchUpTest {
                 messages++;
             }
         };
-        var world = new World(new Setting(Even.glomers(2), NodeConfig.DEFAULT, NO_TIME,
+        var world = new World(new Setting(UniformLatency.glomers(2), ProtocolConfig.DEFAULT, NO_TIME,
                 (_, actor) -> new ModelStore(actor, archive, Collections.emptyList()), false, false,
-                onlooker, Tampering.NONE), new Chance(1));
+                onlooker, BugInjection.NONE), new SeededRandom(1));
         onlooker.world = world;
         return world;
     }
 
-    private static ActorBook upTo(int head, RangeSet gaps) {
-        return new ActorBook(new DbVersion(head), gaps, Collections.emptyNavigableMap());
+    private static ActorVersions upTo(int head, RangeSet gaps) {
+        return new ActorVersions(new DbVersion(head), gaps, Collections.emptyNavigableMap());
     }
 
     @Test
@@ -69,7 +69,7 @@ class CatchUpTest {
         ((ModelStore) world.hosts.get(0).store).hold(WRITER, upTo(VERSIONS, RangeSet.EMPTY));
         ((ModelStore) world.hosts.get(1).store).hold(WRITER, upTo(VERSIONS, gaps));
         world.hosts.forEach(world::start);
-        while (!world.hosts.get(1).books().getOrDefault(WRITER, ActorBook.EMPTY).isComplete()) {
+        while (!world.hosts.get(1).books().getOrDefault(WRITER, ActorVersions.EMPTY).isComplete()) {
             world.run(Duration.ofMillis(10));
         }
         long took = world.schedule.elapsedNanos() - syncBegun;

@@ -39,10 +39,10 @@ class ClientsTablesTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void allNodesEndWithTheSameTablesAndRows(long seed) {
-        run(seed, Tampering.NONE);
+        run(seed, BugInjection.NONE);
     }
 
-    static void run(long seed, Tampering bug) {
+    static void run(long seed, BugInjection bug) {
         try (var cluster = new SimCluster(
                 SimConfig.swarm(NODES, seed).changingTables(), seed, bug)) {
             cluster.runToRest(); // which compares the rows

@@ -2,7 +2,7 @@ package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.statemachine.NodeConfig;
+import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.stability.StabilityConfig;
@@ -25,10 +25,10 @@ class ReaperSimulationTest {
     private static final int ROWS = 40;
     private static final Duration SLACK = Duration.ofMinutes(4);
     private static final Duration ABSENCE = Duration.ofMinutes(10);
-    private static final NodeConfig FORGETFUL =
-            NodeConfig.DEFAULT.with(new StabilityConfig(true, ABSENCE, SLACK));
-    private static final NodeConfig KEEPING =
-            NodeConfig.DEFAULT.with(new StabilityConfig(false, ABSENCE, SLACK));
+    private static final ProtocolConfig FORGETFUL =
+            ProtocolConfig.DEFAULT.with(new StabilityConfig(true, ABSENCE, SLACK));
+    private static final ProtocolConfig KEEPING =
+            ProtocolConfig.DEFAULT.with(new StabilityConfig(false, ABSENCE, SLACK));
     private static final String INSERT = "INSERT INTO service VALUES (?, ?, ?, ?)";
     private static final String UPDATE =
             "UPDATE service SET name = ?, port = ?, note = ? WHERE id = ?";
@@ -39,7 +39,7 @@ class ReaperSimulationTest {
     private final List<Integer> deletedHere = new ArrayList<>();
 
     /// As a reaper does that looks at the age of tombstones alone.
-    private static final Tampering BY_AGE_ALONE = new Tampering() {
+    private static final BugInjection BY_AGE_ALONE = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return effect instanceof Effect.KeepStanding
@@ -47,7 +47,7 @@ class ReaperSimulationTest {
         }
     };
 
-    private static final Tampering ONE_OF_THE_FIRST_RELEASE = new Tampering() {
+    private static final BugInjection ONE_OF_THE_FIRST_RELEASE = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return host == 3 && effect instanceof Effect.SendSync(_, SyncMessage.Holds _)
@@ -63,7 +63,7 @@ class ReaperSimulationTest {
     @MethodSource("seeds")
     void whoWasAwayForTooLongBringsNothingBackAndLosesNothing(long seed) {
         try (var cluster = new SimCluster(
-                SimConfig.calm(NODES), FORGETFUL, seed, Tampering.NONE)) {
+                SimConfig.calm(NODES), FORGETFUL, seed, BugInjection.NONE)) {
             play(cluster, seed, true);
             for (int node = 0; node < NODES; node++) {
                 assertThat(shown(cluster, node)).as("node %d", node).isEqualTo(expected);
@@ -84,11 +84,11 @@ class ReaperSimulationTest {
 
     @Test
     void nothingIsForgottenWhileAMemberDoesNotSayWhatItHolds() {
-        assertThat(clocksOfADeletedRow(Tampering.NONE)).isEmpty();
+        assertThat(clocksOfADeletedRow(BugInjection.NONE)).isEmpty();
         assertThat(clocksOfADeletedRow(ONE_OF_THE_FIRST_RELEASE)).containsExactly(List.of("1"));
     }
 
-    private List<List<@Nullable String>> clocksOfADeletedRow(Tampering tampering) {
+    private List<List<@Nullable String>> clocksOfADeletedRow(BugInjection tampering) {
         try (var cluster = new SimCluster(SimConfig.calm(4), FORGETFUL, 1, tampering)) {
             cluster.run(Duration.ofSeconds(20));
             write(cluster, 0, 1, "first");

@@ -57,9 +57,9 @@ enum RuleOfTables {
 
     /// What is said when the rule is broken, as a pattern.
     final String symptom;
-    private final Supplier<Tampering> bug;
+    private final Supplier<BugInjection> bug;
 
-    RuleOfTables(String symptom, Supplier<Tampering> bug) {
+    RuleOfTables(String symptom, Supplier<BugInjection> bug) {
         this.symptom = symptom;
         this.bug = bug;
     }
@@ -69,13 +69,13 @@ enum RuleOfTables {
         this("hold the same versions but|as gone instead", () -> merging(merged));
     }
 
-    Tampering broken() {
+    BugInjection broken() {
         return bug.get();
     }
 
     /// All clients say something else.
-    private static Tampering clients(UnaryOperator<String> said) {
-        return new Tampering() {
+    private static BugInjection clients(UnaryOperator<String> said) {
+        return new BugInjection() {
             @Override
             public List<Workload.Sql> sent(int host, List<Workload.Sql> statements) {
                 return statements.stream().map(sql ->
@@ -85,8 +85,8 @@ enum RuleOfTables {
     }
 
     /// One node merges something else.
-    private static Tampering merging(UnaryOperator<List<Change>> merged) {
-        return new Tampering() {
+    private static BugInjection merging(UnaryOperator<List<Change>> merged) {
+        return new BugInjection() {
             @Override
             public List<Changeset> applied(int host, List<Changeset> batch) {
                 return host != 1 ? batch : batch.stream().<Changeset>map(changeset ->
@@ -111,7 +111,7 @@ enum RuleOfTables {
     }
 
     /// One node has no room for rows of tables that it has not heard of.
-    private static Tampering impatience() {
+    private static BugInjection impatience() {
         var known = new TreeSet<String>();
         return merging(changes -> {
             changes.stream().filter(RuleOfTables::isOfSchema).forEach(change -> {

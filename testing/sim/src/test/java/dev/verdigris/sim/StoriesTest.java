@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.sim.fault.Fault;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.schedule.SeededRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -187,7 +187,7 @@ class StoriesTest {
         int rows = 10_000;
         try (var cluster = new SimCluster(SimConfig.calm(3), seed)) {
             cluster.run(A_WHILE);
-            cluster.chaos(Duration.ofMinutes(1)).begin(Fault.LOSS, new Chance(seed));
+            cluster.chaos(Duration.ofMinutes(1)).begin(Fault.LOSS, new SeededRandom(seed));
             cluster.writeLot(0, rows);
             boolean seen = false;
             for (int i = 0; i < 400; i++) {
@@ -400,14 +400,14 @@ class StoriesTest {
         }
     }
 
-    static final Tampering WITHOUT_SYNC = new Tampering() {
+    static final BugInjection WITHOUT_SYNC = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return effect instanceof Effect.OpenSync ? List.of() : List.of(effect);
         }
     };
 
-    static final Tampering WITHOUT_BROADCAST = new Tampering() {
+    static final BugInjection WITHOUT_BROADCAST = new BugInjection() {
         @Override
         public List<Effect> done(int host, Effect effect) {
             return Bugs.isPush(effect) ? List.of() : List.of(effect);

@@ -46,7 +46,7 @@ final class Aggregates {
     }
 
     /// Whether an aggregate is the same in whatever order it gets its rows.
-    static boolean isSteady(Expression.Call call, Forms forms) {
+    static boolean isSteady(Expression.Call call, EqualityAnalysis forms) {
         List<Expression> arguments = call.arguments();
         return switch (call.function().folded()) {
             case "count" -> true;

@@ -12,13 +12,13 @@ import java.util.Map;
 /// @param part its number in the draft
 /// @param key expressions on the frame, never NULL
 /// @param touches that lead to it
-record Anchor(int part, Frame frame, List<Expression> key, List<Touch> touches) {
+record Anchor(int part, Frame frame, List<Expression> key, List<TableDependency> touches) {
     /// Adds a part for each different key that rows of tables lead to; the probes are still to be
     /// added.
-    static List<Anchor> add(PlanDraft draft, Frame frame, List<Touch> touches) {
+    static List<Anchor> add(PlanDraft draft, Frame frame, List<TableDependency> touches) {
         Map<List<Expression>, Anchor> anchors = new HashMap<>();
         var inOrder = new ArrayList<Anchor>();
-        for (Touch touch : touches) {
+        for (TableDependency touch : touches) {
             if (!touch.concernsAll()) {
                 Anchor anchor = anchors.computeIfAbsent(touch.key(), key -> {
                     var made = new Anchor(
@@ -33,11 +33,11 @@ record Anchor(int part, Frame frame, List<Expression> key, List<Touch> touches) 
     }
 
     /// Has touched rows lead to it.
-    void addProbes(PlanDraft draft, Forms forms) {
+    void addProbes(PlanDraft draft, EqualityAnalysis forms) {
         touches.forEach(touch -> addProbe(draft, touch, forms));
     }
 
-    private void addProbe(PlanDraft draft, Touch touch, Forms forms) {
+    private void addProbe(PlanDraft draft, TableDependency touch, EqualityAnalysis forms) {
         Select question = touch.question();
         draft.addTouched(touch.table().name(), question == null
                 ? new Probe.Same(part, KeyRange.of(key.getFirst(), frame, forms))
@@ -45,15 +45,15 @@ record Anchor(int part, Frame frame, List<Expression> key, List<Touch> touches) 
     }
 
     /// Has touched rows lead through it to another part, by the values that its rows have.
-    void leadTo(PlanDraft draft, int further, List<Expression> values, Forms forms) {
+    void leadTo(PlanDraft draft, int further, List<Expression> values, EqualityAnalysis forms) {
         addProbes(draft, forms);
         leadOn(draft, further, values, forms);
     }
 
     /// Has touched rows lead to the same part with the routes in front of its key, at once where
     /// the routes are known with the key.
-    void leadToRouted(PlanDraft draft, int further, List<Expression> routes, Forms forms) {
-        for (Touch touch : touches) {
+    void leadToRouted(PlanDraft draft, int further, List<Expression> routes, EqualityAnalysis forms) {
+        for (TableDependency touch : touches) {
             Select routed = touch.routed();
             if (routed == null) {
                 addProbe(draft, touch, forms);
@@ -66,7 +66,7 @@ record Anchor(int part, Frame frame, List<Expression> key, List<Touch> touches) 
         leadOn(draft, further, values, forms);
     }
 
-    private void leadOn(PlanDraft draft, int further, List<Expression> values, Forms forms) {
+    private void leadOn(PlanDraft draft, int further, List<Expression> values, EqualityAnalysis forms) {
         var conditions = new ArrayList<>(frame.where());
         conditions.addAll(Terms.equalToParameters(key, 1));
         Select question = Terms.question(values, frame.select(List.of(), conditions));

@@ -18,26 +18,26 @@ import org.jspecify.annotations.Nullable;
 final class CompoundPlanner {
     private final Select select;
     private final Qualified query;
-    private final Forms forms;
+    private final EqualityAnalysis forms;
     private final List<Select.Plain> cores = new ArrayList<>();
     private final PlanDraft draft = new PlanDraft();
 
     private CompoundPlanner(Qualified query) {
         this.select = query.select();
         this.query = query;
-        this.forms = new Forms(query);
+        this.forms = new EqualityAnalysis(query);
         add(select.core());
         select.arms().forEach(arm -> add(arm.core()));
     }
 
     private void add(Select.Core core) {
         if (!(core instanceof Select.Plain plain)) {
-            throw new Unsuited("it has VALUES");
+            throw new NotIncrementalException("it has VALUES");
         }
         cores.add(plain);
     }
 
-    /// @throws Unsuited if nothing can be said but which tables it reads
+    /// @throws NotIncrementalException if nothing can be said but which tables it reads
     static Planned plan(Qualified query) {
         var planner = new CompoundPlanner(query);
         Plan plan = planner.unionAll();
@@ -79,20 +79,20 @@ final class CompoundPlanner {
 
     private Plan plan() {
         var anchors = new ArrayList<List<Anchor>>();
-        var open = new ArrayList<Touch>();
+        var open = new ArrayList<TableDependency>();
         for (Select.Plain core : cores) {
             var ofCore = new ArrayList<Anchor>();
             for (Frame frame : Frame.of(core, query.tables())) {
-                List<Touch> touches =
-                        Touches.of(frame, CorePlanner.computed(core, List.of()), List.of(), query);
+                List<TableDependency> touches =
+                        DependencyAnalyzer.of(frame, CorePlanner.computed(core, List.of()), List.of(), query);
                 ofCore.addAll(Anchor.add(draft, frame, touches));
-                touches.stream().filter(Touch::concernsAll).forEach(open::add);
+                touches.stream().filter(TableDependency::concernsAll).forEach(open::add);
             }
             anchors.add(ofCore);
         }
         String reason = reason();
         if (reason == null && !open.isEmpty()) {
-            reason = Touch.CONCERNS_ALL;
+            reason = TableDependency.CONCERNS_ALL;
         }
         var all = new Rows(select.sql(), 0);
         if (reason != null) {

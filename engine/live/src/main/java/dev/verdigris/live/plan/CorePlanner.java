@@ -14,49 +14,49 @@ import org.jspecify.annotations.Nullable;
 final class CorePlanner {
     private final Select select;
     private final Select.Plain core;
-    private final Forms forms;
+    private final EqualityAnalysis forms;
     private final List<Frame> frames;
-    private final Routes routes;
+    private final RoutingPredicates routes;
     private final List<Expression> identity;
-    private final List<List<Touch>> touches;
+    private final List<List<TableDependency>> touches;
     private final PlanDraft draft;
 
-    private CorePlanner(Qualified query, Select select, List<Frame> frames, Routes routes,
+    private CorePlanner(Qualified query, Select select, List<Frame> frames, RoutingPredicates routes,
             List<Expression> identity, PlanDraft draft) {
         this.select = select;
         this.core = (Select.Plain) select.core();
-        this.forms = new Forms(query);
+        this.forms = new EqualityAnalysis(query);
         this.frames = frames;
         this.routes = routes;
         this.identity = identity;
         this.draft = draft;
         this.touches = frames.stream()
-                .map(frame -> Touches.of(
+                .map(frame -> DependencyAnalyzer.of(
                         frame, computed(core, select.orderBy()), routes.columns(), query))
                 .toList();
     }
 
-    /// @throws Unsuited if nothing can be said but which tables it reads
+    /// @throws NotIncrementalException if nothing can be said but which tables it reads
     static Planned plan(Qualified query) {
         Select.Limit limit = query.select().limit();
         Select select = query.select();
         if (!(select.core() instanceof Select.Plain core)) {
-            throw new Unsuited("it has VALUES");
+            throw new NotIncrementalException("it has VALUES");
         }
         if (limit != null && Terms.hasSubquery(limit)) {
-            throw new Unsuited("its LIMIT is a query");
+            throw new NotIncrementalException("its LIMIT is a query");
         }
         List<Frame> frames = Frame.of(core, query.tables());
         List<Expression> identity = identity(select, frames.getFirst());
         if (frames.size() == 1) {
-            Routes routes = Routes.of(frames.getFirst(), new Forms(query));
+            RoutingPredicates routes = RoutingPredicates.of(frames.getFirst(), new EqualityAnalysis(query));
             var routed = new CorePlanner(query, select, List.of(routes.frame()), routes, identity,
                     new PlanDraft());
             if (!routed.isOpen()) {
                 return new Planned(routed.plan(), routes.values());
             }
         }
-        var planner = new CorePlanner(query, select, frames, Routes.none(frames.getFirst()),
+        var planner = new CorePlanner(query, select, frames, RoutingPredicates.none(frames.getFirst()),
                 identity, new PlanDraft());
         return new Planned(planner.plan(), List.of());
     }
@@ -64,7 +64,7 @@ final class CorePlanner {
     /// The whole result, whatever finds its changes.
     static Rows all(Qualified query) {
         List<Frame> frames = Frame.of((Select.Plain) query.select().core(), query.tables());
-        return new CorePlanner(query, query.select(), frames, Routes.none(frames.getFirst()),
+        return new CorePlanner(query, query.select(), frames, RoutingPredicates.none(frames.getFirst()),
                 identity(query.select(), frames.getFirst()), new PlanDraft()).all();
     }
 
@@ -74,7 +74,7 @@ final class CorePlanner {
     static CorePlanner ofArm(
             Qualified query, Select.Plain core, List<Expression> identity, PlanDraft draft) {
         List<Frame> frames = Frame.of(core, query.tables());
-        return new CorePlanner(query, new Select(core), frames, Routes.none(frames.getFirst()),
+        return new CorePlanner(query, new Select(core), frames, RoutingPredicates.none(frames.getFirst()),
                 identity, draft);
     }
 
@@ -104,7 +104,7 @@ final class CorePlanner {
 
     /// Whether some row of a table can concern all of the result.
     private boolean isOpen() {
-        return touches.stream().flatMap(List::stream).anyMatch(Touch::concernsAll);
+        return touches.stream().flatMap(List::stream).anyMatch(TableDependency::concernsAll);
     }
 
     private Plan plan() {
@@ -162,7 +162,7 @@ final class CorePlanner {
         if (!steady) {
             return "a value of a group depends on the order of its rows";
         }
-        return isOpen() ? Touch.CONCERNS_ALL : null;
+        return isOpen() ? TableDependency.CONCERNS_ALL : null;
     }
 
     /// Whether a group has one value for it, whatever the order of its rows.
@@ -216,7 +216,7 @@ final class CorePlanner {
         List<Anchor> anchors = anchors();
         int part = draft.addPart(routes.columns().size());
         anchors.forEach(anchor -> anchor.leadTo(draft, part, routes.columns(), forms));
-        touches.stream().flatMap(List::stream).filter(Touch::concernsAll)
+        touches.stream().flatMap(List::stream).filter(TableDependency::concernsAll)
                 .forEach(touch -> touch.addTo(draft, part));
         Rows all = all();
         draft.setRows(part, all);

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// query for one. With `x = y` within the subquery it looks up only what matters. The answer is the
 /// same, and NULL where it was NULL.
 final class Correlated extends Rewriter {
-    private final Forms forms;
+    private final EqualityAnalysis forms;
 
-    private Correlated(Forms forms) {
+    private Correlated(EqualityAnalysis forms) {
         this.forms = forms;
     }
 
-    static Select of(Select select, Forms forms) {
+    static Select of(Select select, EqualityAnalysis forms) {
         return new Correlated(forms).select(select);
     }
 

@@ -24,10 +24,10 @@ record Frame(List<Item> items, List<Expression> where) {
     /// Takes apart what [Qualifier] has written. A `FULL JOIN` gives two frames, one for the rows
     /// of each side; those with both are in both.
     ///
-    /// @throws Unsuited if its rows do not come from rows of tables one by one
+    /// @throws NotIncrementalException if its rows do not come from rows of tables one by one
     static List<Frame> of(Select.Plain plain, Map<String, Catalog.Table> tables) {
         if (plain.from() == null) {
-            throw new Unsuited("it has no FROM");
+            throw new NotIncrementalException("it has no FROM");
         }
         From from = plain.from();
         List<Expression> where = Terms.conjuncts(plain.where());
@@ -56,7 +56,7 @@ record Frame(List<Item> items, List<Expression> where) {
         items.add(item(from.first(), false, List.of(), tables));
         for (Join join : from.joins()) {
             if (join.kind() == Join.Kind.RIGHT || join.kind() == Join.Kind.FULL) {
-                throw new Unsuited("it has a RIGHT or FULL join behind another join");
+                throw new NotIncrementalException("it has a RIGHT or FULL join behind another join");
             }
             List<Expression> on = join.condition() instanceof Join.On(var condition, _)
                     ? Terms.conjuncts(condition) : List.of();
@@ -82,7 +82,7 @@ record Frame(List<Item> items, List<Expression> where) {
                     List.of(Terms.column(alias, "id")));
             case Source.Subselect(var select, _, _) ->
                     subselect(select, alias, nullable, on, tables);
-            case Source.Group _ -> throw new Unsuited("it has a join in parentheses");
+            case Source.Group _ -> throw new NotIncrementalException("it has a join in parentheses");
         };
     }
 
@@ -92,13 +92,13 @@ record Frame(List<Item> items, List<Expression> where) {
         if (!select.arms().isEmpty() || select.limit() != null
                 || !(select.core() instanceof Select.Plain plain) || makesRows(plain)
                 || Terms.hasSubquery(plain.withFrom(null))) {
-            throw new Unsuited("it selects from a query that does more than to pick rows");
+            throw new NotIncrementalException("it selects from a query that does more than to pick rows");
         }
         List<Frame> frames = of(plain, tables);
         Frame frame = frames.getFirst();
         if (frames.size() > 1 || frame.items.stream().anyMatch(item -> item.nullable()
                 || item.on().stream().anyMatch(Terms::hasSubquery))) {
-            throw new Unsuited("it selects from a query with an outer join");
+            throw new NotIncrementalException("it selects from a query with an outer join");
         }
         var columns = new ArrayList<>(plain.columns());
         var occurrences = new ArrayList<Occurrence>();

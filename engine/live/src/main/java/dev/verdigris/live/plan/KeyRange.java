@@ -13,13 +13,13 @@ public record KeyRange(long first, long last) {
     public static final KeyRange ALL = new KeyRange(Long.MIN_VALUE, Long.MAX_VALUE);
 
     /// What comparisons with literals, which every row of the frame fulfils, say of a column.
-    static KeyRange of(Expression column, Frame frame, Forms forms) {
+    static KeyRange of(Expression column, Frame frame, EqualityAnalysis forms) {
         KeyRange range = ALL;
-        if (!Routes.isStored(column, frame)) {
+        if (!RoutingPredicates.isStored(column, frame)) {
             return range;
         }
         Function<Expression, @Nullable Long> value =
-                literal -> Routes.whole(literal, column, forms);
+                literal -> RoutingPredicates.whole(literal, column, forms);
         for (Expression condition : frame.where()) {
             if (condition instanceof Expression.Between(var left, var not, var low, var high, _)
                     && !not && left.equals(column)) {

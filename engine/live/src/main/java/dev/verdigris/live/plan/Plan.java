@@ -27,7 +27,7 @@ public sealed interface Plan {
     /// the values of the primary key, in its order. Rows of other tables do not matter.
     SortedMap<String, List<Probe>> touched();
 
-    List<Part> parts();
+    List<ResultPartition> parts();
 
     /// The whole result, in the order that was asked for; its parameters are the routes.
     Rows all();
@@ -39,7 +39,7 @@ public sealed interface Plan {
     ///
     /// A row may belong to several parts, and then it is returned for each of them. Its identity
     /// occurs once in the whole result.
-    record Keyed(SortedMap<String, List<Probe>> touched, List<Part> parts, Rows all, int routes)
+    record Keyed(SortedMap<String, List<Probe>> touched, List<ResultPartition> parts, Rows all, int routes)
             implements Plan {}
 
     /// Whatever matters changes the result as a whole: the only part with rows is all of it, and
@@ -49,6 +49,6 @@ public sealed interface Plan {
     /// once in it; rows of the same identity are then told apart by their cells.
     ///
     /// @param reason why it cannot be taken in parts, to be shown to people
-    record Whole(SortedMap<String, List<Probe>> touched, List<Part> parts, Rows all, int routes,
+    record Whole(SortedMap<String, List<Probe>> touched, List<ResultPartition> parts, Rows all, int routes,
             String reason) implements Plan {}
 }

@@ -52,11 +52,11 @@ final class PlanDraft {
         return result;
     }
 
-    List<Part> parts() {
+    List<ResultPartition> parts() {
         int[] numbers = numbers();
         return IntStream.range(0, numbers.length).filter(i -> numbers[i] >= 0)
                 .mapToObj(parts::get)
-                .map(part -> new Part(part.keyColumns, shortened(part.onward, numbers), part.rows))
+                .map(part -> new ResultPartition(part.keyColumns, shortened(part.onward, numbers), part.rows))
                 .toList();
     }
 

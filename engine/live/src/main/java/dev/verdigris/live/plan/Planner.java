@@ -19,7 +19,7 @@ public final class Planner {
     /// @throws QueryRefused if its result changes by itself
     public static Planned plan(String sql, Catalog catalog, Scans scans) {
         Select select = Sql.parseSelect(sql);
-        Steadiness.check(select);
+        DeterminismCheck.check(select);
         try {
             Qualified qualified = Qualifier.qualify(select, catalog);
             Planned planned = select.arms().isEmpty()
@@ -28,7 +28,7 @@ public final class Planner {
             String scanned = scanned(planned.plan(), scans);
             return scanned == null ? planned
                     : new Planned(unasked(planned.plan(), qualified, scanned, catalog), List.of());
-        } catch (Unsuited why) {
+        } catch (NotIncrementalException why) {
             return new Planned(whole(new Rows(sql, 0), catalog, why.reason()), List.of());
         }
     }
@@ -44,7 +44,7 @@ public final class Planner {
             }
         });
         Stream<String> rows = plan instanceof Plan.Whole ? Stream.of() : plan.parts().stream()
-                .map(Part::rows).filter(Objects::nonNull).map(Rows::sql);
+                .map(ResultPartition::rows).filter(Objects::nonNull).map(Rows::sql);
         return Stream.concat(questions, rows).map(scans::scanned).filter(Objects::nonNull)
                 .findFirst().orElse(null);
     }

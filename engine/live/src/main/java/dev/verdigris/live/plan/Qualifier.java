@@ -66,7 +66,7 @@ final class Qualifier extends Rewriter {
         this.names = names;
     }
 
-    /// @throws Unsuited if it has something that is not known here
+    /// @throws NotIncrementalException if it has something that is not known here
     static Qualified qualify(Select select, Catalog catalog) {
         try {
             var qualifier = new Qualifier(catalog, Resolver.resolve(select, catalog));
@@ -74,7 +74,7 @@ final class Qualifier extends Rewriter {
             return new Qualified(
                     qualified, Map.copyOf(qualifier.tables), Set.copyOf(qualifier.outer));
         } catch (UnknownName unknown) { // SQLite has compiled it, so it is known there
-            throw new Unsuited("it reads a view, or a function that gives rows");
+            throw new NotIncrementalException("it reads a view, or a function that gives rows");
         }
     }
 
@@ -109,7 +109,7 @@ final class Qualifier extends Rewriter {
             return super.core(core);
         }
         if (!plain.windows().isEmpty()) {
-            throw new Unsuited("it has a WINDOW clause");
+            throw new NotIncrementalException("it has a WINDOW clause");
         }
         From from = plain.from() == null ? null : from(plain.from());
         List<ResultColumn> columns = columns(plain.columns());
@@ -222,7 +222,7 @@ final class Qualifier extends Rewriter {
                         .filter(name -> left.stream().anyMatch(one -> has(one, name))).toList()
                 : List.of();
         if (!shared.isEmpty() && outer.contains(aliasOf(left.getFirst()))) {
-            throw new Unsuited("it has a RIGHT or FULL join with USING");
+            throw new NotIncrementalException("it has a RIGHT or FULL join with USING");
         }
         Expression equal = null;
         for (Name name : shared) {
@@ -251,7 +251,7 @@ final class Qualifier extends Rewriter {
                 List<Expression> values = arguments.stream().map(this::expression).toList();
                 yield new Source.Function(null, name, values, Name.of(called(source)), Span.MADE);
             }
-            case Source.Group _ -> throw new Unsuited("it has a join in parentheses");
+            case Source.Group _ -> throw new NotIncrementalException("it has a join in parentheses");
         };
     }
 
@@ -275,7 +275,7 @@ final class Qualifier extends Rewriter {
 
     private Source common(With.Table common, Commons where, Source.Table use) {
         if (!open.add(common)) {
-            throw new Unsuited("it is recursive");
+            throw new NotIncrementalException("it is recursive");
         }
         Commons known = commons;
         commons = where;
@@ -300,7 +300,7 @@ final class Qualifier extends Rewriter {
 
     private static Select renamed(Select select, List<Name> names) {
         if (!(select.core() instanceof Select.Plain plain)) {
-            throw new Unsuited("it has VALUES in a WITH");
+            throw new NotIncrementalException("it has VALUES in a WITH");
         }
         var columns = new ArrayList<ResultColumn>();
         for (int i = 0; i < names.size(); i++) {
@@ -313,7 +313,7 @@ final class Qualifier extends Rewriter {
     /// Gives a source the next alias.
     private String called(Source source) {
         if (++count > SOURCES_MAX) {
-            throw new Unsuited("it has more than " + SOURCES_MAX + " sources");
+            throw new NotIncrementalException("it has more than " + SOURCES_MAX + " sources");
         }
         String alias = "s" + count;
         aliases.put(source, alias);
@@ -334,7 +334,7 @@ final class Qualifier extends Rewriter {
     public Expression expression(Expression expression) {
         return switch (expression) {
             case Expression.Column column -> column(column);
-            case Expression.InTable _ -> throw new Unsuited("it has IN with a table's name");
+            case Expression.InTable _ -> throw new NotIncrementalException("it has IN with a table's name");
             case Expression.Call call when Aggregates.isAggregate(call) -> {
                 requireOwn(call);
                 yield super.expression(call);
@@ -354,7 +354,7 @@ final class Qualifier extends Rewriter {
             return !(node instanceof Select);
         });
         if (!uses.isEmpty() && uses.stream().allMatch(ColumnUse::correlated)) {
-            throw new Unsuited("it has an aggregate of an outer query");
+            throw new NotIncrementalException("it has an aggregate of an outer query");
         }
     }
 
@@ -364,7 +364,7 @@ final class Qualifier extends Rewriter {
             String alias = aliasOf(use.source());
             Catalog.Table table = tables.get(alias);
             if (table != null && table.find(use.name()) == null) {
-                throw new Unsuited("it reads the number of a row, which is no column");
+                throw new NotIncrementalException("it reads the number of a row, which is no column");
             }
             return Terms.column(alias, use.name());
         }

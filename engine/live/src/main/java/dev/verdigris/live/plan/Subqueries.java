@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// for every table in them which rows of the outermost frame its rows concern.
 final class Subqueries {
     private final Qualified query;
-    private final Forms forms;
+    private final EqualityAnalysis forms;
     private final List<Expression> routes;
-    private final Consumer<Touch> found;
+    private final Consumer<TableDependency> found;
 
     /// From the outermost frame to the one whose expressions are looked at.
     private final List<Frame> frames;
@@ -30,15 +30,15 @@ final class Subqueries {
     private final @Nullable Set<String> decisive;
 
     /// @param routes columns of the frame
-    Subqueries(Qualified query, Frame frame, List<Expression> routes, Consumer<Touch> found) {
+    Subqueries(Qualified query, Frame frame, List<Expression> routes, Consumer<TableDependency> found) {
         this(query, routes, List.of(frame), List.of(), null, found);
     }
 
     private Subqueries(Qualified query, List<Expression> routes, List<Frame> frames,
-            List<Expression> links, @Nullable Set<String> decisive, Consumer<Touch> found) {
+            List<Expression> links, @Nullable Set<String> decisive, Consumer<TableDependency> found) {
         this.query = query;
         this.routes = routes;
-        this.forms = new Forms(query);
+        this.forms = new EqualityAnalysis(query);
         this.found = found;
         this.frames = frames;
         this.links = links;
@@ -49,7 +49,7 @@ final class Subqueries {
     void of(Frame frame) {
         for (Item item : frame.items()) {
             if (item.isFunction() && Terms.hasSubquery(item.source())) {
-                throw new Unsuited("it has a subquery in the arguments of a table function");
+                throw new NotIncrementalException("it has a subquery in the arguments of a table function");
             }
             item.on().forEach(condition -> in(condition, !item.nullable()));
         }
@@ -85,7 +85,7 @@ final class Subqueries {
             deciding.retainAll(frames.getFirst().aliases());
         }
         if (select.limit() != null && Terms.hasSubquery(select.limit())) {
-            throw new Unsuited("it has a subquery whose LIMIT is a query");
+            throw new NotIncrementalException("it has a subquery whose LIMIT is a query");
         }
         List<Select.Core> cores = Stream.concat(Stream.of(select.core()),
                 select.arms().stream().map(Select.Arm::core)).toList();
@@ -94,7 +94,7 @@ final class Subqueries {
                 Expression sought = select.limit() == null ? operand : null;
                 enter(plain, select, sought, onlyTrue, deciding);
             } else if (Terms.hasSubquery(core)) {
-                throw new Unsuited("it has a subquery without FROM around another one");
+                throw new NotIncrementalException("it has a subquery without FROM around another one");
             }
         }
     }
@@ -103,7 +103,7 @@ final class Subqueries {
             boolean onlyTrue, Set<String> deciding) {
         List<Frame> inner = Frame.of(plain, query.tables());
         if (inner.size() > 1) {
-            throw new Unsuited("it has a FULL JOIN in a subquery");
+            throw new NotIncrementalException("it has a FULL JOIN in a subquery");
         }
         Frame frame = inner.getFirst();
         var path = new ArrayList<>(frames);
@@ -115,7 +115,7 @@ final class Subqueries {
         }
         for (Item item : frame.items()) {
             for (Occurrence occurrence : item.occurrences()) {
-                found.accept(new Meeting(path, item, occurrence, all).touch(deciding, routes));
+                found.accept(new DeltaJoinQuery(path, item, occurrence, all).touch(deciding, routes));
             }
         }
         var below = new Subqueries(query, routes, path, all, deciding, found);

@@ -37,7 +37,7 @@ final class PlanRun {
         Map<List<SqlValue>, List<SqlValue>> now = new HashMap<>();
         var difference = new HashMap<List<SqlValue>, Integer>();
         for (int i = 0; i < keys.size(); i++) {
-            Part part = plan.parts().get(i);
+            ResultPartition part = plan.parts().get(i);
             for (List<SqlValue> key : keys.get(i)) {
                 part.onward().forEach(probe -> ask(probe, key, keys));
                 Rows rows = part.rows();

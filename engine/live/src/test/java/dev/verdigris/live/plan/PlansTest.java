@@ -103,7 +103,7 @@ class PlansTest {
         Plan plan = Planner.plan("SELECT * FROM owner o LEFT JOIN item i ON i.owner = o.id "
                 + "WHERE o.region = 'north'", catalog, scans).plan();
         assertThat(plan.touched().get("item")).singleElement().satisfies(probe -> {
-            Part part = plan.parts().get(probe.part());
+            ResultPartition part = plan.parts().get(probe.part());
             assertThat(part.keyColumns()).isEqualTo(2); // the region and the owner
             assertThat(part.rows()).isNotNull();
         });

@@ -2,7 +2,7 @@ package dev.verdigris.live.plan;
 
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
@@ -81,10 +81,10 @@ final class TwoNodes implements AutoCloseable {
     }
 
     private static List<Need> missing(
-            SortedMap<ActorId, ActorBook> theirs, SortedMap<ActorId, ActorBook> ours) {
+            SortedMap<ActorId, ActorVersions> theirs, SortedMap<ActorId, ActorVersions> ours) {
         var needs = new ArrayList<Need>();
         theirs.forEach((actor, book) -> book.held()
-                .minus(ours.getOrDefault(actor, ActorBook.EMPTY).held()).ranges()
+                .minus(ours.getOrDefault(actor, ActorVersions.EMPTY).held()).ranges()
                 .forEach(range -> needs.add(new Need.Whole(
                         actor, VersionRange.of(range.first(), range.last())))));
         return needs;

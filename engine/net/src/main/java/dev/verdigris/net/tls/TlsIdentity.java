@@ -55,7 +55,7 @@ public record TlsIdentity(Credentials server, List<X509Certificate> authorities,
     ///
     /// Traffic stays encrypted, against a listener but not against an impostor.
     public static TlsIdentity throwAway() {
-        return new TlsIdentity(Authority.throwAway(Instant.now()), List.of(), null);
+        return new TlsIdentity(CertificateAuthority.throwAway(Instant.now()), List.of(), null);
     }
 
     /// All that peers look at and that expires one day, each once: our own certificates and the

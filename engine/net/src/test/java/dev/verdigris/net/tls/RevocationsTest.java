@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RevocationsTest {
     private final Instant now = Instant.now();
-    private final Authority authority = Authority.create(now);
+    private final CertificateAuthority authority = CertificateAuthority.create(now);
     private final X509Certificate root = authority.credentials().certificate();
     private final Credentials stolen = authority.issueClient("stolen", now);
     private final Credentials good = authority.issueClient("good", now);
@@ -42,7 +42,7 @@ class RevocationsTest {
 
     private static void judge(List<X509Certificate> authorities, Revocations revocations,
             List<X509Certificate> chain) throws CertificateException {
-        X509ExtendedTrustManager judge = Verdicts.judge(authorities, revocations);
+        X509ExtendedTrustManager judge = CertificateValidator.judge(authorities, revocations);
         judge.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
     }
 
@@ -50,7 +50,7 @@ class RevocationsTest {
             List<X509Certificate> chain) {
         assertThatThrownBy(() -> judge(authorities, revocations, chain))
                 .isInstanceOfSatisfying(CertificateException.class, refused ->
-                        assertThat(Verdicts.words(refused, now)).contains("it was revoked at"));
+                        assertThat(CertificateValidator.words(refused, now)).contains("it was revoked at"));
     }
 
     @Test
@@ -81,13 +81,13 @@ class RevocationsTest {
         var revocations = Revocations.load(List.of(file("list.pem", second)));
         assertRefused(List.of(root), revocations, stolen.chain());
         assertRefused(List.of(root), revocations, good.chain());
-        assertThatThrownBy(() -> Authority.create(now).revoke(null, good.chain(), now))
+        assertThatThrownBy(() -> CertificateAuthority.create(now).revoke(null, good.chain(), now))
                 .hasMessageContaining("another authority");
     }
 
     @Test
     void aListThatItsAuthorityHasNotSignedIsNotTaken() throws Exception {
-        Authority impostor = Authority.create(now); // of the same name
+        CertificateAuthority impostor = CertificateAuthority.create(now); // of the same name
         Path list = file("list.pem",
                 impostor.revoke(null, impostor.issueClient(now).chain(), now));
         assertThatThrownBy(() -> Revocations.load(List.of(list))
@@ -97,7 +97,7 @@ class RevocationsTest {
 
     @Test
     void anAuthorityBetweenHasAListOfItsOwnAndCanBeRevokedItself() throws Exception {
-        Authority between = between();
+        CertificateAuthority between = between();
         X509Certificate itself = between.credentials().certificate();
         List<X509Certificate> chain = List.of(between.issueClient(now).certificate(), itself);
         judge(List.of(root), Revocations.load(List.of(
@@ -116,7 +116,7 @@ class RevocationsTest {
     }
 
     /// An authority whose certificate the other has signed.
-    private Authority between() throws Exception {
+    private CertificateAuthority between() throws Exception {
         KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         var builder = new JcaX509v3CertificateBuilder(root, BigInteger.TWO, Date.from(now),
                 Date.from(now.plus(Duration.ofDays(1))),
@@ -127,7 +127,7 @@ class RevocationsTest {
                         .build(authority.credentials().key())));
         new Credentials(keys.getPrivate(), List.of(certificate))
                 .save(folder.resolve("b.pem"), folder.resolve("b.key"), Existing.REFUSE);
-        return Authority.load(folder.resolve("b.pem"), folder.resolve("b.key"));
+        return CertificateAuthority.load(folder.resolve("b.pem"), folder.resolve("b.key"));
     }
 
     private Path authorityFile(List<X509Certificate> authorities) throws Exception {

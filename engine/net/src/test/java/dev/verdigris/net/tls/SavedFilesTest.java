@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Certificates and keys as people have them.
 class SavedFilesTest {
     private final Instant now = Instant.now();
-    private final Authority authority = Authority.create(now);
+    private final CertificateAuthority authority = CertificateAuthority.create(now);
     private final Credentials own = authority.issueServer(
             List.of(InetAddress.getLoopbackAddress()), List.of(), now);
     @TempDir private Path folder;
@@ -105,7 +105,7 @@ class SavedFilesTest {
                 builder.build(new JcaContentSignerBuilder("Ed25519").build(keys.getPrivate())));
         new Credentials(keys.getPrivate(), List.of(root)).save(certificate, key, Existing.REPLACE);
 
-        var issued = Authority.load(certificate, key).issueClient(now);
+        var issued = CertificateAuthority.load(certificate, key).issueClient(now);
 
         issued.certificate().verify(root.getPublicKey());
     }
@@ -139,19 +139,19 @@ class SavedFilesTest {
         List<X509Certificate> trusted =
                 authority.credentials().chain();
         var client = authority.issueClient(now);
-        assertThat(Verdicts.ofPeers(new TlsIdentity(own, trusted, client), dialled)).isEmpty();
+        assertThat(CertificateValidator.ofPeers(new TlsIdentity(own, trusted, client), dialled)).isEmpty();
 
-        assertThat(Verdicts.ofPeers(new TlsIdentity(own, trusted, own),
+        assertThat(CertificateValidator.ofPeers(new TlsIdentity(own, trusted, own),
                 InetAddress.ofLiteral("192.0.2.1"))).satisfiesExactly(
                         address -> assertThat(address).contains("cert_file")
                                 .contains("peers dial 192.0.2.1").contains("only 127.0.0.1"),
                         use -> assertThat(use).startsWith("gossip.tls.client.cert_file"));
-        var others = Authority.create(now).credentials().chain();
-        assertThat(Verdicts.ofPeers(new TlsIdentity(own, others, null), dialled))
+        var others = CertificateAuthority.create(now).credentials().chain();
+        assertThat(CertificateValidator.ofPeers(new TlsIdentity(own, others, null), dialled))
                 .singleElement().asString().contains("cert_file")
                 .contains("no authority in gossip.tls.ca_file has signed it");
         var expired = authority.issueServer(
                 List.of(dialled), List.of(), now.minus(Duration.ofDays(400)));
-        assertThat(Verdicts.ofPeers(new TlsIdentity(expired, trusted, null), dialled)).isEmpty();
+        assertThat(CertificateValidator.ofPeers(new TlsIdentity(expired, trusted, null), dialled)).isEmpty();
     }
 }

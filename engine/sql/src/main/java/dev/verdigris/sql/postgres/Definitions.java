@@ -10,7 +10,7 @@ import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.PickedDefault;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Span;
@@ -132,7 +132,7 @@ final class Definitions {
             case AlterTable.AddConstraint add -> new AlterTable.AddConstraint(
                     add.constraints().stream().map(this::constraint).toList(), add.span());
             case AlterTable.SetDefault set when set.value() != null -> new AlterTable.SetDefault(
-                    set.column(), PickedDefault.is(set.value()) ? PickedDefault.of(table)
+                    set.column(), GeneratedDefault.is(set.value()) ? GeneratedDefault.of(table)
                             : (Constraint.Default) constraint(set.value()), set.span());
             default -> change;
         };
@@ -151,12 +151,12 @@ final class Definitions {
         boolean isKey = keys.size() == 1 && keys.getFirst().is(column.name())
                 || constraints.stream().anyMatch(Constraint.PrimaryKey.class::isInstance);
         if (isPicked && isKey) {
-            return PickedDefault.key(column, constraints);
+            return GeneratedDefault.key(column, constraints);
         }
         if (isPicked) {
             constraints.removeIf(Constraint.NotNull.class::isInstance);
             constraints.add(new Constraint.NotNull(null, Span.MADE));
-            constraints.add(PickedDefault.of(table));
+            constraints.add(GeneratedDefault.of(table));
         }
         return new ColumnDefinition(column.name(), !isSerial ? column.type()
                 : type.startsWith("big") || type.endsWith("8") ? "bigint" : "integer",
@@ -164,7 +164,7 @@ final class Definitions {
     }
 
     private static boolean isPicked(Constraint constraint) {
-        return constraint instanceof Constraint.Identity || PickedDefault.is(constraint);
+        return constraint instanceof Constraint.Identity || GeneratedDefault.is(constraint);
     }
 
     private Constraint constraint(Constraint constraint) {

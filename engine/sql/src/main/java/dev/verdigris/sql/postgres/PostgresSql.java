@@ -87,7 +87,7 @@ public final class PostgresSql {
         int offset = command.span().start();
         return new Run(Tags.of(command), sql, translator.types.parameters(), outputs,
                 translator.usesCatalogs(),
-                changed ? new WordPlaces(sql, command.span()) : at -> at + offset);
+                changed ? new ErrorPositionMapper(sql, command.span()) : at -> at + offset);
     }
 
     private static Set<String> columns(Node node) {

@@ -4,7 +4,7 @@ import dev.verdigris.crr.capture.PendingClocks.Stretch;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.RowsTogether;
+import dev.verdigris.crr.tables.ClockBatchSize;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
@@ -34,8 +34,8 @@ final class ClockWriter {
             String allDeleted, String oldKey, String newKey, String outOfAttic, String moveInAttic,
             String writtenOutOfAttic) {
         Texts(ReplicatedTable table, TableSql text) {
-            this(table, text.clockOfInserted(), text.clocksOfInserted(RowsTogether.FEW),
-                    text.clocksOfInserted(RowsTogether.MANY), text.clockOfUpdated(),
+            this(table, text.clockOfInserted(), text.clocksOfInserted(ClockBatchSize.FEW),
+                    text.clocksOfInserted(ClockBatchSize.MANY), text.clockOfUpdated(),
                     text.clocksOfUpdated(), text.clockOfDeleted(), text.clocksOfDeleted(),
                     text.clockOfOldKey(), text.clockOfNewKey(), text.deleteFromAttic(),
                     text.moveInAttic(), text.writtenOutOfAttic());
@@ -84,10 +84,10 @@ final class ClockWriter {
 
     private void insert(Texts texts, Stretch stretch, long version) {
         int row = stretch.first;
-        while (stretch.end() - row >= RowsTogether.FEW) {
-            int rows = RowsTogether.of(stretch.end() - row);
+        while (stretch.end() - row >= ClockBatchSize.FEW) {
+            int rows = ClockBatchSize.of(stretch.end() - row);
             Statement insert =
-                    sql.get(rows == RowsTogether.MANY ? texts.manyInserted : texts.fewInserted);
+                    sql.get(rows == ClockBatchSize.MANY ? texts.manyInserted : texts.fewInserted);
             for (int i = 0; i < rows; i++) {
                 KeyBinder.of(insert, 2 + i * texts.keys()).bind(touched, row++);
             }

@@ -71,14 +71,14 @@ public final class Checker {
             tables.refresh();
             var shape = new ShapeCheck(sql, findings);
             shape.check(tables);
-            var book = new BookCheck(sql, sites, findings);
+            var book = new VersionVectorCheck(sql, sites, findings);
             book.check();
             int passes = log.passes();
             for (int pass = 0; pass < passes; pass++) {
                 LoggedWrites logged = log.read(shape, book, pass, passes);
                 clocks.check(shape.sound(), book, logged, pass, passes);
             }
-            new AtticCheck(sql, findings, tables.haveConflicts()).check(shape.sound());
+            new ShadowValueCheck(sql, findings, tables.haveConflicts()).check(shape.sound());
             new UniqueCheck(sql, findings).check(tables, shape.sound());
             new ReferenceCheck(sql, findings).check(tables);
         } catch (SqliteException e) {

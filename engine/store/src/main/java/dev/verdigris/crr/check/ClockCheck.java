@@ -46,7 +46,7 @@ final class ClockCheck {
         return rows;
     }
 
-    void check(List<ReplicatedTable> all, BookCheck book, LoggedWrites logged, int pass,
+    void check(List<ReplicatedTable> all, VersionVectorCheck book, LoggedWrites logged, int pass,
             int passes) {
         for (ReplicatedTable table : all) {
             new OfTable(table, book, logged, pass, passes).check();
@@ -81,7 +81,7 @@ final class ClockCheck {
     /// list what the clocks name.
     private final class OfTable {
         private final ReplicatedTable table;
-        private final BookCheck book;
+        private final VersionVectorCheck book;
         private final LoggedWrites logged;
         private final int pass;
         private final int passes;
@@ -90,7 +90,7 @@ final class ClockCheck {
         private long seenSite = NO_SITE;
         private long seenVersion;
 
-        OfTable(ReplicatedTable table, BookCheck book, LoggedWrites logged, int pass, int passes) {
+        OfTable(ReplicatedTable table, VersionVectorCheck book, LoggedWrites logged, int pass, int passes) {
             this.table = table;
             this.book = book;
             this.logged = logged;

@@ -63,7 +63,7 @@ final class LogCheck {
     /// Reads all logs, and checks them in the first pass.
     ///
     /// @return the rows listed, as far as they are looked at in this pass
-    LoggedWrites read(ShapeCheck tables, BookCheck book, int pass, int passes) {
+    LoggedWrites read(ShapeCheck tables, VersionVectorCheck book, int pass, int passes) {
         owners = NewIdentity.owners(sql);
         var logged = new LoggedWrites();
         Statement rows = sql.get("SELECT site, version, first_seq, last_seq, ts, entries "
@@ -93,7 +93,7 @@ final class LogCheck {
         return logged;
     }
 
-    private void chunk(Chunk chunk, @Nullable Chunk before, long next, BookCheck book) {
+    private void chunk(Chunk chunk, @Nullable Chunk before, long next, VersionVectorCheck book) {
         boolean goesOn = chunk.isOfVersionOf(before);
         if (goesOn && before != null) {
             if (chunk.last() != before.last() || chunk.timestamp() != before.timestamp()) {
@@ -116,7 +116,7 @@ final class LogCheck {
     }
 
     private List<VersionLog.Entry> entries(
-            Chunk chunk, Statement row, int pass, BookCheck book) {
+            Chunk chunk, Statement row, int pass, VersionVectorCheck book) {
         try {
             return VersionLog.entries(chunk.first(), Objects.requireNonNull(row.columnBlob(5)));
         } catch (InvariantViolation | RuntimeException e) { // of any damage to the packed bytes
@@ -128,7 +128,7 @@ final class LogCheck {
         }
     }
 
-    private void entry(Chunk chunk, VersionLog.Entry entry, ShapeCheck tables, BookCheck book) {
+    private void entry(Chunk chunk, VersionLog.Entry entry, ShapeCheck tables, VersionVectorCheck book) {
         if (++entries % CheckProgress.STEP_ROWS == 0) {
             progress.at("log", entries);
         }
@@ -175,7 +175,7 @@ final class LogCheck {
         return has;
     }
 
-    private void found(Chunk chunk, BookCheck book, String message) {
+    private void found(Chunk chunk, VersionVectorCheck book, String message) {
         findings.ofSite(Finding.Part.LOG, book.name(chunk.site()), chunk.version(), message);
     }
 }

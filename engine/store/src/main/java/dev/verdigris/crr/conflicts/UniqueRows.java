@@ -11,10 +11,10 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableSql;
-import dev.verdigris.crr.tables.Unchecked;
+import dev.verdigris.crr.tables.PlaceholderRowWriter;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKey.Choice;
-import dev.verdigris.crr.tables.Unwritten;
+import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
@@ -125,7 +125,7 @@ final class UniqueRows {
     private SqlValue counted(int column, SqlValue value) {
         Storage storage = table.storages().get(column);
         return value instanceof SqlValue.Null && storage.isRequired()
-                ? Objects.requireNonNull(Unwritten.of(sql, table.name())
+                ? Objects.requireNonNull(ImplicitDefault.of(sql, table.name())
                         .get(table.columns().get(column))).read(sql, storage.affinity())
                 : value;
     }
@@ -251,7 +251,7 @@ final class UniqueRows {
         Statement put = bindAfterKey(text.keepInAttic(), claim.row(), SqlValue.of(column));
         SqlValues.bind(put, table.keys().size() + 2, value).run();
         int[] next = {attempt};
-        Unchecked.run(sql, () -> update(column, claim.row(),
+        PlaceholderRowWriter.run(sql, () -> update(column, claim.row(),
                 unique.standIn(claim.row(), value, next[0])), () -> next[0]++);
     }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// heard in which order. SQLite's index holds the values that are shown: so a row that is in
 /// nobody's way costs nothing, and the others are in the list, each waiting for the row that has
 /// its values. Looked at are those of which one of the two was touched.
-public final class Uniqueness implements Promise {
+public final class Uniqueness implements CrossRowConstraint {
     /// Rows that one transaction deletes.
     private static final int DUE_MAX = 1_000;
 
@@ -92,7 +92,7 @@ public final class Uniqueness implements Promise {
     ///
     /// @return those that show something else now
     public List<RowKey> unpack() {
-        return Luggage.unpack(sql) ? settle(conflicts.all(Kind.UNIQUE), List::of) : List.of();
+        return PendingUniqueValues.unpack(sql) ? settle(conflicts.all(Kind.UNIQUE), List::of) : List.of();
     }
 
     /// Has rows with the same values show stand-ins, all but one, so that a table can get a unique

@@ -4,7 +4,7 @@ import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 
 /// A version could not be merged, and what it has written cannot be told from the rest of the
-/// batch: the transaction has to be rolled back and the batch begun anew with more [Caution].
+/// batch: the transaction has to be rolled back and the batch begun anew with more [MergeRetryPolicy].
 public final class AttemptFailed extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -1,25 +1,25 @@
 package dev.verdigris.crr.merge;
 
 import dev.verdigris.crr.tables.Affinity;
-import dev.verdigris.crr.tables.KeyForm;
+import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import java.util.Arrays;
 
-/// Whether keys of peers can name rows of a table: each value must be in the [form][KeyForm] that
+/// Whether keys of peers can name rows of a table: each value must be in the [form][KeyNormalization] that
 /// its column has here, and be stored as it is. Else peers and this node would mean different rows.
 final class KeyCheck implements PackedKey.Visitor {
     private final ReplicatedTable table;
-    private final KeyForm[] forms;
+    private final KeyNormalization[] forms;
     private final Affinity[] affinities;
     private boolean isInForm;
     private boolean isKept;
 
     KeyCheck(ReplicatedTable table) {
         this.table = table;
-        this.forms = table.forms().toArray(KeyForm[]::new);
+        this.forms = table.forms().toArray(KeyNormalization[]::new);
         this.affinities = table.keyAffinities().toArray(Affinity[]::new);
     }
 
@@ -59,7 +59,7 @@ final class KeyCheck implements PackedKey.Visitor {
 
     @Override
     public void text(int value, byte[] bytes, int from, int length) {
-        if (forms[value] != KeyForm.EXACT || affinities[value].altersTexts()) {
+        if (forms[value] != KeyNormalization.EXACT || affinities[value].altersTexts()) {
             byte[] text = Arrays.copyOfRange(bytes, from, from + length);
             isInForm &= Arrays.equals(text, forms[value].of(text));
             isKept &= !affinities[value].alters(new SqlValue.Text(text));

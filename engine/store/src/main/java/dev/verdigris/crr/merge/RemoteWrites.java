@@ -1,7 +1,7 @@
 package dev.verdigris.crr.merge;
 
-import dev.verdigris.versionvector.BookDraft;
-import dev.verdigris.versionvector.Placement;
+import dev.verdigris.versionvector.PendingVersionVector;
+import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
@@ -33,10 +33,10 @@ public final class RemoteWrites {
     private final Merger merger;
     private final VersionLog log;
     private final ChunkBuffer buffer;
-    private final Absence absence;
+    private final UnknownSchemaRegistry absence;
 
     public RemoteWrites(EngineSql sql, Tables tables, Sites sites, Merger merger, VersionLog log,
-            Absence absence) {
+            UnknownSchemaRegistry absence) {
         this.sql = sql;
         this.tables = tables;
         this.sites = sites;
@@ -49,31 +49,31 @@ public final class RemoteWrites {
     /// What an attempt at a batch has done so far.
     ///
     /// @param parked the versions that could not be merged
-    public record Effects(Caution caution, MergedRows touched, List<ParkedVersion> parked) {}
+    public record Effects(MergeRetryPolicy caution, MergedRows touched, List<ParkedVersion> parked) {}
 
     /// Begins an attempt.
-    public Effects begin(Caution caution) {
+    public Effects begin(MergeRetryPolicy caution) {
         return new Effects(caution, new MergedRows(log, tables), new ArrayList<>());
     }
 
-    public void take(BookDraft draft, Changeset changeset, Effects effects) throws AttemptFailed {
+    public void take(PendingVersionVector draft, Changeset changeset, Effects effects) throws AttemptFailed {
         switch (draft.place(changeset)) {
-            case Placement.AlreadyHeld() -> { }
-            case Placement.Merge merge -> {
+            case ApplyDecision.AlreadyHeld() -> { }
+            case ApplyDecision.Merge merge -> {
                 if (whole(merge.whole(), merge.supersedesBuffered(), effects)) {
                     draft.stored(merge);
                 }
             }
-            case Placement.Buffer part -> {
+            case ApplyDecision.Buffer part -> {
                 buffer.add(sites.ordinal(part.actor()), part.chunk());
                 draft.stored(part);
             }
-            case Placement.Complete complete -> {
+            case ApplyDecision.Complete complete -> {
                 if (complete(complete.lastPiece(), effects)) {
                     draft.stored(complete);
                 }
             }
-            case Placement.Clear clear -> {
+            case ApplyDecision.Clear clear -> {
                 long site = sites.ordinal(clear.actor());
                 for (DbVersion version : clear.buffered()) {
                     buffer.drop(site, version);

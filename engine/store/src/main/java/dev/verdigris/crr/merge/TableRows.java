@@ -12,12 +12,12 @@ import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.RowsTogether;
+import dev.verdigris.crr.tables.ClockBatchSize;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableSql;
-import dev.verdigris.crr.tables.Unwritten;
+import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.InvariantViolation;
 import dev.verdigris.model.PackedKey;
@@ -61,8 +61,8 @@ public final class TableRows implements RowMerge.TieBreak {
     private final Sites sites;
     private final ReplicatedTable table;
     private final TableSql text;
-    private final Map<String, Unwritten> unwritten;
-    private final StandIns standIns;
+    private final Map<String, ImplicitDefault> unwritten;
+    private final UniquePlaceholders standIns;
     private final boolean orFail;
     private final KeyCheck keyCheck;
     /// Whether a row that is written whole has a clock like any other such row.
@@ -100,8 +100,8 @@ public final class TableRows implements RowMerge.TieBreak {
         this.sites = sites;
         this.table = table;
         this.text = new TableSql(table);
-        this.unwritten = Unwritten.of(sql, table.name());
-        this.standIns = new StandIns(sql, table);
+        this.unwritten = ImplicitDefault.of(sql, table.name());
+        this.standIns = new UniquePlaceholders(sql, table);
         Set<String> triggers = triggers();
         this.orFail = triggers.stream().allMatch(Names::keepsClocks) || standIns.haveChoice();
         this.keyCheck = new KeyCheck(table);
@@ -109,8 +109,8 @@ public final class TableRows implements RowMerge.TieBreak {
                 && table.originals() == table.columns().size() && table.originals() > 0;
         this.selectClock = text.selectClock();
         this.insertClock = text.insertClock();
-        this.insertFewClocks = text.insertClocks(RowsTogether.FEW);
-        this.insertManyClocks = text.insertClocks(RowsTogether.MANY);
+        this.insertFewClocks = text.insertClocks(ClockBatchSize.FEW);
+        this.insertManyClocks = text.insertClocks(ClockBatchSize.MANY);
         this.updateClock = text.updateClock();
         this.deleteRow = text.deleteRow(triggers.contains(Names.keeperOf(table.name())));
         this.storages = table.storages().toArray(Storage[]::new);
@@ -201,7 +201,7 @@ public final class TableRows implements RowMerge.TieBreak {
     }
 
     /// Where a stretch of rows ends that are written whole and for the first time, as far as their
-    /// changes tell; no more than [one statement takes][RowsTogether].
+    /// changes tell; no more than [one statement takes][ClockBatchSize].
     ///
     /// @param columns per change the column's id
     /// @param to where the stretch ends at the latest
@@ -213,7 +213,7 @@ public final class TableRows implements RowMerge.TieBreak {
         }
         int row = from;
         long life = changes.get(from).causalLength();
-        int end = Math.min(to, from + RowsTogether.MANY * width);
+        int end = Math.min(to, from + ClockBatchSize.MANY * width);
         while ((life == 1 || life == table.firstLife()) && row + width <= end
                 && isNew(changes, columns, life, row, width)) {
             row += width;
@@ -221,7 +221,7 @@ public final class TableRows implements RowMerge.TieBreak {
         boolean goesOn = row > from && row < to
                 && changes.get(row).key().equals(changes.get(row - 1).key());
         int rows = (row - from) / width - (goesOn ? 1 : 0);
-        return from + (rows < RowsTogether.FEW ? rows : RowsTogether.of(rows)) * width;
+        return from + (rows < ClockBatchSize.FEW ? rows : ClockBatchSize.of(rows)) * width;
     }
 
     private static boolean isNew(
@@ -242,11 +242,11 @@ public final class TableRows implements RowMerge.TieBreak {
     /// @return whether they are written; nothing is if not
     boolean insertClocks(long site, long version, List<Change> changes, int from, int to) {
         int width = table.columns().size();
-        if (!canBeTogether || to - from < RowsTogether.FEW * width) {
+        if (!canBeTogether || to - from < ClockBatchSize.FEW * width) {
             return false;
         }
         int rows = (to - from) / width;
-        Statement insert = sql.get(rows == RowsTogether.MANY ? insertManyClocks : insertFewClocks)
+        Statement insert = sql.get(rows == ClockBatchSize.MANY ? insertManyClocks : insertFewClocks)
                 .bindLong(1, site).bindLong(2, version);
         for (int i = 0; i < rows; i++) {
             KeyBinder.of(insert, 4 + i * table.keys().size())

@@ -15,7 +15,7 @@ public final class Unmergeable extends Exception {
         this.namesStranger = namesStranger;
     }
 
-    /// The version names a table or a column never heard of, which [Absence#learn] can mend.
+    /// The version names a table or a column never heard of, which [UnknownSchemaRegistry#learn] can mend.
     static Unmergeable stranger(String reason) {
         return new Unmergeable(reason, true);
     }

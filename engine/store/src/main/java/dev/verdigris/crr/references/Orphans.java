@@ -3,7 +3,7 @@ package dev.verdigris.crr.references;
 import dev.verdigris.crr.conflicts.Conflict;
 import dev.verdigris.crr.conflicts.Conflict.Kind;
 import dev.verdigris.crr.conflicts.Conflicts;
-import dev.verdigris.crr.conflicts.Promise;
+import dev.verdigris.crr.conflicts.CrossRowConstraint;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// is done by a transaction like any client's, which all hear of: at once by the node that wrote
 /// the reference, and if it is away by [any other][#due]. So it matters neither who does it nor how
 /// often.
-public final class Orphans implements Promise {
+public final class Orphans implements CrossRowConstraint {
     /// Of a local transaction, for whose keys memory is kept while their children are looked for.
     private static final int ROWS_AT_ONCE = 50_000;
 

@@ -2,7 +2,7 @@ package dev.verdigris.crr.references;
 
 import static dev.verdigris.crr.tables.Names.quoted;
 
-import dev.verdigris.crr.tables.KeyForm;
+import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.KeyTable;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableSql;
@@ -44,8 +44,8 @@ record ReferenceSql(String selectMissing, String selectAllMissing, String select
                         + isOrphan + ")");
     }
 
-    private static String collation(KeyForm form) {
-        return form == KeyForm.EXACT ? "" : " COLLATE " + form.name();
+    private static String collation(KeyNormalization form) {
+        return form == KeyNormalization.EXACT ? "" : " COLLATE " + form.name();
     }
 
     private static String keyIsBound(ReplicatedTable table) {

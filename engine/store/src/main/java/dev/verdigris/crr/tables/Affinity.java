@@ -78,7 +78,7 @@ public enum Affinity {
         return this == NUMERIC || this == REAL;
     }
 
-    /// What tells it of a value in SQL; see [dev.verdigris.crr.AtticMoves].
+    /// What tells it of a value in SQL; see [dev.verdigris.crr.ShadowValueRestorer].
     public String function() {
         return Names.FUNCTION_PREFIX + "altered_by_" + name().toLowerCase(Locale.ROOT);
     }

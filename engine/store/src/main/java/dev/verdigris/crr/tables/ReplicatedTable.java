@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
 /// @param altered the ids of the others that may have values in the attic
 /// @param firstLife the causal length of rows that have no clock before: 1, or above that of all
 ///     tombstones that any node may have forgotten
-public record ReplicatedTable(int id, String name, List<String> keys, List<KeyForm> forms,
+public record ReplicatedTable(int id, String name, List<String> keys, List<KeyNormalization> forms,
         List<Affinity> keyAffinities, List<String> columns, List<Storage> storages,
         int originals, boolean isPresent, BitSet absent, BitSet altered, long firstLife) {
     public ReplicatedTable {

@@ -5,7 +5,7 @@ import dev.verdigris.model.SqlValue;
 /// How a column stores what is written to it.
 ///
 /// @param isRequired whether it is `NOT NULL`: then it shows in the place of a NULL what it shows
-///     where [nobody has written it][Unwritten]
+///     where [nobody has written it][ImplicitDefault]
 public record Storage(Affinity affinity, boolean isRequired) {
     /// Keeps everything as it is.
     static final Storage PLAIN = new Storage(Affinity.NONE, false);

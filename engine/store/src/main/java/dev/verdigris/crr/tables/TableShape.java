@@ -18,7 +18,7 @@ import java.util.TreeMap;
 ///     of the key those whose spelling the form of the key leaves open
 /// @param storages by name, those of the key too
 /// @param untypedKeys see [Tables#untypedKeys]
-public record TableShape(List<String> keys, List<KeyForm> forms, List<String> columns,
+public record TableShape(List<String> keys, List<KeyNormalization> forms, List<String> columns,
         Map<String, Storage> storages, long untypedKeys) {
     public TableShape {
         keys = List.copyOf(keys);
@@ -31,7 +31,7 @@ public record TableShape(List<String> keys, List<KeyForm> forms, List<String> co
         Statement rows = sql.get(
                 "SELECT name, pk, hidden, type, \"notnull\" FROM pragma_table_xinfo(?1, 'main') "
                         + "ORDER BY cid");
-        Map<String, KeyForm> formOf = forms(sql, table);
+        Map<String, KeyNormalization> formOf = forms(sql, table);
         Map<Long, String> keys = new TreeMap<>();
         var columns = new ArrayList<String>();
         var storages = new HashMap<String, Storage>();
@@ -47,15 +47,15 @@ public record TableShape(List<String> keys, List<KeyForm> forms, List<String> co
             }
             storages.put(name, new Storage(
                     affinity(sql, table, type), key == 0 && rows.columnLong(4) != 0));
-            boolean isSpelled = formOf.getOrDefault(name, KeyForm.EXACT) != KeyForm.EXACT;
+            boolean isSpelled = formOf.getOrDefault(name, KeyNormalization.EXACT) != KeyNormalization.EXACT;
             boolean isGenerated = rows.columnLong(2) != 0; // 2 and 3: hidden
             if (isSpelled || key == 0 && !isGenerated) {
                 columns.add(name);
             }
         }
         rows.reset();
-        List<KeyForm> forms = keys.values().stream()
-                .map(key -> formOf.getOrDefault(key, KeyForm.EXACT)).toList();
+        List<KeyNormalization> forms = keys.values().stream()
+                .map(key -> formOf.getOrDefault(key, KeyNormalization.EXACT)).toList();
         return new TableShape(List.copyOf(keys.values()), forms, columns, storages, untypedKeys);
     }
 
@@ -96,14 +96,14 @@ public record TableShape(List<String> keys, List<KeyForm> forms, List<String> co
     }
 
     /// Of the key columns that have an index. A key that is the row's number has none, nor texts.
-    private static Map<String, KeyForm> forms(EngineSql sql, String table) {
+    private static Map<String, KeyNormalization> forms(EngineSql sql, String table) {
         Statement rows = sql.get("SELECT c.name, c.coll FROM pragma_index_list(?1, 'main') i, "
                 + "pragma_index_xinfo(i.name, 'main') c WHERE i.origin = 'pk' AND c.key");
-        var forms = new HashMap<String, KeyForm>();
+        var forms = new HashMap<String, KeyNormalization>();
         rows.bindText(1, table);
         while (rows.step()) {
             forms.put(Objects.requireNonNull(rows.columnText(0)),
-                    KeyForm.under(Objects.requireNonNull(rows.columnText(1))));
+                    KeyNormalization.under(Objects.requireNonNull(rows.columnText(1))));
         }
         rows.reset();
         return forms;

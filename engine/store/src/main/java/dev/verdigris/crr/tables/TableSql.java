@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 ///
 /// The clock table has one row per row ever heard of, kept after the row's death:
 ///
-/// - the key columns in their [form][KeyForm], without type or collation, so that keys are equal
+/// - the key columns in their [form][KeyNormalization], without type or collation, so that keys are equal
 ///   only if they are the same;
 /// - `cl`, the causal length, and whether the row's own record of it has come: positive if it has,
 ///   negative if not, NULL for the first life without one;
@@ -381,7 +381,7 @@ public final class TableSql {
 
     /// @param unwritten what all columns are that are not among these
     /// @param orFail see [dev.verdigris.crr.merge.TableRows]
-    public String insertRow(BitSet columns, Map<String, Unwritten> unwritten, boolean orFail) {
+    public String insertRow(BitSet columns, Map<String, ImplicitDefault> unwritten, boolean orFail) {
         // Of a name that is there twice, as a key and as its spelling, the spelling stands.
         var values = new LinkedHashMap<String, String>();
         table.keys().forEach(key -> values.put(key, "?" + (table.keys().indexOf(key) + 1)));
@@ -391,7 +391,7 @@ public final class TableSql {
             values.put(table.columns().get(column), "?" + ++next);
         }
         for (String column : table.presentColumns()) {
-            Unwritten value = unwritten.get(column);
+            ImplicitDefault value = unwritten.get(column);
             if (value != null && !value.isDefault()) {
                 values.putIfAbsent(column, value.value());
             }
@@ -485,7 +485,7 @@ public final class TableSql {
     /// @param shape of the other table
     /// @param unwritten what its columns are there where nobody has written them
     /// @param isUnique whether rows may be left out that the other table cannot have
-    public String copyRows(String to, TableShape shape, Map<String, Unwritten> unwritten,
+    public String copyRows(String to, TableShape shape, Map<String, ImplicitDefault> unwritten,
             boolean isUnique) {
         var values = new LinkedHashMap<String, String>();
         table.keys().forEach(key -> values.put(key, "t." + quoted(key)));

@@ -211,9 +211,9 @@ public final class Tables {
         var absent = new BitSet();
         var altered = new BitSet();
         for (Column column : stored) {
-            absent.set(storages.size(), column.state() == Shapes.ABSENT);
-            altered.set(storages.size(), column.state() == Shapes.ALTERED);
-            storages.add(column.state() == Shapes.ABSENT
+            absent.set(storages.size(), column.state() == ReplicationObjects.ABSENT);
+            altered.set(storages.size(), column.state() == ReplicationObjects.ALTERED);
+            storages.add(column.state() == ReplicationObjects.ABSENT
                     ? Storage.PLAIN : shape.storage(column.name()));
         }
         return new ReplicatedTable(bare.id(), bare.name(), shape.keys(), shape.forms(),

@@ -1,9 +1,9 @@
 package dev.verdigris.crr.versions;
 
-import dev.verdigris.versionvector.BookDelta;
+import dev.verdigris.versionvector.VersionVectorDelta;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Partial;
@@ -31,7 +31,7 @@ public final class BookTables {
         this.sites = sites;
     }
 
-    public SortedMap<ActorId, ActorBook> load() {
+    public SortedMap<ActorId, ActorVersions> load() {
         var sitesKnown = new ArrayList<Long>();
         Statement rows = sql.get("SELECT site FROM __vg_book UNION SELECT ?1 ORDER BY site");
         rows.bindLong(1, Sites.OWN);
@@ -39,9 +39,9 @@ public final class BookTables {
             sitesKnown.add(rows.columnLong(0));
         }
         rows.reset();
-        var books = new TreeMap<ActorId, ActorBook>();
+        var books = new TreeMap<ActorId, ActorVersions>();
         for (long site : sitesKnown) {
-            ActorBook book = load(site);
+            ActorVersions book = load(site);
             if (book.head().value() != 0) {
                 books.put(sites.actor(site), book);
             }
@@ -50,13 +50,13 @@ public final class BookTables {
     }
 
     /// What is held of one actor.
-    ActorBook load(long site) {
+    ActorVersions load(long site) {
         long head = number("SELECT head FROM __vg_book WHERE site = ?1", site);
         if (site == Sites.OWN) {
             head = Math.max(head,
                     number("SELECT max(version) FROM __vg_log WHERE site = ?1", site));
         }
-        return head == 0 ? ActorBook.EMPTY : load(site, head);
+        return head == 0 ? ActorVersions.EMPTY : load(site, head);
     }
 
     /// 0 if there is no row.
@@ -70,7 +70,7 @@ public final class BookTables {
         }
     }
 
-    private ActorBook load(long site, long head) {
+    private ActorVersions load(long site, long head) {
         var gaps = new ArrayList<RangeSet.Range>();
         Statement rows = sql.get("SELECT first, last FROM __vg_gap WHERE site = ?1");
         rows.bindLong(1, site);
@@ -78,7 +78,7 @@ public final class BookTables {
             gaps.add(new RangeSet.Range(rows.columnLong(0), rows.columnLong(1)));
         }
         rows.reset();
-        return new ActorBook(new DbVersion(head), RangeSet.ofAll(gaps), partials(site));
+        return new ActorVersions(new DbVersion(head), RangeSet.ofAll(gaps), partials(site));
     }
 
     private NavigableMap<DbVersion, Partial> partials(long site) {
@@ -105,7 +105,7 @@ public final class BookTables {
     }
 
     /// Writes heads and gaps. The buffer is written by whoever places chunks there.
-    public void save(BookDelta delta) {
+    public void save(VersionVectorDelta delta) {
         long site = sites.ordinal(delta.actor());
         sql.get("INSERT INTO __vg_book VALUES (?1, ?2) ON CONFLICT DO UPDATE SET head = ?2 "
                         + "WHERE head < ?2")

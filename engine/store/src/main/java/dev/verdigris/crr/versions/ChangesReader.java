@@ -3,7 +3,7 @@ package dev.verdigris.crr.versions;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -103,7 +103,7 @@ public final class ChangesReader {
             last = stored.getLast();
         }
         RangeSet cleared = RangeSet.EMPTY;
-        ActorBook book = null; // asked only if something may be cleared
+        ActorVersions book = null; // asked only if something may be cleared
         if (stored.size() <= last - first) {
             book = books.load(site);
             last = Math.min(last, book.head().value());
@@ -214,7 +214,7 @@ public final class ChangesReader {
     }
 
     private @Nullable Cursor part(
-            long site, ActorBook book, Need.Part need, Cursor from, ChunkSink sink) {
+            long site, ActorVersions book, Need.Part need, Cursor from, ChunkSink sink) {
         DbVersion version = need.version();
         VersionLog.Header header = log.header(site, version.value());
         if (!book.holds(version) || header == null) {

@@ -1,6 +1,6 @@
 package dev.verdigris.crr.versions;
 
-import dev.verdigris.crr.tables.KeyForm;
+import dev.verdigris.crr.tables.KeyNormalization;
 import dev.verdigris.crr.tables.KeyPacker;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.model.ActorId;
@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.IntToLongFunction;
 
 /// What the views of [dev.verdigris.crr.tables.ChangesView] and [dev.verdigris.crr.tables.Layout]
-/// call to look into what is packed, and what gives a key its [form][KeyForm].
+/// call to look into what is packed, and what gives a key its [form][KeyNormalization].
 ///
 /// A cell is given as (column, number of columns, original columns, cl, site, version, cells);
 /// column −1 is the row's own record. A cell without a clock is NULL.
@@ -33,8 +33,8 @@ public final class ViewFunctions {
     public static void register(Connection connection) {
         var functions = new ViewFunctions();
         create(connection, "vg_pack", -1, functions::pack);
-        create(connection, KeyForm.NOCASE.function(), 1, form(KeyForm.NOCASE));
-        create(connection, KeyForm.RTRIM.function(), 1, form(KeyForm.RTRIM));
+        create(connection, KeyNormalization.NOCASE.function(), 1, form(KeyNormalization.NOCASE));
+        create(connection, KeyNormalization.RTRIM.function(), 1, form(KeyNormalization.RTRIM));
         create(connection, "vg_position", 4, ViewFunctions::position);
         create(connection, "vg_uuid", 1, (arguments, result) -> result.setText(ActorId.ofBytes(
                 Objects.requireNonNull(arguments.blobAt(0))).toUuidString()));
@@ -61,7 +61,7 @@ public final class ViewFunctions {
         result.setBlob(Arrays.copyOf(key.bytes(), key.length()));
     }
 
-    private static ScalarFunction form(KeyForm form) {
+    private static ScalarFunction form(KeyNormalization form) {
         return (arguments, result) -> {
             if (arguments.type(0) == ValueType.TEXT) {
                 result.setTextUtf8(form.of(Objects.requireNonNull(arguments.textUtf8At(0))));

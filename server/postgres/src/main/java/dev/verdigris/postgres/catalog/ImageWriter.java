@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.catalog;
 
-import dev.verdigris.postgres.catalog.Facts.Column;
-import dev.verdigris.postgres.catalog.Facts.Relation;
+import dev.verdigris.postgres.catalog.StaticCatalogData.Column;
+import dev.verdigris.postgres.catalog.StaticCatalogData.Relation;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.DatabaseImage;
 import dev.verdigris.sqlite.Statement;
@@ -69,7 +69,7 @@ final class ImageWriter implements AutoCloseable {
         connection.exec("CREATE TABLE pg_catalog.__vg_definition(oid OID, part INT4,"
                 + " definition TEXT, PRIMARY KEY(oid, part)) WITHOUT ROWID");
         try (var staging = new Staging(connection)) {
-            for (Relation relation : Facts.FACTS.relations) {
+            for (Relation relation : StaticCatalogData.FACTS.relations) {
                 if (SCHEMAS.contains(relation.schema())) {
                     connection.exec(definition(relation));
                     fill(relation);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `pg_get_keywords()`: PostgreSQL's words, and where one is no name.
 final class Keywords implements TableFunction {
-    private static final Facts.Relation WORDS = Facts.FACTS.relation("pg_get_keywords");
+    private static final StaticCatalogData.Relation WORDS = StaticCatalogData.FACTS.relation("pg_get_keywords");
 
     private static final Set<String> RESERVED = new HashSet<>();
 
@@ -28,7 +28,7 @@ final class Keywords implements TableFunction {
 
     @Override
     public List<String> columns() {
-        return WORDS.columns().stream().map(Facts.Column::name).toList();
+        return WORDS.columns().stream().map(StaticCatalogData.Column::name).toList();
     }
 
     @Override

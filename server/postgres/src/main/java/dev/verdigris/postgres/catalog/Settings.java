@@ -18,7 +18,7 @@ public final class Settings {
     private static final Map<String, String> PRESETS = new HashMap<>();
 
     static {
-        for (@Nullable String[] row : Facts.FACTS.relation("pg_settings").rows()) {
+        for (@Nullable String[] row : StaticCatalogData.FACTS.relation("pg_settings").rows()) {
             PRESETS.put(String.valueOf(row[NAME]).toLowerCase(Locale.ROOT),
                     String.valueOf(row[RESET_VALUE]));
         }

@@ -25,7 +25,7 @@ final class Types {
     private static final Map<String, Long> OIDS = new HashMap<>();
 
     static {
-        for (@Nullable String[] row : Facts.FACTS.relation("pg_type").rows()) {
+        for (@Nullable String[] row : StaticCatalogData.FACTS.relation("pg_type").rows()) {
             Long oid = Long.valueOf(Objects.requireNonNull(row[0]));
             String name = Objects.requireNonNull(row[1]);
             NAMES.put(oid, name);

@@ -26,7 +26,7 @@ final class Formats {
             result.setText(Texts.isNumber(arguments, 0)
                     ? NumberFormat.format(new BigDecimal(text), format)
                     : DateFormat.format(Times.isMoment(text)
-                            ? Times.moment(text) : Span.of(text).after(MIDNIGHT), format));
+                            ? Times.moment(text) : IntervalValue.of(text).after(MIDNIGHT), format));
         });
         functions.text("pg_to_date", 2, 2, (text, arguments) -> DateFormat.parse(
                 text, Registrar.string(arguments, 1)).toLocalDate().toString());
@@ -49,10 +49,10 @@ final class Formats {
     }
 
     private static LocalDateTime ofEpoch(double seconds) {
-        long micros = Math.round(seconds * Span.SECOND_MICROS);
+        long micros = Math.round(seconds * IntervalValue.SECOND_MICROS);
         return LocalDateTime.ofInstant(Instant.ofEpochSecond(
-                Math.floorDiv(micros, Span.SECOND_MICROS),
-                Math.floorMod(micros, Span.SECOND_MICROS) * 1000), ZoneOffset.UTC);
+                Math.floorDiv(micros, IntervalValue.SECOND_MICROS),
+                Math.floorMod(micros, IntervalValue.SECOND_MICROS) * 1000), ZoneOffset.UTC);
     }
 
     private static String format(Arguments arguments) {

@@ -13,7 +13,7 @@ public final class Functions {
         Texts.add(functions);
         Patterns.add(functions);
         Arrays.add(functions);
-        Documents.add(functions);
+        JsonbFunctions.add(functions);
         Times.add(functions);
         Formats.add(functions);
         connection.createTableFunction("pg_rows", new Rows());

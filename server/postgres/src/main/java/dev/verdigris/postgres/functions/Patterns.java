@@ -39,7 +39,7 @@ final class Patterns {
             Pattern made = patterns.patterns.computeIfAbsent(new Key(pattern, "similar" + escape),
                     _ -> Pattern.compile(PatternSyntax.ofSimilar(pattern, escape), Pattern.DOTALL));
             Registrar.put(result, made.matcher(
-                    new CountedText(Registrar.string(arguments, 0))).matches());
+                    new BudgetedCharSequence(Registrar.string(arguments, 0))).matches());
         });
         functions.strict("pg_ilike", 2, 3, (arguments, result) -> {
             String escape = arguments.count() > 2 ? Registrar.string(arguments, 2) : "\\";
@@ -81,7 +81,7 @@ final class Patterns {
         Pattern pattern = patterns.computeIfAbsent(
                 new Key(Registrar.string(arguments, 1), letters),
                 key -> PatternSyntax.compile(key.pattern, key.flags));
-        return pattern.matcher(new CountedText(Registrar.string(arguments, 0)));
+        return pattern.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0)));
     }
 
     /// The operators `~`, `~*`, `~~` and their contraries.
@@ -91,7 +91,7 @@ final class Patterns {
         boolean found = sign.startsWith("~~")
                 ? Like.matches(text, pattern, "\\", sign.endsWith("*"))
                 : PatternSyntax.compile(pattern, sign.endsWith("*") ? "i" : "")
-                        .matcher(new CountedText(text)).find();
+                        .matcher(new BudgetedCharSequence(text)).find();
         return found != not;
     }
 

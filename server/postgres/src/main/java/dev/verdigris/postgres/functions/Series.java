@@ -35,7 +35,7 @@ final class Series {
         var values = new ArrayList<@Nullable Object>();
         LocalDateTime value = Times.moment(arguments, 0);
         LocalDateTime stop = Times.moment(arguments, 1);
-        Span step = Span.of(arguments.count() > 2 ? Registrar.string(arguments, 2) : "1 day");
+        IntervalValue step = IntervalValue.of(arguments.count() > 2 ? Registrar.string(arguments, 2) : "1 day");
         int direction = step.after(value).compareTo(value);
         requireStep(direction);
         while (direction > 0 ? !value.isAfter(stop) : !value.isBefore(stop)) {

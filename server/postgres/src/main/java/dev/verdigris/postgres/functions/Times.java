@@ -52,8 +52,8 @@ final class Times {
                         Registrar.string(arguments, 2)), field), Registrar.string(arguments, 2))));
         functions.strict("pg_extract", 2, 2, Times::extract);
         functions.text("pg_age", 1, 2, (_, arguments) -> (arguments.count() == 2
-                ? Span.age(moment(arguments, 1), moment(arguments, 0))
-                : Span.age(moment(arguments, 0), LocalDate.now(ZoneOffset.UTC).atStartOfDay()))
+                ? IntervalValue.age(moment(arguments, 1), moment(arguments, 0))
+                : IntervalValue.age(moment(arguments, 0), LocalDate.now(ZoneOffset.UTC).atStartOfDay()))
                         .toString());
         functions.text("pg_make_date", 3, 3, (_, arguments) -> LocalDate.of(
                 Math.toIntExact(arguments.longAt(0)), Math.toIntExact(arguments.longAt(1)),
@@ -66,11 +66,11 @@ final class Times {
         functions.strict("pg_subtract", 2, 2, (arguments, result) -> add(arguments, -1, result));
         functions.strict("pg_multiply", 2, 2, (arguments, result) -> {
             int factor = Texts.isNumber(arguments, 0) ? 0 : 1;
-            result.setText(Span.of(Registrar.string(arguments, 1 - factor))
+            result.setText(IntervalValue.of(Registrar.string(arguments, 1 - factor))
                     .times(arguments.doubleAt(factor)).toString());
         });
         functions.strict("pg_divide", 2, 2, (arguments, result) -> result.setText(
-                Span.of(Registrar.string(arguments, 0))
+                IntervalValue.of(Registrar.string(arguments, 0))
                         .times(1 / arguments.doubleAt(1)).toString()));
         functions.strict("pg_series", 2, 3, (arguments, result) ->
                 result.setText(Series.of(arguments)));
@@ -185,7 +185,7 @@ final class Times {
         String field = Registrar.string(arguments, 0).toLowerCase(Locale.ROOT);
         String text = Registrar.string(arguments, 1);
         double value = isMoment(text)
-                ? ofMoment(moment(text), field) : ofSpan(Span.of(text), field);
+                ? ofMoment(moment(text), field) : ofSpan(IntervalValue.of(text), field);
         if (value == Math.rint(value)) {
             result.setLong((long) value);
         } else {
@@ -224,15 +224,15 @@ final class Times {
         return amount / unit;
     }
 
-    private static double ofSpan(Span span, String field) {
-        double seconds = span.micros() % (60 * Span.SECOND_MICROS) / (double) Span.SECOND_MICROS;
+    private static double ofSpan(IntervalValue span, String field) {
+        double seconds = span.micros() % (60 * IntervalValue.SECOND_MICROS) / (double) IntervalValue.SECOND_MICROS;
         return switch (field) {
             case "epoch" -> span.seconds();
             case "year" -> whole(span.months(), 12);
             case "month" -> span.months() % 12;
             case "day" -> span.days();
-            case "hour" -> whole(span.micros(), 3600 * Span.SECOND_MICROS);
-            case "minute" -> whole(span.micros(), 60 * Span.SECOND_MICROS) % 60;
+            case "hour" -> whole(span.micros(), 3600 * IntervalValue.SECOND_MICROS);
+            case "minute" -> whole(span.micros(), 60 * IntervalValue.SECOND_MICROS) % 60;
             case "second" -> seconds;
             case "milliseconds" -> seconds * 1e3;
             case "microseconds" -> seconds * 1e6;
@@ -264,13 +264,13 @@ final class Times {
         } else if (isDate(left) && isDate(right)) {
             result.setLong(ChronoUnit.DAYS.between(LocalDate.parse(right), LocalDate.parse(left)));
         } else if (isMoment(left) && isMoment(right)) {
-            result.setText(Span.between(moment(right), moment(left)).toString());
+            result.setText(IntervalValue.between(moment(right), moment(left)).toString());
         } else if (isMoment(left)) {
-            result.setText(text(Span.of(right).times(sign).after(moment(left))));
+            result.setText(text(IntervalValue.of(right).times(sign).after(moment(left))));
         } else if (isMoment(right)) {
-            result.setText(text(Span.of(left).after(moment(right))));
+            result.setText(text(IntervalValue.of(left).after(moment(right))));
         } else {
-            result.setText(Span.of(left).plus(Span.of(right).times(sign)).toString());
+            result.setText(IntervalValue.of(left).plus(IntervalValue.of(right).times(sign)).toString());
         }
     }
 }

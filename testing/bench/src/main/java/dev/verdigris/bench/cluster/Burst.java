@@ -57,14 +57,14 @@ record Burst(int nodes, int inputs, double goalSeconds, WireSettings wire) imple
             Consumer<String> progress) throws InterruptedException {
         progress.accept(name() + ": sending " + inputs + " transactions");
         long duplicatesBefore = fleet.duplicates();
-        Spent before = Spent.by(fleet);
+        CpuTime before = CpuTime.by(fleet);
         long begin = System.nanoTime();
         send(fleet, api, first);
         double answered = (System.nanoTime() - begin) / 1e9;
         progress.accept(name() + ": all answered, waiting until all nodes hold them");
         fleet.awaitAgreement(fleet.nodes(), AGREE_TIMEOUT);
         double agreed = (System.nanoTime() - begin) / 1e9;
-        Spent after = Spent.by(fleet);
+        CpuTime after = CpuTime.by(fleet);
         long digests = fleet.nodes().stream().map(node -> node.digest()).distinct().count();
         if (digests != 1) {
             throw new IllegalStateException("the nodes agree on versions, not on rows");

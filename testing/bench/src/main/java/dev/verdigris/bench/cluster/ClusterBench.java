@@ -1,6 +1,6 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.engine.Envelope;
+import dev.verdigris.bench.engine.ReportHeader;
 import dev.verdigris.bench.engine.Machine;
 import dev.verdigris.bench.scenario.Scenario;
 import dev.verdigris.bench.scenario.ScenarioReport;
@@ -32,7 +32,7 @@ public final class ClusterBench {
                 new Steady("three", 3, 500, warmUp, measured, 1, 5, wire),
                 new Steady("sixteen", settings.nodes(16), 100, warmUp, measured, Double.NaN, 25,
                         wire),
-                new Followed(500, warmUp, measured, wire),
+                new SubscriptionLatency(500, warmUp, measured, wire),
                 new Burst(settings.nodes(30), settings.count(1_500), 30, wire),
                 new ColdJoin(settings.count(1_000_000), 100, measured, wire));
     }
@@ -50,7 +50,7 @@ public final class ClusterBench {
             }
         }
         var envelope =
-                new Envelope("cluster", machine, start, Duration.between(start, Instant.now()));
+                new ReportHeader("cluster", machine, start, Duration.between(start, Instant.now()));
         return new ScenarioReport(settings.scale(), envelope, results, json -> {
             json.writeNumberProperty("delay_ms", settings.wire().delay().toNanos() / 1e6);
             json.writeNumberProperty("loss", settings.wire().loss());

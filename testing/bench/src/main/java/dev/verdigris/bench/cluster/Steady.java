@@ -1,6 +1,6 @@
 package dev.verdigris.bench.cluster;
 
-import dev.verdigris.bench.scenario.AfterSleep;
+import dev.verdigris.bench.scenario.CacheWarmthProbe;
 import dev.verdigris.bench.scenario.Figure;
 import dev.verdigris.bench.scenario.Scenario;
 import dev.verdigris.cli.nodes.Waiting;
@@ -40,11 +40,11 @@ record Steady(String name, int nodes, double perSecond, Duration warmUp, Duratio
     @Override
     public List<Figure> run(Consumer<String> progress) throws IOException, InterruptedException {
         int rows = Math.max(1, rowsIn(measured));
-        List<Figure> machine = AfterSleep.figures();
+        List<Figure> machine = CacheWarmthProbe.figures();
         try (var fleet = new Fleet(nodes, ProbeRows.TABLE, wire); Api api = fleet.api()) {
             progress.accept(name + ": starting " + nodes + " nodes");
             fleet.start(nodes);
-            Spent cold = Spent.by(fleet);
+            CpuTime cold = CpuTime.by(fleet);
             progress.accept(name + ": warming up");
             int warming = warmUp(fleet, api);
             fleet.awaitAgreement(fleet.nodes(), ARRIVE_TIMEOUT);
@@ -53,7 +53,7 @@ record Steady(String name, int nodes, double perSecond, Duration warmUp, Duratio
             long duplicatesBefore = fleet.duplicates();
             var load = new Load(api, fleet.apis(), 0, perSecond, rows);
             var watcher = new Watcher(fleet.databases(), nodes, rows);
-            Spent warm = Spent.by(fleet);
+            CpuTime warm = CpuTime.by(fleet);
             try (watcher) {
                 load.run();
                 boolean arrived = Waiting.until(() -> watcher.leastSeen() == rows, ARRIVE_PAUSE,
@@ -63,7 +63,7 @@ record Steady(String name, int nodes, double perSecond, Duration warmUp, Duratio
                             + ARRIVE_TIMEOUT.toSeconds() + " s");
                 }
             }
-            Spent after = Spent.by(fleet);
+            CpuTime after = CpuTime.by(fleet);
             // Whichever told first: the watcher may have been kept from looking.
             var figures = new ArrayList<>(watcher.latencies(0, rows, (writer, number) ->
                     Math.min(watcher.seenNanos(writer, writer, number),

@@ -52,7 +52,7 @@ public interface Cluster extends AutoCloseable {
     /// Has the spare node, which is down, begin anew with nothing, as a new machine would.
     void replaceSpare() throws IOException, InterruptedException;
 
-    /// Closes what the product's client has open; the nodes are ended by their [Site].
+    /// Closes what the product's client has open; the nodes are ended by their [ProductSandbox].
     @Override
     void close();
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// How long rows that are written at a steady rate take until who follows them at another node is
 /// told; and what that costs all nodes.
-record Events(int perSecond, Duration turn) implements Work {
+record Events(int perSecond, Duration turn) implements ComparisonBenchmark {
     private static final int CALLERS = 16;
     private static final Duration TOLD_MAX = Duration.ofSeconds(60);
 

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// How long a node that begins with nothing takes until it holds as much as the others.
-record Join(int rows) implements Work {
+record Join(int rows) implements ComparisonBenchmark {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration HOLDS_MAX = Duration.ofMinutes(3);
 

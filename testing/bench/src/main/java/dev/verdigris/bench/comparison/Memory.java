@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /// after it; and how much of that work nodes do that have just started.
 ///
 /// @param rest after the work
-record Memory(Throughput work, Duration rest) implements Work {
+record Memory(Throughput work, Duration rest) implements ComparisonBenchmark {
     @Override
     public String name() {
         return "memory";

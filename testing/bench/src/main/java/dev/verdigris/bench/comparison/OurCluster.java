@@ -185,7 +185,7 @@ final class OurCluster implements Cluster {
     @Override
     public void replaceSpare() throws IOException {
         Node spare = nodes.getLast();
-        Site.delete(spare.data());
+        ProductSandbox.delete(spare.data());
         Files.createDirectory(spare.data());
         spare.process().start();
     }

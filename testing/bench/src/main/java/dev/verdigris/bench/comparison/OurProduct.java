@@ -45,7 +45,7 @@ public final class OurProduct implements Product {
     }
 
     @Override
-    public Cluster start(Site site) throws IOException, InterruptedException {
+    public Cluster start(ProductSandbox site) throws IOException, InterruptedException {
         Path schema = Files.writeString(site.folder().resolve("schema.sql"), SCHEMA);
         List<Ports> ports = Ports.free(Cluster.NODES);
         var nodes = new ArrayList<OurCluster.Node>();

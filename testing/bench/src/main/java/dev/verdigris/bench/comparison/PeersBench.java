@@ -1,6 +1,6 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.engine.Envelope;
+import dev.verdigris.bench.engine.ReportHeader;
 import dev.verdigris.bench.engine.Machine;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,12 +45,12 @@ public final class PeersBench {
         List<Product> products = settings.products(others);
         var absent = new ArrayList<String>();
         var contenders = new ArrayList<Contender>();
-        var sites = Collections.synchronizedList(new ArrayList<Site>());
+        var sites = Collections.synchronizedList(new ArrayList<ProductSandbox>());
         Runtime.getRuntime().addShutdownHook(new Thread(() -> closeAll(sites), "end"));
         try {
             for (Product product : products) {
                 progress.accept("starting three nodes of " + product.name());
-                var site = new Site(settings.programs(), progress);
+                var site = new ProductSandbox(settings.programs(), progress);
                 sites.add(site);
                 try {
                     contenders.add(new Contender(product.name(), product.start(site)));
@@ -65,7 +65,7 @@ public final class PeersBench {
                     new PeersReport.Peer(contender.name(), contender.cluster().version(),
                             contender.cluster().promise())).toList();
             var envelope =
-                    new Envelope("peers", machine, start, Duration.between(start, Instant.now()));
+                    new ReportHeader("peers", machine, start, Duration.between(start, Instant.now()));
             absent.addAll(bench.failures);
             return new PeersReport(settings, envelope, peers, absent, lines);
         } finally {
@@ -74,17 +74,17 @@ public final class PeersBench {
         }
     }
 
-    private static void closeAll(List<Site> sites) {
-        List.copyOf(sites).forEach(Site::close);
+    private static void closeAll(List<ProductSandbox> sites) {
+        List.copyOf(sites).forEach(ProductSandbox::close);
     }
 
-    private List<Line> run(List<Work> works) throws IOException, InterruptedException {
+    private List<Line> run(List<ComparisonBenchmark> works) throws IOException, InterruptedException {
         var lines = new ArrayList<Line>();
         boolean isWarm = false;
-        for (Work work : works) {
+        for (ComparisonBenchmark work : works) {
             List<Line> its = work.measures().stream().map(Line::new).toList();
             if (work.isOfWarmNodes() && !isWarm) {
-                for (Work first : settings.warmUp()) {
+                for (ComparisonBenchmark first : settings.warmUp()) {
                     warmUp(first);
                 }
                 isWarm = true;
@@ -100,12 +100,12 @@ public final class PeersBench {
         return lines;
     }
 
-    private void warmUp(Work work) throws IOException, InterruptedException {
+    private void warmUp(ComparisonBenchmark work) throws IOException, InterruptedException {
         round(work, 0, work.measures().stream().map(Line::new).toList());
     }
 
     /// @param round 0 to warm up; decides who comes first
-    private void round(Work work, int round, List<Line> lines)
+    private void round(ComparisonBenchmark work, int round, List<Line> lines)
             throws IOException, InterruptedException {
         var order = new ArrayList<>(contenders);
         Collections.rotate(order, -round);
@@ -126,7 +126,7 @@ public final class PeersBench {
     }
 
     /// What a product fails to do is left out, so that the others' figures are not lost with it.
-    private double[] turn(Work work, Contender contender) throws InterruptedException {
+    private double[] turn(ComparisonBenchmark work, Contender contender) throws InterruptedException {
         try {
             // Two nodes have less to do than three.
             contender.cluster().nodes().forEach(ServerProcess::requireRunning);
@@ -141,7 +141,7 @@ public final class PeersBench {
         }
     }
 
-    private void take(Work work, int round, Contender contender, double[] values,
+    private void take(ComparisonBenchmark work, int round, Contender contender, double[] values,
             List<Line> lines) {
         var said = new ArrayList<String>();
         for (int i = 0; i < values.length; i++) {

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.comparison;
 
-import dev.verdigris.bench.engine.Envelope;
+import dev.verdigris.bench.engine.ReportHeader;
 import dev.verdigris.bench.engine.Machine;
 import java.util.List;
 import java.util.Locale;
@@ -14,14 +14,14 @@ public final class PeersReport {
     record Peer(String name, String version, String promise) {}
 
     private final PeersSettings settings;
-    private final Envelope envelope;
+    private final ReportHeader envelope;
     private final List<Peer> peers;
     private final List<String> absent;
     private final List<Line> lines;
 
     /// @param peers ours first
     /// @param absent sentences about those that could not take part
-    PeersReport(PeersSettings settings, Envelope envelope, List<Peer> peers, List<String> absent,
+    PeersReport(PeersSettings settings, ReportHeader envelope, List<Peer> peers, List<String> absent,
             List<Line> lines) {
         this.settings = settings;
         this.envelope = envelope;

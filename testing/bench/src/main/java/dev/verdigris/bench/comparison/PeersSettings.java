@@ -53,7 +53,7 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
 
     /// Of all works, then of all products.
     public List<String> names(List<Product> others) {
-        return Stream.concat(allWorks().stream().map(Work::name),
+        return Stream.concat(allWorks().stream().map(ComparisonBenchmark::name),
                 Stream.concat(Stream.of(new OurProduct()), others.stream())
                         .map(PeersSettings::name)).toList();
     }
@@ -71,14 +71,14 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
     }
 
     /// Those that shall be done, in order.
-    List<Work> works() {
-        List<Work> named =
+    List<ComparisonBenchmark> works() {
+        List<ComparisonBenchmark> named =
                 allWorks().stream().filter(work -> only.contains(work.name())).toList();
         return named.isEmpty() ? allWorks() : named;
     }
 
     /// What all do before the works that go by turns.
-    List<Work> warmUp() {
+    List<ComparisonBenchmark> warmUp() {
         Duration half = time(WARM_UP.dividedBy(2));
         return List.of(writes(16, time(WARM_UP)), reads(half), transactions(half),
                 new Events(WARM_UP_EVENTS_PER_SECOND, time(WARM_UP.multipliedBy(2))),
@@ -86,7 +86,7 @@ public record PeersSettings(List<String> only, double scale, int rounds, Path pr
     }
 
     /// The later ones find the rows of the earlier.
-    private List<Work> allWorks() {
+    private List<ComparisonBenchmark> allWorks() {
         Duration turn = time(TURN);
         return List.of(
                 new Memory(writes(16, time(WARM_UP)), time(REST)),

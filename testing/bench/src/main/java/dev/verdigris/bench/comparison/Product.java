@@ -11,5 +11,5 @@ public interface Product {
     ///
     /// @param site where all that is started and kept belongs
     /// @throws NotInstalled if the product is not there and cannot be fetched
-    Cluster start(Site site) throws IOException, InterruptedException, NotInstalled;
+    Cluster start(ProductSandbox site) throws IOException, InterruptedException, NotInstalled;
 }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// How long the spare node takes from the start of its process to its first answer.
-record Restart() implements Work {
+record Restart() implements ComparisonBenchmark {
     private static final Duration PAUSE = Duration.ofMillis(5);
     private static final Duration ANSWER_MAX = Duration.ofMinutes(2);
 

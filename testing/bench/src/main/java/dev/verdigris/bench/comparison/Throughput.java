@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// How much is done in a second by so many callers, each of which goes on as soon as it has its
 /// answer.
 record Throughput(String name, String description, Kind kind, int callers, Duration turn)
-        implements Work {
+        implements ComparisonBenchmark {
     /// What is done again and again.
     enum Kind { WRITE, TRANSACT, READ }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /// How long a row takes until the last of many is told who follow the same rows at another node.
 ///
 /// @param rows written one after the other, each once all were told of the one before
-record Watchers(int count, int rows) implements Work {
+record Watchers(int count, int rows) implements ComparisonBenchmark {
     private static final Duration TOLD_MAX = Duration.ofSeconds(60);
 
     @Override

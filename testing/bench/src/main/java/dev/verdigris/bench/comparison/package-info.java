@@ -5,7 +5,7 @@
 ///   nodes and a PostgreSQL by themselves (`verdigris.bench.postgres`).
 /// - Imports: cli.nodes, client, bench.engine, bench.postgres, bench.scenario. Imported by: bench.
 /// - Thread: the command's; each caller and each watch has one of its own.
-/// - Start at: `PeersBench.run`, then `Product` and `Work`.
+/// - Start at: `PeersBench.run`, then `Product` and `ComparisonBenchmark`.
 /// - Sources: `docs/performance.md` says how to read the table.
 @NullMarked
 package dev.verdigris.bench.comparison;

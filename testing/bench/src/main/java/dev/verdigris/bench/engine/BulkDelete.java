@@ -6,9 +6,9 @@ import dev.verdigris.sqlite.Statement;
 final class BulkDelete extends LocalWork {
     private static final int ROWS = 50_000;
 
-    private final Where where;
+    private final RowSelection where;
 
-    BulkDelete(Where where, Table table) {
+    BulkDelete(RowSelection where, Table table) {
         super("delete" + where.suffix, table, Goal.ratio(where.ratioMax));
         this.where = where;
     }
@@ -38,7 +38,7 @@ final class BulkDelete extends LocalWork {
         delete(database, scale, where);
     }
 
-    static void delete(Database database, Scale scale, Where where) {
+    static void delete(Database database, Scale scale, RowSelection where) {
         database.transact(session -> {
             try (Statement statement = session.prepare("DELETE FROM " + Table.NAME + " WHERE "
                     + where.condition(scale.of(Rows.LOADED), scale.of(ROWS)))) {

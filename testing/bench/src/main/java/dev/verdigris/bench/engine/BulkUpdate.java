@@ -6,9 +6,9 @@ import dev.verdigris.sqlite.Statement;
 final class BulkUpdate extends LocalWork {
     private static final int ROWS = 100_000;
 
-    private final Where where;
+    private final RowSelection where;
 
-    BulkUpdate(Where where, Table table) {
+    BulkUpdate(RowSelection where, Table table) {
         super("update" + where.suffix, table, Goal.ratio(where.ratioMax));
         this.where = where;
     }
@@ -38,7 +38,7 @@ final class BulkUpdate extends LocalWork {
         update(database, scale, where);
     }
 
-    static void update(Database database, Scale scale, Where where) {
+    static void update(Database database, Scale scale, RowSelection where) {
         database.transact(session -> {
             try (Statement statement = session.prepare("UPDATE " + Table.NAME
                     + " SET value = 'updated_' || id, counter = counter + 1, random = random + 1"

@@ -1,9 +1,9 @@
 package dev.verdigris.bench.engine;
 
-import dev.verdigris.versionvector.BookView;
+import dev.verdigris.versionvector.VersionVectorView;
 import dev.verdigris.intake.Intake;
 import dev.verdigris.intake.IntakeConfig;
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Changesets that are held and come again: in a broadcast they are most of what arrives. Those of
 /// several actors whose books have gaps, one after the other.
-final class Duplicates implements Work {
+final class Duplicates implements Benchmark {
     private static final int ACTORS = 100;
     private static final int VERSIONS_PER_ACTOR = 1_000;
     private static final int PASSES = 20;
@@ -56,18 +56,18 @@ final class Duplicates implements Work {
     }
 
     @Override
-    public @Nullable Trial plain(Lab lab) {
+    public @Nullable Trial plain(DatabaseFactory lab) {
         return null;
     }
 
     @Override
-    public Trial ours(Lab lab) {
+    public Trial ours(DatabaseFactory lab) {
         int versions = lab.scale().of(VERSIONS_PER_ACTOR);
-        var books = new TreeMap<ActorId, ActorBook>();
+        var books = new TreeMap<ActorId, ActorVersions>();
         var arriving = new ArrayList<Changeset.Full>();
         for (int actor = 0; actor < ACTORS; actor++) {
             books.put(new ActorId(actor * 0x9e3779b97f4a7c15L, actor),
-                    new ActorBook(new DbVersion(2L * versions), RangeSet.of(1, versions)
+                    new ActorVersions(new DbVersion(2L * versions), RangeSet.of(1, versions)
                             .minus(1, versions / 2), Collections.emptyNavigableMap()));
         }
         for (int version = 1; version <= versions; version++) {
@@ -76,7 +76,7 @@ final class Duplicates implements Work {
                         List.of(), SeqRange.of(0, 0), Seq.ZERO, new Timestamp(version)));
             }
         }
-        return trial(new Intake(IntakeConfig.DEFAULT, new ActorId(1, 1), new BookView(books)),
+        return trial(new Intake(IntakeConfig.DEFAULT, new ActorId(1, 1), new VersionVectorView(books)),
                 arriving);
     }
 

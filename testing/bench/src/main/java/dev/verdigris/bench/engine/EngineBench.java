@@ -24,13 +24,13 @@ public final class EngineBench {
 
     private static final int WARM_UP_ROUNDS_MAX = 10;
 
-    private static final List<Work> LOCAL = List.of(
+    private static final List<Benchmark> LOCAL = List.of(
             new BulkInsert(Table.UPSTREAM),
             new BulkLoad(Table.UPSTREAM),
-            new BulkUpdate(Where.SPREAD, Table.UPSTREAM),
-            new BulkUpdate(Where.RANGE, Table.UPSTREAM),
-            new BulkDelete(Where.SPREAD, Table.UPSTREAM),
-            new BulkDelete(Where.RANGE, Table.UPSTREAM),
+            new BulkUpdate(RowSelection.SPREAD, Table.UPSTREAM),
+            new BulkUpdate(RowSelection.RANGE, Table.UPSTREAM),
+            new BulkDelete(RowSelection.SPREAD, Table.UPSTREAM),
+            new BulkDelete(RowSelection.RANGE, Table.UPSTREAM),
             new SmallInserts(1, Table.UPSTREAM, Goal.ratio(2.2)),
             new GroupedInserts(Table.UPSTREAM, Goal.ratio(1.3)),
             new SmallInserts(100, Table.UPSTREAM, Goal.ratio(2.5)),
@@ -39,10 +39,10 @@ public final class EngineBench {
             new FileSize(Table.UPSTREAM),
             new BulkInsert(Table.ROWID),
             new BulkLoad(Table.ROWID),
-            new BulkUpdate(Where.SPREAD, Table.ROWID),
-            new BulkUpdate(Where.RANGE, Table.ROWID),
-            new BulkDelete(Where.SPREAD, Table.ROWID),
-            new BulkDelete(Where.RANGE, Table.ROWID),
+            new BulkUpdate(RowSelection.SPREAD, Table.ROWID),
+            new BulkUpdate(RowSelection.RANGE, Table.ROWID),
+            new BulkDelete(RowSelection.SPREAD, Table.ROWID),
+            new BulkDelete(RowSelection.RANGE, Table.ROWID),
             new SmallInserts(1, Table.ROWID, Goal.ratio(2.2)),
             new SmallInserts(100, Table.ROWID, Goal.ratio(2.5)),
             new SmallUpdates(1, Table.ROWID, Goal.ratio(2.2)),
@@ -54,7 +54,7 @@ public final class EngineBench {
             new SmallInserts(1, Table.REFERENCE, Goal.NONE),
             new BulkInsert(Table.BOTH));
 
-    private static final List<Work> REMOTE = List.of(
+    private static final List<Benchmark> REMOTE = List.of(
             new Merge("merge-insert", Merge.Kind.INSERT, false, Goal.ratioAndRate(3, 2_000_000)),
             new Merge("merge-insert-bytes", Merge.Kind.INSERT, true, Goal.NONE),
             new Merge("merge-update", Merge.Kind.UPDATE, false, Goal.ratioAndRate(3, 400_000)),
@@ -65,14 +65,14 @@ public final class EngineBench {
             new ReadBack(false, Goal.rate(1_000_000)));
 
     /// In the order in which they are run and listed.
-    private static final List<Work> WORKS =
-            Stream.of(LOCAL, REMOTE, Mix.all()).<Work>flatMap(List::stream).toList();
+    private static final List<Benchmark> WORKS =
+            Stream.of(LOCAL, REMOTE, Mix.all()).<Benchmark>flatMap(List::stream).toList();
 
     private EngineBench() {}
 
     /// The names of all works.
     public static List<String> names() {
-        return WORKS.stream().map(Work::name).toList();
+        return WORKS.stream().map(Benchmark::name).toList();
     }
 
     /// @param progress is told what is being done, for people
@@ -85,8 +85,8 @@ public final class EngineBench {
         Path folder = parent == null
                 ? Files.createTempDirectory("verdigris-bench")
                 : Files.createTempDirectory(parent, "verdigris-bench");
-        try (var lab = new Lab(folder, new Scale(settings.scale()))) {
-            for (Work work : WORKS) {
+        try (var lab = new DatabaseFactory(folder, new Scale(settings.scale()))) {
+            for (Benchmark work : WORKS) {
                 if (settings.wants(work.name())) {
                     boolean brief = settings.works().isEmpty() && work.goal().equals(Goal.NONE);
                     if (!brief) {
@@ -100,11 +100,11 @@ public final class EngineBench {
         } finally {
             Files.delete(folder);
         }
-        return new EngineReport(settings, new Envelope("engine", machine, start,
+        return new EngineReport(settings, new ReportHeader("engine", machine, start,
                 Duration.between(start, Instant.now())), results);
     }
 
-    private static void warmUp(Work work, Lab lab) {
+    private static void warmUp(Benchmark work, DatabaseFactory lab) {
         double nanos = 0;
         for (int round = 0; round < WARM_UP_ROUNDS_MAX
                 && nanos < WARM_UP_NANOS * lab.scale().factor(); round++) {
@@ -113,7 +113,7 @@ public final class EngineBench {
         }
     }
 
-    private static Result run(Work work, Lab lab, int count) {
+    private static Result run(Benchmark work, DatabaseFactory lab, int count) {
         var rounds = new ArrayList<Round>();
         for (int round = 0; round < count; round++) {
             rounds.add(round(work, lab, round));
@@ -121,7 +121,7 @@ public final class EngineBench {
         return Result.of(work, work.operations(lab.scale()), rounds);
     }
 
-    private static Round round(Work work, Lab lab, int number) {
+    private static Round round(Benchmark work, DatabaseFactory lab, int number) {
         boolean plainFirst = number % 2 == 0;
         Long plain = plainFirst ? plain(work, lab) : null;
         long ours = measure(work.ours(lab));
@@ -130,7 +130,7 @@ public final class EngineBench {
         return new Round(plain, ours);
     }
 
-    private static @Nullable Long plain(Work work, Lab lab) {
+    private static @Nullable Long plain(Benchmark work, DatabaseFactory lab) {
         Trial trial = work.plain(lab);
         return trial == null ? null : measure(trial);
     }

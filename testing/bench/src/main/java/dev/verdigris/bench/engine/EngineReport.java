@@ -8,10 +8,10 @@ import tools.jackson.core.JsonGenerator;
 /// All results of one run, for machines and for people.
 public final class EngineReport {
     private final EngineSettings settings;
-    private final Envelope envelope;
+    private final ReportHeader envelope;
     private final List<Result> results;
 
-    EngineReport(EngineSettings settings, Envelope envelope, List<Result> results) {
+    EngineReport(EngineSettings settings, ReportHeader envelope, List<Result> results) {
         this.settings = settings;
         this.envelope = envelope;
         this.results = List.copyOf(results);
@@ -33,7 +33,7 @@ public final class EngineReport {
     }
 
     static String line(Result result) {
-        Work work = result.work();
+        Benchmark work = result.work();
         Spread plain = result.plain();
         Spread ratio = result.ratio();
         Boolean met = result.isMet();
@@ -79,7 +79,7 @@ public final class EngineReport {
     }
 
     private static void write(JsonGenerator json, Result result) {
-        Work work = result.work();
+        Benchmark work = result.work();
         json.writeStartObject();
         json.writeStringProperty("work", work.name());
         json.writeStringProperty("description", work.description());

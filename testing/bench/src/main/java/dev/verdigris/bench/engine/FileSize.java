@@ -3,7 +3,7 @@ package dev.verdigris.bench.engine;
 /// What is on disk after the insert, the update, the delete and a checkpoint, one after the other.
 ///
 /// @param table where
-record FileSize(Table table) implements Work {
+record FileSize(Table table) implements Benchmark {
     @Override
     public String name() {
         return table == Table.UPSTREAM ? "file" : "file-" + table.label();
@@ -35,21 +35,21 @@ record FileSize(Table table) implements Work {
     }
 
     @Override
-    public Trial plain(Lab lab) {
+    public Trial plain(DatabaseFactory lab) {
         return trial(lab.plainLoaded(table), lab);
     }
 
     @Override
-    public Trial ours(Lab lab) {
+    public Trial ours(DatabaseFactory lab) {
         return trial(lab.replicaLoaded(table), lab);
     }
 
-    private static Trial trial(Database database, Lab lab) {
+    private static Trial trial(Database database, DatabaseFactory lab) {
         return Trial.measured(database, () -> {
-            BulkUpdate.update(database, lab.scale(), Where.SPREAD);
-            BulkDelete.delete(database, lab.scale(), Where.RANGE);
+            BulkUpdate.update(database, lab.scale(), RowSelection.SPREAD);
+            BulkDelete.delete(database, lab.scale(), RowSelection.RANGE);
             database.checkpoint();
-            return Lab.size(database.file());
+            return DatabaseFactory.size(database.file());
         });
     }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 ///
 /// Ours counts the CPU time of all threads of Java: writers, the store's writer, and the thread
 /// that makes the checkpoints.
-final class GroupedInserts implements Work {
+final class GroupedInserts implements Benchmark {
     private static final int ROWS = 100_000;
     private static final int WRITERS = 8;
 
@@ -59,7 +59,7 @@ final class GroupedInserts implements Work {
     }
 
     @Override
-    public Trial plain(Lab lab) {
+    public Trial plain(DatabaseFactory lab) {
         PlainDatabase database = lab.plainLoaded(table);
         int next = lab.scale().of(Rows.LOADED) + 1;
         return Trial.timed(database, () -> {
@@ -71,7 +71,7 @@ final class GroupedInserts implements Work {
     }
 
     @Override
-    public Trial ours(Lab lab) {
+    public Trial ours(DatabaseFactory lab) {
         ReplicaDatabase loaded = lab.replicaLoaded(table);
         loaded.close();
         Store store = Store.open(

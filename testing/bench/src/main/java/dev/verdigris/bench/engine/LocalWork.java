@@ -1,7 +1,7 @@
 package dev.verdigris.bench.engine;
 
 /// A work of one's own transactions: the same statements on either database.
-abstract class LocalWork implements Work {
+abstract class LocalWork implements Benchmark {
     private final String name;
     private final Table table;
     private final Goal goal;
@@ -35,12 +35,12 @@ abstract class LocalWork implements Work {
     }
 
     @Override
-    public final Trial plain(Lab lab) {
+    public final Trial plain(DatabaseFactory lab) {
         return trial(isLoaded() ? lab.plainLoaded(table) : lab.plain(table), lab.scale());
     }
 
     @Override
-    public final Trial ours(Lab lab) {
+    public final Trial ours(DatabaseFactory lab) {
         return trial(isLoaded() ? lab.replicaLoaded(table) : lab.replica(table), lab.scale());
     }
 

@@ -47,7 +47,7 @@ final class Merge extends RemoteWork {
     }
 
     @Override
-    public Trial ours(Lab lab) {
+    public Trial ours(DatabaseFactory lab) {
         if (!fromBytes) {
             return super.ours(lab);
         }
@@ -119,7 +119,7 @@ final class Merge extends RemoteWork {
     }
 
     @Override
-    PlainDatabase plainBefore(Lab lab) {
+    PlainDatabase plainBefore(DatabaseFactory lab) {
         return switch (kind) {
             case INSERT -> lab.plain(table());
             case UPDATE, DELETE -> lab.plainLoaded(table());
@@ -127,14 +127,14 @@ final class Merge extends RemoteWork {
                 try (PlainDatabase database = lab.plainLoaded(table())) {
                     script(Kind.DELETE, lab.scale()).run(database);
                     database.checkpoint();
-                    Lab.copy(database.file(), path);
+                    DatabaseFactory.copy(database.file(), path);
                 }
             }));
         };
     }
 
     @Override
-    ReplicaDatabase replicaBefore(Lab lab) {
+    ReplicaDatabase replicaBefore(DatabaseFactory lab) {
         return switch (kind) {
             case INSERT -> lab.replica(table());
             case UPDATE, DELETE -> lab.replicaLoaded(table());
@@ -142,7 +142,7 @@ final class Merge extends RemoteWork {
                 try (ReplicaDatabase database = lab.replicaLoaded(table())) {
                     apply(database, script(Kind.DELETE, lab.scale()).wholes(1));
                     database.checkpoint();
-                    Lab.copy(database.file(), path);
+                    DatabaseFactory.copy(database.file(), path);
                 }
             }));
         };

@@ -142,7 +142,7 @@ final class Mix extends RemoteWork {
     }
 
     @Override
-    PlainDatabase plainBefore(Lab lab) {
+    PlainDatabase plainBefore(DatabaseFactory lab) {
         return PlainDatabase.open(lab.copy("plain, tables: " + tables.size(), path -> {
             try (PlainDatabase database = PlainDatabase.open(path)) {
                 for (String name : tables) {
@@ -155,7 +155,7 @@ final class Mix extends RemoteWork {
     }
 
     @Override
-    ReplicaDatabase replicaBefore(Lab lab) {
+    ReplicaDatabase replicaBefore(DatabaseFactory lab) {
         return ReplicaDatabase.open(lab.copy("replica, tables: " + tables.size(), path -> {
             try (ReplicaDatabase database = ReplicaDatabase.open(path)) {
                 for (String name : tables) {

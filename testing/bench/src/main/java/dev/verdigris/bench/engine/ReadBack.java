@@ -6,7 +6,7 @@ import dev.verdigris.model.InvariantViolation;
 import org.jspecify.annotations.Nullable;
 
 /// Reading our own versions back, as they are read after each commit and for peers that sync.
-final class ReadBack implements Work {
+final class ReadBack implements Benchmark {
     private static final int VERSIONS = 50_000;
     private static final int CHANGES = 99_999;
     private static final int CELLS_PER_ROW = 3;
@@ -57,12 +57,12 @@ final class ReadBack implements Work {
     }
 
     @Override
-    public @Nullable Trial plain(Lab lab) {
+    public @Nullable Trial plain(DatabaseFactory lab) {
         return null;
     }
 
     @Override
-    public Trial ours(Lab lab) {
+    public Trial ours(DatabaseFactory lab) {
         ReplicaDatabase database = ReplicaDatabase.open(lab.copy(name(), path -> {
             try (ReplicaDatabase made = ReplicaDatabase.open(path)) {
                 made.applySchema(table().ddl());

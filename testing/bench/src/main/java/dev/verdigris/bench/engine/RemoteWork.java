@@ -5,7 +5,7 @@ import java.util.List;
 
 /// A work of merging what another actor wrote, against plain statements that write the same rows in
 /// the same transactions.
-abstract class RemoteWork implements Work {
+abstract class RemoteWork implements Benchmark {
     private final String name;
     private final Goal goal;
 
@@ -17,10 +17,10 @@ abstract class RemoteWork implements Work {
     abstract Script script(Scale scale);
 
     /// A plain database in the state that the script finds.
-    abstract PlainDatabase plainBefore(Lab lab);
+    abstract PlainDatabase plainBefore(DatabaseFactory lab);
 
     /// A replica in the state that the script finds.
-    abstract ReplicaDatabase replicaBefore(Lab lab);
+    abstract ReplicaDatabase replicaBefore(DatabaseFactory lab);
 
     /// What arrives, by transaction.
     List<List<Changeset>> arriving(Script script) {
@@ -53,14 +53,14 @@ abstract class RemoteWork implements Work {
     }
 
     @Override
-    public final Trial plain(Lab lab) {
+    public final Trial plain(DatabaseFactory lab) {
         Script script = script(lab.scale());
         PlainDatabase database = plainBefore(lab);
         return Trial.timed(database, () -> script.run(database));
     }
 
     @Override
-    public Trial ours(Lab lab) {
+    public Trial ours(DatabaseFactory lab) {
         List<List<Changeset>> arriving = arriving(script(lab.scale()));
         ReplicaDatabase database = replicaBefore(lab);
         return Trial.timed(database, () -> apply(database, arriving));

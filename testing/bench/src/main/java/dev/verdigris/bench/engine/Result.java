@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// @param operations of one round
 /// @param plain null if the work has no plain variant
 /// @param ratio ours to plain in each round, not of the medians; null if there is no plain variant
-record Result(Work work, long operations, @Nullable Spread plain, Spread ours,
+record Result(Benchmark work, long operations, @Nullable Spread plain, Spread ours,
         @Nullable Spread ratio) {
-    static Result of(Work work, long operations, List<Round> rounds) {
+    static Result of(Benchmark work, long operations, List<Round> rounds) {
         List<Long> plain = rounds.stream().map(Round::plain).filter(Objects::nonNull).toList();
         Spread ours = Spread.of(rounds.stream().map(Round::ours).toList());
         return plain.isEmpty() ? new Result(work, operations, null, ours, null)

@@ -4,7 +4,7 @@ package dev.verdigris.bench.engine;
 interface Trial extends AutoCloseable {
     /// Does the work.
     ///
-    /// @return what is measured: see [Work#measure]
+    /// @return what is measured: see [Benchmark#measure]
     long run();
 
     @Override

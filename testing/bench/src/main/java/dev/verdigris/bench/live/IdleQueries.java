@@ -26,8 +26,8 @@ record IdleQueries(int queries, int transactions) implements Scenario {
 
     @Override
     public List<Figure> run(Consumer<String> progress) throws IOException {
-        int orders = WRITTEN * Market.ORDERS_PER_CUSTOMER + queries;
-        try (var market = new Market(orders); var audience = new Audience(market.live())) {
+        int orders = WRITTEN * OrdersFixture.ORDERS_PER_CUSTOMER + queries;
+        try (var market = new OrdersFixture(orders); var audience = new SubscriberThread(market.live())) {
             audience.follow("SELECT id, stamp FROM orders WHERE customer = 0");
             var figures = new ArrayList<Figure>();
             cpuMicros(market, 0); // so that the JVM has compiled what is measured
@@ -41,7 +41,7 @@ record IdleQueries(int queries, int transactions) implements Scenario {
                     audience.follow(table.equals("customers")
                             ? "SELECT * FROM customers WHERE id = " + i
                             : "SELECT *, 1 AS stamp FROM orders WHERE id = "
-                                    + (WRITTEN * Market.ORDERS_PER_CUSTOMER + i));
+                                    + (WRITTEN * OrdersFixture.ORDERS_PER_CUSTOMER + i));
                 }
                 market.live().awaitTold();
                 double now = cpuMicros(market, round++);
@@ -54,7 +54,7 @@ record IdleQueries(int queries, int transactions) implements Scenario {
     }
 
     /// CPU time of a transaction, on all threads, until all is told.
-    private double cpuMicros(Market market, int round) {
+    private double cpuMicros(OrdersFixture market, int round) {
         long nanos = Cpu.nanosOfAllThreads(() -> {
             for (int i = 1; i <= transactions; i++) {
                 market.stamp(i % WRITTEN, 1, (long) round * transactions + i);

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.live;
 
-import dev.verdigris.bench.engine.Envelope;
+import dev.verdigris.bench.engine.ReportHeader;
 import dev.verdigris.bench.engine.Machine;
 import dev.verdigris.bench.scenario.Scenario;
 import dev.verdigris.bench.scenario.ScenarioReport;
@@ -40,7 +40,7 @@ public final class LiveBench {
                 results.add(ScenarioReport.Result.of(scenario, progress));
             }
         }
-        var envelope = new Envelope("live", machine, start, Duration.between(start, Instant.now()));
+        var envelope = new ReportHeader("live", machine, start, Duration.between(start, Instant.now()));
         return new ScenarioReport(settings.scale(), envelope, results, _ -> { });
     }
 }

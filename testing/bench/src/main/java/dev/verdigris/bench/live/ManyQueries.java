@@ -23,7 +23,7 @@ record ManyQueries(int orders, int queries, int transactions) implements Scenari
 
     @Override
     public List<Figure> run(Consumer<String> progress) throws IOException {
-        try (var market = new Market(orders); var audience = new Audience(market.live())) {
+        try (var market = new OrdersFixture(orders); var audience = new SubscriberThread(market.live())) {
             progress.accept("following " + queries + " queries");
             audience.follow("SELECT o.id, c.name, k.name, o.stamp FROM orders o LEFT JOIN "
                     + "customers c ON c.id = o.customer LEFT JOIN countries k ON k.id = c.country");

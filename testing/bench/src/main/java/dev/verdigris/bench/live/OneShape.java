@@ -26,7 +26,7 @@ record OneShape(int orders, int queries, int changes) implements Scenario {
 
     @Override
     public List<Figure> run(Consumer<String> progress) throws IOException {
-        try (var market = new Market(orders); var audience = new Audience(market.live())) {
+        try (var market = new OrdersFixture(orders); var audience = new SubscriberThread(market.live())) {
             int customers = Math.min(queries, market.customers());
             progress.accept("following " + customers + " queries");
             // The first ones bring in what all share, and what filling the tables left behind goes.
@@ -45,7 +45,7 @@ record OneShape(int orders, int queries, int changes) implements Scenario {
         }
     }
 
-    private static void follow(Market market, Audience audience, int from, int to) {
+    private static void follow(OrdersFixture market, SubscriberThread audience, int from, int to) {
         for (int i = from; i < to; i++) {
             audience.follow("SELECT id, total, stamp FROM orders WHERE customer = " + i);
         }
@@ -53,7 +53,7 @@ record OneShape(int orders, int queries, int changes) implements Scenario {
     }
 
     /// What is in use once all is told, without garbage.
-    private static long heapBytes(Market market) {
+    private static long heapBytes(OrdersFixture market) {
         market.live().awaitTold();
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();

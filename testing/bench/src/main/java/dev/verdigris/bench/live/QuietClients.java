@@ -32,7 +32,7 @@ record QuietClients(int clients) implements Scenario {
     @Override
     public List<Figure> run(Consumer<String> progress) throws IOException {
         int orders = clients + FIRST;
-        try (var market = new Market(orders); HttpServer server = serve(market)) {
+        try (var market = new OrdersFixture(orders); HttpServer server = serve(market)) {
             int port = server.localAddresses().getFirst().getPort();
             try (var _ = new FollowerProcess(port, 0, FIRST)) {
                 long before = heapBytes();
@@ -45,7 +45,7 @@ record QuietClients(int clients) implements Scenario {
         }
     }
 
-    private static HttpServer serve(Market market) throws IOException {
+    private static HttpServer serve(OrdersFixture market) throws IOException {
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         Path spill = market.folder().resolve("spill");
         return HttpServer.start(

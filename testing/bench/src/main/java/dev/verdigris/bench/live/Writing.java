@@ -21,7 +21,7 @@ record Writing(int perSecond, int transactions, int customers, int orders) {
     ///
     /// @param p50Max goal in milliseconds, or null
     List<Figure> run(
-            Market market, Audience audience, @Nullable Double p50Max, double p99Max) {
+            OrdersFixture market, SubscriberThread audience, @Nullable Double p50Max, double p99Max) {
         int warmUp = transactions;
         var versions = new long[warmUp + transactions + 1];
         var random = new Random(1);
@@ -51,7 +51,7 @@ record Writing(int perSecond, int transactions, int customers, int orders) {
         return figures;
     }
 
-    private long write(Market market, Random random, int number) {
+    private long write(OrdersFixture market, Random random, int number) {
         return market.stamp(random.nextInt(customers), orders, number);
     }
 }

@@ -3,7 +3,7 @@
 ///
 /// - Not here: streams between nodes (`verdigris.bench.cluster`).
 /// - Imports: http, live, model, store, time, bench.engine, bench.scenario. Imported by: bench.
-/// - Thread: the command's writes; an `Audience` has a platform thread of its own.
+/// - Thread: the command's writes; an `SubscriberThread` has a platform thread of its own.
 /// - Start at: `LiveBench.run`, then `ManyQueries`.
 /// - Sources: `docs/performance.md` says how to read the figures.
 @NullMarked

@@ -1,6 +1,6 @@
 package dev.verdigris.bench.scenario;
 
-import dev.verdigris.bench.engine.Envelope;
+import dev.verdigris.bench.engine.ReportHeader;
 import dev.verdigris.bench.engine.Machine;
 import java.io.IOException;
 import java.util.List;
@@ -22,12 +22,12 @@ public final class ScenarioReport {
     }
 
     private final double scale;
-    private final Envelope envelope;
+    private final ReportHeader envelope;
     private final List<Result> results;
     private final Consumer<JsonGenerator> settings;
 
     /// @param settings writes more members of the object that says how it was measured
-    public ScenarioReport(double scale, Envelope envelope, List<Result> results,
+    public ScenarioReport(double scale, ReportHeader envelope, List<Result> results,
             Consumer<JsonGenerator> settings) {
         this.scale = scale;
         this.envelope = envelope;

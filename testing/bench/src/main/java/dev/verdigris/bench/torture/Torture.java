@@ -82,7 +82,7 @@ public final class Torture {
             int now = acknowledged.own().size();
             idle += now == before ? 1 : 0;
             boolean last = kill % KILLS_PER_DATABASE == 0 || kill == settings.kills();
-            List<String> broken = Aftermath.check(folder, acknowledged, last);
+            List<String> broken = CrashRecoveryCheck.check(folder, acknowledged, last);
             progress.accept("kill " + kill + " after " + life + " ms of "
                     + (atStart ? "life, " : "work, ") + (now - before)
                     + " transactions acknowledged, " + (broken.isEmpty() ? "ok" : broken));

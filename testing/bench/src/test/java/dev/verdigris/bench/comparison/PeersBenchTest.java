@@ -18,7 +18,7 @@ class PeersBenchTest {
     /// Takes no part but as a name.
     private record Absent(String name) implements Product {
         @Override
-        public Cluster start(Site site) throws NotInstalled {
+        public Cluster start(ProductSandbox site) throws NotInstalled {
             throw new NotInstalled("apt install it");
         }
     }
@@ -27,7 +27,7 @@ class PeersBenchTest {
     private record Refusing(String name, String version, String promise, List<ServerProcess> nodes)
             implements Product, Cluster {
         @Override
-        public Cluster start(Site site) {
+        public Cluster start(ProductSandbox site) {
             return this;
         }
 
@@ -91,7 +91,7 @@ class PeersBenchTest {
         assertThat(names(all)).containsExactly("Verdigris", "One", "Two");
         var one = new PeersSettings(List.of("two", "reads"), 1, 1, programs);
         assertThat(names(one)).containsExactly("Verdigris", "Two");
-        assertThat(one.works()).extracting(Work::name).containsExactly("reads");
+        assertThat(one.works()).extracting(ComparisonBenchmark::name).containsExactly("reads");
         var alone = new PeersSettings(List.of("verdigris"), 1, 1, programs);
         assertThat(names(alone)).containsExactly("Verdigris");
         assertThat(alone.works()).hasSameSizeAs(all.works());
@@ -122,7 +122,7 @@ class PeersBenchTest {
 
         Files.writeString(launcher, "#!/bin/sh\necho \"too old for $1\"\nexit 1\n");
         assertThat(launcher.toFile().setExecutable(true)).isTrue();
-        try (var site = new Site(programs, _ -> { })) {
+        try (var site = new ProductSandbox(programs, _ -> { })) {
             assertThatThrownBy(() -> new OurProduct("before", launcher).start(site))
                     .hasMessageContaining("too old for agent");
         }

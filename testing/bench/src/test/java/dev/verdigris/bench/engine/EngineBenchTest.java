@@ -79,7 +79,7 @@ class EngineBenchTest {
 
     @Test
     void theReplicaOfALoadedTableHasItsClocks() {
-        try (var lab = new Lab(folder, new Scale(0.001));
+        try (var lab = new DatabaseFactory(folder, new Scale(0.001));
                 ReplicaDatabase replica = lab.replicaLoaded(Table.UPSTREAM);
                 PlainDatabase plain = lab.plainLoaded(Table.UPSTREAM)) {
             assertThat(count(replica, Table.NAME)).isEqualTo(1000)

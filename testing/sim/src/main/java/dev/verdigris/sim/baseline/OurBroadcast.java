@@ -25,17 +25,17 @@ import java.util.Map;
 
 /// The broadcast of the production node, without the node: for clusters whose tables of members
 /// would not fit in memory. All nodes know all others and where they live, from the start.
-public final class OurBroadcast implements Rival {
+public final class OurBroadcast implements BaselineProtocol {
     /// Within so much, nodes are next to each other.
     private static final double NEAR_RTT_MILLIS = 6;
     /// A name that is told or asked for.
     private static final int NAME_BYTES = 26;
 
-    private final Stage stage;
+    private final BaselineHarness stage;
     private final Node[] nodes;
     private final Map<RumorId, Integer> messages = new HashMap<>();
 
-    public OurBroadcast(Stage stage) {
+    public OurBroadcast(BaselineHarness stage) {
         this.stage = stage;
         nodes = new Node[stage.nodes()];
         var firstOf = new ArrayList<Integer>();

@@ -8,18 +8,18 @@ import java.util.Arrays;
 ///
 /// Its figures are latency of the network alone. In production a change waits up to 500 ms at every
 /// hop for a buffer to be flushed.
-public final class PlainGossip implements Rival {
+public final class PlainGossip implements BaselineProtocol {
     private static final double NEIGHBOUR_RTT_MILLIS = 6;
     private static final double PASSES_PER_LOG10 = 4;
     private static final int TARGETS_MIN = 3;
     private static final int TARGETS_DIVISOR = 10;
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final Stage stage;
+    private final BaselineHarness stage;
     private final int passesMax;
     private final int[][] neighbours;
 
-    public PlainGossip(Stage stage) {
+    public PlainGossip(BaselineHarness stage) {
         this.stage = stage;
         int nodes = stage.nodes();
         passesMax = Math.max(1, (int) (PASSES_PER_LOG10 * StrictMath.log10(nodes + 1.0)));

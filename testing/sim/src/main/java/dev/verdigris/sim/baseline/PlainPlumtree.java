@@ -13,7 +13,7 @@ import java.util.Set;
 
 /// Corrosion's tree broadcast: eager peers by distance, prunes only after some duplicates, digests
 /// to lazy peers now and then, and grafts for what they name and nobody brought.
-public final class PlainPlumtree implements Rival {
+public final class PlainPlumtree implements BaselineProtocol {
     private static final int PRUNE_THRESHOLD = 5;
     private static final double NEAR_SHARE = 0.5;
     private static final double MIDDLE_SHARE = 0.3;
@@ -28,7 +28,7 @@ public final class PlainPlumtree implements Rival {
     private static final Duration MISSING_RETRY = Duration.ofMillis(75);
     private static final int ID_BYTES = 44;
 
-    private final Stage stage;
+    private final BaselineHarness stage;
     private final int eagerMax;
     private final Peer[] peers;
     /// Copies beyond the first, by transaction and node.
@@ -69,7 +69,7 @@ public final class PlainPlumtree implements Rival {
         }
     }
 
-    public PlainPlumtree(Stage stage) {
+    public PlainPlumtree(BaselineHarness stage) {
         this.stage = stage;
         int others = stage.nodes() - 1;
         eagerMax = Math.max(EAGER_MIN,

@@ -3,7 +3,7 @@
 /// - Not here: whole nodes (`verdigris.sim`); Corrosion's code, of which this has none.
 /// - Imports: broadcast, model, protocol, time, sim.figures, sim.network. Imported by: sim.
 /// - Thread: the one that runs the simulation.
-/// - Start at: `Rival`, then `PlainPlumtree` and `OurBroadcast`.
+/// - Start at: `BaselineProtocol`, then `PlainPlumtree` and `OurBroadcast`.
 /// - Sources: what Corrosion does in August 2026, as seen from outside; Leitão, Pereira, Rodrigues,
 ///   Epidemic Broadcast Trees, SRDS 2007.
 @NullMarked

@@ -18,7 +18,7 @@ public final class Claims {
     /// Holds at any moment.
     ///
     /// @throws dev.verdigris.model.InvariantViolation if it does not
-    public static void checkAlways(Holdings node, ModelReplica model) {
+    public static void checkAlways(ReplicaState node, ModelReplica model) {
         for (Map.Entry<RowKey, ModelReplica.Row> entry : model.rows().entrySet()) {
             checkClaimed(node, entry.getKey(), entry.getValue());
         }
@@ -27,22 +27,22 @@ public final class Claims {
             if (row == null) {
                 throw new InvariantViolation(node.node() + " shows a row nobody wrote: " + key);
             }
-            Must.hold(row.writers().stream().anyMatch(node::holds), () -> node.node()
+            LazyAssert.hold(row.writers().stream().anyMatch(node::holds), () -> node.node()
                     + " shows " + key + " but holds none of the versions that wrote it: "
                     + row.writers());
         }
     }
 
-    private static void checkClaimed(Holdings node, RowKey key, ModelReplica.Row row) {
+    private static void checkClaimed(ReplicaState node, RowKey key, ModelReplica.Row row) {
         @Nullable SortedMap<String, SqlValue> shown = node.rows().get(key);
         if (!row.isAlive() || row.cells().isEmpty()) {
-            Must.hold(!node.holds(row.lifeOrigin()) || (shown != null) == row.isAlive(),
+            LazyAssert.hold(!node.holds(row.lifeOrigin()) || (shown != null) == row.isAlive(),
                     () -> node.node() + " holds " + row.lifeOrigin() + " but "
                             + (shown == null ? "lacks " : "still shows ") + key + ": " + row);
         }
         row.cells().forEach((column, cell) -> {
             if (node.holds(cell.origin())) {
-                Must.hold(shown != null && sameValue(cell.value(), shown.get(column)),
+                LazyAssert.hold(shown != null && sameValue(cell.value(), shown.get(column)),
                         () -> node.node() + " holds " + cell.origin() + " but shows " + key + " "
                                 + column + " as " + (shown == null ? "gone" : shown.get(column))
                                 + " instead of " + cell.value() + ": " + row);
@@ -53,14 +53,14 @@ public final class Claims {
     /// Holds once everything has arrived everywhere.
     ///
     /// @throws dev.verdigris.model.InvariantViolation if it does not
-    public static void checkAtRest(Holdings node, ModelReplica model) {
+    public static void checkAtRest(ReplicaState node, ModelReplica model) {
         checkAlways(node, model);
         model.rows().forEach((key, row) -> {
             @Nullable SortedMap<String, SqlValue> shown = node.rows().get(key);
-            Must.hold((shown != null) == row.isAlive(), () -> node.node() + " at rest "
+            LazyAssert.hold((shown != null) == row.isAlive(), () -> node.node() + " at rest "
                     + (shown == null ? "lacks " : "still shows ") + key + ": " + row);
             row.cells().forEach((column, cell) ->
-                    Must.hold(shown != null && sameValue(cell.value(), shown.get(column)),
+                    LazyAssert.hold(shown != null && sameValue(cell.value(), shown.get(column)),
                             () -> node.node() + " at rest shows " + key + " " + column + " as "
                                     + (shown == null ? "gone" : shown.get(column)) + ": " + row));
         });

@@ -1,8 +1,8 @@
 package dev.verdigris.sim.fault;
 
 import dev.verdigris.sim.network.SimNetwork;
-import dev.verdigris.sim.network.Weather;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.network.NetworkConditions;
+import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.sim.schedule.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class Chaos {
         endNanos = schedule.elapsedNanos() + howLong.toNanos();
     }
 
-    public void begin(Fault fault, Chance chance) {
+    public void begin(Fault fault, SeededRandom chance) {
         RandomGenerator random = chance.stream(fault.name());
         switch (fault) {
             case LOSS -> weather(random, LOSS_MAX, (now, share) -> now.withLoss(share));
@@ -66,12 +66,12 @@ public final class Chaos {
             }
             case CLOCK_SKEW -> skewClocks(random);
             case CLOCK_JUMP -> spells(random, () -> hosts.shiftClock(anyHost(random),
-                    Chance.between(JUMP_MAX.negated(), JUMP_MAX, random)));
+                    SeededRandom.between(JUMP_MAX.negated(), JUMP_MAX, random)));
         }
     }
 
     private interface Change {
-        Weather of(Weather now, double share);
+        NetworkConditions of(NetworkConditions now, double share);
     }
 
     /// One kind of bad weather over the whole time.
@@ -81,13 +81,13 @@ public final class Chaos {
         schedule.at(endNanos, () -> become(now -> change.of(now, 0)));
     }
 
-    private void become(UnaryOperator<Weather> change) {
+    private void become(UnaryOperator<NetworkConditions> change) {
         network.weather(change.apply(network.weather()));
     }
 
     /// Repeats a fault, with pauses, until the end.
     private void spells(RandomGenerator random, Runnable fault) {
-        long at = schedule.elapsedNanos() + Chance.between(PAUSE_MIN, PAUSE_MAX, random).toNanos();
+        long at = schedule.elapsedNanos() + SeededRandom.between(PAUSE_MIN, PAUSE_MAX, random).toNanos();
         if (at < endNanos) {
             schedule.at(at, () -> {
                 fault.run();
@@ -98,7 +98,7 @@ public final class Chaos {
 
     /// @return nanoseconds from now to the end of a spell
     private long spell(RandomGenerator random) {
-        return Chance.between(SPELL_MIN, SPELL_MAX, random).toNanos();
+        return SeededRandom.between(SPELL_MIN, SPELL_MAX, random).toNanos();
     }
 
     /// Some moment from now to the end.
@@ -115,7 +115,7 @@ public final class Chaos {
     }
 
     private void slowLinks(RandomGenerator random) {
-        Duration delay = Chance.between(Duration.ofMillis(50), DELAY_MAX, random);
+        Duration delay = SeededRandom.between(Duration.ofMillis(50), DELAY_MAX, random);
         become(now -> now.withDelay(delay));
         undoAfter(spell(random), () -> become(now -> now.withDelay(Duration.ZERO)));
     }
@@ -204,7 +204,7 @@ public final class Chaos {
 
     private void slowDisk(RandomGenerator random) {
         int host = anyHost(random);
-        hosts.slowDisk(host, Chance.between(Duration.ofMillis(5), SLOW_MAX, random));
+        hosts.slowDisk(host, SeededRandom.between(Duration.ofMillis(5), SLOW_MAX, random));
         undoAfter(spell(random), () -> hosts.slowDisk(host, Duration.ZERO));
     }
 
@@ -216,7 +216,7 @@ public final class Chaos {
 
     private void skewClocks(RandomGenerator random) {
         for (int host = 0; host < hosts.count(); host++) {
-            hosts.shiftClock(host, Chance.between(SKEW_MAX.negated(), SKEW_MAX, random));
+            hosts.shiftClock(host, SeededRandom.between(SKEW_MAX.negated(), SKEW_MAX, random));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.verdigris.sim.network;
 
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.sim.schedule.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Links between every two of a fixed number of hosts, each direction on its own.
 ///
-/// How far they are is the [Terrain]'s. A cut link lets nothing through: datagrams and one-way
+/// How far they are is the [LatencyModel]'s. A cut link lets nothing through: datagrams and one-way
 /// messages are lost, streams break after
 /// [#IDLE_TIMEOUT], as QUIC connections do.
 public final class SimNetwork {
@@ -32,13 +32,13 @@ public final class SimNetwork {
     private final RandomGenerator losses;
     private final RandomGenerator doubles;
     private final RandomGenerator orders;
-    private final Terrain terrain;
+    private final LatencyModel terrain;
     /// How many faults cut the directed link, from whom to whom; it works at zero. Null for a host
     /// of which no link was ever cut.
     private final int[] @Nullable [] cuts;
     private final HashMap<Long, Clog> clogs = new HashMap<>();
     private final LinkedHashSet<SimStream> streams = new LinkedHashSet<>();
-    private Weather weather = Weather.FAIR;
+    private NetworkConditions weather = NetworkConditions.FAIR;
     private long packets;
 
     /// A directed link that holds what it carries.
@@ -47,7 +47,7 @@ public final class SimNetwork {
         int count;
     }
 
-    public SimNetwork(Terrain terrain, Schedule schedule, Chance chance) {
+    public SimNetwork(LatencyModel terrain, Schedule schedule, SeededRandom chance) {
         this.terrain = terrain;
         this.schedule = schedule;
         latency = chance.stream("latency");
@@ -57,11 +57,11 @@ public final class SimNetwork {
         cuts = new int[terrain.hosts()][];
     }
 
-    public void weather(Weather now) {
+    public void weather(NetworkConditions now) {
         weather = now;
     }
 
-    public Weather weather() {
+    public NetworkConditions weather() {
         return weather;
     }
 
@@ -126,7 +126,7 @@ public final class SimNetwork {
         return isCut(a, b) || isCut(b, a);
     }
 
-    public Terrain terrain() {
+    public LatencyModel terrain() {
         return terrain;
     }
 

@@ -9,7 +9,7 @@ import static dev.verdigris.sim.check.ModelReplicaTest.wrote;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.model.ActorBook;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.InvariantViolation;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class ClaimsTest {
     private final ModelReplica model = new ModelReplica();
-    private final TreeMap<ActorId, ActorBook> books = new TreeMap<>();
+    private final TreeMap<ActorId, ActorVersions> books = new TreeMap<>();
     private final TreeMap<RowKey, SortedMap<String, SqlValue>> rows = new TreeMap<>();
 
     @Test
@@ -85,7 +85,7 @@ class ClaimsTest {
     }
 
     private void holds(ActorId actor, long version) {
-        books.put(actor, new ActorBook(new DbVersion(version), RangeSet.EMPTY,
+        books.put(actor, new ActorVersions(new DbVersion(version), RangeSet.EMPTY,
                 Collections.emptyNavigableMap()));
     }
 
@@ -97,7 +97,7 @@ class ClaimsTest {
         Claims.checkAlways(holdings(), model);
     }
 
-    private Holdings holdings() {
-        return new Holdings("node", books, rows);
+    private ReplicaState holdings() {
+        return new ReplicaState("node", books, rows);
     }
 }

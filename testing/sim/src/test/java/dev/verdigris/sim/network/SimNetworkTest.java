@@ -7,7 +7,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncMessage;
-import dev.verdigris.sim.schedule.Chance;
+import dev.verdigris.sim.schedule.SeededRandom;
 import dev.verdigris.sim.schedule.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +19,9 @@ class SimNetworkTest {
     private static final SyncMessage DONE = new SyncMessage.RequestDone();
 
     private final Schedule schedule = new Schedule();
-    private final Chance chance = new Chance(1);
+    private final SeededRandom chance = new SeededRandom(1);
     private final SimNetwork network =
-            new SimNetwork(new Places(3, chance.stream("places")), schedule, chance);
+            new SimNetwork(new RegionLatency(3, chance.stream("places")), schedule, chance);
     private final List<String> arrived = new ArrayList<>();
 
     @Test
@@ -69,7 +69,7 @@ class SimNetworkTest {
 
     @Test
     void lossTakesItsShareOfDatagramsButHardlyAnyOneWayMessage() {
-        network.weather(Weather.FAIR.withLoss(0.25));
+        network.weather(NetworkConditions.FAIR.withLoss(0.25));
         for (int i = 0; i < 4_000; i++) {
             network.datagram(0, 1, 0, () -> arrived.add("datagram"));
             network.oneWay(0, 1, 0, () -> arrived.add("one way"));
@@ -81,7 +81,7 @@ class SimNetworkTest {
 
     @Test
     void duplicatesComeTwiceAndReorderedPacketsOvertake() {
-        network.weather(Weather.FAIR.withDuplication(1).withReordering(0.5));
+        network.weather(NetworkConditions.FAIR.withDuplication(1).withReordering(0.5));
         for (int i = 0; i < 20; i++) {
             int number = i;
             network.datagram(0, 1, 0, () -> arrived.add("" + number));
@@ -93,7 +93,7 @@ class SimNetworkTest {
 
     @Test
     void aStreamKeepsOrderUnderLossAndReordering() {
-        network.weather(new Weather(0.2, 0.2, 0.5, Duration.ofMillis(20)));
+        network.weather(new NetworkConditions(0.2, 0.2, 0.5, Duration.ofMillis(20)));
         SimStream.End end = open(0, 1);
         for (int i = 0; i < 50; i++) {
             end.send(changes(i));

@@ -26,7 +26,7 @@ class ScheduleTest {
 
     @Test
     void manyActionsHappenInOrderWhileOthersArePut() {
-        RandomGenerator random = new Chance(1).stream("times");
+        RandomGenerator random = new SeededRandom(1).stream("times");
         var put = new ArrayList<Long>();
         var ran = new ArrayList<Long>();
         for (int i = 0; i < 5_000; i++) {
@@ -81,10 +81,10 @@ class ScheduleTest {
 
     @Test
     void streamsOfOneSeedAreIndependentAndRepeatable() {
-        var chance = new Chance(7);
+        var chance = new SeededRandom(7);
         assertThat(chance.stream("loss").nextLong()).isEqualTo(chance.stream("loss").nextLong())
                 .isNotEqualTo(chance.stream("delay").nextLong())
-                .isNotEqualTo(new Chance(8).stream("loss").nextLong());
+                .isNotEqualTo(new SeededRandom(8).stream("loss").nextLong());
     }
 
     private void runUntil(long nanos) {
