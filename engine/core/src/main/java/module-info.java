@@ -1,17 +1,17 @@
 /// Protocols and rules; depends on nothing but `java.base`.
 module dev.verdigris.core {
-    requires static org.jspecify;
+  requires static org.jspecify;
 
-    exports dev.verdigris.versionvector;
-    exports dev.verdigris.broadcast;
-    exports dev.verdigris.crdt;
-    exports dev.verdigris.intake;
-    exports dev.verdigris.model;
-    exports dev.verdigris.statemachine;
-    exports dev.verdigris.protocol;
-    exports dev.verdigris.stability;
-    exports dev.verdigris.swim;
-    exports dev.verdigris.sync;
-    exports dev.verdigris.time;
-    exports dev.verdigris.wire;
+  exports dev.verdigris.versionvector;
+  exports dev.verdigris.broadcast;
+  exports dev.verdigris.crdt;
+  exports dev.verdigris.intake;
+  exports dev.verdigris.model;
+  exports dev.verdigris.statemachine;
+  exports dev.verdigris.protocol;
+  exports dev.verdigris.stability;
+  exports dev.verdigris.swim;
+  exports dev.verdigris.sync;
+  exports dev.verdigris.time;
+  exports dev.verdigris.wire;
 }

@@ -13,73 +13,74 @@ import picocli.CommandLine.Model.CommandSpec;
 /// standard error, and leaves an empty line behind. Scripts written for Corrosion drop the first
 /// line and read JSON from the second; JSON may as well begin with an empty one.
 final class AdminOutput implements AdminClient.Replies {
-    private final PrintWriter out;
-    private final PrintWriter err;
-    private final boolean isAsCorrosion;
-    private final List<String> said = new ArrayList<>();
-    private boolean hasValues;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final boolean isAsCorrosion;
+  private final List<String> said = new ArrayList<>();
+  private boolean hasValues;
 
-    /// @param isAsCorrosion whether all goes to `out`, in Corrosion's name
-    AdminOutput(PrintWriter out, PrintWriter err, boolean isAsCorrosion) {
-        this.out = out;
-        this.err = err;
-        this.isAsCorrosion = isAsCorrosion;
+  /// @param isAsCorrosion whether all goes to `out`, in Corrosion's name
+  AdminOutput(PrintWriter out, PrintWriter err, boolean isAsCorrosion) {
+    this.out = out;
+    this.err = err;
+    this.isAsCorrosion = isAsCorrosion;
+  }
+
+  /// @return whether there were values
+  static boolean ask(CommandSpec spec, String command) {
+    PrintWriter out = spec.commandLine().getOut();
+    var output = new AdminOutput(out, spec.commandLine().getErr(), Main.isAsCorrosion(spec));
+    try (AdminClient admin = Main.target(spec).admin()) {
+      admin.ask(command, output);
+    } finally {
+      output.end();
     }
+    out.flush();
+    return output.hasValues;
+  }
 
-    /// @return whether there were values
-    static boolean ask(CommandSpec spec, String command) {
-        PrintWriter out = spec.commandLine().getOut();
-        var output = new AdminOutput(
-                out, spec.commandLine().getErr(), Main.isAsCorrosion(spec));
-        try (AdminClient admin = Main.target(spec).admin()) {
-            admin.ask(command, output);
-        } finally {
-            output.end();
-        }
-        out.flush();
-        return output.hasValues;
+  static void askForText(CommandSpec spec, String command) {
+    PrintWriter out = spec.commandLine().getOut();
+    try (AdminClient admin = Main.target(spec).admin()) {
+      admin.ask(
+          command,
+          new AdminClient.Replies() {
+            @Override
+            public void log(String message) {}
+
+            @Override
+            public void json(@Nullable Object value) {
+              out.print(value);
+            }
+          });
     }
+    out.flush();
+  }
 
-    static void askForText(CommandSpec spec, String command) {
-        PrintWriter out = spec.commandLine().getOut();
-        try (AdminClient admin = Main.target(spec).admin()) {
-            admin.ask(command, new AdminClient.Replies() {
-                @Override
-                public void log(String message) {}
-
-                @Override
-                public void json(@Nullable Object value) {
-                    out.print(value);
-                }
-            });
-        }
-        out.flush();
+  @Override
+  public void log(String message) {
+    if (isAsCorrosion) {
+      InfoLine.print(out, "corrosion::admin", message);
+    } else {
+      said.add(message);
     }
+  }
 
-    @Override
-    public void log(String message) {
-        if (isAsCorrosion) {
-            InfoLine.print(out, "corrosion::admin", message);
-        } else {
-            said.add(message);
-        }
+  @Override
+  public void json(@Nullable Object value) {
+    for (String message : said) {
+      InfoLine.print(err, "verdigris::admin", message);
+      out.print("\n");
     }
+    err.flush();
+    said.clear();
+    out.print(PrettyJson.of(value) + "\n");
+    hasValues = true;
+  }
 
-    @Override
-    public void json(@Nullable Object value) {
-        for (String message : said) {
-            InfoLine.print(err, "verdigris::admin", message);
-            out.print("\n");
-        }
-        err.flush();
-        said.clear();
-        out.print(PrettyJson.of(value) + "\n");
-        hasValues = true;
-    }
-
-    /// What was said behind the last value is the result, or the end of it.
-    private void end() {
-        said.forEach(message -> InfoLine.print(out, "verdigris::admin", message));
-        said.clear();
-    }
+  /// What was said behind the last value is the result, or the end of it.
+  private void end() {
+    said.forEach(message -> InfoLine.print(out, "verdigris::admin", message));
+    said.clear();
+  }
 }

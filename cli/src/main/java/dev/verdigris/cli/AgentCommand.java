@@ -16,35 +16,43 @@ import picocli.CommandLine.Spec;
 /// options.
 @Command(name = "agent", description = "Run a node.")
 final class AgentCommand implements Callable<@Nullable Void> {
-    @Option(names = "--dev", description = "Run a single node on loopback, without configuration:"
-            + " data in ./verdigris-data, tables from ./schema/*.sql.")
-    private boolean dev;
+  @Option(
+      names = "--dev",
+      description =
+          "Run a single node on loopback, without configuration:"
+              + " data in ./verdigris-data, tables from ./schema/*.sql.")
+  private boolean dev;
 
-    @Option(names = "--until-eof", description = "Stop when the standard input ends: a process that"
-            + " starts nodes takes them along, however it dies.")
-    private boolean untilEof;
+  @Option(
+      names = "--until-eof",
+      description =
+          "Stop when the standard input ends: a process that"
+              + " starts nodes takes them along, however it dies.")
+  private boolean untilEof;
 
-    @Option(names = "--log-level", paramLabel = "FILTER", description = "How much is logged, such"
-            + " as debug or info,http=debug (log.level).")
-    private @Nullable String logLevel;
+  @Option(
+      names = "--log-level",
+      paramLabel = "FILTER",
+      description = "How much is logged, such" + " as debug or info,http=debug (log.level).")
+  private @Nullable String logLevel;
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    AgentCommand() {}
+  AgentCommand() {}
 
-    @Override
-    public @Nullable Void call() throws AgentException, IOException, InterruptedException {
-        NodeStart node = node();
-        node.run(node.config(), spec.commandLine().getOut());
-        return null;
+  @Override
+  public @Nullable Void call() throws AgentException, IOException, InterruptedException {
+    NodeStart node = node();
+    node.run(node.config(), spec.commandLine().getOut());
+    return null;
+  }
+
+  /// What the options say.
+  NodeStart node() {
+    Target target = Main.target(spec);
+    if (dev && target.namesConfig()) {
+      throw new ParameterException(spec.commandLine(), "--dev takes no --config");
     }
-
-    /// What the options say.
-    NodeStart node() {
-        Target target = Main.target(spec);
-        if (dev && target.namesConfig()) {
-            throw new ParameterException(spec.commandLine(), "--dev takes no --config");
-        }
-        return new NodeStart(target, dev, untilEof, logLevel);
-    }
+    return new NodeStart(target, dev, untilEof, logLevel);
+  }
 }

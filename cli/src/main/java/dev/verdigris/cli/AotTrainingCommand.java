@@ -42,146 +42,166 @@ import picocli.CommandLine.Spec;
 /// `docs/adr/0005-distribution-folder-and-aot-cache.md` and `0031-how-java-warms-up.md`.
 @Command(name = "train-start", hidden = true, description = "Records the AOT cache.")
 final class AotTrainingCommand implements Runnable {
-    /// For how long rows may take to the other node.
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Duration PAUSE = Duration.ofMillis(50);
+  /// For how long rows may take to the other node.
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /// One query for so many writes.
-    private static final int WRITES_PER_QUERY = 4;
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /// What is called most, and one that fails. A command that needs a single class which was not
-    /// recorded opens the jar for it, and reads the names of its twenty thousand files.
-    private static final List<List<String>> COMMANDS = List.of(
-            List.of("exec", "INSERT INTO t VALUES (-1, 'x')"),
-            List.of("query", "SELECT * FROM t WHERE id < 9"),
-            List.of("query", "SELECT * FROM absent"),
-            List.of("reload"),
-            List.of("health"),
-            List.of("cluster", "members"));
+  /// One query for so many writes.
+  private static final int WRITES_PER_QUERY = 4;
 
-    @Spec private CommandSpec spec;
+  /// What is called most, and one that fails. A command that needs a single class which was not
+  /// recorded opens the jar for it, and reads the names of its twenty thousand files.
+  private static final List<List<String>> COMMANDS =
+      List.of(
+          List.of("exec", "INSERT INTO t VALUES (-1, 'x')"),
+          List.of("query", "SELECT * FROM t WHERE id < 9"),
+          List.of("query", "SELECT * FROM absent"),
+          List.of("reload"),
+          List.of("health"),
+          List.of("cluster", "members"));
 
-    @Option(names = "--rows", paramLabel = "N", defaultValue = "1500",
-            description = "How many rows to write.")
-    private int rows;
+  @Spec private CommandSpec spec;
 
-    AotTrainingCommand() {}
+  @Option(
+      names = "--rows",
+      paramLabel = "N",
+      defaultValue = "1500",
+      description = "How many rows to write.")
+  private int rows;
 
-    @Override
-    public void run() {
-        var nowhere = new PrintWriter(Writer.nullWriter());
-        var waiting = new ArrayDeque<CommandLine>();
-        waiting.add(spec.root().commandLine());
-        while (!waiting.isEmpty()) {
-            var command = waiting.remove();
-            command.usage(nowhere);
-            command.printVersionHelp(nowhere);
-            waiting.addAll(command.getSubcommands().values());
+  AotTrainingCommand() {}
+
+  @Override
+  public void run() {
+    var nowhere = new PrintWriter(Writer.nullWriter());
+    var waiting = new ArrayDeque<CommandLine>();
+    waiting.add(spec.root().commandLine());
+    while (!waiting.isEmpty()) {
+      var command = waiting.remove();
+      command.usage(nowhere);
+      command.printVersionHelp(nowhere);
+      waiting.addAll(command.getSubcommands().values());
+    }
+    try {
+      runNodes(nowhere);
+    } catch (IOException | AgentException | ClientException _) {
+      // As on a machine without loopback: then there is less to remember.
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void runNodes(PrintWriter out) throws IOException, AgentException, InterruptedException {
+    Path folder = Files.createTempDirectory("verdigris-train");
+    try {
+      prepare(folder);
+      Config config = config(folder, "1", "[]");
+      try (Agent agent = NodeStart.start(config, ServiceManager.awaits(Map.of()));
+          Agent other =
+              Agent.start(
+                  config(folder, "2", "[\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
+        scrape(agent);
+        talk(
+            Target.client(agent.apiAddresses().getFirst(), null),
+            Target.client(other.apiAddresses().getFirst(), null),
+            out);
+        try (AdminClient admin = AdminClient.connect(config.admin().udsPath())) {
+          admin.ask("\"Stats\"", new AdminOutput(out, out, false));
         }
-        try {
-            runNodes(nowhere);
-        } catch (IOException | AgentException | ClientException _) {
-            // As on a machine without loopback: then there is less to remember.
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        command(agent, config.admin().udsPath(), out);
+      }
+    } finally {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.deleteIfExists(file);
         }
+      }
     }
+  }
 
-    private void runNodes(PrintWriter out)
-            throws IOException, AgentException, InterruptedException {
-        Path folder = Files.createTempDirectory("verdigris-train");
-        try {
-            prepare(folder);
-            Config config = config(folder, "1", "[]");
-            try (Agent agent = NodeStart.start(config, ServiceManager.awaits(Map.of()));
-                    Agent other = Agent.start(config(folder, "2",
-                            "[\"127.0.0.1:" + agent.gossipAddress().getPort() + "\"]"))) {
-                scrape(agent);
-                talk(Target.client(agent.apiAddresses().getFirst(), null),
-                        Target.client(other.apiAddresses().getFirst(), null), out);
-                try (AdminClient admin = AdminClient.connect(config.admin().udsPath())) {
-                    admin.ask("\"Stats\"", new AdminOutput(out, out, false));
-                }
-                command(agent, config.admin().udsPath(), out);
-            }
-        } finally {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
-            }
+  /// What `agent --dev` does before it starts its node.
+  private static void prepare(Path folder) throws IOException {
+    var sqlite = SqlitePreloader.begin();
+    sqlite.mayLog();
+    sqlite.await();
+    NodeStart.read("agent", "--dev");
+    DevNode.config(folder, Map.of(), List.of());
+  }
+
+  private static Config config(Path folder, String name, String peers) throws IOException {
+    Path schema =
+        Files.writeString(
+            folder.resolve(name + ".sql"),
+            "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);");
+    return Config.parse(
+        """
+        db.path = "%1$s/%2$s.db"
+        db.schema_paths = ["%3$s"]
+        api.bind_addr = "127.0.0.1:0"
+        gossip.bind_addr = "127.0.0.1:0"
+        gossip.plaintext = true
+        gossip.bootstrap = %4$s
+        admin.uds_path = "%1$s/%2$s"
+        telemetry.prometheus.bind_addr = "127.0.0.1:0"
+        """
+            .formatted(folder, name, schema, peers),
+        "training",
+        Map.of());
+  }
+
+  private static void scrape(Agent agent) throws IOException {
+    int port = Objects.requireNonNull(agent.metricsAddress()).getPort();
+    try (InputStream metrics =
+        URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+      metrics.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  private void talk(VerdigrisClient one, VerdigrisClient other, PrintWriter out)
+      throws InterruptedException {
+    Statement few = Statement.of("SELECT x FROM t WHERE id < 9");
+    try (Subscription followed = other.subscribe(few)) {
+      Thread.ofVirtual().start(() -> followed.forEach(_ -> {}));
+      for (int i = 0; i < rows; i++) {
+        VerdigrisClient asked = i % 2 == 0 ? one : other;
+        asked.transact(List.of(Statement.of("INSERT INTO t VALUES (?, ?)", i, "x")), null);
+        if (i % WRITES_PER_QUERY == 0) {
+          asked.query(
+              Statement.of("SELECT * FROM t WHERE id = ?", i),
+              null,
+              Format.LIST.printer(out, false));
         }
+      }
+      Waiting.until(() -> count(one) == rows && count(other) == rows, PAUSE, PATIENCE);
     }
+  }
 
-    /// What `agent --dev` does before it starts its node.
-    private static void prepare(Path folder) throws IOException {
-        var sqlite = SqlitePreloader.begin();
-        sqlite.mayLog();
-        sqlite.await();
-        NodeStart.read("agent", "--dev");
-        DevNode.config(folder, Map.of(), List.of());
+  private static void command(Agent agent, Path socket, PrintWriter out) {
+    String api = "127.0.0.1:" + agent.apiAddresses().getFirst().getPort();
+    for (List<String> words : COMMANDS) {
+      String[] line =
+          Stream.concat(
+                  words.stream(), Stream.of("--api-addr", api, "--admin-path", socket.toString()))
+              .toArray(String[]::new);
+      Main.commandLine(line).setOut(out).setErr(out).execute(line);
     }
+  }
 
-    private static Config config(Path folder, String name, String peers) throws IOException {
-        Path schema = Files.writeString(folder.resolve(name + ".sql"),
-                "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, x TEXT);");
-        return Config.parse("""
-                db.path = "%1$s/%2$s.db"
-                db.schema_paths = ["%3$s"]
-                api.bind_addr = "127.0.0.1:0"
-                gossip.bind_addr = "127.0.0.1:0"
-                gossip.plaintext = true
-                gossip.bootstrap = %4$s
-                admin.uds_path = "%1$s/%2$s"
-                telemetry.prometheus.bind_addr = "127.0.0.1:0"
-                """.formatted(folder, name, schema, peers), "training", Map.of());
-    }
+  private static long count(VerdigrisClient asked) {
+    var count = new long[1];
+    asked.query(
+        Statement.of("SELECT count(*) FROM t"),
+        null,
+        new RowSink() {
+          @Override
+          public void columns(List<String> names) {}
 
-    private static void scrape(Agent agent) throws IOException {
-        int port = Objects.requireNonNull(agent.metricsAddress()).getPort();
-        try (InputStream metrics =
-                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-            metrics.transferTo(OutputStream.nullOutputStream());
-        }
-    }
-
-    private void talk(VerdigrisClient one, VerdigrisClient other, PrintWriter out)
-            throws InterruptedException {
-        Statement few = Statement.of("SELECT x FROM t WHERE id < 9");
-        try (Subscription followed = other.subscribe(few)) {
-            Thread.ofVirtual().start(() -> followed.forEach(_ -> { }));
-            for (int i = 0; i < rows; i++) {
-                VerdigrisClient asked = i % 2 == 0 ? one : other;
-                asked.transact(List.of(Statement.of("INSERT INTO t VALUES (?, ?)", i, "x")), null);
-                if (i % WRITES_PER_QUERY == 0) {
-                    asked.query(Statement.of("SELECT * FROM t WHERE id = ?", i), null,
-                            Format.LIST.printer(out, false));
-                }
-            }
-            Waiting.until(() -> count(one) == rows && count(other) == rows, PAUSE, PATIENCE);
-        }
-    }
-
-    private static void command(Agent agent, Path socket, PrintWriter out) {
-        String api = "127.0.0.1:" + agent.apiAddresses().getFirst().getPort();
-        for (List<String> words : COMMANDS) {
-            String[] line = Stream.concat(words.stream(), Stream.of(
-                    "--api-addr", api, "--admin-path", socket.toString())).toArray(String[]::new);
-            Main.commandLine(line).setOut(out).setErr(out).execute(line);
-        }
-    }
-
-    private static long count(VerdigrisClient asked) {
-        var count = new long[1];
-        asked.query(Statement.of("SELECT count(*) FROM t"), null, new RowSink() {
-            @Override
-            public void columns(List<String> names) {}
-
-            @Override
-            public void row(List<@Nullable Object> values) {
-                count[0] = values.getFirst() instanceof Long rows ? rows : 0;
-            }
+          @Override
+          public void row(List<@Nullable Object> values) {
+            count[0] = values.getFirst() instanceof Long rows ? rows : 0;
+          }
         });
-        return count[0];
-    }
+    return count[0];
+  }
 }

@@ -15,45 +15,58 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// Makes a backup of a node's database, also while the node runs.
-@Command(name = "backup", description = "Copy a node's database into a file from which nodes can"
-        + " begin, also while the node runs.")
+@Command(
+    name = "backup",
+    description =
+        "Copy a node's database into a file from which nodes can"
+            + " begin, also while the node runs.")
 final class BackupCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "PATH", description = "The backup to make.")
-    private Path target = Path.of("");
+  @Parameters(paramLabel = "PATH", description = "The backup to make.")
+  private Path target = Path.of("");
 
-    @Option(names = "--force", description = "Replace a file that exists.")
-    private boolean replace;
+  @Option(names = "--force", description = "Replace a file that exists.")
+  private boolean replace;
 
-    @Option(names = "--reset-clocks", description = "Make it the beginning of a new cluster: all"
-            + " rows, and nothing of who wrote them.")
-    private boolean reset;
+  @Option(
+      names = "--reset-clocks",
+      description =
+          "Make it the beginning of a new cluster: all" + " rows, and nothing of who wrote them.")
+  private boolean reset;
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    BackupCommand() {}
+  BackupCommand() {}
 
-    @Override
-    public Integer call() throws IOException {
-        Path database = Main.target(spec).database();
-        DatabaseFile.requireReadable(database, "--db-path");
-        PrintWriter err = spec.commandLine().getErr();
-        var progress = new StageProgress(err);
-        List<Finding> findings;
-        try (Interruption interruption = Interruption.heeded()) {
-            findings = Backup.run(database, target, replace,
-                    reset ? Backup.Clocks.RESET : Backup.Clocks.KEEP, progress::at,
-                    interruption::isAsked);
-        } finally {
-            progress.end();
-        }
-        PrintWriter out = spec.commandLine().getOut();
-        InfoLine.print(out, Main.program(spec), "backed up database to " + target);
-        out.flush();
-        if (!findings.isEmpty()) {
-            err.println("verdigris: the backup is made, but something is wrong with it, as with the"
-                    + " database: " + findings.getFirst() + ". Look with `verdigris db check`");
-            err.flush();
-        }
-        return ExitCode.OK;
+  @Override
+  public Integer call() throws IOException {
+    Path database = Main.target(spec).database();
+    DatabaseFile.requireReadable(database, "--db-path");
+    PrintWriter err = spec.commandLine().getErr();
+    var progress = new StageProgress(err);
+    List<Finding> findings;
+    try (Interruption interruption = Interruption.heeded()) {
+      findings =
+          Backup.run(
+              database,
+              target,
+              replace,
+              reset ? Backup.Clocks.RESET : Backup.Clocks.KEEP,
+              progress::at,
+              interruption::isAsked);
+    } finally {
+      progress.end();
     }
+    PrintWriter out = spec.commandLine().getOut();
+    InfoLine.print(out, Main.program(spec), "backed up database to " + target);
+    out.flush();
+    if (!findings.isEmpty()) {
+      err.println(
+          "verdigris: the backup is made, but something is wrong with it, as with the"
+              + " database: "
+              + findings.getFirst()
+              + ". Look with `verdigris db check`");
+      err.flush();
+    }
+    return ExitCode.OK;
+  }
 }

@@ -11,12 +11,12 @@ import java.util.Map;
 /// @param folder the current one
 /// @param environment may override single settings
 record CliEnvironment(Path defaultConfig, Path folder, Map<String, String> environment) {
-    static CliEnvironment current() {
-        return new CliEnvironment(Config.DEFAULT_FILE, Path.of(""), System.getenv());
-    }
+  static CliEnvironment current() {
+    return new CliEnvironment(Config.DEFAULT_FILE, Path.of(""), System.getenv());
+  }
 
-    /// What people type here to run this program.
-    static String launcher() {
-        return Files.isExecutable(Path.of("verdigris")) ? "./verdigris" : "verdigris";
-    }
+  /// What people type here to run this program.
+  static String launcher() {
+    return Files.isExecutable(Path.of("verdigris")) ? "./verdigris" : "verdigris";
+  }
 }

@@ -7,40 +7,40 @@ import picocli.CommandLine.Spec;
 
 /// A command that only holds others.
 abstract class CommandGroup implements Runnable {
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    /// Without a subcommand there is nothing to do: fails like any other incomplete command line.
-    @Override
-    public final void run() {
-        throw new ParameterException(spec.commandLine(), "Which command?");
-    }
+  /// Without a subcommand there is nothing to do: fails like any other incomplete command line.
+  @Override
+  public final void run() {
+    throw new ParameterException(spec.commandLine(), "Which command?");
+  }
 
-    final Target target() {
-        return Main.target(spec);
-    }
+  final Target target() {
+    return Main.target(spec);
+  }
 
-    final PrintWriter out() {
-        return spec.commandLine().getOut();
-    }
+  final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
 
-    /// Asks the node and prints what it answers.
-    final void ask(String command) {
-        AdminOutput.ask(spec, command);
-    }
+  /// Asks the node and prints what it answers.
+  final void ask(String command) {
+    AdminOutput.ask(spec, command);
+  }
 
-    /// As [#ask], for a list.
-    ///
-    /// @param empty what it means that there is none, for people
-    final void askForList(String command, String empty) {
-        if (!AdminOutput.ask(spec, command)) {
-            PrintWriter err = spec.commandLine().getErr();
-            err.println("verdigris: " + empty);
-            err.flush();
-        }
+  /// As [#ask], for a list.
+  ///
+  /// @param empty what it means that there is none, for people
+  final void askForList(String command, String empty) {
+    if (!AdminOutput.ask(spec, command)) {
+      PrintWriter err = spec.commandLine().getErr();
+      err.println("verdigris: " + empty);
+      err.flush();
     }
+  }
 
-    /// Asks the node for a text and prints it as it is.
-    final void askForText(String command) {
-        AdminOutput.askForText(spec, command);
-    }
+  /// Asks the node for a text and prints it as it is.
+  final void askForText(String command) {
+    AdminOutput.askForText(spec, command);
+  }
 }

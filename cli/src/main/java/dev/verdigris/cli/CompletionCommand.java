@@ -10,35 +10,37 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// Prints a script that has a shell complete our commands and options.
-@Command(name = "completion", description = "Print a script with which a shell completes commands"
-        + " and options.")
+@Command(
+    name = "completion",
+    description = "Print a script with which a shell completes commands" + " and options.")
 final class CompletionCommand implements Runnable {
-    enum Shell {
-        BASH,
-        ZSH,
-        FISH;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish")
-    private Shell shell = Shell.BASH;
-
-    @Spec private CommandSpec spec;
-
-    CompletionCommand() {}
+  enum Shell {
+    BASH,
+    ZSH,
+    FISH;
 
     @Override
-    public void run() {
-        CommandLine all = spec.root().commandLine();
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(switch (shell) {
-            case BASH, ZSH -> AutoComplete.bash(spec.root().name(), all);
-            case FISH -> FishCompletion.of(all.getCommandSpec());
-        });
-        out.flush();
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish")
+  private Shell shell = Shell.BASH;
+
+  @Spec private CommandSpec spec;
+
+  CompletionCommand() {}
+
+  @Override
+  public void run() {
+    CommandLine all = spec.root().commandLine();
+    PrintWriter out = spec.commandLine().getOut();
+    out.print(
+        switch (shell) {
+          case BASH, ZSH -> AutoComplete.bash(spec.root().name(), all);
+          case FISH -> FishCompletion.of(all.getCommandSpec());
+        });
+    out.flush();
+  }
 }

@@ -14,44 +14,51 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// Runs another program while nobody can write to a node's database.
-@Command(name = "lock", description = "Run a program while nobody can write to the database, and"
-        + " all that was written is in its one file.")
+@Command(
+    name = "lock",
+    description =
+        "Run a program while nobody can write to the database, and"
+            + " all that was written is in its one file.")
 final class DbLockCommand implements Callable<Integer> {
-    private static final Duration WAIT = Duration.ofSeconds(30);
+  private static final Duration WAIT = Duration.ofSeconds(30);
 
-    @Parameters(paramLabel = "CMD", arity = "1..*", description = "The program and its arguments:"
-            + " in one word, which is split as a shell does, or in several after `--`.")
-    private List<String> command = List.of();
+  @Parameters(
+      paramLabel = "CMD",
+      arity = "1..*",
+      description =
+          "The program and its arguments:"
+              + " in one word, which is split as a shell does, or in several after `--`.")
+  private List<String> command = List.of();
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    DbLockCommand() {}
+  DbLockCommand() {}
 
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-        Path database = Main.target(spec).database();
-        DatabaseFile.requireReadable(database, "--db-path");
-        try (Interruption _ = Interruption.heeded(); // the program hears of it by itself
-                QuiescedDatabase _ = QuiescedDatabase.hold(database, WAIT)) {
-            return new ProcessBuilder(words()).inheritIO().start().waitFor();
-        } catch (SqliteException | IllegalStateException e) {
-            throw new CommandFailed("cannot lock " + database + ": " + e.getMessage());
-        }
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Path database = Main.target(spec).database();
+    DatabaseFile.requireReadable(database, "--db-path");
+    try (Interruption _ = Interruption.heeded(); // the program hears of it by itself
+        QuiescedDatabase _ = QuiescedDatabase.hold(database, WAIT)) {
+      return new ProcessBuilder(words()).inheritIO().start().waitFor();
+    } catch (SqliteException | IllegalStateException e) {
+      throw new CommandFailed("cannot lock " + database + ": " + e.getMessage());
     }
+  }
 
-    private List<String> words() {
-        if (command.size() > 1) {
-            return command;
-        }
-        List<String> words;
-        try {
-            words = ShellWords.split(command.getFirst());
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
-        }
-        if (words.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "CMD names no program");
-        }
-        return words;
+  private List<String> words() {
+    if (command.size() > 1) {
+      return command;
     }
+    List<String> words;
+    try {
+      words = ShellWords.split(command.getFirst());
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
+    }
+    if (words.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "CMD names no program");
+    }
+    return words;
+  }
 }

@@ -14,37 +14,44 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// Writes the latest changes into files, as they are sent.
-@Command(name = "sample-changes", description = "Write the latest transactions into files, as peers"
-        + " get them.")
+@Command(
+    name = "sample-changes",
+    description = "Write the latest transactions into files, as peers" + " get them.")
 final class DbSampleChangesCommand implements Callable<Integer> {
-    @Option(names = "--out", paramLabel = "FOLDER", required = true,
-            description = "Where to; made if it is missing.")
-    private Path folder = Path.of("");
+  @Option(
+      names = "--out",
+      paramLabel = "FOLDER",
+      required = true,
+      description = "Where to; made if it is missing.")
+  private Path folder = Path.of("");
 
-    @Option(names = "--limit", paramLabel = "N", defaultValue = "5000",
-            description = "How many transactions at most (${DEFAULT-VALUE}).")
-    private int limit;
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "5000",
+      description = "How many transactions at most (${DEFAULT-VALUE}).")
+  private int limit;
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    DbSampleChangesCommand() {}
+  DbSampleChangesCommand() {}
 
-    @Override
-    public Integer call() throws IOException {
-        if (limit < 1) {
-            throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
-        }
-        Path database = Main.target(spec).database();
-        DatabaseFile.requireReadable(database, "--db-path");
-        int files;
-        try {
-            files = ChangeSamples.write(database, folder, limit);
-        } catch (SqliteException | IllegalStateException e) {
-            throw new CommandFailed("cannot read " + database + ": " + e.getMessage());
-        }
-        PrintWriter out = spec.commandLine().getOut();
-        InfoLine.print(out, "verdigris", "wrote " + files + " files to " + folder);
-        out.flush();
-        return ExitCode.OK;
+  @Override
+  public Integer call() throws IOException {
+    if (limit < 1) {
+      throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
     }
+    Path database = Main.target(spec).database();
+    DatabaseFile.requireReadable(database, "--db-path");
+    int files;
+    try {
+      files = ChangeSamples.write(database, folder, limit);
+    } catch (SqliteException | IllegalStateException e) {
+      throw new CommandFailed("cannot read " + database + ": " + e.getMessage());
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    InfoLine.print(out, "verdigris", "wrote " + files + " files to " + folder);
+    out.flush();
+    return ExitCode.OK;
+  }
 }

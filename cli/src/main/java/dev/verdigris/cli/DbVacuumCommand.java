@@ -13,53 +13,63 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// Has a running node give the disk back what deleted rows have left free. Ctrl-C has it give up.
-@Command(name = "vacuum", description = "Have the running node make the database's file as small as"
-        + " its rows. Writes wait meanwhile, queries do not.")
+@Command(
+    name = "vacuum",
+    description =
+        "Have the running node make the database's file as small as"
+            + " its rows. Writes wait meanwhile, queries do not.")
 final class DbVacuumCommand implements Callable<Integer> {
-    private static final int SECONDS_MAX = 24 * 60 * 60;
+  private static final int SECONDS_MAX = 24 * 60 * 60;
 
-    @Option(names = "--max-wait", paramLabel = "SECONDS", defaultValue = "30", description = "How"
-            + " long writes may wait (${DEFAULT-VALUE}); if it takes longer, nothing is changed.")
-    private int maxWait;
+  @Option(
+      names = "--max-wait",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description =
+          "How"
+              + " long writes may wait (${DEFAULT-VALUE}); if it takes longer, nothing is changed.")
+  private int maxWait;
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    DbVacuumCommand() {}
+  DbVacuumCommand() {}
 
-    @Override
-    public Integer call() {
-        if (maxWait < 1 || maxWait > SECONDS_MAX) {
-            throw new ParameterException(
-                    spec.commandLine(), "--max-wait must be 1 to " + SECONDS_MAX);
-        }
-        PrintWriter out = spec.commandLine().getOut();
-        var progress = new StageProgress(spec.commandLine().getErr());
-        try (AdminClient admin = Main.target(spec).admin()) {
-            admin.ask("{\"Vacuum\":{\"max_wait_seconds\":" + maxWait + "}}",
-                    new AdminClient.Replies() {
-                        @Override
-                        public void log(String message) {
-                            progress.end();
-                            InfoLine.print(out, "verdigris::admin", message);
-                        }
-
-                        @Override
-                        public void json(@Nullable Object value) {
-                            show(value, progress);
-                        }
-                    });
-        } finally {
-            progress.end();
-        }
-        out.flush();
-        return ExitCode.OK;
+  @Override
+  public Integer call() {
+    if (maxWait < 1 || maxWait > SECONDS_MAX) {
+      throw new ParameterException(spec.commandLine(), "--max-wait must be 1 to " + SECONDS_MAX);
     }
+    PrintWriter out = spec.commandLine().getOut();
+    var progress = new StageProgress(spec.commandLine().getErr());
+    try (AdminClient admin = Main.target(spec).admin()) {
+      admin.ask(
+          "{\"Vacuum\":{\"max_wait_seconds\":" + maxWait + "}}",
+          new AdminClient.Replies() {
+            @Override
+            public void log(String message) {
+              progress.end();
+              InfoLine.print(out, "verdigris::admin", message);
+            }
 
-    private static void show(@Nullable Object value, StageProgress progress) {
-        if (value instanceof Map<?, ?> at && at.get("done_bytes") instanceof Long done
-                && at.get("all_bytes") instanceof Long all) {
-            progress.at(at.get("stage") + (all == 0 ? ""
-                    : ": %,d of %,d MiB".formatted(done >> 20, all >> 20)), 0);
-        }
+            @Override
+            public void json(@Nullable Object value) {
+              show(value, progress);
+            }
+          });
+    } finally {
+      progress.end();
     }
+    out.flush();
+    return ExitCode.OK;
+  }
+
+  private static void show(@Nullable Object value, StageProgress progress) {
+    if (value instanceof Map<?, ?> at
+        && at.get("done_bytes") instanceof Long done
+        && at.get("all_bytes") instanceof Long all) {
+      progress.at(
+          at.get("stage") + (all == 0 ? "" : ": %,d of %,d MiB".formatted(done >> 20, all >> 20)),
+          0);
+    }
+  }
 }

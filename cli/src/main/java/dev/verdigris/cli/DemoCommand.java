@@ -23,70 +23,83 @@ import picocli.CommandLine.Spec;
 
 /// Shows what the rest is for, and succeeds only if all nodes end up with the same rows.
 @Command(
-        name = "demo",
-        description = "Replicate real rows between three nodes on this machine, kill one, and watch"
-                + " it catch up.")
+    name = "demo",
+    description =
+        "Replicate real rows between three nodes on this machine, kill one, and watch"
+            + " it catch up.")
 final class DemoCommand implements Callable<Integer> {
-    @Option(names = "--input", paramLabel = "FILE",
-            description = "Rows to replicate: CSV with a header, or NDJSON (this machine's services"
-                    + " and packages).")
-    private @Nullable Path input;
+  @Option(
+      names = "--input",
+      paramLabel = "FILE",
+      description =
+          "Rows to replicate: CSV with a header, or NDJSON (this machine's services"
+              + " and packages).")
+  private @Nullable Path input;
 
-    @Option(names = "--keep", description = "Leave the nodes running, and print what to try.")
-    private boolean keep;
+  @Option(names = "--keep", description = "Leave the nodes running, and print what to try.")
+  private boolean keep;
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    DemoCommand() {}
+  DemoCommand() {}
 
-    @Override
-    public Integer call() throws IOException, TlsException, InterruptedException {
-        long start = System.nanoTime();
-        List<Table> tables = input == null ? Inputs.ofThisMachine() : List.of(Inputs.read(input));
-        var progress = new Progress(spec.commandLine().getErr(), Terminal.isStandardError());
-        try (var cluster = LocalCluster.prepare(Demo.NODES, Demo.schema(tables), keep)) {
-            var demo = new Demo(cluster, tables, Demo.Size.DEFAULT, progress);
-            boolean equal = play(cluster, demo, start);
-            if (keep && !cluster.isClosed()) {
-                cluster.keep();
-                explain(cluster, tables.getFirst());
-            }
-            return equal ? ExitCode.OK : ExitCode.SOFTWARE;
-        }
+  @Override
+  public Integer call() throws IOException, TlsException, InterruptedException {
+    long start = System.nanoTime();
+    List<Table> tables = input == null ? Inputs.ofThisMachine() : List.of(Inputs.read(input));
+    var progress = new Progress(spec.commandLine().getErr(), Terminal.isStandardError());
+    try (var cluster = LocalCluster.prepare(Demo.NODES, Demo.schema(tables), keep)) {
+      var demo = new Demo(cluster, tables, Demo.Size.DEFAULT, progress);
+      boolean equal = play(cluster, demo, start);
+      if (keep && !cluster.isClosed()) {
+        cluster.keep();
+        explain(cluster, tables.getFirst());
+      }
+      return equal ? ExitCode.OK : ExitCode.SOFTWARE;
     }
+  }
 
-    private boolean play(LocalCluster cluster, Demo demo, long start)
-            throws IOException, InterruptedException {
-        try {
-            return demo.run(start, spec.commandLine().getOut());
-        } catch (ClientException | NodeFailed failure) {
-            if (cluster.isClosed()) {
-                return false; // We were told to end; that the nodes are gone is no news.
-            }
-            if (failure instanceof ClientException) {
-                cluster.nodes().forEach(NodeProcess::requireRunning);
-            }
-            throw failure;
-        }
+  private boolean play(LocalCluster cluster, Demo demo, long start)
+      throws IOException, InterruptedException {
+    try {
+      return demo.run(start, spec.commandLine().getOut());
+    } catch (ClientException | NodeFailed failure) {
+      if (cluster.isClosed()) {
+        return false; // We were told to end; that the nodes are gone is no news.
+      }
+      if (failure instanceof ClientException) {
+        cluster.nodes().forEach(NodeProcess::requireRunning);
+      }
+      throw failure;
     }
+  }
 
-    private void explain(LocalCluster cluster, Table table) {
-        String program = CliEnvironment.launcher();
-        String first = program + " -c " + cluster.nodes().getFirst().files().config();
-        String last = program + " -c " + cluster.nodes().getLast().files().config();
-        PrintWriter out = spec.commandLine().getOut();
-        out.print("""
+  private void explain(LocalCluster cluster, Table table) {
+    String program = CliEnvironment.launcher();
+    String first = program + " -c " + cluster.nodes().getFirst().files().config();
+    String last = program + " -c " + cluster.nodes().getLast().files().config();
+    PrintWriter out = spec.commandLine().getOut();
+    out.print(
+        """
 
-                The nodes run on, in %s. Try:
-                    %s query --columns 'SELECT * FROM "%s" LIMIT 5'
-                    %s exec "INSERT INTO probe (id, writer) VALUES (-1, 'me')"
-                    %s query "SELECT * FROM probe WHERE id = -1"
-                    %s query --watch "SELECT writer, count(*) FROM probe GROUP BY writer"
-                    %s cluster members
-                Stop them and remove all they wrote:
-                    %s
-                """.formatted(cluster.folder(), first, table.name(), first, last, last, first,
+        The nodes run on, in %s. Try:
+            %s query --columns 'SELECT * FROM "%s" LIMIT 5'
+            %s exec "INSERT INTO probe (id, writer) VALUES (-1, 'me')"
+            %s query "SELECT * FROM probe WHERE id = -1"
+            %s query --watch "SELECT writer, count(*) FROM probe GROUP BY writer"
+            %s cluster members
+        Stop them and remove all they wrote:
+            %s
+        """
+            .formatted(
+                cluster.folder(),
+                first,
+                table.name(),
+                first,
+                last,
+                last,
+                first,
                 cluster.stopCommand()));
-        out.flush();
-    }
+    out.flush();
+  }
 }

@@ -21,104 +21,117 @@ import org.jspecify.annotations.Nullable;
 /// The node that `agent --dev` runs: on loopback, with all it has in one folder, and at addresses
 /// that every command knows, so that none has to be told.
 final class DevNode {
-    static final InetSocketAddress API_ADDRESS = loopback(8080);
-    static final InetSocketAddress GOSSIP_ADDRESS = loopback(8787);
+  static final InetSocketAddress API_ADDRESS = loopback(8080);
+  static final InetSocketAddress GOSSIP_ADDRESS = loopback(8787);
 
-    private static final String FOLDER = "verdigris-data";
-    private static final String SCHEMA = "schema";
+  private static final String FOLDER = "verdigris-data";
+  private static final String SCHEMA = "schema";
 
-    private DevNode() {}
+  private DevNode() {}
 
-    static boolean isIn(Path folder) {
-        return Files.isDirectory(folder.resolve(FOLDER));
+  static boolean isIn(Path folder) {
+    return Files.isDirectory(folder.resolve(FOLDER));
+  }
+
+  static Path adminSocket(Path folder) {
+    return folder.resolve(FOLDER).resolve("admin.sock");
+  }
+
+  static Path database(Path folder) {
+    return dataFolder(folder).resolve("verdigris.db");
+  }
+
+  static Path dataFolder(Path folder) {
+    return folder.resolve(FOLDER);
+  }
+
+  static boolean hasSchema(Path folder) {
+    return Files.isDirectory(folder.resolve(SCHEMA));
+  }
+
+  /// Where the node that runs in `folder` serves HTTP, which it alone knows.
+  ///
+  /// @throws CommandFailed if none does
+  static ApiAddress api(Path folder) {
+    var addresses = new ArrayList<String>();
+    try (AdminClient node = AdminClient.connect(adminSocket(folder))) {
+      node.ask(
+          "\"Status\"",
+          new AdminClient.Replies() {
+            @Override
+            public void log(String message) {}
+
+            @Override
+            public void json(@Nullable Object value) {
+              if (value instanceof Map<?, ?> status && status.get("api") instanceof List<?> api) {
+                api.forEach(address -> addresses.add(String.valueOf(address)));
+              }
+            }
+          });
+      return ApiAddress.parse(addresses.getFirst());
+    } catch (ClientException _) {
+      throw new CommandFailed(
+          "no node runs in this folder, or it is another user's: start it"
+              + " with `verdigris agent --dev`, or name one with --api-addr HOST:PORT");
     }
+  }
 
-    static Path adminSocket(Path folder) {
-        return folder.resolve(FOLDER).resolve("admin.sock");
+  /// Makes the folder for the data and says how the node runs in it.
+  ///
+  /// @param environment variables that have a prefix count, as for every node
+  /// @param options what the options of the command say instead
+  static Config config(
+      Path folder, Map<String, String> environment, List<ConfigSource.Option> options)
+      throws IOException {
+    Path data = dataFolder(folder);
+    if (!Files.isDirectory(data)) {
+      Files.createDirectories(
+          data, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
+    var defaults = new ArrayList<ConfigSource.Option>();
+    Map.of(
+            "db.path",
+            database(folder).toString(),
+            // The folder may be made later; then `reload` finds it.
+            "db.schema_paths",
+            folder.resolve(SCHEMA).toString(),
+            "api.bind_addr",
+            AddressText.of(API_ADDRESS),
+            "gossip.bind_addr",
+            AddressText.of(gossipAddress()),
+            "gossip.plaintext",
+            "true",
+            "admin.uds_path",
+            adminSocket(folder).toString())
+        .forEach((key, value) -> defaults.add(new ConfigSource.Option(key, value, "agent --dev")));
+    return ConfigSource.withoutFile(defaults, environment, options).read();
+  }
 
-    static Path database(Path folder) {
-        return dataFolder(folder).resolve("verdigris.db");
+  /// Nobody has to know where a single node gossips: another port does as well.
+  private static InetSocketAddress gossipAddress() {
+    try (var _ = new DatagramSocket(GOSSIP_ADDRESS)) {
+      return GOSSIP_ADDRESS;
+    } catch (SocketException _) {
+      return loopback(0);
     }
+  }
 
-    static Path dataFolder(Path folder) {
-        return folder.resolve(FOLDER);
+  /// @throws CommandFailed if nothing can listen at `address`: it is taken, or of another machine
+  static void requireFree(InetSocketAddress address) {
+    try (var free = new ServerSocket()) {
+      free.setReuseAddress(true);
+      free.bind(address);
+    } catch (IOException problem) {
+      throw new CommandFailed(
+          "cannot serve HTTP at "
+              + AddressText.of(address)
+              + ": "
+              + problem.getMessage()
+              + "; choose another with --api-addr IP:PORT");
     }
+  }
 
-    static boolean hasSchema(Path folder) {
-        return Files.isDirectory(folder.resolve(SCHEMA));
-    }
-
-    /// Where the node that runs in `folder` serves HTTP, which it alone knows.
-    ///
-    /// @throws CommandFailed if none does
-    static ApiAddress api(Path folder) {
-        var addresses = new ArrayList<String>();
-        try (AdminClient node = AdminClient.connect(adminSocket(folder))) {
-            node.ask("\"Status\"", new AdminClient.Replies() {
-                @Override
-                public void log(String message) {}
-
-                @Override
-                public void json(@Nullable Object value) {
-                    if (value instanceof Map<?, ?> status
-                            && status.get("api") instanceof List<?> api) {
-                        api.forEach(address -> addresses.add(String.valueOf(address)));
-                    }
-                }
-            });
-            return ApiAddress.parse(addresses.getFirst());
-        } catch (ClientException _) {
-            throw new CommandFailed("no node runs in this folder, or it is another user's: start it"
-                    + " with `verdigris agent --dev`, or name one with --api-addr HOST:PORT");
-        }
-    }
-
-    /// Makes the folder for the data and says how the node runs in it.
-    ///
-    /// @param environment variables that have a prefix count, as for every node
-    /// @param options what the options of the command say instead
-    static Config config(Path folder, Map<String, String> environment,
-            List<ConfigSource.Option> options) throws IOException {
-        Path data = dataFolder(folder);
-        if (!Files.isDirectory(data)) {
-            Files.createDirectories(data, PosixFilePermissions.asFileAttribute(
-                    PosixFilePermissions.fromString("rwx------")));
-        }
-        var defaults = new ArrayList<ConfigSource.Option>();
-        Map.of("db.path", database(folder).toString(),
-                // The folder may be made later; then `reload` finds it.
-                "db.schema_paths", folder.resolve(SCHEMA).toString(),
-                "api.bind_addr", AddressText.of(API_ADDRESS),
-                "gossip.bind_addr", AddressText.of(gossipAddress()),
-                "gossip.plaintext", "true",
-                "admin.uds_path", adminSocket(folder).toString())
-                .forEach((key, value) ->
-                        defaults.add(new ConfigSource.Option(key, value, "agent --dev")));
-        return ConfigSource.withoutFile(defaults, environment, options).read();
-    }
-
-    /// Nobody has to know where a single node gossips: another port does as well.
-    private static InetSocketAddress gossipAddress() {
-        try (var _ = new DatagramSocket(GOSSIP_ADDRESS)) {
-            return GOSSIP_ADDRESS;
-        } catch (SocketException _) {
-            return loopback(0);
-        }
-    }
-
-    /// @throws CommandFailed if nothing can listen at `address`: it is taken, or of another machine
-    static void requireFree(InetSocketAddress address) {
-        try (var free = new ServerSocket()) {
-            free.setReuseAddress(true);
-            free.bind(address);
-        } catch (IOException problem) {
-            throw new CommandFailed("cannot serve HTTP at " + AddressText.of(address) + ": "
-                    + problem.getMessage() + "; choose another with --api-addr IP:PORT");
-        }
-    }
-
-    private static InetSocketAddress loopback(int port) {
-        return new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
-    }
+  private static InetSocketAddress loopback(int port) {
+    return new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
+  }
 }

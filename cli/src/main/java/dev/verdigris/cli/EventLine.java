@@ -9,34 +9,35 @@ import org.jspecify.annotations.Nullable;
 
 /// Events of a live query as the HTTP API writes them: a line of JSON each.
 final class EventLine {
-    private EventLine() {}
+  private EventLine() {}
 
-    static String of(LiveEvent event) {
-        return PrettyJson.line(switch (event) {
-            case LiveEvent.Start(var columns) -> Map.of("columns", columns);
-            case LiveEvent.Row(long rowId, var values) ->
-                    Map.of("row", List.of(rowId, cells(values)));
-            case LiveEvent.Complete(long changeId) ->
-                    Map.of("eoq", Map.of("change_id", changeId));
-            case LiveEvent.Change(var kind, long rowId, var values, long changeId) ->
-                    Map.of("change", List.of(kind.name().toLowerCase(Locale.ROOT), rowId,
-                            cells(values), changeId));
+  static String of(LiveEvent event) {
+    return PrettyJson.line(
+        switch (event) {
+          case LiveEvent.Start(var columns) -> Map.of("columns", columns);
+          case LiveEvent.Row(long rowId, var values) ->
+              Map.of("row", List.of(rowId, cells(values)));
+          case LiveEvent.Complete(long changeId) -> Map.of("eoq", Map.of("change_id", changeId));
+          case LiveEvent.Change(var kind, long rowId, var values, long changeId) ->
+              Map.of(
+                  "change",
+                  List.of(kind.name().toLowerCase(Locale.ROOT), rowId, cells(values), changeId));
         });
-    }
+  }
 
-    private static List<@Nullable Object> cells(List<@Nullable Object> values) {
-        var cells = new ArrayList<@Nullable Object>();
-        for (Object value : values) {
-            cells.add(value instanceof byte[] blob ? numbers(blob) : value);
-        }
-        return cells;
+  private static List<@Nullable Object> cells(List<@Nullable Object> values) {
+    var cells = new ArrayList<@Nullable Object>();
+    for (Object value : values) {
+      cells.add(value instanceof byte[] blob ? numbers(blob) : value);
     }
+    return cells;
+  }
 
-    private static List<Integer> numbers(byte[] blob) {
-        var numbers = new ArrayList<Integer>(blob.length);
-        for (byte one : blob) {
-            numbers.add(one & 0xff);
-        }
-        return numbers;
+  private static List<Integer> numbers(byte[] blob) {
+    var numbers = new ArrayList<Integer>(blob.length);
+    for (byte one : blob) {
+      numbers.add(one & 0xff);
     }
+    return numbers;
+  }
 }

@@ -8,104 +8,116 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 
 /// What people do with each command, as its help shows it. All of these can be pasted.
 final class Examples {
-    /// By the names of the command behind `verdigris`.
-    static final Map<String, List<String>> BY_COMMAND = Map.ofEntries(
-            Map.entry("", List.of(
-                    "verdigris agent --dev",
-                    "verdigris query 'SELECT name, port FROM apps'",
-                    "verdigris help query")),
-            Map.entry("agent", List.of(
-                    "verdigris agent --dev",
-                    "verdigris agent --config /etc/corrosion/config.toml")),
-            Map.entry("demo", List.of(
-                    "verdigris demo",
-                    "verdigris demo --input rows.csv --keep")),
-            Map.entry("devcluster", List.of(
-                    "verdigris devcluster --nodes 3",
-                    "verdigris devcluster cluster.txt",
-                    "verdigris devcluster cluster.txt --statedir state --schemadir schema",
-                    "verdigris devcluster --nodes 5 --latency 50ms --loss 1%")),
-            Map.entry("query", List.of(
-                    "verdigris query",
-                    "verdigris query 'SELECT name, port FROM apps ORDER BY name'",
-                    "verdigris query --param web 'SELECT port FROM apps WHERE name = ?'",
-                    "verdigris query --format csv --header 'SELECT * FROM apps' > apps.csv",
-                    "verdigris query --watch 'SELECT name, port FROM apps'",
-                    "verdigris query --api-addr node-7:8080 < report.sql")),
-            Map.entry("exec", List.of(
-                    "verdigris exec \"INSERT INTO apps (name, port) VALUES ('web', 80)\"",
-                    "verdigris exec --param web --param-json 80 'INSERT INTO apps VALUES (?, ?)'",
-                    "verdigris exec --file changes.sql")),
-            Map.entry("template", List.of(
-                    "verdigris template --once apps.rhai:apps.txt",
-                    "verdigris template 'hosts.rhai:/etc/hosts.apps:systemctl reload dnsmasq'")),
-            Map.entry("reload", List.of(
-                    "verdigris reload",
-                    "verdigris reload --allow-destructive")),
-            Map.entry("cluster", List.of(
-                    "verdigris cluster members",
-                    "verdigris cluster set-id 7")),
-            Map.entry("sync", List.of(
-                    "verdigris sync lag",
-                    "verdigris sync generate | jq .heads")),
-            Map.entry("subs", List.of("verdigris subs list")),
-            Map.entry("db", List.of(
-                    "verdigris db check",
-                    "verdigris db digest")),
-            Map.entry("db check", List.of(
-                    "verdigris db check",
-                    "verdigris db check --db-path backup.db --json")),
-            Map.entry("backup", List.of("verdigris backup /var/backups/node.db")),
-            Map.entry("restore", List.of(
-                    "verdigris restore /var/backups/node.db",
-                    "verdigris restore --self-actor-id /var/backups/node.db")),
-            Map.entry("log", List.of(
-                    "verdigris log set info,http=debug",
-                    "verdigris log reset")),
-            Map.entry("config", List.of(
-                    "verdigris config check --config new.toml",
-                    "verdigris config check --show",
-                    "verdigris config show")),
-            Map.entry("consul", List.of("verdigris consul sync")),
-            Map.entry("import", List.of(
-                    "verdigris import --from corrosion.db --to verdigris.db")),
-            Map.entry("tls", List.of(
-                    "verdigris tls ca generate",
-                    "verdigris tls server generate 10.0.0.7 fd00::7",
-                    "verdigris tls client generate")),
-            Map.entry("access", List.of(
-                    "verdigris access password",
-                    "verdigris access password --user app",
-                    "verdigris access token")),
-            Map.entry("sim", List.of(
-                    "verdigris sim --nodes 200 --histogram",
-                    "verdigris sim --scenario crash --seed 7 --json")),
-            Map.entry("help", List.of("verdigris help db check")),
-            Map.entry("completion", List.of(
-                    "source <(verdigris completion bash)",
-                    "verdigris completion fish > ~/.config/fish/completions/verdigris.fish")));
+  /// By the names of the command behind `verdigris`.
+  static final Map<String, List<String>> BY_COMMAND =
+      Map.ofEntries(
+          Map.entry(
+              "",
+              List.of(
+                  "verdigris agent --dev",
+                  "verdigris query 'SELECT name, port FROM apps'",
+                  "verdigris help query")),
+          Map.entry(
+              "agent",
+              List.of(
+                  "verdigris agent --dev", "verdigris agent --config /etc/corrosion/config.toml")),
+          Map.entry("demo", List.of("verdigris demo", "verdigris demo --input rows.csv --keep")),
+          Map.entry(
+              "devcluster",
+              List.of(
+                  "verdigris devcluster --nodes 3",
+                  "verdigris devcluster cluster.txt",
+                  "verdigris devcluster cluster.txt --statedir state --schemadir schema",
+                  "verdigris devcluster --nodes 5 --latency 50ms --loss 1%")),
+          Map.entry(
+              "query",
+              List.of(
+                  "verdigris query",
+                  "verdigris query 'SELECT name, port FROM apps ORDER BY name'",
+                  "verdigris query --param web 'SELECT port FROM apps WHERE name = ?'",
+                  "verdigris query --format csv --header 'SELECT * FROM apps' > apps.csv",
+                  "verdigris query --watch 'SELECT name, port FROM apps'",
+                  "verdigris query --api-addr node-7:8080 < report.sql")),
+          Map.entry(
+              "exec",
+              List.of(
+                  "verdigris exec \"INSERT INTO apps (name, port) VALUES ('web', 80)\"",
+                  "verdigris exec --param web --param-json 80 'INSERT INTO apps VALUES (?, ?)'",
+                  "verdigris exec --file changes.sql")),
+          Map.entry(
+              "template",
+              List.of(
+                  "verdigris template --once apps.rhai:apps.txt",
+                  "verdigris template 'hosts.rhai:/etc/hosts.apps:systemctl reload dnsmasq'")),
+          Map.entry("reload", List.of("verdigris reload", "verdigris reload --allow-destructive")),
+          Map.entry("cluster", List.of("verdigris cluster members", "verdigris cluster set-id 7")),
+          Map.entry("sync", List.of("verdigris sync lag", "verdigris sync generate | jq .heads")),
+          Map.entry("subs", List.of("verdigris subs list")),
+          Map.entry("db", List.of("verdigris db check", "verdigris db digest")),
+          Map.entry(
+              "db check",
+              List.of("verdigris db check", "verdigris db check --db-path backup.db --json")),
+          Map.entry("backup", List.of("verdigris backup /var/backups/node.db")),
+          Map.entry(
+              "restore",
+              List.of(
+                  "verdigris restore /var/backups/node.db",
+                  "verdigris restore --self-actor-id /var/backups/node.db")),
+          Map.entry("log", List.of("verdigris log set info,http=debug", "verdigris log reset")),
+          Map.entry(
+              "config",
+              List.of(
+                  "verdigris config check --config new.toml",
+                  "verdigris config check --show",
+                  "verdigris config show")),
+          Map.entry("consul", List.of("verdigris consul sync")),
+          Map.entry("import", List.of("verdigris import --from corrosion.db --to verdigris.db")),
+          Map.entry(
+              "tls",
+              List.of(
+                  "verdigris tls ca generate",
+                  "verdigris tls server generate 10.0.0.7 fd00::7",
+                  "verdigris tls client generate")),
+          Map.entry(
+              "access",
+              List.of(
+                  "verdigris access password",
+                  "verdigris access password --user app",
+                  "verdigris access token")),
+          Map.entry(
+              "sim",
+              List.of(
+                  "verdigris sim --nodes 200 --histogram",
+                  "verdigris sim --scenario crash --seed 7 --json")),
+          Map.entry("help", List.of("verdigris help db check")),
+          Map.entry(
+              "completion",
+              List.of(
+                  "source <(verdigris completion bash)",
+                  "verdigris completion fish > ~/.config/fish/completions/verdigris.fish")));
 
-    private Examples() {}
+  private Examples() {}
 
-    /// Of the commands that `root` has.
-    static CommandLine shownBy(CommandLine root) {
-        BY_COMMAND.forEach((names, lines) -> {
-            CommandLine command = find(root, names);
-            if (command != null) {
-                UsageMessageSpec help = command.getCommandSpec().usageMessage();
-                help.footerHeading("%nExamples:%n");
-                help.footer(lines.stream().map(line -> "  " + line.replace("%", "%%"))
-                        .toArray(String[]::new));
-            }
+  /// Of the commands that `root` has.
+  static CommandLine shownBy(CommandLine root) {
+    BY_COMMAND.forEach(
+        (names, lines) -> {
+          CommandLine command = find(root, names);
+          if (command != null) {
+            UsageMessageSpec help = command.getCommandSpec().usageMessage();
+            help.footerHeading("%nExamples:%n");
+            help.footer(
+                lines.stream().map(line -> "  " + line.replace("%", "%%")).toArray(String[]::new));
+          }
         });
-        return root;
-    }
+    return root;
+  }
 
-    static @Nullable CommandLine find(CommandLine root, String names) {
-        CommandLine command = root;
-        for (String name : names.isEmpty() ? new String[0] : names.split(" ")) {
-            command = command == null ? null : command.getSubcommands().get(name);
-        }
-        return command;
+  static @Nullable CommandLine find(CommandLine root, String names) {
+    CommandLine command = root;
+    for (String name : names.isEmpty() ? new String[0] : names.split(" ")) {
+      command = command == null ? null : command.getSubcommands().get(name);
     }
+    return command;
+  }
 }

@@ -18,53 +18,62 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// Runs statements in one transaction.
-@Command(name = "exec", preprocessor = SqlArguments.class,
-        description = "Run statements that change rows, in one transaction.")
+@Command(
+    name = "exec",
+    preprocessor = SqlArguments.class,
+    description = "Run statements that change rows, in one transaction.")
 final class ExecCommand implements Callable<Integer> {
-    @Mixin private StatementOptions statement;
+  @Mixin private StatementOptions statement;
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "How the rows of RETURNING are"
-            + " printed: list (cells separated by '|', the default), table, csv, json or ndjson.")
-    private Format format = Format.LIST;
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "How the rows of RETURNING are"
+              + " printed: list (cells separated by '|', the default), table, csv, json or ndjson.")
+  private Format format = Format.LIST;
 
-    @Option(names = {"--columns", "--header"},
-            description = "Print the names of their columns first, in a list and in CSV.")
-    private boolean columns;
+  @Option(
+      names = {"--columns", "--header"},
+      description = "Print the names of their columns first, in a list and in CSV.")
+  private boolean columns;
 
-    @Option(names = "--timer", description = "Print how long the transaction took.")
-    private boolean timer;
+  @Option(names = "--timer", description = "Print how long the transaction took.")
+  private boolean timer;
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    ExecCommand() {}
+  ExecCommand() {}
 
-    @Override
-    public Integer call() throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
-        PrintWriter err = spec.commandLine().getErr();
-        List<Statement> changes = statement.statements();
-        TransactionResult result;
-        try {
-            result = Main.target(spec).api().transact(changes, statement.timeout(),
-                    notice -> err.println("verdigris: " + notice));
-        } catch (ClientException refusal) {
-            throw statement.explained(refusal);
-        }
-        PrintWriter aside = format.takesSeveral() ? out : err; // a program reads the rows
-        for (int i = 0; i < result.rowsAffected().size(); i++) {
-            Returned returned = result.returned().get(i);
-            if (returned.columns().isEmpty()) {
-                InfoLine.print(aside, Main.program(spec),
-                        "Rows affected: " + result.rowsAffected().get(i));
-            } else {
-                format.printer(out, columns).print(returned);
-            }
-        }
-        if (timer) {
-            aside.print("Run Time: real " + CellText.of(result.seconds()) + "\n");
-        }
-        err.flush();
-        out.flush();
-        return ExitCode.OK;
+  @Override
+  public Integer call() throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    List<Statement> changes = statement.statements();
+    TransactionResult result;
+    try {
+      result =
+          Main.target(spec)
+              .api()
+              .transact(
+                  changes, statement.timeout(), notice -> err.println("verdigris: " + notice));
+    } catch (ClientException refusal) {
+      throw statement.explained(refusal);
     }
+    PrintWriter aside = format.takesSeveral() ? out : err; // a program reads the rows
+    for (int i = 0; i < result.rowsAffected().size(); i++) {
+      Returned returned = result.returned().get(i);
+      if (returned.columns().isEmpty()) {
+        InfoLine.print(aside, Main.program(spec), "Rows affected: " + result.rowsAffected().get(i));
+      } else {
+        format.printer(out, columns).print(returned);
+      }
+    }
+    if (timer) {
+      aside.print("Run Time: real " + CellText.of(result.seconds()) + "\n");
+    }
+    err.flush();
+    out.flush();
+    return ExitCode.OK;
+  }
 }

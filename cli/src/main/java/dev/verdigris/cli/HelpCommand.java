@@ -12,33 +12,36 @@ import picocli.CommandLine.Spec;
 /// `verdigris help db check` is `verdigris db check --help`.
 @Command(name = "help", description = "Show the help of a command.")
 final class HelpCommand implements Runnable {
-    /// What shells complete.
-    static final class Names implements Iterable<String> {
-        @Override
-        public Iterator<String> iterator() {
-            return Commands.ALL.keySet().iterator();
-        }
-    }
-
-    @Parameters(paramLabel = "COMMAND", completionCandidates = Names.class,
-            description = "Which one, such as: db check")
-    private List<String> names = List.of();
-
-    @Spec private CommandSpec spec;
-
-    HelpCommand() {}
-
+  /// What shells complete.
+  static final class Names implements Iterable<String> {
     @Override
-    public void run() {
-        CommandLine command = spec.root().commandLine();
-        for (String name : names) {
-            CommandLine next = command.getSubcommands().get(name);
-            if (next == null) {
-                throw new ParameterException(command, "There is no command '"
-                        + command.getCommandSpec().qualifiedName() + " " + name + "'");
-            }
-            command = next;
-        }
-        command.usage(spec.commandLine().getOut());
+    public Iterator<String> iterator() {
+      return Commands.ALL.keySet().iterator();
     }
+  }
+
+  @Parameters(
+      paramLabel = "COMMAND",
+      completionCandidates = Names.class,
+      description = "Which one, such as: db check")
+  private List<String> names = List.of();
+
+  @Spec private CommandSpec spec;
+
+  HelpCommand() {}
+
+  @Override
+  public void run() {
+    CommandLine command = spec.root().commandLine();
+    for (String name : names) {
+      CommandLine next = command.getSubcommands().get(name);
+      if (next == null) {
+        throw new ParameterException(
+            command,
+            "There is no command '" + command.getCommandSpec().qualifiedName() + " " + name + "'");
+      }
+      command = next;
+    }
+    command.usage(spec.commandLine().getOut());
+  }
 }

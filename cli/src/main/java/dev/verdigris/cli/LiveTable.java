@@ -21,167 +21,171 @@ import org.jspecify.annotations.Nullable;
 /// Events come on one thread and are drawn by another, which takes as many at once as came while it
 /// drew. Nothing else may be written to the terminal meanwhile; what was drawn last stays.
 final class LiveTable implements Runnable {
-    /// Time between two drawings, for the eye.
-    private static final Duration PAUSE_MIN = Duration.ofMillis(50);
+  /// Time between two drawings, for the eye.
+  private static final Duration PAUSE_MIN = Duration.ofMillis(50);
 
-    /// Rows that take long to read are read less often: the node has other things to do.
-    private static final int PAUSE_PER_READING = 4;
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
+  /// Rows that take long to read are read less often: the node has other things to do.
+  private static final int PAUSE_PER_READING = 4;
 
-    /// Lines that are no rows: names, state, and the one of the cursor.
-    private static final int OTHER_LINES = 3;
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
-    private static final String NO_WRAPPING = "\u001b[?7l";
-    private static final String WRAPPING = "\u001b[?7h";
-    private static final String CLEAR_BELOW = "\r\u001b[J";
+  /// Lines that are no rows: names, state, and the one of the cursor.
+  private static final int OTHER_LINES = 3;
 
-    private final PrintWriter out;
-    private final Supplier<Terminal.Size> terminal;
-    private final @Nullable FirstRows ordered;
-    private final LiveRows rows = new LiveRows();
-    private String state = "waiting for rows";
-    private @Nullable String trouble;
-    private boolean changed = true;
-    private List<List<@Nullable Object>> shown = List.of();
-    private List<String> drawn = List.of();
+  private static final String NO_WRAPPING = "\u001b[?7l";
+  private static final String WRAPPING = "\u001b[?7h";
+  private static final String CLEAR_BELOW = "\r\u001b[J";
 
-    /// @param ordered gives the rows in their order; null if they have none
-    LiveTable(PrintWriter out, Supplier<Terminal.Size> terminal, @Nullable FirstRows ordered) {
-        this.out = out;
-        this.terminal = terminal;
-        this.ordered = ordered;
+  private final PrintWriter out;
+  private final Supplier<Terminal.Size> terminal;
+  private final @Nullable FirstRows ordered;
+  private final LiveRows rows = new LiveRows();
+  private String state = "waiting for rows";
+  private @Nullable String trouble;
+  private boolean changed = true;
+  private List<List<@Nullable Object>> shown = List.of();
+  private List<String> drawn = List.of();
+
+  /// @param ordered gives the rows in their order; null if they have none
+  LiveTable(PrintWriter out, Supplier<Terminal.Size> terminal, @Nullable FirstRows ordered) {
+    this.out = out;
+    this.terminal = terminal;
+    this.ordered = ordered;
+  }
+
+  synchronized void take(LiveEvent event) {
+    rows.take(event);
+    if (rows.isComplete()) {
+      int count = rows.rows().size();
+      state =
+          count
+              + (count == 1 ? " row" : " rows")
+              + " at "
+              + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
+      trouble = null;
+      changed = true;
+      notifyAll();
     }
+  }
 
-    synchronized void take(LiveEvent event) {
-        rows.take(event);
-        if (rows.isComplete()) {
-            int count = rows.rows().size();
-            state = count + (count == 1 ? " row" : " rows") + " at "
-                    + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
-            trouble = null;
-            changed = true;
-            notifyAll();
-        }
+  synchronized void interrupted(String why) {
+    trouble = "not connected: " + why;
+    changed = true;
+    notifyAll();
+  }
+
+  synchronized void resumed() {
+    trouble = null;
+    changed = true;
+    notifyAll();
+  }
+
+  /// The terminal has another size now.
+  synchronized void resized() {
+    changed = true;
+    notifyAll();
+  }
+
+  /// Draws whenever there is something new, until the thread is interrupted.
+  @Override
+  public void run() {
+    try {
+      while (true) {
+        awaitChange();
+        Thread.sleep(draw());
+      }
+    } catch (InterruptedException _) {
+      draw();
     }
+  }
 
-    synchronized void interrupted(String why) {
-        trouble = "not connected: " + why;
-        changed = true;
-        notifyAll();
+  private synchronized void awaitChange() throws InterruptedException {
+    while (!changed) {
+      wait();
     }
+    changed = false;
+  }
 
-    synchronized void resumed() {
+  /// @return how long to wait until the next time
+  private Duration draw() {
+    Terminal.Size size = terminal.get();
+    int rowsMax = Math.max(1, size.lines() - OTHER_LINES);
+    Duration pause = readRows(rowsMax);
+    List<String> lines = lines(size, rowsMax);
+    var drawing = new StringBuilder();
+    int up = drawn.stream().mapToInt(line -> height(line, size.columns())).sum();
+    if (up > 0) {
+      drawing.append("\u001b[").append(up).append('A');
+    }
+    drawing.append(CLEAR_BELOW).append(NO_WRAPPING);
+    lines.forEach(line -> drawing.append(line).append('\n'));
+    out.print(drawing.append(WRAPPING));
+    out.flush();
+    drawn = lines;
+    return pause;
+  }
+
+  /// How many lines a terminal makes of one when it has become narrower.
+  private static int height(String line, int columns) {
+    return Math.max(1, Math.ceilDiv(TerminalText.width(line), columns));
+  }
+
+  /// What was read last stays if it cannot be read now; then it is tried again.
+  private Duration readRows(int count) {
+    synchronized (this) {
+      if (!rows.isComplete()) {
+        return PAUSE_MIN;
+      }
+      if (ordered == null) {
+        shown = rows.rows().stream().limit(count).toList();
+        return PAUSE_MIN;
+      }
+    }
+    long start = System.nanoTime();
+    try {
+      List<List<@Nullable Object>> read = ordered.read(count);
+      synchronized (this) {
+        shown = read;
         trouble = null;
-        changed = true;
-        notifyAll();
+      }
+    } catch (ClientException failure) {
+      interrupted(String.valueOf(failure.getMessage()));
+      return PAUSE_AFTER_FAILURE;
     }
+    Duration pause = Duration.ofNanos((System.nanoTime() - start) * PAUSE_PER_READING);
+    return pause.compareTo(PAUSE_MIN) < 0
+        ? PAUSE_MIN
+        : pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
+  }
 
-    /// The terminal has another size now.
-    synchronized void resized() {
-        changed = true;
-        notifyAll();
+  private synchronized List<String> lines(Terminal.Size size, int rowsMax) {
+    var lines = new ArrayList<String>();
+    String about = trouble == null ? state : trouble;
+    if (rows.isComplete()) {
+      var table = new ArrayList<List<String>>();
+      table.add(rows.columns().stream().map(TerminalText::visible).toList());
+      shown.forEach(row -> table.add(cells(row)));
+      TableLayout layout = TableLayout.of(table, size.columns());
+      lines.addAll(layout.lines());
+      if (rows.rows().size() > rowsMax) {
+        about += ", " + shown.size() + " shown";
+      }
+      if (layout.shownColumns() < rows.columns().size()) {
+        about += ", " + layout.shownColumns() + " of " + rows.columns().size() + " columns";
+      }
     }
+    lines.add(TerminalText.cut(TerminalText.visible(about), size.columns()));
+    return lines;
+  }
 
-    /// Draws whenever there is something new, until the thread is interrupted.
-    @Override
-    public void run() {
-        try {
-            while (true) {
-                awaitChange();
-                Thread.sleep(draw());
-            }
-        } catch (InterruptedException _) {
-            draw();
-        }
+  private static List<String> cells(List<@Nullable Object> row) {
+    var cells = new ArrayList<String>();
+    for (Object value : row) {
+      var text = new StringBuilder();
+      CellText.append(text, value);
+      cells.add(TerminalText.visible(text));
     }
-
-    private synchronized void awaitChange() throws InterruptedException {
-        while (!changed) {
-            wait();
-        }
-        changed = false;
-    }
-
-    /// @return how long to wait until the next time
-    private Duration draw() {
-        Terminal.Size size = terminal.get();
-        int rowsMax = Math.max(1, size.lines() - OTHER_LINES);
-        Duration pause = readRows(rowsMax);
-        List<String> lines = lines(size, rowsMax);
-        var drawing = new StringBuilder();
-        int up = drawn.stream().mapToInt(line -> height(line, size.columns())).sum();
-        if (up > 0) {
-            drawing.append("\u001b[").append(up).append('A');
-        }
-        drawing.append(CLEAR_BELOW).append(NO_WRAPPING);
-        lines.forEach(line -> drawing.append(line).append('\n'));
-        out.print(drawing.append(WRAPPING));
-        out.flush();
-        drawn = lines;
-        return pause;
-    }
-
-    /// How many lines a terminal makes of one when it has become narrower.
-    private static int height(String line, int columns) {
-        return Math.max(1, Math.ceilDiv(TerminalText.width(line), columns));
-    }
-
-    /// What was read last stays if it cannot be read now; then it is tried again.
-    private Duration readRows(int count) {
-        synchronized (this) {
-            if (!rows.isComplete()) {
-                return PAUSE_MIN;
-            }
-            if (ordered == null) {
-                shown = rows.rows().stream().limit(count).toList();
-                return PAUSE_MIN;
-            }
-        }
-        long start = System.nanoTime();
-        try {
-            List<List<@Nullable Object>> read = ordered.read(count);
-            synchronized (this) {
-                shown = read;
-                trouble = null;
-            }
-        } catch (ClientException failure) {
-            interrupted(String.valueOf(failure.getMessage()));
-            return PAUSE_AFTER_FAILURE;
-        }
-        Duration pause = Duration.ofNanos((System.nanoTime() - start) * PAUSE_PER_READING);
-        return pause.compareTo(PAUSE_MIN) < 0 ? PAUSE_MIN
-                : pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
-    }
-
-    private synchronized List<String> lines(Terminal.Size size, int rowsMax) {
-        var lines = new ArrayList<String>();
-        String about = trouble == null ? state : trouble;
-        if (rows.isComplete()) {
-            var table = new ArrayList<List<String>>();
-            table.add(rows.columns().stream().map(TerminalText::visible).toList());
-            shown.forEach(row -> table.add(cells(row)));
-            TableLayout layout = TableLayout.of(table, size.columns());
-            lines.addAll(layout.lines());
-            if (rows.rows().size() > rowsMax) {
-                about += ", " + shown.size() + " shown";
-            }
-            if (layout.shownColumns() < rows.columns().size()) {
-                about += ", " + layout.shownColumns() + " of " + rows.columns().size()
-                        + " columns";
-            }
-        }
-        lines.add(TerminalText.cut(TerminalText.visible(about), size.columns()));
-        return lines;
-    }
-
-    private static List<String> cells(List<@Nullable Object> row) {
-        var cells = new ArrayList<String>();
-        for (Object value : row) {
-            var text = new StringBuilder();
-            CellText.append(text, value);
-            cells.add(TerminalText.visible(text));
-        }
-        return cells;
-    }
+    return cells;
+  }
 }

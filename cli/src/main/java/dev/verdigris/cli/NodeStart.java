@@ -22,157 +22,186 @@ import org.jspecify.annotations.Nullable;
 /// @param target with the options that stand before or after every command
 /// @param logLevel null if the configuration says it
 record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String logLevel) {
-    private static final String COMMAND = "agent";
+  private static final String COMMAND = "agent";
 
-    /// What stands alone. A node says nothing in the name of either program.
-    private static final Set<String> WORDS =
-            Set.of(COMMAND, "--corrosion-compat", "--dev", "--until-eof");
-    private static final Map<String, String> WITH_VALUE = Map.of(
-            "-c", "--config", "--config", "--config", "--api-addr", "--api-addr",
-            "--db-path", "--db-path", "--admin-path", "--admin-path", "--log-level", "--log-level");
+  /// What stands alone. A node says nothing in the name of either program.
+  private static final Set<String> WORDS =
+      Set.of(COMMAND, "--corrosion-compat", "--dev", "--until-eof");
 
-    /// Those that only `agent` has, and that follow it.
-    private static final Set<String> OWN = Set.of("--dev", "--until-eof", "--log-level");
+  private static final Map<String, String> WITH_VALUE =
+      Map.of(
+          "-c",
+          "--config",
+          "--config",
+          "--config",
+          "--api-addr",
+          "--api-addr",
+          "--db-path",
+          "--db-path",
+          "--admin-path",
+          "--admin-path",
+          "--log-level",
+          "--log-level");
 
-    /// Reads a command line that plainly means a node. For picocli a node that starts would wait a
-    /// fifth of a second, so it gets the others only, with their mistakes and wishes for help.
-    ///
-    /// @return null if picocli has to look at it
-    static @Nullable NodeStart read(String... arguments) {
-        Map<String, String> given = words(arguments);
-        boolean dev = given.containsKey("--dev");
-        if (!given.containsKey(COMMAND) || dev && given.containsKey("--config")) {
-            return null;
-        }
-        try {
-            String api = given.get("--api-addr");
-            var target = new Target(CliEnvironment.current(), path(given.get("--config")),
-                    api == null ? null : ApiAddress.parse(api), path(given.get("--db-path")),
-                    path(given.get("--admin-path")));
-            return new NodeStart(
-                    target, dev, given.containsKey("--until-eof"), given.get("--log-level"));
-        } catch (IllegalArgumentException _) {
-            return null;
-        }
+  /// Those that only `agent` has, and that follow it.
+  private static final Set<String> OWN = Set.of("--dev", "--until-eof", "--log-level");
+
+  /// Reads a command line that plainly means a node. For picocli a node that starts would wait a
+  /// fifth of a second, so it gets the others only, with their mistakes and wishes for help.
+  ///
+  /// @return null if picocli has to look at it
+  static @Nullable NodeStart read(String... arguments) {
+    Map<String, String> given = words(arguments);
+    boolean dev = given.containsKey("--dev");
+    if (!given.containsKey(COMMAND) || dev && given.containsKey("--config")) {
+      return null;
     }
-
-    /// @return options by their long names, with their values; empty if one is not plain
-    private static Map<String, String> words(String... arguments) {
-        var given = new HashMap<String, String>();
-        for (int i = 0; i < arguments.length; i++) {
-            String word = arguments[i];
-            int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-            String option = WITH_VALUE.get(equals < 0 ? word : word.substring(0, equals));
-            String value = "";
-            if (option != null) {
-                value = equals >= 0 ? word.substring(equals + 1)
-                        : ++i < arguments.length ? arguments[i] : "";
-            }
-            String name = option == null ? word : option;
-            boolean isPlain = (option == null ? WORDS.contains(word) : isPlain(value))
-                    && (given.containsKey(COMMAND) || !OWN.contains(name));
-            if (!isPlain || given.put(name, value) != null) {
-                return Map.of();
-            }
-        }
-        return given;
+    try {
+      String api = given.get("--api-addr");
+      var target =
+          new Target(
+              CliEnvironment.current(),
+              path(given.get("--config")),
+              api == null ? null : ApiAddress.parse(api),
+              path(given.get("--db-path")),
+              path(given.get("--admin-path")));
+      return new NodeStart(target, dev, given.containsKey("--until-eof"), given.get("--log-level"));
+    } catch (IllegalArgumentException _) {
+      return null;
     }
+  }
 
-    /// Whether picocli, too, would take it for a value, and as it stands there.
-    private static boolean isPlain(String value) {
-        return !value.isEmpty() && !value.startsWith("-") && !value.startsWith("\"")
-                && !Commands.ALL.containsKey(value);
+  /// @return options by their long names, with their values; empty if one is not plain
+  private static Map<String, String> words(String... arguments) {
+    var given = new HashMap<String, String>();
+    for (int i = 0; i < arguments.length; i++) {
+      String word = arguments[i];
+      int equals = word.startsWith("--") ? word.indexOf('=') : -1;
+      String option = WITH_VALUE.get(equals < 0 ? word : word.substring(0, equals));
+      String value = "";
+      if (option != null) {
+        value =
+            equals >= 0 ? word.substring(equals + 1) : ++i < arguments.length ? arguments[i] : "";
+      }
+      String name = option == null ? word : option;
+      boolean isPlain =
+          (option == null ? WORDS.contains(word) : isPlain(value))
+              && (given.containsKey(COMMAND) || !OWN.contains(name));
+      if (!isPlain || given.put(name, value) != null) {
+        return Map.of();
+      }
     }
+    return given;
+  }
 
-    private static @Nullable Path path(@Nullable String text) {
-        return text == null ? null : Path.of(text);
+  /// Whether picocli, too, would take it for a value, and as it stands there.
+  private static boolean isPlain(String value) {
+    return !value.isEmpty()
+        && !value.startsWith("-")
+        && !value.startsWith("\"")
+        && !Commands.ALL.containsKey(value);
+  }
+
+  private static @Nullable Path path(@Nullable String text) {
+    return text == null ? null : Path.of(text);
+  }
+
+  /// What the node is to be.
+  Config config() throws IOException {
+    List<ConfigSource.Option> own =
+        logLevel == null
+            ? List.of()
+            : List.of(new ConfigSource.Option("log.level", logLevel, "--log-level"));
+    if (!dev) {
+      return target.config(own);
     }
+    Config config = target.devConfig(own);
+    config.api().bindAddrs().forEach(DevNode::requireFree);
+    return config;
+  }
 
-    /// What the node is to be.
-    Config config() throws IOException {
-        List<ConfigSource.Option> own = logLevel == null ? List.of()
-                : List.of(new ConfigSource.Option("log.level", logLevel, "--log-level"));
-        if (!dev) {
-            return target.config(own);
-        }
-        Config config = target.devConfig(own);
-        config.api().bindAddrs().forEach(DevNode::requireFree);
-        return config;
+  /// Runs it until it is told to stop, which ends the process.
+  ///
+  /// @throws AgentException if it cannot start, or has failed
+  void run(Config config, PrintWriter out)
+      throws AgentException, IOException, InterruptedException {
+    var manager = ServiceManager.awaits(System.getenv());
+    Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
+    var running = new RunningAgent(agent, manager);
+    if (untilEof) {
+      RunningAgent.stopAtEndOf(System.in);
     }
-
-    /// Runs it until it is told to stop, which ends the process.
-    ///
-    /// @throws AgentException if it cannot start, or has failed
-    void run(Config config, PrintWriter out)
-            throws AgentException, IOException, InterruptedException {
-        var manager = ServiceManager.awaits(System.getenv());
-        Agent agent = dev ? startAtFreePort(config, manager) : start(config, manager);
-        var running = new RunningAgent(agent, manager);
-        if (untilEof) {
-            RunningAgent.stopAtEndOf(System.in);
-        }
-        if (dev) {
-            introduce(agent, config, out);
-        }
-        throw running.awaitFailure();
+    if (dev) {
+      introduce(agent, config, out);
     }
+    throw running.awaitFailure();
+  }
 
-    /// Starts a node for development, which may gossip anywhere: elsewhere than `config` says if
-    /// another that began at the same moment has just taken that port.
-    Agent startAtFreePort(Config config, ServiceManager manager)
-            throws AgentException, IOException, InterruptedException {
-        try {
-            return start(config, manager);
-        } catch (AgentException failure) {
-            if (!isTaken(failure)) {
-                throw failure;
-            }
-            return start(config(), manager);
-        }
+  /// Starts a node for development, which may gossip anywhere: elsewhere than `config` says if
+  /// another that began at the same moment has just taken that port.
+  Agent startAtFreePort(Config config, ServiceManager manager)
+      throws AgentException, IOException, InterruptedException {
+    try {
+      return start(config, manager);
+    } catch (AgentException failure) {
+      if (!isTaken(failure)) {
+        throw failure;
+      }
+      return start(config(), manager);
     }
+  }
 
-    private static boolean isTaken(AgentException failure) {
-        Throwable cause = failure.getCause();
-        while (cause != null && !(cause instanceof BindException)) {
-            cause = cause.getCause();
-        }
-        return cause != null;
+  private static boolean isTaken(AgentException failure) {
+    Throwable cause = failure.getCause();
+    while (cause != null && !(cause instanceof BindException)) {
+      cause = cause.getCause();
     }
+    return cause != null;
+  }
 
-    /// Starts it, and has it read its configuration again by SIGHUP.
-    static Agent start(Config config, ServiceManager manager)
-            throws AgentException, InterruptedException {
-        manager.starting("opening " + config.db().path());
-        var started = new CompletableFuture<Agent>();
-        Thread hangup = Thread.ofVirtual().name("hangup").unstarted(() -> // takes a while
+  /// Starts it, and has it read its configuration again by SIGHUP.
+  static Agent start(Config config, ServiceManager manager)
+      throws AgentException, InterruptedException {
+    manager.starting("opening " + config.db().path());
+    var started = new CompletableFuture<Agent>();
+    Thread hangup =
+        Thread.ofVirtual()
+            .name("hangup")
+            .unstarted(
+                () -> // takes a while
                 Signals.register("HUP", () -> started.join().reload()));
-        if (!Terminal.isStandardInput()) { // the end of a terminal is to be the node's end
-            hangup.start();
-        }
-        Agent agent = Agent.start(config);
-        started.complete(agent);
-        hangup.join(); // who is told that the node is ready may signal at once
-        return agent;
+    if (!Terminal.isStandardInput()) { // the end of a terminal is to be the node's end
+      hangup.start();
     }
+    Agent agent = Agent.start(config);
+    started.complete(agent);
+    hangup.join(); // who is told that the node is ready may signal at once
+    return agent;
+  }
 
-    private static void introduce(Agent agent, Config config, PrintWriter out) {
-        var api = config.api().bindAddrs().getFirst();
-        String flag = api.equals(DevNode.API_ADDRESS) ? "" : " --api-addr " + AddressText.of(api);
-        out.print("""
+  private static void introduce(Agent agent, Config config, PrintWriter out) {
+    var api = config.api().bindAddrs().getFirst();
+    String flag = api.equals(DevNode.API_ADDRESS) ? "" : " --api-addr " + AddressText.of(api);
+    out.print(
+        """
 
-                A node for development runs here; Ctrl-C stops it. From this folder:
-                    verdigris query%1$s "SELECT name FROM sqlite_schema"
-                    verdigris exec%1$s "INSERT INTO ..."
-                    verdigris query --watch%1$s "SELECT ..."
-                    verdigris cluster members
-                Other nodes join it at %2$s. Everything it keeps is in %3$s.
-                """.formatted(flag, AddressText.of(agent.gossipAddress()),
+        A node for development runs here; Ctrl-C stops it. From this folder:
+            verdigris query%1$s "SELECT name FROM sqlite_schema"
+            verdigris exec%1$s "INSERT INTO ..."
+            verdigris query --watch%1$s "SELECT ..."
+            verdigris cluster members
+        Other nodes join it at %2$s. Everything it keeps is in %3$s.
+        """
+            .formatted(
+                flag,
+                AddressText.of(agent.gossipAddress()),
                 DevNode.dataFolder(Path.of("")).toAbsolutePath()));
-        if (!DevNode.hasSchema(Path.of(""))) {
-            out.print("There is no ./schema: only tables created by a file in it, such as"
-                    + " ./schema/tables.sql, are replicated. They are read at the start"
-                    + " and by `verdigris reload`.\n");
-        }
-        out.flush();
+    if (!DevNode.hasSchema(Path.of(""))) {
+      out.print(
+          "There is no ./schema: only tables created by a file in it, such as"
+              + " ./schema/tables.sql, are replicated. They are read at the start"
+              + " and by `verdigris reload`.\n");
     }
+    out.flush();
+  }
 }

@@ -15,64 +15,68 @@ import tools.jackson.core.util.Separators;
 /// JSON for people: two spaces, one value per line, names in the order they came in; and for
 /// programs, on one line.
 final class PrettyJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory FACTORY = new JsonFactory();
 
-    private PrettyJson() {}
+  private PrettyJson() {}
 
-    /// @param value maps, lists, strings, numbers, booleans and null
-    static String of(@Nullable Object value) {
-        return write(new Indented(), value);
+  /// @param value maps, lists, strings, numbers, booleans and null
+  static String of(@Nullable Object value) {
+    return write(new Indented(), value);
+  }
+
+  /// The same without any space.
+  static String line(@Nullable Object value) {
+    return write(ObjectWriteContext.empty(), value);
+  }
+
+  private static String write(ObjectWriteContext context, @Nullable Object value) {
+    var text = new StringWriter();
+    try (JsonGenerator json = FACTORY.createGenerator(context, text)) {
+      write(json, value);
+    }
+    return text.toString();
+  }
+
+  private static void write(JsonGenerator json, @Nullable Object value) {
+    switch (value) {
+      case null -> json.writeNull();
+      case Map<?, ?> map -> {
+        json.writeStartObject();
+        map.forEach(
+            (name, inner) -> {
+              json.writeName(String.valueOf(name));
+              write(json, inner);
+            });
+        json.writeEndObject();
+      }
+      case List<?> list -> {
+        json.writeStartArray();
+        list.forEach(inner -> write(json, inner));
+        json.writeEndArray();
+      }
+      case Boolean flag -> json.writeBoolean(flag);
+      case Double number -> json.writeNumber(number);
+      case Number number -> json.writeNumber(number.longValue());
+      default -> json.writeString(value.toString());
+    }
+  }
+
+  private static final class Indented extends ObjectWriteContext.Base {
+    @Override
+    public boolean hasPrettyPrinter() {
+      return true;
     }
 
-    /// The same without any space.
-    static String line(@Nullable Object value) {
-        return write(ObjectWriteContext.empty(), value);
+    @Override
+    public PrettyPrinter getPrettyPrinter() {
+      var indenter = new DefaultIndenter("  ", "\n");
+      return new DefaultPrettyPrinter(
+              Separators.createDefaultInstance()
+                  .withObjectNameValueSpacing(Separators.Spacing.AFTER)
+                  .withObjectEmptySeparator("")
+                  .withArrayEmptySeparator(""))
+          .withObjectIndenter(indenter)
+          .withArrayIndenter(indenter);
     }
-
-    private static String write(ObjectWriteContext context, @Nullable Object value) {
-        var text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(context, text)) {
-            write(json, value);
-        }
-        return text.toString();
-    }
-
-    private static void write(JsonGenerator json, @Nullable Object value) {
-        switch (value) {
-            case null -> json.writeNull();
-            case Map<?, ?> map -> {
-                json.writeStartObject();
-                map.forEach((name, inner) -> {
-                    json.writeName(String.valueOf(name));
-                    write(json, inner);
-                });
-                json.writeEndObject();
-            }
-            case List<?> list -> {
-                json.writeStartArray();
-                list.forEach(inner -> write(json, inner));
-                json.writeEndArray();
-            }
-            case Boolean flag -> json.writeBoolean(flag);
-            case Double number -> json.writeNumber(number);
-            case Number number -> json.writeNumber(number.longValue());
-            default -> json.writeString(value.toString());
-        }
-    }
-
-    private static final class Indented extends ObjectWriteContext.Base {
-        @Override
-        public boolean hasPrettyPrinter() {
-            return true;
-        }
-
-        @Override
-        public PrettyPrinter getPrettyPrinter() {
-            var indenter = new DefaultIndenter("  ", "\n");
-            return new DefaultPrettyPrinter(Separators.createDefaultInstance()
-                    .withObjectNameValueSpacing(Separators.Spacing.AFTER)
-                    .withObjectEmptySeparator("").withArrayEmptySeparator(""))
-                    .withObjectIndenter(indenter).withArrayIndenter(indenter);
-        }
-    }
+  }
 }

@@ -8,22 +8,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// Has a node read its schema files again.
-@Command(name = "reload", description = "Have a running node read its configuration and its schema"
-        + " files again.")
+@Command(
+    name = "reload",
+    description = "Have a running node read its configuration and its schema" + " files again.")
 final class ReloadCommand implements Callable<Integer> {
-    @Option(names = "--allow-destructive", description = "Also remove and change columns, change"
-            + " keys, and drop every replicated table that no file names. Without it such a schema"
-            + " is refused, and the message says what would be lost.")
-    private boolean allowDestructive;
+  @Option(
+      names = "--allow-destructive",
+      description =
+          "Also remove and change columns, change keys, and drop every replicated table that no"
+              + " file names. Without it such a schema is refused, and the message says what would"
+              + " be lost.")
+  private boolean allowDestructive;
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    ReloadCommand() {}
+  ReloadCommand() {}
 
-    @Override
-    public Integer call() {
-        AdminOutput.ask(spec,
-                allowDestructive ? "{\"Reload\":{\"allow_destructive\":true}}" : "\"Reload\"");
-        return ExitCode.OK;
-    }
+  @Override
+  public Integer call() {
+    AdminOutput.ask(
+        spec, allowDestructive ? "{\"Reload\":{\"allow_destructive\":true}}" : "\"Reload\"");
+    return ExitCode.OK;
+  }
 }

@@ -19,63 +19,67 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// Puts a backup in the place of a stopped node's database.
-@Command(name = "restore",
-        description = "Put a backup in the place of a stopped node's database.")
+@Command(name = "restore", description = "Put a backup in the place of a stopped node's database.")
 final class RestoreCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "PATH", description = "The backup; it is only read.")
-    private Path backup = Path.of("");
+  @Parameters(paramLabel = "PATH", description = "The backup; it is only read.")
+  private Path backup = Path.of("");
 
-    @Option(names = "--self-actor-id", description = "Go on as the actor that the node is, with all"
-            + " that it has written, instead of as a new one.")
-    private boolean asItself;
+  @Option(
+      names = "--self-actor-id",
+      description =
+          "Go on as the actor that the node is, with all"
+              + " that it has written, instead of as a new one.")
+  private boolean asItself;
 
-    @Option(names = "--actor-id", paramLabel = "UUID",
-            description = "Go on as this actor. Wins over --self-actor-id.")
-    private @Nullable UUID actor;
+  @Option(
+      names = "--actor-id",
+      paramLabel = "UUID",
+      description = "Go on as this actor. Wins over --self-actor-id.")
+  private @Nullable UUID actor;
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    RestoreCommand() {}
+  RestoreCommand() {}
 
-    @Override
-    public Integer call() throws IOException {
-        restore(spec, backup, identity());
-        return ExitCode.OK;
+  @Override
+  public Integer call() throws IOException {
+    restore(spec, backup, identity());
+    return ExitCode.OK;
+  }
+
+  static void restore(CommandSpec spec, Path backup, Identity identity) throws IOException {
+    DatabaseFile.requireReadableBackup(backup);
+    Target target = Main.target(spec);
+    Path database = target.database();
+    Path subscriptions = target.subscriptions();
+    Restore.Report report;
+    var progress = new StageProgress(spec.commandLine().getErr());
+    try (DatabaseLock lock = DatabaseLock.takeToReplace(database);
+        Interruption interruption = Interruption.heeded()) {
+      report = Restore.run(backup, database, identity, heeding(interruption, progress));
+      lock.databaseReplaced(subscriptions);
+    } finally {
+      progress.end();
     }
+    PrintWriter out = spec.commandLine().getOut();
+    report.notes().forEach(note -> out.print("Note: " + note + "\n"));
+    InfoLine.print(out, Main.program(spec), "restored " + backup + " to " + database);
+    out.flush();
+  }
 
-    static void restore(CommandSpec spec, Path backup, Identity identity) throws IOException {
-        DatabaseFile.requireReadableBackup(backup);
-        Target target = Main.target(spec);
-        Path database = target.database();
-        Path subscriptions = target.subscriptions();
-        Restore.Report report;
-        var progress = new StageProgress(spec.commandLine().getErr());
-        try (DatabaseLock lock = DatabaseLock.takeToReplace(database);
-                Interruption interruption = Interruption.heeded()) {
-            report = Restore.run(backup, database, identity, heeding(interruption, progress));
-            lock.databaseReplaced(subscriptions);
-        } finally {
-            progress.end();
-        }
-        PrintWriter out = spec.commandLine().getOut();
-        report.notes().forEach(note -> out.print("Note: " + note + "\n"));
-        InfoLine.print(out, Main.program(spec), "restored " + backup + " to " + database);
-        out.flush();
+  private Identity identity() {
+    if (actor != null) {
+      return new Identity.Of(ImportCommand.actorId(actor));
     }
+    return asItself ? new Identity.Own() : new Identity.Fresh();
+  }
 
-    private Identity identity() {
-        if (actor != null) {
-            return new Identity.Of(ImportCommand.actorId(actor));
-        }
-        return asItself ? new Identity.Own() : new Identity.Fresh();
-    }
-
-    private static BackupProgress heeding(Interruption interruption, StageProgress progress) {
-        return (stage, done) -> {
-            if (interruption.isAsked()) {
-                throw new BackupRefused("interrupted; the database is what it was");
-            }
-            progress.at(stage, done);
-        };
-    }
+  private static BackupProgress heeding(Interruption interruption, StageProgress progress) {
+    return (stage, done) -> {
+      if (interruption.isAsked()) {
+        throw new BackupRefused("interrupted; the database is what it was");
+      }
+      progress.at(stage, done);
+    };
+  }
 }

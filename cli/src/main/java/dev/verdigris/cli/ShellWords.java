@@ -7,51 +7,54 @@ import java.util.List;
 ///
 /// Sources: POSIX.1-2017, Shell Command Language, 2.2 Quoting.
 final class ShellWords {
-    private static final String ESCAPED_IN_QUOTES = "\"\\$`\n";
-    private static final char NONE = 0;
+  private static final String ESCAPED_IN_QUOTES = "\"\\$`\n";
+  private static final char NONE = 0;
 
-    private ShellWords() {}
+  private ShellWords() {}
 
-    /// @throws IllegalArgumentException if a quote is not closed
-    static List<String> split(String line) {
-        var words = new ArrayList<String>();
-        var word = new StringBuilder();
-        boolean inWord = false;
-        char quote = NONE;
-        for (int i = 0; i < line.length(); i++) {
-            char c = line.charAt(i);
-            boolean escapes = c == '\\' && quote != '\'' && i + 1 < line.length()
-                    && (quote == NONE || ESCAPED_IN_QUOTES.indexOf(line.charAt(i + 1)) >= 0);
-            if (escapes) {
-                i++;
-                word.append(line.charAt(i));
-                inWord = true;
-            } else if (quote != NONE) {
-                if (c == quote) {
-                    quote = NONE;
-                } else {
-                    word.append(c);
-                }
-            } else if (c == '\'' || c == '"') {
-                quote = c;
-                inWord = true;
-            } else if (Character.isWhitespace(c)) {
-                if (inWord) {
-                    words.add(word.toString());
-                }
-                word.setLength(0);
-                inWord = false;
-            } else {
-                word.append(c);
-                inWord = true;
-            }
+  /// @throws IllegalArgumentException if a quote is not closed
+  static List<String> split(String line) {
+    var words = new ArrayList<String>();
+    var word = new StringBuilder();
+    boolean inWord = false;
+    char quote = NONE;
+    for (int i = 0; i < line.length(); i++) {
+      char c = line.charAt(i);
+      boolean escapes =
+          c == '\\'
+              && quote != '\''
+              && i + 1 < line.length()
+              && (quote == NONE || ESCAPED_IN_QUOTES.indexOf(line.charAt(i + 1)) >= 0);
+      if (escapes) {
+        i++;
+        word.append(line.charAt(i));
+        inWord = true;
+      } else if (quote != NONE) {
+        if (c == quote) {
+          quote = NONE;
+        } else {
+          word.append(c);
         }
-        if (quote != NONE) {
-            throw new IllegalArgumentException("The quote " + quote + " is not closed in: " + line);
-        }
+      } else if (c == '\'' || c == '"') {
+        quote = c;
+        inWord = true;
+      } else if (Character.isWhitespace(c)) {
         if (inWord) {
-            words.add(word.toString());
+          words.add(word.toString());
         }
-        return words;
+        word.setLength(0);
+        inWord = false;
+      } else {
+        word.append(c);
+        inWord = true;
+      }
     }
+    if (quote != NONE) {
+      throw new IllegalArgumentException("The quote " + quote + " is not closed in: " + line);
+    }
+    if (inWord) {
+      words.add(word.toString());
+    }
+    return words;
+  }
 }

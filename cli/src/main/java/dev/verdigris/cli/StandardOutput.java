@@ -8,32 +8,32 @@ import org.jspecify.annotations.Nullable;
 
 /// The standard output, which remembers why it failed: a [java.io.PrintWriter] does not tell.
 final class StandardOutput extends OutputStream {
-    private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
-    private volatile @Nullable String problem;
+  private final FileOutputStream out = new FileOutputStream(FileDescriptor.out);
+  private volatile @Nullable String problem;
 
-    StandardOutput() {}
+  StandardOutput() {}
 
-    /// Why something was not written, such as a full disk; null if all was, or if the reader has
-    /// gone, who then knows.
-    @Nullable String problem() {
-        return problem;
+  /// Why something was not written, such as a full disk; null if all was, or if the reader has
+  /// gone, who then knows.
+  @Nullable String problem() {
+    return problem;
+  }
+
+  @Override
+  public void write(int one) throws IOException {
+    write(new byte[] {(byte) one}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    try {
+      out.write(bytes, offset, length);
+    } catch (IOException failure) {
+      String message = String.valueOf(failure.getMessage());
+      if (!message.equals("Broken pipe")) {
+        problem = message;
+      }
+      throw failure;
     }
-
-    @Override
-    public void write(int one) throws IOException {
-        write(new byte[] {(byte) one}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-        try {
-            out.write(bytes, offset, length);
-        } catch (IOException failure) {
-            String message = String.valueOf(failure.getMessage());
-            if (!message.equals("Broken pipe")) {
-                problem = message;
-            }
-            throw failure;
-        }
-    }
+  }
 }

@@ -9,40 +9,45 @@ import java.time.Duration;
 
 /// Says in a line each what becomes of templates. For several threads.
 final class TemplateLines implements TemplateListener {
-    private final PrintWriter out;
-    private final PrintWriter err;
-    private final String program;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private final String program;
 
-    TemplateLines(PrintWriter out, PrintWriter err, String program) {
-        this.out = out;
-        this.err = err;
-        this.program = program;
-    }
+  TemplateLines(PrintWriter out, PrintWriter err, String program) {
+    this.out = out;
+    this.err = err;
+    this.program = program;
+  }
 
-    @Override
-    public synchronized void rendered(Template template, Rendering rendering) {
-        InfoLine.print(out, program, template.target() + (rendering.isWritten()
-                ? " written, " + rendering.bytes() + " bytes" : " is as it was"));
-        out.flush();
-        CommandEnd command = rendering.command();
-        if (!command.isWell()) {
-            complain("the command for " + template.target() + " " + command.described());
-        }
+  @Override
+  public synchronized void rendered(Template template, Rendering rendering) {
+    InfoLine.print(
+        out,
+        program,
+        template.target()
+            + (rendering.isWritten()
+                ? " written, " + rendering.bytes() + " bytes"
+                : " is as it was"));
+    out.flush();
+    CommandEnd command = rendering.command();
+    if (!command.isWell()) {
+      complain("the command for " + template.target() + " " + command.described());
     }
+  }
 
-    @Override
-    public void failed(Template template, String reason, Duration retryIn) {
-        complain(reason + "; next try in " + Math.max(1, retryIn.toSeconds()) + " s");
-    }
+  @Override
+  public void failed(Template template, String reason, Duration retryIn) {
+    complain(reason + "; next try in " + Math.max(1, retryIn.toSeconds()) + " s");
+  }
 
-    @Override
-    public synchronized void printed(Template template, String line) {
-        err.println(template.source() + ": " + line);
-        err.flush();
-    }
+  @Override
+  public synchronized void printed(Template template, String line) {
+    err.println(template.source() + ": " + line);
+    err.flush();
+  }
 
-    synchronized void complain(String message) {
-        err.println("verdigris: " + message);
-        err.flush();
-    }
+  synchronized void complain(String message) {
+    err.println("verdigris: " + message);
+    err.flush();
+  }
 }

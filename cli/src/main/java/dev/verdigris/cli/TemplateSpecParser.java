@@ -6,21 +6,21 @@ import java.util.List;
 
 /// Reads `SRC:DST` and `SRC:DST:CMD`. All behind the second colon is the command, with its colons.
 final class TemplateSpecParser {
-    private static final String COLON = "(?<!\\\\):";
+  private static final String COLON = "(?<!\\\\):";
 
-    private TemplateSpecParser() {}
+  private TemplateSpecParser() {}
 
-    /// @throws IllegalArgumentException if a file is missing, or a quote of the command not closed
-    static Template parse(String word) {
-        String[] parts = word.split(COLON, 3);
-        if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
-            throw new IllegalArgumentException("'" + word + "' is not SRC:DST or SRC:DST:CMD");
-        }
-        return new Template(path(parts[0]), path(parts[1]),
-                parts.length < 3 ? List.of() : ShellWords.split(parts[2]));
+  /// @throws IllegalArgumentException if a file is missing, or a quote of the command not closed
+  static Template parse(String word) {
+    String[] parts = word.split(COLON, 3);
+    if (parts.length < 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
+      throw new IllegalArgumentException("'" + word + "' is not SRC:DST or SRC:DST:CMD");
     }
+    return new Template(
+        path(parts[0]), path(parts[1]), parts.length < 3 ? List.of() : ShellWords.split(parts[2]));
+  }
 
-    private static Path path(String part) {
-        return Path.of(part.replace("\\:", ":"));
-    }
+  private static Path path(String part) {
+    return Path.of(part.replace("\\:", ":"));
+  }
 }

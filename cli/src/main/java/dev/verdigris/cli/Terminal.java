@@ -7,37 +7,39 @@ import java.nio.file.Path;
 
 /// Whether somebody watches, and how much they see.
 final class Terminal {
-    private Terminal() {}
+  private Terminal() {}
 
-    /// What a terminal shows at once.
-    record Size(int lines, int columns) {
-        static final Size DEFAULT = new Size(24, 80);
-    }
+  /// What a terminal shows at once.
+  record Size(int lines, int columns) {
+    static final Size DEFAULT = new Size(24, 80);
+  }
 
-    static boolean isStandardInput() {
-        return Descriptor.INPUT.isTerminal();
-    }
+  static boolean isStandardInput() {
+    return Descriptor.INPUT.isTerminal();
+  }
 
-    static boolean isStandardOutput() {
-        return Descriptor.OUTPUT.isTerminal();
-    }
+  static boolean isStandardOutput() {
+    return Descriptor.OUTPUT.isTerminal();
+  }
 
-    static boolean isStandardError() {
-        return Descriptor.ERROR.isTerminal();
-    }
+  static boolean isStandardError() {
+    return Descriptor.ERROR.isTerminal();
+  }
 
-    /// How much fits on it.
-    static Size size() {
-        try {
-            Process stty = new ProcessBuilder("stty", "size")
-                    .redirectInput(Path.of("/dev/tty").toFile()).start();
-            String[] answer = new String(stty.getInputStream().readAllBytes(),
-                    StandardCharsets.US_ASCII).strip().split(" ", 2);
-            int lines = Integer.parseInt(answer[0]);
-            int columns = Integer.parseInt(answer[answer.length - 1]);
-            return lines > 0 && columns > 0 ? new Size(lines, columns) : Size.DEFAULT;
-        } catch (IOException | NumberFormatException _) {
-            return Size.DEFAULT;
-        }
+  /// How much fits on it.
+  static Size size() {
+    try {
+      Process stty =
+          new ProcessBuilder("stty", "size").redirectInput(Path.of("/dev/tty").toFile()).start();
+      String[] answer =
+          new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+              .strip()
+              .split(" ", 2);
+      int lines = Integer.parseInt(answer[0]);
+      int columns = Integer.parseInt(answer[answer.length - 1]);
+      return lines > 0 && columns > 0 ? new Size(lines, columns) : Size.DEFAULT;
+    } catch (IOException | NumberFormatException _) {
+      return Size.DEFAULT;
     }
+  }
 }

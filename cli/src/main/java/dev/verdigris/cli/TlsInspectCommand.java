@@ -2,8 +2,8 @@ package dev.verdigris.cli;
 
 import dev.verdigris.net.tls.CertificateFiles;
 import dev.verdigris.net.tls.CertificateNames;
-import dev.verdigris.net.tls.Revocations.RevocationList;
 import dev.verdigris.net.tls.Revocations;
+import dev.verdigris.net.tls.Revocations.RevocationList;
 import dev.verdigris.net.tls.TlsException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -24,71 +24,105 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /// What certificates, revocation lists and keys say.
-@Command(name = "inspect", description = "Print whom certificates are for, who signed them, and"
-        + " until when they hold; what revocation lists say; and whether keys need a password.")
+@Command(
+    name = "inspect",
+    description =
+        "Print whom certificates are for, who signed them, and"
+            + " until when they hold; what revocation lists say; and whether keys need a password.")
 final class TlsInspectCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", arity = "1..*", description = "Certificates,"
-            + " revocation lists or keys, PEM or DER.")
-    private List<Path> files = List.of();
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "1..*",
+      description = "Certificates," + " revocation lists or keys, PEM or DER.")
+  private List<Path> files = List.of();
 
-    @Spec private CommandSpec spec;
+  @Spec private CommandSpec spec;
 
-    TlsInspectCommand() {}
+  TlsInspectCommand() {}
 
-    @Override
-    public Integer call() throws TlsException {
-        PrintWriter out = spec.commandLine().getOut();
-        for (Path file : files) {
-            print(file, out);
+  @Override
+  public Integer call() throws TlsException {
+    PrintWriter out = spec.commandLine().getOut();
+    for (Path file : files) {
+      print(file, out);
+    }
+    out.flush();
+    return ExitCode.OK;
+  }
+
+  private static void print(Path file, PrintWriter out) throws TlsException {
+    switch (CertificateFiles.contentOf(file)) {
+      case CERTIFICATES -> {
+        for (X509Certificate certificate : CertificateFiles.readCertificates(file)) {
+          print(file, certificate, out);
         }
-        out.flush();
-        return ExitCode.OK;
+      }
+      case REVOCATIONS -> Revocations.load(List.of(file)).lists().forEach(list -> print(list, out));
+      case KEY ->
+          out.print(
+              file
+                  + "\n  private key: "
+                  + (CertificateFiles.isKeyEncrypted(file)
+                      ? "encrypted; key_password-file names the file with its password"
+                      : "not encrypted")
+                  + "\n");
     }
+  }
 
-    private static void print(Path file, PrintWriter out) throws TlsException {
-        switch (CertificateFiles.contentOf(file)) {
-            case CERTIFICATES -> {
-                for (X509Certificate certificate : CertificateFiles.readCertificates(file)) {
-                    print(file, certificate, out);
-                }
-            }
-            case REVOCATIONS -> Revocations.load(List.of(file)).lists()
-                    .forEach(list -> print(list, out));
-            case KEY -> out.print(file + "\n  private key: "
-                    + (CertificateFiles.isKeyEncrypted(file)
-                            ? "encrypted; key_password-file names the file with its password"
-                            : "not encrypted") + "\n");
-        }
-    }
+  private static void print(RevocationList list, PrintWriter out) {
+    Set<? extends X509CRLEntry> revoked = list.content().getRevokedCertificates();
+    Instant renewal = list.renewal();
+    out.print(
+        list.file()
+            + "\n"
+            + "  revoked by:  "
+            + list.content().getIssuerX500Principal()
+            + "\n"
+            + "  revoked:     "
+            + (revoked == null ? 0 : revoked.size())
+            + "\n"
+            + "  made at:     "
+            + list.content().getThisUpdate().toInstant()
+            + "\n"
+            + "  next until:  "
+            + (renewal == null ? "not said" : renewal + left(renewal))
+            + "\n");
+  }
 
-    private static void print(RevocationList list, PrintWriter out) {
-        Set<? extends X509CRLEntry> revoked = list.content().getRevokedCertificates();
-        Instant renewal = list.renewal();
-        out.print(list.file() + "\n"
-                + "  revoked by:  " + list.content().getIssuerX500Principal() + "\n"
-                + "  revoked:     " + (revoked == null ? 0 : revoked.size()) + "\n"
-                + "  made at:     " + list.content().getThisUpdate().toInstant() + "\n"
-                + "  next until:  " + (renewal == null ? "not said" : renewal + left(renewal))
-                + "\n");
-    }
+  private static void print(Path file, X509Certificate certificate, PrintWriter out) {
+    CertificateNames names = CertificateNames.of(certificate);
+    String all =
+        Stream.concat(
+                names.addresses().stream().map(InetAddress::getHostAddress),
+                names.dnsNames().stream())
+            .collect(Collectors.joining(", "));
+    boolean isAuthority = certificate.getBasicConstraints() >= 0;
+    out.print(
+        file
+            + "\n"
+            + "  subject:     "
+            + certificate.getSubjectX500Principal()
+            + "\n"
+            + "  names:       "
+            + (all.isEmpty() ? "none" : all)
+            + "\n"
+            + "  signed by:   "
+            + certificate.getIssuerX500Principal()
+            + "\n"
+            + "  authority:   "
+            + (isAuthority ? "yes" : "no")
+            + "\n"
+            + "  valid from:  "
+            + certificate.getNotBefore().toInstant()
+            + "\n"
+            + "  valid until: "
+            + certificate.getNotAfter().toInstant()
+            + left(certificate.getNotAfter().toInstant())
+            + "\n");
+  }
 
-    private static void print(Path file, X509Certificate certificate, PrintWriter out) {
-        CertificateNames names = CertificateNames.of(certificate);
-        String all = Stream.concat(names.addresses().stream().map(InetAddress::getHostAddress),
-                names.dnsNames().stream()).collect(Collectors.joining(", "));
-        boolean isAuthority = certificate.getBasicConstraints() >= 0;
-        out.print(file + "\n"
-                + "  subject:     " + certificate.getSubjectX500Principal() + "\n"
-                + "  names:       " + (all.isEmpty() ? "none" : all) + "\n"
-                + "  signed by:   " + certificate.getIssuerX500Principal() + "\n"
-                + "  authority:   " + (isAuthority ? "yes" : "no") + "\n"
-                + "  valid from:  " + certificate.getNotBefore().toInstant() + "\n"
-                + "  valid until: " + certificate.getNotAfter().toInstant()
-                + left(certificate.getNotAfter().toInstant()) + "\n");
-    }
-
-    private static String left(Instant end) {
-        Duration left = Duration.between(Instant.now(), end);
-        return left.isNegative() ? " (expired)" : " (" + left.toDays() + " days left)";
-    }
+  private static String left(Instant end) {
+    Duration left = Duration.between(Instant.now(), end);
+    return left.isNegative() ? " (expired)" : " (" + left.toDays() + " days left)";
+  }
 }

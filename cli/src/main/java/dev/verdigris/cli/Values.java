@@ -9,37 +9,37 @@ import picocli.CommandLine.TypeConversionException;
 
 /// Reads the values of options, and says what is wrong with one without the words of Java.
 final class Values {
-    private static final String WHOLE = "a whole number, or is too large";
+  private static final String WHOLE = "a whole number, or is too large";
 
-    private Values() {}
+  private Values() {}
 
-    static CommandLine readBy(CommandLine command) {
-        return command
-                .registerConverter(long.class, converter(Long::valueOf, WHOLE))
-                .registerConverter(Long.class, converter(Long::valueOf, WHOLE))
-                .registerConverter(int.class, converter(Integer::valueOf, WHOLE))
-                .registerConverter(Integer.class, converter(Integer::valueOf, WHOLE))
-                .registerConverter(Double.class, converter(Double::valueOf, "a number"))
-                .registerConverter(UUID.class, converter(UUID::fromString, "a UUID"))
-                .registerConverter(ActorId.class, converter(ActorId::parse, "the id of an actor"))
-                .registerConverter(ApiAddress.class, Values::address);
+  static CommandLine readBy(CommandLine command) {
+    return command
+        .registerConverter(long.class, converter(Long::valueOf, WHOLE))
+        .registerConverter(Long.class, converter(Long::valueOf, WHOLE))
+        .registerConverter(int.class, converter(Integer::valueOf, WHOLE))
+        .registerConverter(Integer.class, converter(Integer::valueOf, WHOLE))
+        .registerConverter(Double.class, converter(Double::valueOf, "a number"))
+        .registerConverter(UUID.class, converter(UUID::fromString, "a UUID"))
+        .registerConverter(ActorId.class, converter(ActorId::parse, "the id of an actor"))
+        .registerConverter(ApiAddress.class, Values::address);
+  }
+
+  private static ApiAddress address(String text) {
+    try {
+      return ApiAddress.parse(text);
+    } catch (IllegalArgumentException wrong) {
+      throw new TypeConversionException(wrong.getMessage());
     }
+  }
 
-    private static ApiAddress address(String text) {
-        try {
-            return ApiAddress.parse(text);
-        } catch (IllegalArgumentException wrong) {
-            throw new TypeConversionException(wrong.getMessage());
-        }
-    }
-
-    private static <T> ITypeConverter<T> converter(Function<String, T> reading, String expected) {
-        return text -> {
-            try {
-                return reading.apply(text);
-            } catch (IllegalArgumentException _) {
-                throw new TypeConversionException("'" + text + "' is not " + expected);
-            }
-        };
-    }
+  private static <T> ITypeConverter<T> converter(Function<String, T> reading, String expected) {
+    return text -> {
+      try {
+        return reading.apply(text);
+      } catch (IllegalArgumentException _) {
+        throw new TypeConversionException("'" + text + "' is not " + expected);
+      }
+    };
+  }
 }

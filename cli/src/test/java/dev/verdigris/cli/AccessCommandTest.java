@@ -14,77 +14,83 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AccessCommandTest {
-    private final Cli cli = new Cli();
+  private final Cli cli = new Cli();
 
-    private int make(String password, String... options) {
-        var arguments = new String[options.length + 2];
-        arguments[0] = "access";
-        arguments[1] = "password";
-        System.arraycopy(options, 0, arguments, 2, options.length);
-        return cli.executeWith(password.getBytes(StandardCharsets.UTF_8), arguments);
-    }
+  private int make(String password, String... options) {
+    var arguments = new String[options.length + 2];
+    arguments[0] = "access";
+    arguments[1] = "password";
+    System.arraycopy(options, 0, arguments, 2, options.length);
+    return cli.executeWith(password.getBytes(StandardCharsets.UTF_8), arguments);
+  }
 
-    @Test
-    void aPasswordFromAPipeBecomesItsHash() {
-        assertThat(make("hunter2\n")).isZero();
+  @Test
+  void aPasswordFromAPipeBecomesItsHash() {
+    assertThat(make("hunter2\n")).isZero();
 
-        PasswordHash hash = PasswordHash.parse(cli.out().strip());
-        assertThat(hash).isEqualTo(PasswordHash.of("hunter2",
-                Base64.getDecoder().decode(hash.salt()), hash.iterations()));
-        assertThat(cli.out() + cli.err()).doesNotContain("hunter2");
-    }
+    PasswordHash hash = PasswordHash.parse(cli.out().strip());
+    assertThat(hash)
+        .isEqualTo(
+            PasswordHash.of("hunter2", Base64.getDecoder().decode(hash.salt()), hash.iterations()));
+    assertThat(cli.out() + cli.err()).doesNotContain("hunter2");
+  }
 
-    @Test
-    void anotherPasswordOfAUserIsGoodBesideTheFirst(@TempDir Path folder) throws IOException {
-        make("old");
-        String config = """
-                db.path = 'db'
-                api.addr = '127.0.0.1:1'
-                gossip = { addr = '127.0.0.1:2', plaintext = true }
-                [[access.users]]
-                name = 'app'
-                role = 'write'
-                passwords = [%s]
-                """;
-        Path file = Files.writeString(folder.resolve("c.toml"),
-                config.formatted("'" + cli.out().strip() + "'"));
+  @Test
+  void anotherPasswordOfAUserIsGoodBesideTheFirst(@TempDir Path folder) throws IOException {
+    make("old");
+    String config =
+        """
+        db.path = 'db'
+        api.addr = '127.0.0.1:1'
+        gossip = { addr = '127.0.0.1:2', plaintext = true }
+        [[access.users]]
+        name = 'app'
+        role = 'write'
+        passwords = [%s]
+        """;
+    Path file =
+        Files.writeString(
+            folder.resolve("c.toml"), config.formatted("'" + cli.out().strip() + "'"));
 
-        assertThat(make("new", "--user", "app", "--config", file.toString())).isZero();
-        List<String> both = cli.out().lines().map(hash -> "'" + hash + "'").toList();
-        Files.writeString(file, config.formatted(String.join(", ", both)));
+    assertThat(make("new", "--user", "app", "--config", file.toString())).isZero();
+    List<String> both = cli.out().lines().map(hash -> "'" + hash + "'").toList();
+    Files.writeString(file, config.formatted(String.join(", ", both)));
 
-        assertThat(both).hasSize(2);
-        assertThat(cli.execute("config", "check", "--show", "-c", file.toString())).isZero();
-        assertThat(cli.out()).contains("access.users.0.passwords is set and not shown");
-    }
+    assertThat(both).hasSize(2);
+    assertThat(cli.execute("config", "check", "--show", "-c", file.toString())).isZero();
+    assertThat(cli.out()).contains("access.users.0.passwords is set and not shown");
+  }
 
-    @Test
-    void aUserThatDoesNotExistHasNoOtherPassword(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("c.toml"), """
-                db.path = 'db'
-                api.addr = '127.0.0.1:1'
-                gossip = { addr = '127.0.0.1:2', plaintext = true }
-                """);
-        assertThat(make("new", "--user", "app", "--config", file.toString())).isEqualTo(1);
-        assertThat(cli.err()).contains("has no user app");
-    }
+  @Test
+  void aUserThatDoesNotExistHasNoOtherPassword(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("c.toml"),
+            """
+            db.path = 'db'
+            api.addr = '127.0.0.1:1'
+            gossip = { addr = '127.0.0.1:2', plaintext = true }
+            """);
+    assertThat(make("new", "--user", "app", "--config", file.toString())).isEqualTo(1);
+    assertThat(cli.err()).contains("has no user app");
+  }
 
-    @Test
-    void whatClientsWriteInSeveralWaysIsNoPassword() {
-        assertThat(make("Käse-9")).isEqualTo(1);
-        assertThat(make("")).isEqualTo(1);
-        assertThat(cli.err()).contains("ASCII").doesNotContain("se-9");
-        assertThat(cli.out()).isEmpty();
-    }
+  @Test
+  void whatClientsWriteInSeveralWaysIsNoPassword() {
+    assertThat(make("Käse-9")).isEqualTo(1);
+    assertThat(make("")).isEqualTo(1);
+    assertThat(cli.err()).contains("ASCII").doesNotContain("se-9");
+    assertThat(cli.out()).isEmpty();
+  }
 
-    @Test
-    void aTokenIsPrintedWithItsHashAndIsAnotherEachTime() {
-        assertThat(cli.execute("access", "token")).isZero();
-        assertThat(cli.execute("access", "token")).isZero();
+  @Test
+  void aTokenIsPrintedWithItsHashAndIsAnotherEachTime() {
+    assertThat(cli.execute("access", "token")).isZero();
+    assertThat(cli.execute("access", "token")).isZero();
 
-        List<String> lines = cli.out().lines().toList();
-        assertThat(lines).hasSize(4).doesNotHaveDuplicates();
-        assertThat(lines.get(1)).isEqualTo(TokenHash.of(lines.get(0)).text());
-        assertThat(lines.get(0)).startsWith("verdigris_").hasSizeGreaterThan(50);
-    }
+    List<String> lines = cli.out().lines().toList();
+    assertThat(lines).hasSize(4).doesNotHaveDuplicates();
+    assertThat(lines.get(1)).isEqualTo(TokenHash.of(lines.get(0)).text());
+    assertThat(lines.get(0)).startsWith("verdigris_").hasSizeGreaterThan(50);
+  }
 }

@@ -7,34 +7,34 @@ import java.io.StringWriter;
 
 /// Runs commands in this process and keeps what they print.
 final class Cli {
-    private final StringWriter out = new StringWriter();
-    private final StringWriter err = new StringWriter();
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
 
-    int execute(String... arguments) {
-        return Main.commandLine(arguments)
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(arguments);
-    }
+  int execute(String... arguments) {
+    return Main.commandLine(arguments)
+        .setOut(new PrintWriter(out, true))
+        .setErr(new PrintWriter(err, true))
+        .execute(arguments);
+  }
 
-    /// With `input` as the standard input, of which the process has one.
-    int executeWith(byte[] input, String... arguments) {
-        synchronized (Cli.class) {
-            InputStream before = System.in;
-            System.setIn(new ByteArrayInputStream(input));
-            try {
-                return execute(arguments);
-            } finally {
-                System.setIn(before);
-            }
-        }
+  /// With `input` as the standard input, of which the process has one.
+  int executeWith(byte[] input, String... arguments) {
+    synchronized (Cli.class) {
+      InputStream before = System.in;
+      System.setIn(new ByteArrayInputStream(input));
+      try {
+        return execute(arguments);
+      } finally {
+        System.setIn(before);
+      }
     }
+  }
 
-    String out() {
-        return out.toString();
-    }
+  String out() {
+    return out.toString();
+  }
 
-    String err() {
-        return err.toString();
-    }
+  String err() {
+    return err.toString();
+  }
 }

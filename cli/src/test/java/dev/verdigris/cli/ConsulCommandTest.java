@@ -15,64 +15,81 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConsulCommandTest {
-    private static final String SCHEMA = """
-            CREATE TABLE consul_services (node TEXT NOT NULL, id TEXT NOT NULL, name TEXT,
-                tags TEXT, meta TEXT, port INTEGER, address TEXT, updated_at INTEGER, source TEXT,
-                PRIMARY KEY (node, id));
-            CREATE TABLE consul_checks (node TEXT NOT NULL, id TEXT NOT NULL, service_id TEXT,
-                service_name TEXT, name TEXT, status TEXT, output TEXT, updated_at INTEGER,
-                source TEXT, PRIMARY KEY (node, id));
-            """;
-    private static final String NODE = """
-            db = { path = '%1$s/state.db', schema_paths = ['%1$s/schema.sql'] }
-            api = { bind_addr = '127.0.0.1:0', authorization = { bearer-token = 'T' } }
-            gossip = { bind_addr = '127.0.0.1:0', plaintext = true }
-            admin.uds_path = '%1$s/admin.sock'
-            """;
+  private static final String SCHEMA =
+      """
+      CREATE TABLE consul_services (node TEXT NOT NULL, id TEXT NOT NULL, name TEXT,
+          tags TEXT, meta TEXT, port INTEGER, address TEXT, updated_at INTEGER, source TEXT,
+          PRIMARY KEY (node, id));
+      CREATE TABLE consul_checks (node TEXT NOT NULL, id TEXT NOT NULL, service_id TEXT,
+          service_name TEXT, name TEXT, status TEXT, output TEXT, updated_at INTEGER,
+          source TEXT, PRIMARY KEY (node, id));
+      """;
+  private static final String NODE =
+      """
+      db = { path = '%1$s/state.db', schema_paths = ['%1$s/schema.sql'] }
+      api = { bind_addr = '127.0.0.1:0', authorization = { bearer-token = 'T' } }
+      gossip = { bind_addr = '127.0.0.1:0', plaintext = true }
+      admin.uds_path = '%1$s/admin.sock'
+      """;
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @Test
-    void servicesOfConsulGoThroughTheApiIntoTheTables() throws Exception {
-        Files.writeString(folder.resolve("schema.sql"), SCHEMA);
-        HttpServer consul = consul();
-        try (Agent agent = Agent.start(Config.parse(NODE.formatted(folder), "test", Map.of()))) {
-            String api = AddressText.of(agent.apiAddresses().getFirst());
-            Path file = folder.resolve("config.toml");
-            Files.writeString(file, NODE.formatted(folder) + "consul.node = 'n1'\n"
-                    + "consul.client.address = '127.0.0.1:" + consul.getAddress().getPort() + "'");
-            var cli = new Cli();
-            assertThat(cli.execute("-c", file.toString(), "--api-addr", api, "consul", "sync",
-                    "--once")).as(cli.err()).isZero();
-            cli.execute("-c", file.toString(), "--api-addr", api, "query",
-                    "SELECT node, id, port FROM consul_services");
-            assertThat(cli.out()).isEqualTo("n1|web-1|80\n");
-        } finally {
-            consul.stop(0);
-        }
+  @Test
+  void servicesOfConsulGoThroughTheApiIntoTheTables() throws Exception {
+    Files.writeString(folder.resolve("schema.sql"), SCHEMA);
+    HttpServer consul = consul();
+    try (Agent agent = Agent.start(Config.parse(NODE.formatted(folder), "test", Map.of()))) {
+      String api = AddressText.of(agent.apiAddresses().getFirst());
+      Path file = folder.resolve("config.toml");
+      Files.writeString(
+          file,
+          NODE.formatted(folder)
+              + "consul.node = 'n1'\n"
+              + "consul.client.address = '127.0.0.1:"
+              + consul.getAddress().getPort()
+              + "'");
+      var cli = new Cli();
+      assertThat(cli.execute("-c", file.toString(), "--api-addr", api, "consul", "sync", "--once"))
+          .as(cli.err())
+          .isZero();
+      cli.execute(
+          "-c",
+          file.toString(),
+          "--api-addr",
+          api,
+          "query",
+          "SELECT node, id, port FROM consul_services");
+      assertThat(cli.out()).isEqualTo("n1|web-1|80\n");
+    } finally {
+      consul.stop(0);
     }
+  }
 
-    @Test
-    void withoutASectionItSaysWhatIsMissing() throws Exception {
-        Path file = folder.resolve("config.toml");
-        Files.writeString(file, NODE.formatted(folder));
-        var cli = new Cli();
-        assertThat(cli.execute("-c", file.toString(), "consul", "sync")).isOne();
-        assertThat(cli.err()).contains("no section [consul.client]");
-    }
+  @Test
+  void withoutASectionItSaysWhatIsMissing() throws Exception {
+    Path file = folder.resolve("config.toml");
+    Files.writeString(file, NODE.formatted(folder));
+    var cli = new Cli();
+    assertThat(cli.execute("-c", file.toString(), "consul", "sync")).isOne();
+    assertThat(cli.err()).contains("no section [consul.client]");
+  }
 
-    private static HttpServer consul() throws Exception {
-        HttpServer server = HttpServer.create(
-                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        server.createContext("/", exchange -> {
-            byte[] body = (exchange.getRequestURI().getPath().endsWith("/services")
-                    ? "{\"web-1\": {\"Service\": \"web\", \"Port\": 80}}" : "{}")
-                    .getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
+  private static HttpServer consul() throws Exception {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          byte[] body =
+              (exchange.getRequestURI().getPath().endsWith("/services")
+                      ? "{\"web-1\": {\"Service\": \"web\", \"Port\": 80}}"
+                      : "{}")
+                  .getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
         });
-        server.start();
-        return server;
-    }
+    server.start();
+    return server;
+  }
 }

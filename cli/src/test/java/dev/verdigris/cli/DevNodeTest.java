@@ -42,274 +42,329 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A node as `agent --dev` runs it, and the commands that talk to it.
 @Order(2)
 class DevNodeTest {
-    /// For all tests that leave it as it is, but for its rows.
-    private static DevProcess node;
+  /// For all tests that leave it as it is, but for its rows.
+  private static DevProcess node;
 
-    private final Cli cli = new Cli();
+  private final Cli cli = new Cli();
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws IOException, InterruptedException {
-        node = new DevProcess(folder);
+  @BeforeAll
+  static void start(@TempDir Path folder) throws IOException, InterruptedException {
+    node = new DevProcess(folder);
+  }
+
+  @AfterAll
+  static void kill() {
+    node.close();
+  }
+
+  @Test
+  void rowsArePrintedByteByByte() {
+    assertThat(
+            node.exec(
+                "INSERT INTO things VALUES (1, 'a|b', 1.0, x'00FF'), " + "(2, NULL, 2.5e-8, x'')"))
+        .isEqualTo(" INFO verdigris: Rows affected: 2\n");
+    assertThat(node.exec("INSERT INTO things (id, name) VALUES (3, ?)", "--param", "ü"))
+        .isEqualTo(" INFO verdigris: Rows affected: 1\n");
+    var query = new Cli();
+    assertThat(
+            query.execute(
+                "query", "--columns", "--api-addr", node.api, "SELECT * FROM things ORDER BY id"))
+        .isZero();
+    assertThat(query.out())
+        .isEqualTo(
+            """
+            id|name|weight|data
+            1|a|b|1|x'00ff'
+            2||0.000000025|x''
+            3|ü||
+            """);
+    var timed = new Cli();
+    assertThat(
+            timed.execute(
+                "query",
+                "--timer",
+                "--api-addr",
+                node.api,
+                "--param",
+                "3",
+                "SELECT id FROM things WHERE id = CAST(? AS INTEGER)"))
+        .isZero();
+    assertThat(timed.out()).matches("3\ntime: 0(\\.\\d+)?s\n");
+  }
+
+  @Test
+  void valuesStandAloneUnlessAScriptWasWrittenForCorrosion() {
+    String[] ask = {"sync", "generate", "--admin-path", node.adminSocket()};
+    assertThat(cli.execute(ask)).isZero();
+    assertThat(cli.err()).startsWith(" INFO verdigris::admin: ").hasLineCount(1);
+    var old = new Cli();
+    assertThat(
+            old.execute(
+                Stream.concat(Stream.of("--corrosion-compat"), Stream.of(ask))
+                    .toArray(String[]::new)))
+        .isZero();
+    assertThat(old.out()).matches("(?s) INFO corrosion::admin: [^\n]+\n\\{\n.*");
+    assertThat(old.err()).isEmpty();
+    assertThat(node.exec("--corrosion-compat", "DELETE FROM things WHERE id < 0"))
+        .isEqualTo(" INFO corrosion: Rows affected: 0\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void sqlIsReadFromAPipeAsEditorsSaveIt(String charset) throws IOException {
+    String sql = "\ufeff-- who?\r\nSELECT 'Z\u00fcrich'\r\n";
+    for (String[] operand : new String[][] {{}, {"-"}}) {
+      var query = new Cli();
+      assertThat(
+              query.executeWith(
+                  sql.getBytes(Charset.forName(charset)),
+                  Stream.concat(Stream.of("query", "--api-addr", node.api), Stream.of(operand))
+                      .toArray(String[]::new)))
+          .as(query.err())
+          .isZero();
+      assertThat(query.out()).isEqualTo("Z\u00fcrich\n");
     }
+  }
 
-    @AfterAll
-    static void kill() {
-        node.close();
+  @Test
+  void whatIsNoSqlOnTheStandardInputIsSaid() throws IOException {
+    var old = new Cli();
+    assertThat(
+            old.executeWith(
+                "SELECT 'Z\u00fcrich'".getBytes(StandardCharsets.ISO_8859_1),
+                "exec",
+                "--api-addr",
+                node.api))
+        .isEqualTo(1);
+    assertThat(old.err()).contains("the standard input line 1 holds a character", "as UTF-8");
+    assertThat(cli.executeWith(new byte[0], "query", "--api-addr", node.api)).isEqualTo(1);
+    assertThat(cli.err()).contains("there is no SQL on the standard input");
+  }
+
+  @Test
+  void outputThatCannotBeWrittenIsAnError() throws IOException, InterruptedException {
+    Path full = Path.of("/dev/full");
+    assumeTrue(Files.exists(full));
+    Process query =
+        new ProcessBuilder(JavaCommand.with(List.of("query", "--api-addr", node.api, "SELECT 1")))
+            .redirectOutput(full.toFile())
+            .start();
+    assertThat(new String(query.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
+        .startsWith("verdigris: cannot write the output: ");
+    assertThat(query.waitFor()).isEqualTo(1);
+  }
+
+  @Test
+  void whatTheNodeRefusesIsAnErrorOfTheCommand() {
+    assertThat(cli.execute("exec", "--api-addr", node.api, "INSERT INTO absent VALUES (1)"))
+        .isEqualTo(1);
+    assertThat(cli.execute("query", "--api-addr", node.api, "SELEC 1")).isEqualTo(1);
+    assertThat(cli.out()).isEmpty();
+    assertThat(cli.err()).contains("no such table: absent", "syntax error").hasLineCount(2);
+  }
+
+  @Test
+  void theAdminSocketAnswersInJsonAfterAtMostOneLine() {
+    String socket = node.adminSocket();
+    assertThat(cli.execute("sync", "generate", "--admin-path", socket)).isZero();
+    List<String> lines = cli.out().lines().toList();
+    assertThat(lines.getFirst()).as("what old scripts drop").isEmpty();
+    assertThat(lines.get(1)).isEqualTo("{");
+    assertThat(lines.get(2)).startsWith("  \"actor_id\": \"");
+    assertThat(lines.getLast()).isEqualTo("}");
+    var members = new Cli();
+    assertThat(members.execute("cluster", "members", "--admin-path", socket)).isZero();
+    assertThat(members.out()).as("it is alone").isEmpty();
+    assertThat(members.err()).startsWith("verdigris: no other node is up");
+  }
+
+  @Test
+  void aWatchedQueryGoesOnUntilItsProcessIsEnded() throws IOException, InterruptedException {
+    String sql = "SELECT name FROM watched";
+    Process watching =
+        new ProcessBuilder(
+                JavaCommand.with(List.of("query", "--watch", "--api-addr", node.api, sql)))
+            .start();
+    try (var lines =
+        new BufferedReader(
+            new InputStreamReader(watching.getInputStream(), StandardCharsets.UTF_8))) {
+      assertThat(lines.readLine()).isEqualTo("{\"columns\":[\"name\"]}");
+      assertThat(lines.readLine()).isEqualTo("{\"eoq\":{\"change_id\":0}}");
+      node.exec("INSERT INTO watched VALUES (1, 'a')");
+      assertThat(lines.readLine()).isEqualTo("{\"change\":[\"insert\",1,[\"a\"],1]}");
+
+      String socket = node.adminSocket();
+      var list = new Cli();
+      assertThat(list.execute("subs", "list", "--admin-path", socket)).isZero();
+      assertThat(list.out()).contains("\"sql\": \"" + sql + "\"", "\"followers\": 1");
+      String hash = list.out().replaceAll("(?s).*\"hash\": \"(\\w+)\".*", "$1");
+      var info = new Cli();
+      assertThat(info.execute("subs", "info", "--hash", hash, "--admin-path", socket)).isZero();
+      assertThat(info.out()).contains("\"last_change_id\": 1,");
+      assertThat(cli.execute("subs", "info", "--admin-path", socket)).isEqualTo(1);
+      assertThat(cli.err()).contains("specify hash or id");
+
+      // Not as Ctrl-C does: what a shell runs in the background ignores that.
+      watching.toHandle().destroy();
+      assertThat(lines.readLine()).isNull();
     }
+    assertThat(watching.waitFor()).as("128 and SIGTERM").isEqualTo(143);
+    assertThat(watching.getErrorStream().readAllBytes()).isEmpty();
+  }
 
-    @Test
-    void rowsArePrintedByteByByte() {
-        assertThat(node.exec("INSERT INTO things VALUES (1, 'a|b', 1.0, x'00FF'), "
-                + "(2, NULL, 2.5e-8, x'')")).isEqualTo(" INFO verdigris: Rows affected: 2\n");
-        assertThat(node.exec("INSERT INTO things (id, name) VALUES (3, ?)", "--param", "ü"))
-                .isEqualTo(" INFO verdigris: Rows affected: 1\n");
-        var query = new Cli();
-        assertThat(query.execute("query", "--columns", "--api-addr", node.api,
-                "SELECT * FROM things ORDER BY id")).isZero();
-        assertThat(query.out()).isEqualTo("""
-                id|name|weight|data
-                1|a|b|1|x'00ff'
-                2||0.000000025|x''
-                3|ü||
-                """);
-        var timed = new Cli();
-        assertThat(timed.execute("query", "--timer", "--api-addr", node.api, "--param", "3",
-                "SELECT id FROM things WHERE id = CAST(? AS INTEGER)")).isZero();
-        assertThat(timed.out()).matches("3\ntime: 0(\\.\\d+)?s\n");
+  @Test
+  void aFollowerGoesOnWhereItWasWhenItsNodeWasKilled(@TempDir Path folder)
+      throws IOException, InterruptedException {
+    try (var own = new DevProcess(folder);
+        Subscription names =
+            new VerdigrisClient(URI.create("http://" + own.api), null)
+                .subscribe(Statement.of("SELECT name FROM things"))) {
+      Iterator<LiveEvent> events = names.iterator();
+      assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
+      assertThat(events.next()).isEqualTo(new LiveEvent.Complete(0));
+      own.exec("INSERT INTO things (id, name) VALUES (1, 'before')");
+      assertThat(events.next()).isEqualTo(inserted("before", 1));
+      own.restart();
+      own.exec("INSERT INTO things (id, name) VALUES (2, 'after')");
+      assertThat(events.next()).isEqualTo(inserted("after", 2));
     }
+  }
 
-    @Test
-    void valuesStandAloneUnlessAScriptWasWrittenForCorrosion() {
-        String[] ask = {"sync", "generate", "--admin-path", node.adminSocket()};
-        assertThat(cli.execute(ask)).isZero();
-        assertThat(cli.err()).startsWith(" INFO verdigris::admin: ").hasLineCount(1);
-        var old = new Cli();
-        assertThat(old.execute(Stream.concat(Stream.of("--corrosion-compat"), Stream.of(ask))
-                .toArray(String[]::new))).isZero();
-        assertThat(old.out()).matches("(?s) INFO corrosion::admin: [^\n]+\n\\{\n.*");
-        assertThat(old.err()).isEmpty();
-        assertThat(node.exec("--corrosion-compat", "DELETE FROM things WHERE id < 0"))
-                .isEqualTo(" INFO corrosion: Rows affected: 0\n");
+  private static LiveEvent inserted(String name, long number) {
+    return new LiveEvent.Change(LiveEvent.Kind.INSERT, number, List.of(name), number);
+  }
+
+  @Test
+  void theNodeEndsWithItsInputAndItsDataIsItsOwnersAlone(@TempDir Path folder)
+      throws IOException, InterruptedException {
+    try (var own = new DevProcess(folder)) {
+      assertThat(
+              PosixFilePermissions.toString(
+                  Files.getPosixFilePermissions(folder.resolve("verdigris-data"))))
+          .isEqualTo("rwx------");
+      own.process().getOutputStream().close();
+      assertThat(own.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(own.process().exitValue()).isZero();
     }
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void sqlIsReadFromAPipeAsEditorsSaveIt(String charset) throws IOException {
-        String sql = "\ufeff-- who?\r\nSELECT 'Z\u00fcrich'\r\n";
-        for (String[] operand : new String[][] {{}, {"-"}}) {
-            var query = new Cli();
-            assertThat(query.executeWith(sql.getBytes(Charset.forName(charset)),
-                    Stream.concat(Stream.of("query", "--api-addr", node.api), Stream.of(operand))
-                            .toArray(String[]::new))).as(query.err()).isZero();
-            assertThat(query.out()).isEqualTo("Z\u00fcrich\n");
-        }
-    }
-
-    @Test
-    void whatIsNoSqlOnTheStandardInputIsSaid() throws IOException {
-        var old = new Cli();
-        assertThat(old.executeWith("SELECT 'Z\u00fcrich'".getBytes(StandardCharsets.ISO_8859_1),
-                "exec", "--api-addr", node.api)).isEqualTo(1);
-        assertThat(old.err()).contains("the standard input line 1 holds a character", "as UTF-8");
-        assertThat(cli.executeWith(new byte[0], "query", "--api-addr", node.api)).isEqualTo(1);
-        assertThat(cli.err()).contains("there is no SQL on the standard input");
-    }
-
-    @Test
-    void outputThatCannotBeWrittenIsAnError() throws IOException, InterruptedException {
-        Path full = Path.of("/dev/full");
-        assumeTrue(Files.exists(full));
-        Process query = new ProcessBuilder(
-                JavaCommand.with(List.of("query", "--api-addr", node.api, "SELECT 1")))
-                .redirectOutput(full.toFile()).start();
-        assertThat(new String(query.getErrorStream().readAllBytes(), StandardCharsets.UTF_8))
-                .startsWith("verdigris: cannot write the output: ");
-        assertThat(query.waitFor()).isEqualTo(1);
-    }
-
-    @Test
-    void whatTheNodeRefusesIsAnErrorOfTheCommand() {
-        assertThat(cli.execute("exec", "--api-addr", node.api, "INSERT INTO absent VALUES (1)"))
-                .isEqualTo(1);
-        assertThat(cli.execute("query", "--api-addr", node.api, "SELEC 1")).isEqualTo(1);
-        assertThat(cli.out()).isEmpty();
-        assertThat(cli.err()).contains("no such table: absent", "syntax error").hasLineCount(2);
-    }
-
-    @Test
-    void theAdminSocketAnswersInJsonAfterAtMostOneLine() {
-        String socket = node.adminSocket();
-        assertThat(cli.execute("sync", "generate", "--admin-path", socket)).isZero();
-        List<String> lines = cli.out().lines().toList();
-        assertThat(lines.getFirst()).as("what old scripts drop").isEmpty();
-        assertThat(lines.get(1)).isEqualTo("{");
-        assertThat(lines.get(2)).startsWith("  \"actor_id\": \"");
-        assertThat(lines.getLast()).isEqualTo("}");
-        var members = new Cli();
-        assertThat(members.execute("cluster", "members", "--admin-path", socket)).isZero();
-        assertThat(members.out()).as("it is alone").isEmpty();
-        assertThat(members.err()).startsWith("verdigris: no other node is up");
-    }
-
-    @Test
-    void aWatchedQueryGoesOnUntilItsProcessIsEnded() throws IOException, InterruptedException {
-        String sql = "SELECT name FROM watched";
-        Process watching = new ProcessBuilder(
-                JavaCommand.with(List.of("query", "--watch", "--api-addr", node.api, sql))).start();
-        try (var lines = new BufferedReader(new InputStreamReader(
-                watching.getInputStream(), StandardCharsets.UTF_8))) {
-            assertThat(lines.readLine()).isEqualTo("{\"columns\":[\"name\"]}");
-            assertThat(lines.readLine()).isEqualTo("{\"eoq\":{\"change_id\":0}}");
-            node.exec("INSERT INTO watched VALUES (1, 'a')");
-            assertThat(lines.readLine()).isEqualTo("{\"change\":[\"insert\",1,[\"a\"],1]}");
-
-            String socket = node.adminSocket();
-            var list = new Cli();
-            assertThat(list.execute("subs", "list", "--admin-path", socket)).isZero();
-            assertThat(list.out()).contains("\"sql\": \"" + sql + "\"", "\"followers\": 1");
-            String hash = list.out().replaceAll("(?s).*\"hash\": \"(\\w+)\".*", "$1");
-            var info = new Cli();
-            assertThat(info.execute("subs", "info", "--hash", hash, "--admin-path", socket))
-                    .isZero();
-            assertThat(info.out()).contains("\"last_change_id\": 1,");
-            assertThat(cli.execute("subs", "info", "--admin-path", socket)).isEqualTo(1);
-            assertThat(cli.err()).contains("specify hash or id");
-
-            // Not as Ctrl-C does: what a shell runs in the background ignores that.
-            watching.toHandle().destroy();
-            assertThat(lines.readLine()).isNull();
-        }
-        assertThat(watching.waitFor()).as("128 and SIGTERM").isEqualTo(143);
-        assertThat(watching.getErrorStream().readAllBytes()).isEmpty();
-    }
-
-    @Test
-    void aFollowerGoesOnWhereItWasWhenItsNodeWasKilled(@TempDir Path folder)
-            throws IOException, InterruptedException {
-        try (var own = new DevProcess(folder);
-                Subscription names = new VerdigrisClient(URI.create("http://" + own.api), null)
-                        .subscribe(Statement.of("SELECT name FROM things"))) {
-            Iterator<LiveEvent> events = names.iterator();
-            assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
-            assertThat(events.next()).isEqualTo(new LiveEvent.Complete(0));
-            own.exec("INSERT INTO things (id, name) VALUES (1, 'before')");
-            assertThat(events.next()).isEqualTo(inserted("before", 1));
-            own.restart();
-            own.exec("INSERT INTO things (id, name) VALUES (2, 'after')");
-            assertThat(events.next()).isEqualTo(inserted("after", 2));
-        }
-    }
-
-    private static LiveEvent inserted(String name, long number) {
-        return new LiveEvent.Change(LiveEvent.Kind.INSERT, number, List.of(name), number);
-    }
-
-    @Test
-    void theNodeEndsWithItsInputAndItsDataIsItsOwnersAlone(@TempDir Path folder)
-            throws IOException, InterruptedException {
-        try (var own = new DevProcess(folder)) {
-            assertThat(PosixFilePermissions.toString(
-                    Files.getPosixFilePermissions(folder.resolve("verdigris-data"))))
-                    .isEqualTo("rwx------");
-            own.process().getOutputStream().close();
-            assertThat(own.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(own.process().exitValue()).isZero();
-        }
-    }
-
-    @Test
-    void theFileOfARunningNodeIsMadeAsSmallAsItsRows() {
-        String[] socket = {"--admin-path", node.adminSocket()};
-        assertThat(cli.execute("db", "vacuum", socket[0], socket[1])).as(cli.err()).isZero();
-        assertThat(cli.out()).matches(" INFO verdigris::admin: the database's file had \\d+ MiB"
+  @Test
+  void theFileOfARunningNodeIsMadeAsSmallAsItsRows() {
+    String[] socket = {"--admin-path", node.adminSocket()};
+    assertThat(cli.execute("db", "vacuum", socket[0], socket[1])).as(cli.err()).isZero();
+    assertThat(cli.out())
+        .matches(
+            " INFO verdigris::admin: the database's file had \\d+ MiB"
                 + ".* \\d+ MiB; writes waited for .* s\n");
-        assertThat(cli.execute("db", "vacuum", "--max-wait", "0", socket[0], socket[1]))
-                .isEqualTo(2);
-    }
+    assertThat(cli.execute("db", "vacuum", "--max-wait", "0", socket[0], socket[1])).isEqualTo(2);
+  }
 
-    @Test
-    void howMuchIsLoggedChangesWhileTheNodeRuns() {
-        String[] socket = {"--admin-path", node.adminSocket()};
-        assertThat(cli.execute("log", "set", "http=debug", socket[0], socket[1])).isZero();
-        assertThat(cli.out()).isEqualTo(
-                " INFO verdigris::admin: the log filter is http=debug\n");
-        assertThat(cli.execute("log", "set", "warn,inof", socket[0], socket[1])).isEqualTo(1);
-        assertThat(cli.out()).contains("the log filter is warn\n");
-        assertThat(cli.err()).contains("left out of the filter: \"inof\" is neither a level");
-        assertThat(cli.execute("log", "reset", socket[0], socket[1])).isZero();
-        assertThat(cli.out()).endsWith("the log filter is info\n");
-    }
+  @Test
+  void howMuchIsLoggedChangesWhileTheNodeRuns() {
+    String[] socket = {"--admin-path", node.adminSocket()};
+    assertThat(cli.execute("log", "set", "http=debug", socket[0], socket[1])).isZero();
+    assertThat(cli.out()).isEqualTo(" INFO verdigris::admin: the log filter is http=debug\n");
+    assertThat(cli.execute("log", "set", "warn,inof", socket[0], socket[1])).isEqualTo(1);
+    assertThat(cli.out()).contains("the log filter is warn\n");
+    assertThat(cli.err()).contains("left out of the filter: \"inof\" is neither a level");
+    assertThat(cli.execute("log", "reset", socket[0], socket[1])).isZero();
+    assertThat(cli.out()).endsWith("the log filter is info\n");
+  }
 
-    @Test
-    void commandsInItsFolderFindTheNodeWhereverItListens(@TempDir Path other) throws IOException {
-        Path absent = other.resolve("config.toml");
-        VerdigrisClient found = new Target(new CliEnvironment(absent, node.folder, Map.of()),
-                null, null, null, null).api();
-        assertThat(found.transact(List.of(Statement.of("DELETE FROM watched WHERE id < 0")), null)
-                .rowsAffected()).containsExactly(0L);
+  @Test
+  void commandsInItsFolderFindTheNodeWhereverItListens(@TempDir Path other) throws IOException {
+    Path absent = other.resolve("config.toml");
+    VerdigrisClient found =
+        new Target(new CliEnvironment(absent, node.folder, Map.of()), null, null, null, null).api();
+    assertThat(
+            found
+                .transact(List.of(Statement.of("DELETE FROM watched WHERE id < 0")), null)
+                .rowsAffected())
+        .containsExactly(0L);
 
-        Files.createDirectory(other.resolve("verdigris-data"));
-        var stopped = new Target(new CliEnvironment(absent, other, Map.of()), null, null, null, null);
-        assertThatThrownBy(stopped::api).as("and none that runs elsewhere")
-                .isInstanceOf(CommandFailed.class).hasMessageStartingWith("no node runs in this");
-    }
+    Files.createDirectory(other.resolve("verdigris-data"));
+    var stopped = new Target(new CliEnvironment(absent, other, Map.of()), null, null, null, null);
+    assertThatThrownBy(stopped::api)
+        .as("and none that runs elsewhere")
+        .isInstanceOf(CommandFailed.class)
+        .hasMessageStartingWith("no node runs in this");
+  }
 
-    @Test
-    void variablesSayWhatNoOptionOfADevelopmentNodeDoes(@TempDir Path folder) throws IOException {
-        Config config = DevNode.config(folder, Map.of(
-                "VERDIGRIS__GOSSIP__BOOTSTRAP", "127.0.0.1:1", "CORROSION__GOSSIP__ADDR",
-                "127.0.0.1:2", "GOSSIP__MEMBER_ID", "3", "VERDIGRIS__API__ADDR", "127.0.0.1:4"),
-                List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:5", "--api-addr")));
-        assertThat(config.gossip().bootstrap()).hasToString("[127.0.0.1:1]");
-        assertThat(config.gossip().bindAddr().getPort()).isEqualTo(2);
-        assertThat(config.gossip().memberId()).as("of another program, perhaps").isNull();
-        assertThat(config.api().bindAddrs().getFirst().getPort()).isEqualTo(5);
-    }
+  @Test
+  void variablesSayWhatNoOptionOfADevelopmentNodeDoes(@TempDir Path folder) throws IOException {
+    Config config =
+        DevNode.config(
+            folder,
+            Map.of(
+                "VERDIGRIS__GOSSIP__BOOTSTRAP",
+                "127.0.0.1:1",
+                "CORROSION__GOSSIP__ADDR",
+                "127.0.0.1:2",
+                "GOSSIP__MEMBER_ID",
+                "3",
+                "VERDIGRIS__API__ADDR",
+                "127.0.0.1:4"),
+            List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:5", "--api-addr")));
+    assertThat(config.gossip().bootstrap()).hasToString("[127.0.0.1:1]");
+    assertThat(config.gossip().bindAddr().getPort()).isEqualTo(2);
+    assertThat(config.gossip().memberId()).as("of another program, perhaps").isNull();
+    assertThat(config.api().bindAddrs().getFirst().getPort()).isEqualTo(5);
+  }
 
-    @Test
-    void aSchemaFolderThatIsMadeLaterIsFoundByReload(@TempDir Path folder)
-            throws IOException, AgentException, InterruptedException {
-        Config config = DevNode.config(folder, Map.of(),
-                List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:0", "--api-addr")));
-        try (Agent _ = Agent.start(config)) {
-            Files.createDirectory(folder.resolve("schema"));
-            Files.writeString(folder.resolve("schema/a.sql"),
-                    "CREATE TABLE a (id INTEGER NOT NULL PRIMARY KEY);");
-            assertThat(cli.execute("reload", "--admin-path",
-                    DevNode.adminSocket(folder).toString())).as(cli.err()).isZero();
-            assertThat(cli.out()).contains("schema applied, changed: a");
-        }
+  @Test
+  void aSchemaFolderThatIsMadeLaterIsFoundByReload(@TempDir Path folder)
+      throws IOException, AgentException, InterruptedException {
+    Config config =
+        DevNode.config(
+            folder,
+            Map.of(),
+            List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:0", "--api-addr")));
+    try (Agent _ = Agent.start(config)) {
+      Files.createDirectory(folder.resolve("schema"));
+      Files.writeString(
+          folder.resolve("schema/a.sql"), "CREATE TABLE a (id INTEGER NOT NULL PRIMARY KEY);");
+      assertThat(cli.execute("reload", "--admin-path", DevNode.adminSocket(folder).toString()))
+          .as(cli.err())
+          .isZero();
+      assertThat(cli.out()).contains("schema applied, changed: a");
     }
+  }
 
-    @Test
-    void aNodeWhoseGossipPortAnotherTakesMeanwhileGossipsElsewhere(@TempDir Path folder)
-            throws IOException, AgentException, InterruptedException {
-        String variable = "VERDIGRIS__GOSSIP__BIND_ADDR";
-        var around = new CliEnvironment(
-                folder.resolve("config.toml"), folder, Map.of(variable, "127.0.0.1:0"));
-        var start = new NodeStart(new Target(around, null, ApiAddress.parse("127.0.0.1:0"), null,
-                null), true, false, null);
-        try (var other = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"))) {
-            Config chosenBefore = DevNode.config(folder,
-                    Map.of(variable, "127.0.0.1:" + other.getLocalPort()),
-                    List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:0", "--api-addr")));
-            try (Agent agent =
-                    start.startAtFreePort(chosenBefore, ServiceManager.awaits(Map.of()))) {
-                assertThat(agent.gossipAddress().getPort()).isNotEqualTo(other.getLocalPort());
-            }
-        }
+  @Test
+  void aNodeWhoseGossipPortAnotherTakesMeanwhileGossipsElsewhere(@TempDir Path folder)
+      throws IOException, AgentException, InterruptedException {
+    String variable = "VERDIGRIS__GOSSIP__BIND_ADDR";
+    var around =
+        new CliEnvironment(folder.resolve("config.toml"), folder, Map.of(variable, "127.0.0.1:0"));
+    var start =
+        new NodeStart(
+            new Target(around, null, ApiAddress.parse("127.0.0.1:0"), null, null),
+            true,
+            false,
+            null);
+    try (var other = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.1"))) {
+      Config chosenBefore =
+          DevNode.config(
+              folder,
+              Map.of(variable, "127.0.0.1:" + other.getLocalPort()),
+              List.of(new ConfigSource.Option("api.bind_addr", "127.0.0.1:0", "--api-addr")));
+      try (Agent agent = start.startAtFreePort(chosenBefore, ServiceManager.awaits(Map.of()))) {
+        assertThat(agent.gossipAddress().getPort()).isNotEqualTo(other.getLocalPort());
+      }
     }
+  }
 
-    @Test
-    void aPortThatIsTakenIsSaid() throws IOException {
-        try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-            String address = "127.0.0.1:" + taken.getLocalPort();
-            Process second = new ProcessBuilder(
-                    JavaCommand.with(List.of("agent", "--dev", "--api-addr", address)))
-                    .directory(node.folder.toFile()).redirectErrorStream(true).start();
-            String said = new String(second.getInputStream().readAllBytes(),
-                    StandardCharsets.UTF_8);
-            assertThat(said).contains("cannot serve HTTP at " + address, "--api-addr");
-        }
+  @Test
+  void aPortThatIsTakenIsSaid() throws IOException {
+    try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      String address = "127.0.0.1:" + taken.getLocalPort();
+      Process second =
+          new ProcessBuilder(JavaCommand.with(List.of("agent", "--dev", "--api-addr", address)))
+              .directory(node.folder.toFile())
+              .redirectErrorStream(true)
+              .start();
+      String said = new String(second.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(said).contains("cannot serve HTTP at " + address, "--api-addr");
     }
+  }
 }

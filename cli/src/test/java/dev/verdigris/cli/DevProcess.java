@@ -14,75 +14,80 @@ import java.util.List;
 
 /// A node as `agent --dev` runs it, in a process of its own.
 final class DevProcess implements AutoCloseable {
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-    final Path folder;
-    final String api;
-    private Process process;
+  final Path folder;
+  final String api;
+  private Process process;
 
-    /// @param folder for its schema and all that it keeps
-    DevProcess(Path folder) throws IOException, InterruptedException {
-        this.folder = folder;
-        api = "127.0.0.1:" + Ports.free(1).getFirst().api();
-        Files.createDirectory(folder.resolve("schema"));
-        Files.writeString(folder.resolve("schema/tables.sql"), """
-                CREATE TABLE things (
-                    id INTEGER NOT NULL PRIMARY KEY, name TEXT, weight REAL, data BLOB
-                );
-                CREATE TABLE watched (id INTEGER NOT NULL PRIMARY KEY, name TEXT);
-                """);
-        process = started();
-    }
+  /// @param folder for its schema and all that it keeps
+  DevProcess(Path folder) throws IOException, InterruptedException {
+    this.folder = folder;
+    api = "127.0.0.1:" + Ports.free(1).getFirst().api();
+    Files.createDirectory(folder.resolve("schema"));
+    Files.writeString(
+        folder.resolve("schema/tables.sql"),
+        """
+        CREATE TABLE things (
+            id INTEGER NOT NULL PRIMARY KEY, name TEXT, weight REAL, data BLOB
+        );
+        CREATE TABLE watched (id INTEGER NOT NULL PRIMARY KEY, name TEXT);
+        """);
+    process = started();
+  }
 
-    private Process started() throws IOException, InterruptedException {
-        Process begun = new ProcessBuilder(
+  private Process started() throws IOException, InterruptedException {
+    Process begun =
+        new ProcessBuilder(
                 JavaCommand.with(List.of("agent", "--dev", "--until-eof", "--api-addr", api)))
-                .directory(folder.toFile()).redirectErrorStream(true)
-                .redirectOutput(folder.resolve("log").toFile()).start();
-        String ready = "Everything it keeps";
-        Waiting.until(() -> log().contains(ready) || !begun.isAlive(),
-                Duration.ofMillis(20), START_TIMEOUT);
-        assertThat(log()).contains(ready);
-        return begun;
-    }
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("log").toFile())
+            .start();
+    String ready = "Everything it keeps";
+    Waiting.until(
+        () -> log().contains(ready) || !begun.isAlive(), Duration.ofMillis(20), START_TIMEOUT);
+    assertThat(log()).contains(ready);
+    return begun;
+  }
 
-    Process process() {
-        return process;
-    }
+  Process process() {
+    return process;
+  }
 
-    /// Starts again where it was killed.
-    void restart() throws IOException, InterruptedException {
-        close();
-        process = started();
-    }
+  /// Starts again where it was killed.
+  void restart() throws IOException, InterruptedException {
+    close();
+    process = started();
+  }
 
-    String adminSocket() {
-        return folder.resolve("verdigris-data/admin.sock").toString();
-    }
+  String adminSocket() {
+    return folder.resolve("verdigris-data/admin.sock").toString();
+  }
 
-    /// Has it run a statement.
-    ///
-    /// @return what the command printed
-    String exec(String... arguments) {
-        var all = new ArrayList<>(List.of("exec", "--api-addr", api));
-        all.addAll(List.of(arguments));
-        var cli = new Cli();
-        assertThat(cli.execute(all.toArray(String[]::new))).as(cli.err()).isZero();
-        return cli.out();
-    }
+  /// Has it run a statement.
+  ///
+  /// @return what the command printed
+  String exec(String... arguments) {
+    var all = new ArrayList<>(List.of("exec", "--api-addr", api));
+    all.addAll(List.of(arguments));
+    var cli = new Cli();
+    assertThat(cli.execute(all.toArray(String[]::new))).as(cli.err()).isZero();
+    return cli.out();
+  }
 
-    private String log() {
-        try {
-            return Files.readString(folder.resolve("log"));
-        } catch (IOException _) {
-            return "";
-        }
+  private String log() {
+    try {
+      return Files.readString(folder.resolve("log"));
+    } catch (IOException _) {
+      return "";
     }
+  }
 
-    /// Kills it.
-    @Override
-    public void close() {
-        process.destroyForcibly();
-        process.onExit().join();
-    }
+  /// Kills it.
+  @Override
+  public void close() {
+    process.destroyForcibly();
+    process.onExit().join();
+  }
 }

@@ -19,147 +19,174 @@ import org.junit.jupiter.api.io.TempDir;
 /// With real processes.
 @Order(1)
 class DevclusterCommandTest {
-    private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    private final Cli cli = new Cli();
+  private final Cli cli = new Cli();
 
-    @Test
-    void aClusterIsWrittenAndReadAndStoppedAndComesBackWithItsRows()
-            throws IOException, InterruptedException {
-        Path topology = Files.writeString(folder.resolve("two.txt"), "near -> far 60ms");
-        String state = folder.resolve("its state").toString();
-        String far;
-        try (var run = new Run(Map.of(), "devcluster", "simple", topology.toString(),
-                "--statedir", state)) {
-            run.await("Try:");
-            String near = run.api("near");
-            far = run.api("far");
-            assertThat(cli.execute("exec", "--api-addr", near, "CREATE TABLE note (id INTEGER"
-                    + " PRIMARY KEY, text TEXT); INSERT INTO note VALUES (1, 'hello')"))
-                    .as(cli.err()).isZero();
-            awaitNote(far);
-            awaitSlowPeer(run.find("cluster members --config '(.*)'"));
-            run.stop();
-        }
-        Map<String, String> environment = Map.of("CORRO_DEVCLUSTER_STATE_DIR", state,
-                "VERDIGRIS__API__BIND_ADDR", "not for all nodes");
-        try (var again = new Run(environment, "devcluster", topology.toString())) {
-            again.await("Try:");
-            assertThat(again.api("far")).as("it keeps its address").isEqualTo(far);
-            awaitNote(far);
+  @Test
+  void aClusterIsWrittenAndReadAndStoppedAndComesBackWithItsRows()
+      throws IOException, InterruptedException {
+    Path topology = Files.writeString(folder.resolve("two.txt"), "near -> far 60ms");
+    String state = folder.resolve("its state").toString();
+    String far;
+    try (var run =
+        new Run(Map.of(), "devcluster", "simple", topology.toString(), "--statedir", state)) {
+      run.await("Try:");
+      String near = run.api("near");
+      far = run.api("far");
+      assertThat(
+              cli.execute(
+                  "exec",
+                  "--api-addr",
+                  near,
+                  "CREATE TABLE note (id INTEGER"
+                      + " PRIMARY KEY, text TEXT); INSERT INTO note VALUES (1, 'hello')"))
+          .as(cli.err())
+          .isZero();
+      awaitNote(far);
+      awaitSlowPeer(run.find("cluster members --config '(.*)'"));
+      run.stop();
+    }
+    Map<String, String> environment =
+        Map.of(
+            "CORRO_DEVCLUSTER_STATE_DIR", state, "VERDIGRIS__API__BIND_ADDR", "not for all nodes");
+    try (var again = new Run(environment, "devcluster", topology.toString())) {
+      again.await("Try:");
+      assertThat(again.api("far")).as("it keeps its address").isEqualTo(far);
+      awaitNote(far);
 
-            ProcessHandle victim = again.process.children().findFirst().orElseThrow();
-            victim.destroyForcibly();
-            again.await("Start it again with: ");
-            assertThat(again.said()).containsPattern(
-                    "verdigris: (near|far) ended; the end of .*agent.log:\n.*Agent: ready");
-            again.stop();
-        }
+      ProcessHandle victim = again.process.children().findFirst().orElseThrow();
+      victim.destroyForcibly();
+      again.await("Start it again with: ");
+      assertThat(again.said())
+          .containsPattern("verdigris: (near|far) ended; the end of .*agent.log:\n.*Agent: ready");
+      again.stop();
+    }
+  }
+
+  /// The distance shows once the nodes have asked each other for a sign of life.
+  private static void awaitSlowPeer(String config) throws InterruptedException {
+    Pattern slow = Pattern.compile("\"rtts\": \\[\\s+(1[2-9]\\d|[2-9]\\d\\d|\\d{4,})\\b");
+    assertThat(
+            Waiting.until(
+                () -> {
+                  var members = new Cli();
+                  members.execute("cluster", "members", "--config", config);
+                  return slow.matcher(members.out()).find();
+                },
+                PAUSE,
+                PATIENCE))
+        .isTrue();
+  }
+
+  private static void awaitNote(String api) throws InterruptedException {
+    assertThat(
+            Waiting.until(
+                () -> {
+                  var reader = new Cli();
+                  reader.execute("query", "--api-addr", api, "SELECT text FROM note");
+                  return reader.out().equals("hello\n");
+                },
+                PAUSE,
+                PATIENCE))
+        .isTrue();
+  }
+
+  @Test
+  void withoutAStateFolderNothingIsLeft() throws IOException, InterruptedException {
+    try (var run = new Run(Map.of(), "devcluster", "--nodes", "1", "--seed", "7")) {
+      run.await("Try:");
+      assertThat(run.said()).contains("--seed 7", "node1 | ", "A node runs. Ctrl-C stops it");
+      Path state = Path.of(run.find("  http://\\S+  (\\S+)")).resolveSibling("");
+      assertThat(state).isDirectory();
+      run.stop();
+      assertThat(state).doesNotExist();
+    }
+  }
+
+  @Test
+  void aCommandLineThatNamesNoNodesMakesNoSense() {
+    assertThat(cli.execute("devcluster")).isEqualTo(2);
+    assertThat(cli.execute("devcluster", "a.txt", "--nodes", "3")).isEqualTo(2);
+    assertThat(cli.execute("devcluster", "a.txt", "b.txt")).isEqualTo(2);
+    assertThat(cli.execute("devcluster", "--nodes", "33")).isEqualTo(2);
+    assertThat(cli.execute("devcluster", "--nodes", "3", "--loss", "200%")).isEqualTo(2);
+    assertThat(cli.err())
+        .contains(
+            "Name a topology file, or give --nodes N",
+            "One topology file, not two",
+            "--nodes takes 1 to 32",
+            "less than 100%");
+  }
+
+  @Test
+  void filesThatCannotBeUsedAreNamed() throws IOException {
+    Path bad = Files.writeString(folder.resolve("bad.txt"), "A -> B\nB to C\n");
+    assertThat(cli.execute("devcluster", bad.toString())).isEqualTo(1);
+    assertThat(cli.execute("devcluster", folder.resolve("none").toString())).isEqualTo(1);
+    assertThat(cli.execute("devcluster", "--nodes", "1", "-s", "/nonexistent")).isEqualTo(1);
+    assertThat(cli.err())
+        .contains(
+            "bad.txt line 2: 'B to C' is no link",
+            "none does not exist",
+            "there is no schema folder /nonexistent")
+        .hasLineCount(3);
+  }
+
+  /// The command in a process of its own.
+  private final class Run implements AutoCloseable {
+    final Process process;
+    private final Path log;
+
+    Run(Map<String, String> environment, String... arguments) throws IOException {
+      log = Files.createTempFile(folder, "said", "");
+      var builder =
+          new ProcessBuilder(JavaCommand.with(List.of(arguments)))
+              .redirectErrorStream(true)
+              .redirectOutput(log.toFile());
+      builder.environment().putAll(environment);
+      process = builder.start();
     }
 
-    /// The distance shows once the nodes have asked each other for a sign of life.
-    private static void awaitSlowPeer(String config) throws InterruptedException {
-        Pattern slow = Pattern.compile("\"rtts\": \\[\\s+(1[2-9]\\d|[2-9]\\d\\d|\\d{4,})\\b");
-        assertThat(Waiting.until(() -> {
-            var members = new Cli();
-            members.execute("cluster", "members", "--config", config);
-            return slow.matcher(members.out()).find();
-        }, PAUSE, PATIENCE)).isTrue();
+    String said() {
+      try {
+        return Files.readString(log);
+      } catch (IOException failure) {
+        throw new AssertionError(failure);
+      }
     }
 
-    private static void awaitNote(String api) throws InterruptedException {
-        assertThat(Waiting.until(() -> {
-            var reader = new Cli();
-            reader.execute("query", "--api-addr", api, "SELECT text FROM note");
-            return reader.out().equals("hello\n");
-        }, PAUSE, PATIENCE)).isTrue();
+    void await(String text) throws InterruptedException {
+      Waiting.until(() -> said().contains(text) || !process.isAlive(), PAUSE, PATIENCE);
+      assertThat(said()).contains(text);
     }
 
-    @Test
-    void withoutAStateFolderNothingIsLeft() throws IOException, InterruptedException {
-        try (var run = new Run(Map.of(), "devcluster", "--nodes", "1", "--seed", "7")) {
-            run.await("Try:");
-            assertThat(run.said()).contains("--seed 7", "node1 | ", "A node runs. Ctrl-C stops it");
-            Path state = Path.of(run.find("  http://\\S+  (\\S+)")).resolveSibling("");
-            assertThat(state).isDirectory();
-            run.stop();
-            assertThat(state).doesNotExist();
-        }
+    String find(String pattern) {
+      Matcher found = Pattern.compile(pattern).matcher(said());
+      assertThat(found.find()).as(said()).isTrue();
+      return found.group(1);
     }
 
-    @Test
-    void aCommandLineThatNamesNoNodesMakesNoSense() {
-        assertThat(cli.execute("devcluster")).isEqualTo(2);
-        assertThat(cli.execute("devcluster", "a.txt", "--nodes", "3")).isEqualTo(2);
-        assertThat(cli.execute("devcluster", "a.txt", "b.txt")).isEqualTo(2);
-        assertThat(cli.execute("devcluster", "--nodes", "33")).isEqualTo(2);
-        assertThat(cli.execute("devcluster", "--nodes", "3", "--loss", "200%")).isEqualTo(2);
-        assertThat(cli.err()).contains("Name a topology file, or give --nodes N",
-                "One topology file, not two", "--nodes takes 1 to 32", "less than 100%");
+    String api(String node) {
+      return find("(?m)^ +" + node + " +http://(\\S+)");
     }
 
-    @Test
-    void filesThatCannotBeUsedAreNamed() throws IOException {
-        Path bad = Files.writeString(folder.resolve("bad.txt"), "A -> B\nB to C\n");
-        assertThat(cli.execute("devcluster", bad.toString())).isEqualTo(1);
-        assertThat(cli.execute("devcluster", folder.resolve("none").toString())).isEqualTo(1);
-        assertThat(cli.execute("devcluster", "--nodes", "1", "-s", "/nonexistent")).isEqualTo(1);
-        assertThat(cli.err()).contains("bad.txt line 2: 'B to C' is no link",
-                "none does not exist", "there is no schema folder /nonexistent").hasLineCount(3);
+    /// Ends it as `kill` does, and with it all nodes.
+    void stop() throws InterruptedException {
+      List<ProcessHandle> nodes = process.children().toList();
+      assertThat(nodes).isNotEmpty();
+      process.destroy();
+      assertThat(process.waitFor()).as(said()).isZero();
+      assertThat(nodes).noneMatch(ProcessHandle::isAlive);
     }
 
-    /// The command in a process of its own.
-    private final class Run implements AutoCloseable {
-        final Process process;
-        private final Path log;
-
-        Run(Map<String, String> environment, String... arguments) throws IOException {
-            log = Files.createTempFile(folder, "said", "");
-            var builder = new ProcessBuilder(JavaCommand.with(List.of(arguments)))
-                    .redirectErrorStream(true).redirectOutput(log.toFile());
-            builder.environment().putAll(environment);
-            process = builder.start();
-        }
-
-        String said() {
-            try {
-                return Files.readString(log);
-            } catch (IOException failure) {
-                throw new AssertionError(failure);
-            }
-        }
-
-        void await(String text) throws InterruptedException {
-            Waiting.until(() -> said().contains(text) || !process.isAlive(), PAUSE, PATIENCE);
-            assertThat(said()).contains(text);
-        }
-
-        String find(String pattern) {
-            Matcher found = Pattern.compile(pattern).matcher(said());
-            assertThat(found.find()).as(said()).isTrue();
-            return found.group(1);
-        }
-
-        String api(String node) {
-            return find("(?m)^ +" + node + " +http://(\\S+)");
-        }
-
-        /// Ends it as `kill` does, and with it all nodes.
-        void stop() throws InterruptedException {
-            List<ProcessHandle> nodes = process.children().toList();
-            assertThat(nodes).isNotEmpty();
-            process.destroy();
-            assertThat(process.waitFor()).as(said()).isZero();
-            assertThat(nodes).noneMatch(ProcessHandle::isAlive);
-        }
-
-        @Override
-        public void close() {
-            process.destroyForcibly(); // The nodes end with it.
-            process.onExit().join();
-        }
+    @Override
+    public void close() {
+      process.destroyForcibly(); // The nodes end with it.
+      process.onExit().join();
     }
+  }
 }

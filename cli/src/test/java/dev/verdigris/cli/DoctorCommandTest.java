@@ -17,90 +17,95 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `doctor` with a real node of whose faults each is made in the way it comes about.
 class DoctorCommandTest {
-    @TempDir private Path folder;
-    private Path config;
-    private Agent agent;
+  @TempDir private Path folder;
+  private Path config;
+  private Agent agent;
 
-    @BeforeEach
-    void start() throws Exception {
-        Files.writeString(folder.resolve("schema.sql"),
-                "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);");
-        config = folder.resolve("config.toml");
-        writeConfig("127.0.0.1:0", "first");
-        agent = Agent.start(Config.load(config, Map.of()));
-        writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "first");
-    }
+  @BeforeEach
+  void start() throws Exception {
+    Files.writeString(
+        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);");
+    config = folder.resolve("config.toml");
+    writeConfig("127.0.0.1:0", "first");
+    agent = Agent.start(Config.load(config, Map.of()));
+    writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "first");
+  }
 
-    @AfterEach
-    void stop() {
-        agent.close();
-    }
+  @AfterEach
+  void stop() {
+    agent.close();
+  }
 
-    private void writeConfig(String api, String token) throws IOException {
-        Files.writeString(config, """
-                db.path = '%1$s/state.db'
-                db.schema_paths = ['%1$s/schema.sql']
-                api.bind_addr = '%2$s'
-                api.authorization = { bearer-token = '%3$s' }
-                gossip.bind_addr = '127.0.0.1:0'
-                gossip.plaintext = true
-                admin.uds_path = '%1$s/admin.sock'
-                """.formatted(folder, api, token));
-    }
+  private void writeConfig(String api, String token) throws IOException {
+    Files.writeString(
+        config,
+        """
+        db.path = '%1$s/state.db'
+        db.schema_paths = ['%1$s/schema.sql']
+        api.bind_addr = '%2$s'
+        api.authorization = { bearer-token = '%3$s' }
+        gossip.bind_addr = '127.0.0.1:0'
+        gossip.plaintext = true
+        admin.uds_path = '%1$s/admin.sock'
+        """
+            .formatted(folder, api, token));
+  }
 
-    private void assertFound(int exitCode, String... texts) {
-        var cli = new Cli();
-        assertThat(cli.execute("doctor", "--config", config.toString())).as(cli.out())
-                .isEqualTo(exitCode);
-        assertThat(cli.out()).contains(texts);
-    }
+  private void assertFound(int exitCode, String... texts) {
+    var cli = new Cli();
+    assertThat(cli.execute("doctor", "--config", config.toString()))
+        .as(cli.out())
+        .isEqualTo(exitCode);
+    assertThat(cli.out()).contains(texts);
+  }
 
-    @Test
-    void aSoundNodeHasNoFaults() {
-        assertFound(0, "notice: the node is alone");
-    }
+  @Test
+  void aSoundNodeHasNoFaults() {
+    assertFound(0, "notice: the node is alone");
+  }
 
-    @Test
-    void aNodeThatDoesNotRunIsFound() {
-        agent.close();
-        assertFound(3, "cannot reach the admin socket", "start the node");
-    }
+  @Test
+  void aNodeThatDoesNotRunIsFound() {
+    agent.close();
+    assertFound(3, "cannot reach the admin socket", "start the node");
+  }
 
-    @Test
-    void aConfigurationThatIsWrongIsFound() throws Exception {
-        Files.writeString(config, "db.path = 3\n");
-        assertFound(3, "fault: ", "gossip.bind_addr", "config check");
-    }
+  @Test
+  void aConfigurationThatIsWrongIsFound() throws Exception {
+    Files.writeString(config, "db.path = 3\n");
+    assertFound(3, "fault: ", "gossip.bind_addr", "config check");
+  }
 
-    @Test
-    void aTokenThatTheNodeDoesNotKnowIsFound() throws Exception {
-        writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "second");
-        assertFound(3, "does not take our token");
-    }
+  @Test
+  void aTokenThatTheNodeDoesNotKnowIsFound() throws Exception {
+    writeConfig("127.0.0.1:" + agent.apiAddresses().getFirst().getPort(), "second");
+    assertFound(3, "does not take our token");
+  }
 
-    @Test
-    void aProgramThatBlocksTheWriterIsFound() {
-        try (Connection other = open()) {
-            other.exec("BEGIN IMMEDIATE");
-            assertFound(3, "takes no writes", "locked", "another program holds");
-        }
+  @Test
+  void aProgramThatBlocksTheWriterIsFound() {
+    try (Connection other = open()) {
+      other.exec("BEGIN IMMEDIATE");
+      assertFound(3, "takes no writes", "locked", "another program holds");
     }
+  }
 
-    @Test
-    void rowsThatWereWrittenPastTheNodeAreFound() {
-        try (Connection other = open()) {
-            other.exec("CREATE TEMP TABLE kept AS SELECT name, sql FROM sqlite_schema"
-                    + " WHERE type = 'trigger' AND tbl_name = 't'");
-            other.exec("PRAGMA writable_schema = ON");
-            other.exec("DELETE FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = 't'");
-        }
-        try (Connection other = open()) {
-            other.exec("INSERT INTO t VALUES (1, 'past the node')");
-        }
-        assertFound(3, "contradicts itself", "past the node");
+  @Test
+  void rowsThatWereWrittenPastTheNodeAreFound() {
+    try (Connection other = open()) {
+      other.exec(
+          "CREATE TEMP TABLE kept AS SELECT name, sql FROM sqlite_schema"
+              + " WHERE type = 'trigger' AND tbl_name = 't'");
+      other.exec("PRAGMA writable_schema = ON");
+      other.exec("DELETE FROM sqlite_schema WHERE type = 'trigger' AND tbl_name = 't'");
     }
+    try (Connection other = open()) {
+      other.exec("INSERT INTO t VALUES (1, 'past the node')");
+    }
+    assertFound(3, "contradicts itself", "past the node");
+  }
 
-    private Connection open() {
-        return Connection.open(folder.resolve("state.db"), OpenMode.READ_WRITE_CREATE);
-    }
+  private Connection open() {
+    return Connection.open(folder.resolve("state.db"), OpenMode.READ_WRITE_CREATE);
+  }
 }

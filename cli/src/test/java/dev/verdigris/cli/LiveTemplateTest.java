@@ -35,174 +35,196 @@ import org.junit.jupiter.api.io.TempDir;
 /// A file that follows the rows of a node in this process, by a clock that goes as fast as it is
 /// asked.
 class LiveTemplateTest implements TemplateListener {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-    private static final String LIST =
-            "<% for app in sql(\"SELECT * FROM apps ORDER BY name\") { %>\n"
-            + "- <%= app.name %>:<%= app.port %>\n<% } %>";
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final String LIST =
+      "<% for app in sql(\"SELECT * FROM apps ORDER BY name\") { %>\n"
+          + "- <%= app.name %>:<%= app.port %>\n<% } %>";
 
-    @TempDir private Path folder;
-    private final List<String> failures = new ArrayList<>();
-    private Path source;
-    private Path target;
-    private int port;
-    private VerdigrisClient api;
-    private Agent agent;
-    private LiveTemplate live;
-    private int renderings;
-    private long now;
+  @TempDir private Path folder;
+  private final List<String> failures = new ArrayList<>();
+  private Path source;
+  private Path target;
+  private int port;
+  private VerdigrisClient api;
+  private Agent agent;
+  private LiveTemplate live;
+  private int renderings;
+  private long now;
 
-    @BeforeEach
-    void start() throws IOException, AgentException, InterruptedException {
-        Files.writeString(folder.resolve("t.sql"),
-                "CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, port INTEGER);");
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        agent = node();
-        api = new VerdigrisClient(URI.create("http://127.0.0.1:" + port), null);
-        source = Files.writeString(folder.resolve("t.rhai"), LIST);
-        target = folder.resolve("out");
-        live = new LiveTemplate(new Template(source, target, List.of()), api, Delays.DEFAULT,
-                LIMIT, this);
+  @BeforeEach
+  void start() throws IOException, AgentException, InterruptedException {
+    Files.writeString(
+        folder.resolve("t.sql"),
+        "CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, port INTEGER);");
+    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    agent = node();
+    api = new VerdigrisClient(URI.create("http://127.0.0.1:" + port), null);
+    source = Files.writeString(folder.resolve("t.rhai"), LIST);
+    target = folder.resolve("out");
+    live =
+        new LiveTemplate(new Template(source, target, List.of()), api, Delays.DEFAULT, LIMIT, this);
+  }
+
+  @AfterEach
+  void stop() {
+    live.close();
+    agent.close();
+  }
+
+  private Agent node() throws AgentException, InterruptedException {
+    return Agent.start(
+        Config.parse(
+            """
+            db.path = "%1$s/t.db"
+            db.schema_paths = ["%1$s/t.sql"]
+            api.bind_addr = "127.0.0.1:%2$d"
+            gossip.bind_addr = "127.0.0.1:0"
+            gossip.plaintext = true
+            admin.uds_path = "%1$s/s"
+            """
+                .formatted(folder, port),
+            "test",
+            Map.of()));
+  }
+
+  private void write(String sql) {
+    api.transact(List.of(Statement.of(sql)), null);
+  }
+
+  private void pass(Duration time) throws InterruptedException {
+    now += time.toNanos();
+    live.step(now);
+  }
+
+  private void awaitOutput(String text) {
+    await()
+        .atMost(LIMIT)
+        .pollInterval(10, TimeUnit.MILLISECONDS)
+        .untilAsserted(
+            () -> {
+              pass(Duration.ofSeconds(1));
+              assertThat(target).hasContent(text);
+            });
+  }
+
+  @Test
+  void theFileFollowsTheRowsAndTheTemplate() throws IOException {
+    write("INSERT INTO apps VALUES ('web', 80)");
+    awaitOutput("- web:80\n");
+    write("UPDATE apps SET port = 81");
+    awaitOutput("- web:81\n");
+    Files.writeString(source, "<%= sql(\"SELECT count(*) AS n FROM apps\")[0].n %> apps");
+    awaitOutput("1 apps");
+    write("INSERT INTO apps VALUES ('api', 8080)");
+    awaitOutput("2 apps");
+
+    assertThat(live.followed()).as("the first query is let go").isEqualTo(1);
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void nothingIsRenderedWhileNothingChanges() throws InterruptedException {
+    awaitOutput("");
+    int before = renderings;
+
+    for (int i = 0; i < 100; i++) {
+      pass(Duration.ofHours(1));
     }
 
-    @AfterEach
-    void stop() {
-        live.close();
+    assertThat(renderings).isEqualTo(before);
+  }
+
+  @Test
+  void theLastGoodFileStaysUntilTheTemplateMakesSenseAgain() throws Exception {
+    write("INSERT INTO apps VALUES ('web', 80)");
+    awaitOutput("- web:80\n");
+    Files.writeString(source, "<% for");
+    await()
+        .atMost(LIMIT)
+        .until(
+            () -> {
+              pass(Duration.ofSeconds(1));
+              return !failures.isEmpty();
+            });
+
+    assertThat(target).hasContent("- web:80\n");
+    assertThat(failures.getFirst()).contains("/t.rhai:1:1: ");
+
+    Files.writeString(source, "good");
+    awaitOutput("good");
+  }
+
+  @Test
+  void aQueryThatCannotBeFollowedIsAskedEveryMinute() throws Exception {
+    Files.writeString(source, "<%= sql(\"SELECT random() AS r\")[0].r %>");
+    pass(Duration.ZERO);
+    String first = Files.readString(target);
+
+    pass(Duration.ofSeconds(59));
+    assertThat(target).hasContent(first);
+    pass(Duration.ofSeconds(2));
+    assertThat(Files.readString(target)).isNotEqualTo(first);
+  }
+
+  /// A day, in which something happens every five minutes.
+  @Test
+  void afterADayOfChangesEditsAndRestartsTheFileIsAsAFreshOne() throws Exception {
+    var random = new Random(17);
+    for (int i = 0; i < 288; i++) {
+      if (i % 72 == 50) {
         agent.close();
+        pass(Duration.ofMinutes(1));
+        agent = node();
+      }
+      String name = "'app-" + random.nextInt(20) + "'";
+      switch (random.nextInt(8)) {
+        case 0 -> Files.writeString(source, "edition " + i + "\n" + LIST);
+        case 1, 2 -> write("DELETE FROM apps WHERE name = " + name);
+        default ->
+            write(
+                "INSERT INTO apps VALUES ("
+                    + name
+                    + ", "
+                    + i
+                    + ") ON CONFLICT DO UPDATE SET port = excluded.port");
+      }
+      pass(Duration.ofMinutes(5));
     }
 
-    private Agent node() throws AgentException, InterruptedException {
-        return Agent.start(Config.parse("""
-                db.path = "%1$s/t.db"
-                db.schema_paths = ["%1$s/t.sql"]
-                api.bind_addr = "127.0.0.1:%2$d"
-                gossip.bind_addr = "127.0.0.1:0"
-                gossip.plaintext = true
-                admin.uds_path = "%1$s/s"
-                """.formatted(folder, port), "test", Map.of()));
-    }
+    awaitOutput(fresh());
+    assertThat(live.followed()).isEqualTo(1);
+    await()
+        .atMost(LIMIT)
+        .untilAsserted(
+            () -> {
+              var cli = new Cli();
+              cli.execute("subs", "list", "--admin-path=" + folder.resolve("s"));
+              assertThat(cli.out())
+                  .containsOnlyOnce("\"followers\": 1")
+                  .doesNotContainPattern("\"followers\": [2-9]");
+            });
+  }
 
-    private void write(String sql) {
-        api.transact(List.of(Statement.of(sql)), null);
-    }
+  private String fresh() throws IOException, TemplateException, InterruptedException {
+    Path other = folder.resolve("fresh");
+    new Renderer(new Template(source, other, List.of()), api, LIMIT, _ -> {}).render();
+    return Files.readString(other);
+  }
 
-    private void pass(Duration time) throws InterruptedException {
-        now += time.toNanos();
-        live.step(now);
-    }
+  @Override
+  public void rendered(Template template, Rendering rendering) {
+    renderings++;
+  }
 
-    private void awaitOutput(String text) {
-        await().atMost(LIMIT).pollInterval(10, TimeUnit.MILLISECONDS).untilAsserted(() -> {
-            pass(Duration.ofSeconds(1));
-            assertThat(target).hasContent(text);
-        });
-    }
+  @Override
+  public void failed(Template template, String reason, Duration retryIn) {
+    failures.add(reason);
+  }
 
-    @Test
-    void theFileFollowsTheRowsAndTheTemplate() throws IOException {
-        write("INSERT INTO apps VALUES ('web', 80)");
-        awaitOutput("- web:80\n");
-        write("UPDATE apps SET port = 81");
-        awaitOutput("- web:81\n");
-        Files.writeString(source, "<%= sql(\"SELECT count(*) AS n FROM apps\")[0].n %> apps");
-        awaitOutput("1 apps");
-        write("INSERT INTO apps VALUES ('api', 8080)");
-        awaitOutput("2 apps");
-
-        assertThat(live.followed()).as("the first query is let go").isEqualTo(1);
-        assertThat(failures).isEmpty();
-    }
-
-    @Test
-    void nothingIsRenderedWhileNothingChanges() throws InterruptedException {
-        awaitOutput("");
-        int before = renderings;
-
-        for (int i = 0; i < 100; i++) {
-            pass(Duration.ofHours(1));
-        }
-
-        assertThat(renderings).isEqualTo(before);
-    }
-
-    @Test
-    void theLastGoodFileStaysUntilTheTemplateMakesSenseAgain() throws Exception {
-        write("INSERT INTO apps VALUES ('web', 80)");
-        awaitOutput("- web:80\n");
-        Files.writeString(source, "<% for");
-        await().atMost(LIMIT).until(() -> {
-            pass(Duration.ofSeconds(1));
-            return !failures.isEmpty();
-        });
-
-        assertThat(target).hasContent("- web:80\n");
-        assertThat(failures.getFirst()).contains("/t.rhai:1:1: ");
-
-        Files.writeString(source, "good");
-        awaitOutput("good");
-    }
-
-    @Test
-    void aQueryThatCannotBeFollowedIsAskedEveryMinute() throws Exception {
-        Files.writeString(source, "<%= sql(\"SELECT random() AS r\")[0].r %>");
-        pass(Duration.ZERO);
-        String first = Files.readString(target);
-
-        pass(Duration.ofSeconds(59));
-        assertThat(target).hasContent(first);
-        pass(Duration.ofSeconds(2));
-        assertThat(Files.readString(target)).isNotEqualTo(first);
-    }
-
-    /// A day, in which something happens every five minutes.
-    @Test
-    void afterADayOfChangesEditsAndRestartsTheFileIsAsAFreshOne() throws Exception {
-        var random = new Random(17);
-        for (int i = 0; i < 288; i++) {
-            if (i % 72 == 50) {
-                agent.close();
-                pass(Duration.ofMinutes(1));
-                agent = node();
-            }
-            String name = "'app-" + random.nextInt(20) + "'";
-            switch (random.nextInt(8)) {
-                case 0 -> Files.writeString(source, "edition " + i + "\n" + LIST);
-                case 1, 2 -> write("DELETE FROM apps WHERE name = " + name);
-                default -> write("INSERT INTO apps VALUES (" + name + ", " + i
-                        + ") ON CONFLICT DO UPDATE SET port = excluded.port");
-            }
-            pass(Duration.ofMinutes(5));
-        }
-
-        awaitOutput(fresh());
-        assertThat(live.followed()).isEqualTo(1);
-        await().atMost(LIMIT).untilAsserted(() -> {
-            var cli = new Cli();
-            cli.execute("subs", "list", "--admin-path=" + folder.resolve("s"));
-            assertThat(cli.out()).containsOnlyOnce("\"followers\": 1")
-                    .doesNotContainPattern("\"followers\": [2-9]");
-        });
-    }
-
-    private String fresh() throws IOException, TemplateException, InterruptedException {
-        Path other = folder.resolve("fresh");
-        new Renderer(new Template(source, other, List.of()), api, LIMIT, _ -> { }).render();
-        return Files.readString(other);
-    }
-
-    @Override
-    public void rendered(Template template, Rendering rendering) {
-        renderings++;
-    }
-
-    @Override
-    public void failed(Template template, String reason, Duration retryIn) {
-        failures.add(reason);
-    }
-
-    @Override
-    public void printed(Template template, String line) {
-        failures.add("printed " + line);
-    }
+  @Override
+  public void printed(Template template, String line) {
+    failures.add("printed " + line);
+  }
 }

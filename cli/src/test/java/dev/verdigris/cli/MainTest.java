@@ -13,133 +13,148 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class MainTest {
-    private final Cli cli = new Cli();
+  private final Cli cli = new Cli();
 
-    @Test
-    void versionAndHelpAreShownOnTheStandardOutput() {
-        assertThat(cli.execute("--version")).isZero();
-        assertThat(cli.out()).startsWith("verdigris ");
-        assertThat(cli.execute("--help")).isZero();
-        assertThat(cli.out()).contains("Usage: verdigris").doesNotContain("train-start");
-        assertThat(cli.err()).isEmpty();
+  @Test
+  void versionAndHelpAreShownOnTheStandardOutput() {
+    assertThat(cli.execute("--version")).isZero();
+    assertThat(cli.out()).startsWith("verdigris ");
+    assertThat(cli.execute("--help")).isZero();
+    assertThat(cli.out()).contains("Usage: verdigris").doesNotContain("train-start");
+    assertThat(cli.err()).isEmpty();
+  }
+
+  @Test
+  void anIncompleteOrUnknownCommandLineFailsWith2() {
+    assertThat(cli.execute()).isEqualTo(2);
+    assertThat(cli.execute("--nope")).isEqualTo(2);
+    assertThat(cli.execute("cluster")).isEqualTo(2);
+    assertThat(cli.execute("tls", "server", "generate")).isEqualTo(2);
+    assertThat(cli.execute("query", "SELECT 1", "--api-addr", "localhost")).isEqualTo(2);
+    assertThat(cli.err())
+        .contains(
+            "Which command?",
+            "Unknown option: '--nope'",
+            "Try 'verdigris cluster --help'",
+            "Missing required parameter: 'IP'",
+            "'localhost' is not an address such as 127.0.0.1:8080");
+    assertThat(cli.out()).isEmpty();
+  }
+
+  @Test
+  void aCommandThatIsNotThereIsNamed() {
+    assertThat(cli.execute("qery", "SELECT 1")).isEqualTo(2);
+    assertThat(cli.execute("sync", "generat")).isEqualTo(2);
+    assertThat(cli.err())
+        .contains(
+            "There is no command 'verdigris qery'",
+            "verdigris query",
+            "There is no command 'verdigris sync generat'");
+  }
+
+  @Test
+  void aWrongValueIsNamedInPlainWords() {
+    cli.execute("query", "SELECT 1", "--timeout", "abc");
+    cli.execute("query", "SELECT 1", "--api-addr", "127.0.0.1:1", "--timeout", "-1");
+    cli.execute("import", "--from", "a", "--actor-id", "abc");
+    assertThat(cli.err())
+        .contains(
+            "'abc' is not a whole number",
+            "--timeout takes no negative number",
+            "'abc' is not a UUID")
+        .doesNotContain("java");
+  }
+
+  @Test
+  void whatFailsIsOneLineAndExitsWith1() {
+    assertThat(cli.execute("cluster", "members", "--admin-path", "/nonexistent")).isEqualTo(1);
+    assertThat(cli.err())
+        .startsWith("verdigris: cannot reach the admin socket /nonexistent")
+        .hasLineCount(1);
+    assertThat(cli.out()).isEmpty();
+  }
+
+  @Test
+  void whereNobodyListensTheRemedyIsNamed() throws IOException {
+    int port;
+    try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = closed.getLocalPort();
     }
+    assertThat(cli.execute("query", "SELECT 1", "--api-addr", "127.0.0.1:" + port)).isEqualTo(1);
+    assertThat(cli.err()).contains("is the agent running?", "--api-addr").hasLineCount(1);
+  }
 
-    @Test
-    void anIncompleteOrUnknownCommandLineFailsWith2() {
-        assertThat(cli.execute()).isEqualTo(2);
-        assertThat(cli.execute("--nope")).isEqualTo(2);
-        assertThat(cli.execute("cluster")).isEqualTo(2);
-        assertThat(cli.execute("tls", "server", "generate")).isEqualTo(2);
-        assertThat(cli.execute("query", "SELECT 1", "--api-addr", "localhost")).isEqualTo(2);
-        assertThat(cli.err()).contains("Which command?", "Unknown option: '--nope'",
-                "Try 'verdigris cluster --help'", "Missing required parameter: 'IP'",
-                "'localhost' is not an address such as 127.0.0.1:8080");
-        assertThat(cli.out()).isEmpty();
+  @Test
+  void theNodeMayBeNamedBeforeOrAfterTheCommand() {
+    cli.execute("--admin-path", "/before", "sync", "generate");
+    cli.execute("sync", "--admin-path", "/between", "generate");
+    cli.execute("sync", "generate", "--admin-path", "/after");
+    assertThat(cli.err().lines())
+        .satisfiesExactly(
+            line -> assertThat(line).contains("/before"),
+            line -> assertThat(line).contains("/between"),
+            line -> assertThat(line).contains("/after"));
+  }
+
+  @Test
+  void aDevelopmentNodeTakesNoConfiguration() {
+    assertThat(cli.execute("agent", "--dev", "-c", "x.toml")).isEqualTo(2);
+    assertThat(cli.err()).contains("--dev takes no --config");
+  }
+
+  @Test
+  void anAgentWithoutConfigurationSaysWhereItLooked() {
+    assertThat(cli.execute("agent", "-c", "/nonexistent/x.toml")).isEqualTo(1);
+    assertThat(cli.err()).contains("/nonexistent/x.toml");
+  }
+
+  @Test
+  void helpIsShownByItsOwnCommandToo() {
+    assertThat(cli.execute("help", "db", "check")).isZero();
+    assertThat(cli.out()).contains("Usage: verdigris db check", "Examples:\n  verdigris db check");
+    assertThat(cli.execute("help", "db", "chekc")).isEqualTo(2);
+    assertThat(cli.err()).contains("There is no command 'verdigris db chekc'");
+  }
+
+  @Test
+  void theExamplesOfTheHelpAreCommandsThereAre() {
+    Pattern word = Pattern.compile("'([^']*)'|\"([^\"]*)\"|([^ ]+)");
+    CommandLine all = Main.commandLine();
+    for (String example : Examples.BY_COMMAND.values().stream().flatMap(List::stream).toList()) {
+      String command =
+          example.replaceFirst("^source <\\((.*)\\)$", "$1").replaceFirst(" [|<>] .*$", "");
+      String[] words =
+          word.matcher(command)
+              .results()
+              .map(found -> found.group().replaceAll("^['\"]|['\"]$", ""))
+              .toArray(String[]::new);
+      assertThat(words[0]).isEqualTo("verdigris");
+      assertThatCode(() -> all.parseArgs(Arrays.copyOfRange(words, 1, words.length)))
+          .as(example)
+          .doesNotThrowAnyException();
     }
+  }
 
-    @Test
-    void aCommandThatIsNotThereIsNamed() {
-        assertThat(cli.execute("qery", "SELECT 1")).isEqualTo(2);
-        assertThat(cli.execute("sync", "generat")).isEqualTo(2);
-        assertThat(cli.err()).contains("There is no command 'verdigris qery'", "verdigris query",
-                "There is no command 'verdigris sync generat'");
-    }
+  @Test
+  void recordingTheStartPrintsNothing() {
+    assertThat(cli.execute("train-start", "--rows", "8")).isZero();
+    assertThat(cli.out() + cli.err()).isEmpty();
+  }
 
-    @Test
-    void aWrongValueIsNamedInPlainWords() {
-        cli.execute("query", "SELECT 1", "--timeout", "abc");
-        cli.execute("query", "SELECT 1", "--api-addr", "127.0.0.1:1", "--timeout", "-1");
-        cli.execute("import", "--from", "a", "--actor-id", "abc");
-        assertThat(cli.err()).contains("'abc' is not a whole number",
-                "--timeout takes no negative number", "'abc' is not a UUID")
-                .doesNotContain("java");
-    }
-
-    @Test
-    void whatFailsIsOneLineAndExitsWith1() {
-        assertThat(cli.execute("cluster", "members", "--admin-path", "/nonexistent")).isEqualTo(1);
-        assertThat(cli.err()).startsWith("verdigris: cannot reach the admin socket /nonexistent")
-                .hasLineCount(1);
-        assertThat(cli.out()).isEmpty();
-    }
-
-    @Test
-    void whereNobodyListensTheRemedyIsNamed() throws IOException {
-        int port;
-        try (var closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = closed.getLocalPort();
-        }
-        assertThat(cli.execute("query", "SELECT 1", "--api-addr", "127.0.0.1:" + port))
-                .isEqualTo(1);
-        assertThat(cli.err()).contains("is the agent running?", "--api-addr").hasLineCount(1);
-    }
-
-    @Test
-    void theNodeMayBeNamedBeforeOrAfterTheCommand() {
-        cli.execute("--admin-path", "/before", "sync", "generate");
-        cli.execute("sync", "--admin-path", "/between", "generate");
-        cli.execute("sync", "generate", "--admin-path", "/after");
-        assertThat(cli.err().lines()).satisfiesExactly(
-                line -> assertThat(line).contains("/before"),
-                line -> assertThat(line).contains("/between"),
-                line -> assertThat(line).contains("/after"));
-    }
-
-    @Test
-    void aDevelopmentNodeTakesNoConfiguration() {
-        assertThat(cli.execute("agent", "--dev", "-c", "x.toml")).isEqualTo(2);
-        assertThat(cli.err()).contains("--dev takes no --config");
-    }
-
-    @Test
-    void anAgentWithoutConfigurationSaysWhereItLooked() {
-        assertThat(cli.execute("agent", "-c", "/nonexistent/x.toml")).isEqualTo(1);
-        assertThat(cli.err()).contains("/nonexistent/x.toml");
-    }
-
-    @Test
-    void helpIsShownByItsOwnCommandToo() {
-        assertThat(cli.execute("help", "db", "check")).isZero();
-        assertThat(cli.out()).contains(
-                "Usage: verdigris db check", "Examples:\n  verdigris db check");
-        assertThat(cli.execute("help", "db", "chekc")).isEqualTo(2);
-        assertThat(cli.err()).contains("There is no command 'verdigris db chekc'");
-    }
-
-    @Test
-    void theExamplesOfTheHelpAreCommandsThereAre() {
-        Pattern word = Pattern.compile("'([^']*)'|\"([^\"]*)\"|([^ ]+)");
-        CommandLine all = Main.commandLine();
-        for (String example : Examples.BY_COMMAND.values().stream()
-                .flatMap(List::stream).toList()) {
-            String command = example.replaceFirst("^source <\\((.*)\\)$", "$1")
-                    .replaceFirst(" [|<>] .*$", "");
-            String[] words = word.matcher(command).results()
-                    .map(found -> found.group().replaceAll("^['\"]|['\"]$", ""))
-                    .toArray(String[]::new);
-            assertThat(words[0]).isEqualTo("verdigris");
-            assertThatCode(() -> all.parseArgs(Arrays.copyOfRange(words, 1, words.length)))
-                    .as(example).doesNotThrowAnyException();
-        }
-    }
-
-    @Test
-    void recordingTheStartPrintsNothing() {
-        assertThat(cli.execute("train-start", "--rows", "8")).isZero();
-        assertThat(cli.out() + cli.err()).isEmpty();
-    }
-
-    @Test
-    void aCommandLineGetsTheCommandsThatItMayMean() {
-        assertThat(Commands.namedIn("-c", "db", "query", "SELECT 1")).containsOnly("db", "query");
-        assertThat(Commands.namedIn("--help")).isEqualTo(Commands.ALL.keySet());
-        assertThat(Commands.namedIn("qeury")).isEqualTo(Commands.ALL.keySet());
-        assertThat(Commands.namedIn("help", "db")).isEqualTo(Commands.ALL.keySet());
-        CommandLine all = Main.commandLine();
-        Commands.ALL.forEach((name, type) -> assertThat(all.getSubcommands())
-                .hasEntrySatisfying(name, command ->
+  @Test
+  void aCommandLineGetsTheCommandsThatItMayMean() {
+    assertThat(Commands.namedIn("-c", "db", "query", "SELECT 1")).containsOnly("db", "query");
+    assertThat(Commands.namedIn("--help")).isEqualTo(Commands.ALL.keySet());
+    assertThat(Commands.namedIn("qeury")).isEqualTo(Commands.ALL.keySet());
+    assertThat(Commands.namedIn("help", "db")).isEqualTo(Commands.ALL.keySet());
+    CommandLine all = Main.commandLine();
+    Commands.ALL.forEach(
+        (name, type) ->
+            assertThat(all.getSubcommands())
+                .hasEntrySatisfying(
+                    name,
+                    command ->
                         assertThat(command.getCommandSpec().userObject()).isInstanceOf(type)));
-        assertThat(Examples.BY_COMMAND.keySet())
-                .allMatch(names -> Examples.find(all, names) != null);
-    }
+    assertThat(Examples.BY_COMMAND.keySet()).allMatch(names -> Examples.find(all, names) != null);
+  }
 }

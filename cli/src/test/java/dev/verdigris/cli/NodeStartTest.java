@@ -15,66 +15,122 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 class NodeStartTest {
-    private static final int LINES = 1_000;
-    private static final int WORDS_MAX = 6;
+  private static final int LINES = 1_000;
+  private static final int WORDS_MAX = 6;
 
-    /// Of these, lines are made by chance; `agent` is among them often enough to be in many.
-    private static final List<String> WORDS = List.of("agent", "agent", "agent", "agent", "--dev",
-            "--until-eof", "--corrosion-compat", "--log-level", "--log-level=debug", "--config",
-            "-c", "-cnode.toml", "--config=node.toml", "--config=", "--api-addr",
-            "--api-addr=localhost:1", "--api-addr=:1", "--api-addr=localhost", "--db-path",
-            "--db-path=a=b", "--admin-path", "--admin-path='a b'", "node.toml", "127.0.0.1:8080",
-            "\"a\"", "\"a", "@file", "~/a", "a b", " ", "", "-", "--", "--de", "--no-dev",
-            "--dev=true", "query", "help", "--help", "-h", "--version", "-V", "--nope", "\0");
+  /// Of these, lines are made by chance; `agent` is among them often enough to be in many.
+  private static final List<String> WORDS =
+      List.of(
+          "agent",
+          "agent",
+          "agent",
+          "agent",
+          "--dev",
+          "--until-eof",
+          "--corrosion-compat",
+          "--log-level",
+          "--log-level=debug",
+          "--config",
+          "-c",
+          "-cnode.toml",
+          "--config=node.toml",
+          "--config=",
+          "--api-addr",
+          "--api-addr=localhost:1",
+          "--api-addr=:1",
+          "--api-addr=localhost",
+          "--db-path",
+          "--db-path=a=b",
+          "--admin-path",
+          "--admin-path='a b'",
+          "node.toml",
+          "127.0.0.1:8080",
+          "\"a\"",
+          "\"a",
+          "@file",
+          "~/a",
+          "a b",
+          " ",
+          "",
+          "-",
+          "--",
+          "--de",
+          "--no-dev",
+          "--dev=true",
+          "query",
+          "help",
+          "--help",
+          "-h",
+          "--version",
+          "-V",
+          "--nope",
+          "\0");
 
-    @Test
-    void everyLineIsReadAsPicocliReadsItOrLeftToIt() {
-        var random = new Random(1);
-        int read = 0;
-        for (int i = 0; i < LINES; i++) {
-            String[] line = random.ints(random.nextInt(1, WORDS_MAX + 1), 0, WORDS.size())
-                    .mapToObj(WORDS::get).toArray(String[]::new);
-            NodeStart node = NodeStart.read(line);
-            if (node != null) {
-                assertThat(node).as(Arrays.toString(line)).isEqualTo(byPicocli(line));
-                read++;
-            }
+  @Test
+  void everyLineIsReadAsPicocliReadsItOrLeftToIt() {
+    var random = new Random(1);
+    int read = 0;
+    for (int i = 0; i < LINES; i++) {
+      String[] line =
+          random
+              .ints(random.nextInt(1, WORDS_MAX + 1), 0, WORDS.size())
+              .mapToObj(WORDS::get)
+              .toArray(String[]::new);
+      NodeStart node = NodeStart.read(line);
+      if (node != null) {
+        assertThat(node).as(Arrays.toString(line)).isEqualTo(byPicocli(line));
+        read++;
+      }
+    }
+    assertThat(read).isGreaterThan(LINES / 100);
+  }
+
+  @Test
+  void everyOptionOfANodeIsReadWithoutPicocli() {
+    var agent =
+        Objects.requireNonNull(Main.commandLine().getSubcommands().get("agent")).getCommandSpec();
+    for (OptionSpec option : agent.options()) {
+      if (!option.usageHelp() && !option.versionHelp()) {
+        for (String name : option.names()) {
+          String[] line =
+              option.arity().max() == 0
+                  ? new String[] {"agent", name}
+                  : new String[] {"agent", name, "127.0.0.1:1"};
+          assertThat(NodeStart.read(line)).isNotNull().isEqualTo(byPicocli(line));
         }
-        assertThat(read).isGreaterThan(LINES / 100);
+      }
     }
+  }
 
-    @Test
-    void everyOptionOfANodeIsReadWithoutPicocli() {
-        var agent = Objects.requireNonNull(Main.commandLine().getSubcommands().get("agent"))
-                .getCommandSpec();
-        for (OptionSpec option : agent.options()) {
-            if (!option.usageHelp() && !option.versionHelp()) {
-                for (String name : option.names()) {
-                    String[] line = option.arity().max() == 0 ? new String[] {"agent", name}
-                            : new String[] {"agent", name, "127.0.0.1:1"};
-                    assertThat(NodeStart.read(line)).isNotNull().isEqualTo(byPicocli(line));
-                }
-            }
-        }
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "agent --help",
+        "agent --nope",
+        "agent --config",
+        "agent --dev -c a",
+        "agent --api-addr localhost",
+        "--dev agent",
+        "query agent"
+      })
+  void mistakesAndWishesForHelpAreLeftToPicocli(String line) {
+    assertThat(NodeStart.read(line.split(" "))).isNull();
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"agent --help", "agent --nope", "agent --config", "agent --dev -c a",
-        "agent --api-addr localhost", "--dev agent", "query agent"})
-    void mistakesAndWishesForHelpAreLeftToPicocli(String line) {
-        assertThat(NodeStart.read(line.split(" "))).isNull();
+  /// @return null if it refuses, or is to run no node
+  private static @Nullable NodeStart byPicocli(String... line) {
+    try {
+      ParseResult parsed = Main.commandLine().parseArgs(line);
+      boolean asksForHelp =
+          parsed.asCommandLineList().stream()
+              .anyMatch(each -> each.isUsageHelpRequested() || each.isVersionHelpRequested());
+      return !asksForHelp
+              && parsed.hasSubcommand()
+              && parsed.subcommand().commandSpec().userObject() instanceof AgentCommand agent
+          ? agent.node()
+          : null;
+    } catch (ParameterException _) {
+      return null;
     }
-
-    /// @return null if it refuses, or is to run no node
-    private static @Nullable NodeStart byPicocli(String... line) {
-        try {
-            ParseResult parsed = Main.commandLine().parseArgs(line);
-            boolean asksForHelp = parsed.asCommandLineList().stream()
-                    .anyMatch(each -> each.isUsageHelpRequested() || each.isVersionHelpRequested());
-            return !asksForHelp && parsed.hasSubcommand() && parsed.subcommand().commandSpec()
-                    .userObject() instanceof AgentCommand agent ? agent.node() : null;
-        } catch (ParameterException _) {
-            return null;
-        }
-    }
+  }
 }

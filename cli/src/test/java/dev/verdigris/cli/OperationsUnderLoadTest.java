@@ -15,7 +15,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,143 +34,159 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(1)
 @Timeout(300)
 class OperationsUnderLoadTest {
-    private static final int NODES = 3;
-    private static final Duration SOON = Duration.ofSeconds(60);
+  private static final int NODES = 3;
+  private static final Duration SOON = Duration.ofSeconds(60);
 
-    @TempDir private Path folder;
-    private final Agent[] agents = new Agent[NODES];
-    private final AtomicLong nextId = new AtomicLong(1);
-    private List<Ports> ports = List.of();
-    private List<VerdigrisClient> clients = List.of();
+  @TempDir private Path folder;
+  private final Agent[] agents = new Agent[NODES];
+  private final AtomicLong nextId = new AtomicLong(1);
+  private List<Ports> ports = List.of();
+  private List<VerdigrisClient> clients = List.of();
 
-    @BeforeEach
-    void start() throws Exception {
-        Files.writeString(folder.resolve("schema.sql"),
-                "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
-        ports = Ports.free(NODES);
-        clients = ports.stream().map(port -> new VerdigrisClient(
-                URI.create("http://127.0.0.1:" + port.api()), null)).toList();
-        for (int node = 0; node < NODES; node++) {
-            writeConfig(node);
-            start(node);
-        }
+  @BeforeEach
+  void start() throws Exception {
+    Files.writeString(
+        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
+    ports = Ports.free(NODES);
+    clients =
+        ports.stream()
+            .map(port -> new VerdigrisClient(URI.create("http://127.0.0.1:" + port.api()), null))
+            .toList();
+    for (int node = 0; node < NODES; node++) {
+      writeConfig(node);
+      start(node);
     }
+  }
 
-    private void writeConfig(int node) throws IOException {
-        Files.createDirectory(folder.resolve("" + node));
-        Files.writeString(config(node), """
-                db.path = '%1$s/%2$d/state.db'
-                db.schema_paths = ['%1$s/schema.sql']
-                api.bind_addr = '127.0.0.1:%3$d'
-                gossip.bind_addr = '127.0.0.1:%4$d'
-                gossip.plaintext = true
-                gossip.bootstrap = [%5$s]
-                admin.uds_path = '%1$s/%2$d/admin.sock'
-                """.formatted(folder, node, ports.get(node).api(), ports.get(node).gossip(),
-                ports.stream().map(other -> "'127.0.0.1:" + other.gossip() + "'")
-                        .collect(Collectors.joining(", "))));
+  private void writeConfig(int node) throws IOException {
+    Files.createDirectory(folder.resolve("" + node));
+    Files.writeString(
+        config(node),
+        """
+        db.path = '%1$s/%2$d/state.db'
+        db.schema_paths = ['%1$s/schema.sql']
+        api.bind_addr = '127.0.0.1:%3$d'
+        gossip.bind_addr = '127.0.0.1:%4$d'
+        gossip.plaintext = true
+        gossip.bootstrap = [%5$s]
+        admin.uds_path = '%1$s/%2$d/admin.sock'
+        """
+            .formatted(
+                folder,
+                node,
+                ports.get(node).api(),
+                ports.get(node).gossip(),
+                ports.stream()
+                    .map(other -> "'127.0.0.1:" + other.gossip() + "'")
+                    .collect(Collectors.joining(", "))));
+  }
+
+  private Path config(int node) {
+    return folder.resolve(node + "/config.toml");
+  }
+
+  private void start(int node) throws AgentException, InterruptedException {
+    agents[node] = Agent.start(Config.load(config(node), Map.of()));
+  }
+
+  @AfterEach
+  void stop() {
+    for (Agent agent : agents) {
+      agent.close();
     }
+  }
 
-    private Path config(int node) {
-        return folder.resolve(node + "/config.toml");
-    }
+  private String command(int node, String name, Path file) {
+    var cli = new Cli();
+    assertThat(cli.execute(name, file.toString(), "--config", config(node).toString()))
+        .as(cli.err())
+        .isZero();
+    return cli.out();
+  }
 
-    private void start(int node) throws AgentException, InterruptedException {
-        agents[node] = Agent.start(Config.load(config(node), Map.of()));
-    }
+  private Set<Long> rows(int node) {
+    var ids = new HashSet<Long>();
+    clients
+        .get(node)
+        .query(
+            Statement.of("SELECT id FROM t"),
+            null,
+            new RowSink() {
+              @Override
+              public void columns(List<String> names) {}
 
-    @AfterEach
-    void stop() {
-        for (Agent agent : agents) {
-            agent.close();
-        }
-    }
-
-    private String command(int node, String name, Path file) {
-        var cli = new Cli();
-        assertThat(cli.execute(name, file.toString(), "--config", config(node).toString()))
-                .as(cli.err()).isZero();
-        return cli.out();
-    }
-
-    private Set<Long> rows(int node) {
-        var ids = new HashSet<Long>();
-        clients.get(node).query(Statement.of("SELECT id FROM t"), null, new RowSink() {
-            @Override
-            public void columns(List<String> names) {}
-
-            @Override
-            public void row(List<@Nullable Object> values) {
+              @Override
+              public void row(List<@Nullable Object> values) {
                 ids.add((Long) values.getFirst());
-            }
-        });
-        return ids;
-    }
+              }
+            });
+    return ids;
+  }
 
-    private void awaitEverywhere(Set<Long> expected) {
-        for (int node = 0; node < NODES; node++) {
-            int asked = node;
-            await().atMost(SOON).untilAsserted(() -> assertThat(rows(asked)).isEqualTo(expected));
-        }
+  private void awaitEverywhere(Set<Long> expected) {
+    for (int node = 0; node < NODES; node++) {
+      int asked = node;
+      await().atMost(SOON).untilAsserted(() -> assertThat(rows(asked)).isEqualTo(expected));
     }
+  }
 
-    /// Until some rows more are acknowledged: the load goes on.
-    private static void awaitMore(Writers writers) {
-        int before = writers.count();
-        await().atMost(SOON).until(() -> writers.count() >= before + 40);
+  /// Until some rows more are acknowledged: the load goes on.
+  private static void awaitMore(Writers writers) {
+    int before = writers.count();
+    await().atMost(SOON).until(() -> writers.count() >= before + 40);
+  }
+
+  @Test
+  void nodesAreRestartedOneByOne() throws Exception {
+    var writers = new Writers(clients, nextId);
+    try (writers) {
+      for (int node = 0; node < NODES; node++) {
+        awaitMore(writers);
+        agents[node].close();
+        awaitMore(writers);
+        start(node);
+        Set<Long> written = writers.acknowledged();
+        int started = node;
+        await().atMost(SOON).until(() -> rows(started).containsAll(written));
+      }
     }
+    awaitEverywhere(writers.acknowledged());
+  }
 
-    @Test
-    void nodesAreRestartedOneByOne() throws Exception {
-        var writers = new Writers(clients, nextId);
-        try (writers) {
-            for (int node = 0; node < NODES; node++) {
-                awaitMore(writers);
-                agents[node].close();
-                awaitMore(writers);
-                start(node);
-                Set<Long> written = writers.acknowledged();
-                int started = node;
-                await().atMost(SOON).until(() -> rows(started).containsAll(written));
-            }
-        }
-        awaitEverywhere(writers.acknowledged());
+  @Test
+  void aBackupIsMadeANodeRestoredAndTheClusterReseeded() throws Exception {
+    Path backup = folder.resolve("backup.db");
+    var writers = new Writers(clients, nextId);
+    Set<Long> beforeBackup;
+    try (writers) {
+      awaitMore(writers);
+      beforeBackup = writers.acknowledged();
+      int node = 0;
+      await().atMost(SOON).until(() -> rows(node).containsAll(beforeBackup));
+      command(0, "backup", backup);
+      awaitMore(writers);
+      agents[1].close();
+      command(1, "restore", backup);
+      start(1);
+      awaitMore(writers);
     }
+    awaitEverywhere(writers.acknowledged());
 
-    @Test
-    void aBackupIsMadeANodeRestoredAndTheClusterReseeded() throws Exception {
-        Path backup = folder.resolve("backup.db");
-        var writers = new Writers(clients, nextId);
-        Set<Long> beforeBackup;
-        try (writers) {
-            awaitMore(writers);
-            beforeBackup = writers.acknowledged();
-            int node = 0;
-            await().atMost(SOON).until(() -> rows(node).containsAll(beforeBackup));
-            command(0, "backup", backup);
-            awaitMore(writers);
-            agents[1].close();
-            command(1, "restore", backup);
-            start(1);
-            awaitMore(writers);
-        }
-        awaitEverywhere(writers.acknowledged());
-
-        stop();
-        for (int node = 0; node < NODES; node++) {
-            command(node, "reseed", backup);
-        }
-        for (int node = 0; node < NODES; node++) {
-            start(node);
-        }
-        Set<Long> rows = rows(0);
-        assertThat(rows).containsAll(beforeBackup).hasSizeLessThan(writers.count());
-        awaitEverywhere(rows);
-        var later = new Writers(clients, nextId);
-        try (later) {
-            awaitMore(later);
-        }
-        rows.addAll(later.acknowledged());
-        awaitEverywhere(rows);
+    stop();
+    for (int node = 0; node < NODES; node++) {
+      command(node, "reseed", backup);
     }
+    for (int node = 0; node < NODES; node++) {
+      start(node);
+    }
+    Set<Long> rows = rows(0);
+    assertThat(rows).containsAll(beforeBackup).hasSizeLessThan(writers.count());
+    awaitEverywhere(rows);
+    var later = new Writers(clients, nextId);
+    try (later) {
+      awaitMore(later);
+    }
+    rows.addAll(later.acknowledged());
+    awaitEverywhere(rows);
+  }
 }

@@ -8,20 +8,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ShellWordsTest {
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '#', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '#',
+      value = {
         "cp  a b            | cp,a,b",
         "cp 'a b' \"c d\"e  | cp,a b,c de",
         "a\\ b '' \"\\$x\\n\" | a b,,$x\\n",
         "'\\' $HOME *       | \\,$HOME,*",
-    })
-    void wordsAreThoseOfAShell(String line, String words) {
-        assertThat(ShellWords.split(line)).isEqualTo(List.of(words.split(",")));
-    }
+      })
+  void wordsAreThoseOfAShell(String line, String words) {
+    assertThat(ShellWords.split(line)).isEqualTo(List.of(words.split(",")));
+  }
 
-    @ParameterizedTest
-    @CsvSource(quoteCharacter = '#', value = {"a 'b", "a \"b'"})
-    void aQuoteMustBeClosed(String line) {
-        assertThatThrownBy(() -> ShellWords.split(line)).hasMessageContaining("not closed");
-    }
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '#',
+      value = {"a 'b", "a \"b'"})
+  void aQuoteMustBeClosed(String line) {
+    assertThatThrownBy(() -> ShellWords.split(line)).hasMessageContaining("not closed");
+  }
 }

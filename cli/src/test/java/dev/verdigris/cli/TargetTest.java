@@ -19,163 +19,203 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TargetTest {
-    private static final String CONFIG = """
-            [db]
-            path = "state.db"
-            [api]
-            addr = ["127.0.0.1:3", "127.0.0.1:4"]
-            [gossip]
-            addr = "127.0.0.1:5"
-            plaintext = true
-            [admin]
-            path = "configured.sock"
-            """;
+  private static final String CONFIG =
+      """
+      [db]
+      path = "state.db"
+      [api]
+      addr = ["127.0.0.1:3", "127.0.0.1:4"]
+      [gossip]
+      addr = "127.0.0.1:5"
+      plaintext = true
+      [admin]
+      path = "configured.sock"
+      """;
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @Test
-    void optionsWinOverTheConfiguration() throws IOException {
-        Files.writeString(defaultConfig(), CONFIG);
-        Config config = new Target(around(), null, ApiAddress.of(address(9)), Path.of("other.db"),
-                Path.of("other.sock")).config();
-        assertThat(config.api().bindAddrs()).containsExactly(address(9));
-        assertThat(config.db().path()).isEqualTo(Path.of("other.db"));
-        assertThat(config.admin().udsPath()).isEqualTo(Path.of("other.sock"));
-        assertThat(config.gossip().bindAddr()).isEqualTo(address(5));
-    }
+  @Test
+  void optionsWinOverTheConfiguration() throws IOException {
+    Files.writeString(defaultConfig(), CONFIG);
+    Config config =
+        new Target(
+                around(),
+                null,
+                ApiAddress.of(address(9)),
+                Path.of("other.db"),
+                Path.of("other.sock"))
+            .config();
+    assertThat(config.api().bindAddrs()).containsExactly(address(9));
+    assertThat(config.db().path()).isEqualTo(Path.of("other.db"));
+    assertThat(config.admin().udsPath()).isEqualTo(Path.of("other.sock"));
+    assertThat(config.gossip().bindAddr()).isEqualTo(address(5));
+  }
 
-    @Test
-    void theConfigurationSaysWhereTheNodeIs() throws IOException {
-        Files.writeString(defaultConfig(), CONFIG);
-        assertThat(target(null).adminSocket()).isEqualTo(Path.of("configured.sock"));
-        assertThat(dialled(target(null))).contains("http://127.0.0.1:3");
-    }
+  @Test
+  void theConfigurationSaysWhereTheNodeIs() throws IOException {
+    Files.writeString(defaultConfig(), CONFIG);
+    assertThat(target(null).adminSocket()).isEqualTo(Path.of("configured.sock"));
+    assertThat(dialled(target(null))).contains("http://127.0.0.1:3");
+  }
 
-    @Test
-    void aConfigurationThatIsNamedMustBeThere() {
-        var target = target(folder.resolve("absent.toml"));
-        assertThatThrownBy(target::api).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("absent.toml");
-        assertThatThrownBy(target::adminSocket).isInstanceOf(ConfigException.class);
-    }
+  @Test
+  void aConfigurationThatIsNamedMustBeThere() {
+    var target = target(folder.resolve("absent.toml"));
+    assertThatThrownBy(target::api)
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("absent.toml");
+    assertThatThrownBy(target::adminSocket).isInstanceOf(ConfigException.class);
+  }
 
-    @Test
-    void anAddressIsAllThatIsNeeded() throws IOException {
-        Files.writeString(defaultConfig(), "nonsense");
-        var target = new Target(around(), null, ApiAddress.of(address(6)), null, Path.of("a.sock"));
-        assertThat(dialled(target)).contains("http://127.0.0.1:6");
-        assertThat(target.adminSocket()).isEqualTo(Path.of("a.sock"));
-    }
+  @Test
+  void anAddressIsAllThatIsNeeded() throws IOException {
+    Files.writeString(defaultConfig(), "nonsense");
+    var target = new Target(around(), null, ApiAddress.of(address(6)), null, Path.of("a.sock"));
+    assertThat(dialled(target)).contains("http://127.0.0.1:6");
+    assertThat(target.adminSocket()).isEqualTo(Path.of("a.sock"));
+  }
 
-    @Test
-    void aHostThatNobodyKnowsIsSaid() {
-        assertThat(dialled(new Target(around(), null, ApiAddress.parse("no.such.host.invalid:1"),
-                null, null))).endsWith("no address is known for this host");
-    }
+  @Test
+  void aHostThatNobodyKnowsIsSaid() {
+    assertThat(
+            dialled(
+                new Target(around(), null, ApiAddress.parse("no.such.host.invalid:1"), null, null)))
+        .endsWith("no address is known for this host");
+  }
 
-    @Test
-    void aNodeMayBeNamedWithoutItsConfiguration() throws IOException {
-        var bySocket = new Target(around(), null, null, null, Path.of("a.sock"));
-        assertThat(bySocket.namesNodeOnly()).isTrue();
-        assertThat(target(null).namesNodeOnly()).isFalse();
-        Files.writeString(defaultConfig(), CONFIG);
-        assertThat(bySocket.namesNodeOnly()).isFalse();
-    }
+  @Test
+  void aNodeMayBeNamedWithoutItsConfiguration() throws IOException {
+    var bySocket = new Target(around(), null, null, null, Path.of("a.sock"));
+    assertThat(bySocket.namesNodeOnly()).isTrue();
+    assertThat(target(null).namesNodeOnly()).isFalse();
+    Files.writeString(defaultConfig(), CONFIG);
+    assertThat(bySocket.namesNodeOnly()).isFalse();
+  }
 
-    @Test
-    void withNothingElseTheDevelopmentNodeOfTheFolderIsMeant() throws IOException {
-        assertThatThrownBy(() -> target(null).api()).isInstanceOf(CommandFailed.class)
-                .hasMessageContaining("--api-addr");
-        assertThat(target(null).adminSocket()).isEqualTo(Config.Admin.UDS_PATH);
-        Files.createDirectory(folder.resolve("verdigris-data"));
-        assertThat(target(null).adminSocket())
-                .isEqualTo(folder.resolve("verdigris-data/admin.sock"));
-    }
+  @Test
+  void withNothingElseTheDevelopmentNodeOfTheFolderIsMeant() throws IOException {
+    assertThatThrownBy(() -> target(null).api())
+        .isInstanceOf(CommandFailed.class)
+        .hasMessageContaining("--api-addr");
+    assertThat(target(null).adminSocket()).isEqualTo(Config.Admin.UDS_PATH);
+    Files.createDirectory(folder.resolve("verdigris-data"));
+    assertThat(target(null).adminSocket()).isEqualTo(folder.resolve("verdigris-data/admin.sock"));
+  }
 
-    @Test
-    void aNodeThatListensOnAllAddressesIsDialledOnLoopback() throws IOException {
-        var anywhere = new InetSocketAddress(InetAddress.ofLiteral("::"), 7);
-        assertThatThrownBy(() -> Target.client(anywhere, null)
-                .transact(List.of(Statement.of("SELECT 1")), null))
-                .isInstanceOf(ClientException.class)
-                .hasMessageMatching(".*http://(127\\.0\\.0\\.1|\\[::1]):7.*");
-    }
+  @Test
+  void aNodeThatListensOnAllAddressesIsDialledOnLoopback() throws IOException {
+    var anywhere = new InetSocketAddress(InetAddress.ofLiteral("::"), 7);
+    assertThatThrownBy(
+            () -> Target.client(anywhere, null).transact(List.of(Statement.of("SELECT 1")), null))
+        .isInstanceOf(ClientException.class)
+        .hasMessageMatching(".*http://(127\\.0\\.0\\.1|\\[::1]):7.*");
+  }
 
-    @Test
-    void theEnvironmentComesBehindTheOptionsAndBeforeTheConfiguration() throws IOException {
-        Files.writeString(defaultConfig(), CONFIG);
-        var around = new CliEnvironment(defaultConfig(), folder, Map.of(
+  @Test
+  void theEnvironmentComesBehindTheOptionsAndBeforeTheConfiguration() throws IOException {
+    Files.writeString(defaultConfig(), CONFIG);
+    var around =
+        new CliEnvironment(
+            defaultConfig(),
+            folder,
+            Map.of(
                 "VERDIGRIS_API_ADDR", "127.0.0.1:7", "VERDIGRIS_ADMIN_PATH", "environment.sock"));
-        var unnamed = new Target(around, null, null, null, null);
-        assertThat(dialled(unnamed)).contains("http://127.0.0.1:7");
-        assertThat(unnamed.adminSocket()).isEqualTo(Path.of("environment.sock"));
-        assertThat(unnamed.config().api().bindAddrs()).as("where a node listens")
-                .containsExactly(address(3), address(4));
-        var named = new Target(
-                around, null, ApiAddress.of(address(6)), null, Path.of("option.sock"));
-        assertThat(dialled(named)).contains("http://127.0.0.1:6");
-        assertThat(named.adminSocket()).isEqualTo(Path.of("option.sock"));
-        var configured = new Target(around, defaultConfig(), null, null, null);
-        assertThat(dialled(configured)).as("--config names a node").contains("http://127.0.0.1:3");
-        var wrong = new Target(new CliEnvironment(defaultConfig(), folder,
-                Map.of("VERDIGRIS_API_ADDR", "nonsense")), null, null, null, null);
-        assertThatThrownBy(wrong::api).hasMessageStartingWith("VERDIGRIS_API_ADDR: 'nonsense'");
-    }
+    var unnamed = new Target(around, null, null, null, null);
+    assertThat(dialled(unnamed)).contains("http://127.0.0.1:7");
+    assertThat(unnamed.adminSocket()).isEqualTo(Path.of("environment.sock"));
+    assertThat(unnamed.config().api().bindAddrs())
+        .as("where a node listens")
+        .containsExactly(address(3), address(4));
+    var named = new Target(around, null, ApiAddress.of(address(6)), null, Path.of("option.sock"));
+    assertThat(dialled(named)).contains("http://127.0.0.1:6");
+    assertThat(named.adminSocket()).isEqualTo(Path.of("option.sock"));
+    var configured = new Target(around, defaultConfig(), null, null, null);
+    assertThat(dialled(configured)).as("--config names a node").contains("http://127.0.0.1:3");
+    var wrong =
+        new Target(
+            new CliEnvironment(defaultConfig(), folder, Map.of("VERDIGRIS_API_ADDR", "nonsense")),
+            null,
+            null,
+            null,
+            null);
+    assertThatThrownBy(wrong::api).hasMessageStartingWith("VERDIGRIS_API_ADDR: 'nonsense'");
+  }
 
-    @Test
-    void theTokenOfTheEnvironmentIsShownUnlessTheNamedConfigurationHasOne() throws IOException {
-        var around = new CliEnvironment(
-                defaultConfig(), folder, Map.of("VERDIGRIS_API_TOKEN", "given"));
-        var unnamed = new Target(around, null, null, null, null);
-        var named = new Target(around, defaultConfig(), null, null, null);
+  @Test
+  void theTokenOfTheEnvironmentIsShownUnlessTheNamedConfigurationHasOne() throws IOException {
+    var around =
+        new CliEnvironment(defaultConfig(), folder, Map.of("VERDIGRIS_API_TOKEN", "given"));
+    var unnamed = new Target(around, null, null, null, null);
+    var named = new Target(around, defaultConfig(), null, null, null);
 
-        Files.writeString(defaultConfig(), CONFIG);
-        assertThat(unnamed.token()).isEqualTo("given");
-        assertThat(named.token()).isEqualTo("given");
-        Files.writeString(defaultConfig(), CONFIG + "[api.authorization]\nbearer-token = 'own'");
-        assertThat(unnamed.token()).isEqualTo("given");
-        assertThat(named.token()).isEqualTo("own");
-        assertThat(target(null).token()).isEqualTo("own");
-    }
+    Files.writeString(defaultConfig(), CONFIG);
+    assertThat(unnamed.token()).isEqualTo("given");
+    assertThat(named.token()).isEqualTo("given");
+    Files.writeString(defaultConfig(), CONFIG + "[api.authorization]\nbearer-token = 'own'");
+    assertThat(unnamed.token()).isEqualTo("given");
+    assertThat(named.token()).isEqualTo("own");
+    assertThat(target(null).token()).isEqualTo("own");
+  }
 
-    @Test
-    void anAddressIsWrittenAsPeopleDo() {
-        Map.of("localhost:8080", "http://localhost:8080", ":8080", "http://127.0.0.1:8080",
-                "[::1]:1", "http://[::1]:1", "HTTPS://a.example/", "https://a.example",
-                "http://a:80", "http://a:80").forEach((text, node) ->
-                assertThat(ApiAddress.parse(text).node()).hasToString(node));
-        for (String wrong : List.of("", ":", "8080", "localhost", "a:b", "a:65536", "::1:80",
-                "a:1/", "http://a/path", "http://u:p@a", "ftp://a:1", "a b:1")) {
-            assertThatThrownBy(() -> ApiAddress.parse(wrong)).as(wrong)
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("such as 127.0.0.1:8080");
-        }
-        assertThat(ApiAddress.parse(":7").toListenAt()).isEqualTo(address(7));
+  @Test
+  void anAddressIsWrittenAsPeopleDo() {
+    Map.of(
+            "localhost:8080",
+            "http://localhost:8080",
+            ":8080",
+            "http://127.0.0.1:8080",
+            "[::1]:1",
+            "http://[::1]:1",
+            "HTTPS://a.example/",
+            "https://a.example",
+            "http://a:80",
+            "http://a:80")
+        .forEach((text, node) -> assertThat(ApiAddress.parse(text).node()).hasToString(node));
+    for (String wrong :
+        List.of(
+            "",
+            ":",
+            "8080",
+            "localhost",
+            "a:b",
+            "a:65536",
+            "::1:80",
+            "a:1/",
+            "http://a/path",
+            "http://u:p@a",
+            "ftp://a:1",
+            "a b:1")) {
+      assertThatThrownBy(() -> ApiAddress.parse(wrong))
+          .as(wrong)
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("such as 127.0.0.1:8080");
     }
+    assertThat(ApiAddress.parse(":7").toListenAt()).isEqualTo(address(7));
+  }
 
-    private Path defaultConfig() {
-        return folder.resolve("config.toml");
-    }
+  private Path defaultConfig() {
+    return folder.resolve("config.toml");
+  }
 
-    private CliEnvironment around() {
-        return new CliEnvironment(defaultConfig(), folder, Map.of());
-    }
+  private CliEnvironment around() {
+    return new CliEnvironment(defaultConfig(), folder, Map.of());
+  }
 
-    private Target target(@Nullable Path config) {
-        return new Target(around(), config, null, null, null);
-    }
+  private Target target(@Nullable Path config) {
+    return new Target(around(), config, null, null, null);
+  }
 
-    /// Nothing listens on these ports; the refusal names the address.
-    private static String dialled(Target target) {
-        try {
-            target.api().transact(List.of(Statement.of("SELECT 1")), null);
-            return "answered";
-        } catch (ClientException refused) {
-            return String.valueOf(refused.getMessage());
-        }
+  /// Nothing listens on these ports; the refusal names the address.
+  private static String dialled(Target target) {
+    try {
+      target.api().transact(List.of(Statement.of("SELECT 1")), null);
+      return "answered";
+    } catch (ClientException refused) {
+      return String.valueOf(refused.getMessage());
     }
+  }
 
-    private static InetSocketAddress address(int port) {
-        return new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
-    }
+  private static InetSocketAddress address(int port) {
+    return new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
+  }
 }

@@ -18,158 +18,205 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `template` with a node in this process.
 class TemplateCommandTest {
-    private static Agent agent;
-    private static String api;
+  private static Agent agent;
+  private static String api;
 
-    @TempDir private Path folder;
-    private final Cli cli = new Cli();
+  @TempDir private Path folder;
+  private final Cli cli = new Cli();
 
-    @BeforeAll
-    static void start(@TempDir Path folder)
-            throws IOException, AgentException, InterruptedException {
-        Path schema = Files.writeString(folder.resolve("t.sql"), """
-                CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, port INTEGER, load REAL,
-                    healthy INTEGER, data BLOB);
-                """);
-        agent = Agent.start(Config.parse("""
+  @BeforeAll
+  static void start(@TempDir Path folder) throws IOException, AgentException, InterruptedException {
+    Path schema =
+        Files.writeString(
+            folder.resolve("t.sql"),
+            """
+            CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, port INTEGER, load REAL,
+                healthy INTEGER, data BLOB);
+            """);
+    agent =
+        Agent.start(
+            Config.parse(
+                """
                 db.path = "%1$s/t.db"
                 db.schema_paths = ["%2$s"]
                 api.bind_addr = "127.0.0.1:0"
                 gossip.bind_addr = "127.0.0.1:0"
                 gossip.plaintext = true
                 admin.uds_path = "%1$s/s"
-                """.formatted(folder, schema), "test", Map.of()));
-        api = AddressText.of(agent.apiAddresses().getFirst());
-        assertThat(new Cli().execute("exec", "--api-addr=" + api, """
-                INSERT INTO apps VALUES ('api', 8081, 2.0, 1, x'00ff'), ('web', 80, 0.5, NULL, NULL)
-                """)).isZero();
-    }
+                """
+                    .formatted(folder, schema),
+                "test",
+                Map.of()));
+    api = AddressText.of(agent.apiAddresses().getFirst());
+    assertThat(
+            new Cli()
+                .execute(
+                    "exec",
+                    "--api-addr=" + api,
+                    """
+                    INSERT INTO apps VALUES ('api', 8081, 2.0, 1, x'00ff'), ('web', 80, 0.5, NULL, NULL)
+                    """))
+        .isZero();
+  }
 
-    @AfterAll
-    static void stop() {
-        agent.close();
-    }
+  @AfterAll
+  static void stop() {
+    agent.close();
+  }
 
-    private int render(String template) throws IOException {
-        Files.writeString(folder.resolve("t.rhai"), template);
-        return cli.execute("template", "--once", "--api-addr=" + api,
-                folder + "/t.rhai:" + folder + "/out");
-    }
+  private int render(String template) throws IOException {
+    Files.writeString(folder.resolve("t.rhai"), template);
+    return cli.execute(
+        "template", "--once", "--api-addr=" + api, folder + "/t.rhai:" + folder + "/out");
+  }
 
-    private String output() throws IOException {
-        return Files.readString(folder.resolve("out"));
-    }
+  private String output() throws IOException {
+    return Files.readString(folder.resolve("out"));
+  }
 
-    @Test
-    void rowsOfTheNodeComeIntoTheFile() throws IOException {
-        assertThat(render("""
+  @Test
+  void rowsOfTheNodeComeIntoTheFile() throws IOException {
+    assertThat(
+            render(
+                """
                 <% for app in sql("SELECT * FROM apps WHERE load > 0 ORDER BY 1;") { %>
                 - <%= app.name %> <%= app.port + 1 %> <%= app.load %> <%= app.data %>\
                 <% if app.healthy { %> up<% } %>
                 <% } %>
                 web: <%= sql("SELECT port FROM apps WHERE name = ?", ["web"]).to_json() %>
-                <%= sql("SELECT name FROM apps WHERE port=:p", #{p: 80}).to_csv() %>""")).isZero();
+                <%= sql("SELECT name FROM apps WHERE port=:p", #{p: 80}).to_csv() %>\
+                """))
+        .isZero();
 
-        assertThat(output()).isEqualTo("""
-                - api 8082 2 00ff up
-                - web 81 0.5\s
-                web: [{"port":80}]
-                name
-                web
-                """);
-        assertThat(cli.out()).endsWith("/out written, 63 bytes\n");
+    assertThat(output())
+        .isEqualTo(
+            """
+            - api 8082 2 00ff up
+            - web 81 0.5\s
+            web: [{"port":80}]
+            name
+            web
+            """);
+    assertThat(cli.out()).endsWith("/out written, 63 bytes\n");
+  }
+
+  @Test
+  void theCommandRunsOnlyWhenTheFileHasChanged() throws IOException {
+    Path template = Files.writeString(folder.resolve("a.rhai"), "<%= sql(\"SELECT 1\").len %>");
+    Path runs = folder.resolve("runs");
+    String word = template + ":" + folder + "/a:sh -c 'echo a:b >> \"$0\"' " + runs;
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(cli.execute("template", "-o", "--api-addr=" + api, word)).isZero();
     }
 
-    @Test
-    void theCommandRunsOnlyWhenTheFileHasChanged() throws IOException {
-        Path template = Files.writeString(folder.resolve("a.rhai"), "<%= sql(\"SELECT 1\").len %>");
-        Path runs = folder.resolve("runs");
-        String word = template + ":" + folder + "/a:sh -c 'echo a:b >> \"$0\"' " + runs;
+    assertThat(runs).hasContent("a:b");
+    assertThat(cli.out()).endsWith("/a is as it was\n");
+  }
 
-        for (int i = 0; i < 2; i++) {
-            assertThat(cli.execute("template", "-o", "--api-addr=" + api, word)).isZero();
-        }
+  @Test
+  void aCommandThatFailsIsTold() throws IOException {
+    Path template = Files.writeString(folder.resolve("a.rhai"), "text");
 
-        assertThat(runs).hasContent("a:b");
-        assertThat(cli.out()).endsWith("/a is as it was\n");
-    }
+    assertThat(
+            cli.execute(
+                "template",
+                "-o",
+                "--api-addr=" + api,
+                template + ":" + folder + "/a:sh -c 'exit 4'"))
+        .isEqualTo(1);
 
-    @Test
-    void aCommandThatFailsIsTold() throws IOException {
-        Path template = Files.writeString(folder.resolve("a.rhai"), "text");
+    assertThat(cli.err()).contains("/a ended with exit status 4");
+  }
 
-        assertThat(cli.execute("template", "-o", "--api-addr=" + api,
-                template + ":" + folder + "/a:sh -c 'exit 4'")).isEqualTo(1);
+  @Test
+  void aQueryThatMakesNoSenseHasItsPlaceAndCanBeCaught() throws IOException {
+    render("kept");
 
-        assertThat(cli.err()).contains("/a ended with exit status 4");
-    }
+    assertThat(render("a\n<%= sql(\"SELECT nope\") %>")).isEqualTo(1);
+    assertThat(cli.err()).contains("/t.rhai:2:5: sql: no such column: nope");
+    assertThat(output()).isEqualTo("kept");
 
-    @Test
-    void aQueryThatMakesNoSenseHasItsPlaceAndCanBeCaught() throws IOException {
-        render("kept");
+    assertThat(render("<% try { sql(\"SELECT nope\") } catch { %>none<% } %>")).isZero();
+    assertThat(output()).isEqualTo("none");
+  }
 
-        assertThat(render("a\n<%= sql(\"SELECT nope\") %>")).isEqualTo(1);
-        assertThat(cli.err()).contains("/t.rhai:2:5: sql: no such column: nope");
-        assertThat(output()).isEqualTo("kept");
+  @Test
+  void aNodeThatIsAwayLeavesTheFileAsItIs() throws IOException {
+    render("kept");
 
-        assertThat(render("<% try { sql(\"SELECT nope\") } catch { %>none<% } %>")).isZero();
-        assertThat(output()).isEqualTo("none");
-    }
+    Files.writeString(folder.resolve("t.rhai"), "<% try { sql(\"SELECT 1\") } catch { } %>lost");
 
-    @Test
-    void aNodeThatIsAwayLeavesTheFileAsItIs() throws IOException {
-        render("kept");
+    assertThat(
+            cli.execute(
+                "template",
+                "--once",
+                "--api-addr=127.0.0.1:1",
+                folder + "/t.rhai:" + folder + "/out"))
+        .isEqualTo(1);
 
-        Files.writeString(folder.resolve("t.rhai"),
-                "<% try { sql(\"SELECT 1\") } catch { } %>lost");
+    assertThat(cli.err()).contains("/t.rhai: cannot talk to http://127.0.0.1:1");
+    assertThat(output()).isEqualTo("kept");
+  }
 
-        assertThat(cli.execute("template", "--once", "--api-addr=127.0.0.1:1",
-                folder + "/t.rhai:" + folder + "/out")).isEqualTo(1);
+  @Test
+  void oneTemplateThatFailsDoesNotStopTheOthers() throws IOException {
+    Path good = Files.writeString(folder.resolve("good.rhai"), "good");
 
-        assertThat(cli.err()).contains("/t.rhai: cannot talk to http://127.0.0.1:1");
-        assertThat(output()).isEqualTo("kept");
-    }
+    assertThat(
+            cli.execute(
+                "template",
+                "--once",
+                "--api-addr=" + api,
+                folder + "/nothing:" + folder + "/x",
+                good + ":" + folder + "/out"))
+        .isEqualTo(1);
 
-    @Test
-    void oneTemplateThatFailsDoesNotStopTheOthers() throws IOException {
-        Path good = Files.writeString(folder.resolve("good.rhai"), "good");
+    assertThat(output()).isEqualTo("good");
+    assertThat(cli.err()).contains("there is no " + folder + "/nothing");
+  }
 
-        assertThat(cli.execute("template", "--once", "--api-addr=" + api,
-                folder + "/nothing:" + folder + "/x", good + ":" + folder + "/out")).isEqualTo(1);
+  @Test
+  void withoutOnceTheFilesAreKeptUntilTheCommandIsInterrupted() throws Exception {
+    Path template =
+        Files.writeString(
+            folder.resolve("t.rhai"),
+            "<%= sql(\"SELECT port FROM apps WHERE name = 'live'\").to_json() %>");
+    Thread command =
+        Thread.ofPlatform()
+            .start(
+                () ->
+                    cli.execute(
+                        "template",
+                        "--api-addr=" + api,
+                        template + ":" + folder + "/out",
+                        folder + "/missing:" + folder + "/other"));
+    awaitOutput("[]");
 
-        assertThat(output()).isEqualTo("good");
-        assertThat(cli.err()).contains("there is no " + folder + "/nothing");
-    }
+    new Cli()
+        .execute("exec", "--api-addr=" + api, "INSERT INTO apps (name, port) VALUES ('live', 1)");
 
-    @Test
-    void withoutOnceTheFilesAreKeptUntilTheCommandIsInterrupted() throws Exception {
-        Path template = Files.writeString(folder.resolve("t.rhai"),
-                "<%= sql(\"SELECT port FROM apps WHERE name = 'live'\").to_json() %>");
-        Thread command = Thread.ofPlatform().start(() -> cli.execute(
-                "template", "--api-addr=" + api, template + ":" + folder + "/out",
-                folder + "/missing:" + folder + "/other"));
-        awaitOutput("[]");
+    awaitOutput("[{\"port\":1}]");
+    assertThat(cli.err()).contains("there is no " + folder + "/missing; next try in 1 s");
+    command.interrupt();
+    assertThat(command.join(Duration.ofSeconds(30))).isTrue();
+  }
 
-        new Cli().execute("exec", "--api-addr=" + api,
-                "INSERT INTO apps (name, port) VALUES ('live', 1)");
+  private void awaitOutput(String text) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(() -> assertThat(folder.resolve("out")).hasContent(text));
+  }
 
-        awaitOutput("[{\"port\":1}]");
-        assertThat(cli.err()).contains("there is no " + folder + "/missing; next try in 1 s");
-        command.interrupt();
-        assertThat(command.join(Duration.ofSeconds(30))).isTrue();
-    }
-
-    private void awaitOutput(String text) {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(
-                () -> assertThat(folder.resolve("out")).hasContent(text));
-    }
-
-    @Test
-    void whatNamesNoFilesIsRefused() {
-        assertThat(cli.execute("template", "--once", "a")).isEqualTo(2);
-        assertThat(cli.execute("template", "--once", "a:b", "c:b")).isEqualTo(2);
-        assertThat(cli.execute("template", "--once", "a:b:echo '")).isEqualTo(2);
-        assertThat(cli.err()).contains("'a' is not SRC:DST or SRC:DST:CMD",
-                "Two templates would write b", "The quote ' is not closed");
-    }
+  @Test
+  void whatNamesNoFilesIsRefused() {
+    assertThat(cli.execute("template", "--once", "a")).isEqualTo(2);
+    assertThat(cli.execute("template", "--once", "a:b", "c:b")).isEqualTo(2);
+    assertThat(cli.execute("template", "--once", "a:b:echo '")).isEqualTo(2);
+    assertThat(cli.err())
+        .contains(
+            "'a' is not SRC:DST or SRC:DST:CMD",
+            "Two templates would write b",
+            "The quote ' is not closed");
+  }
 }

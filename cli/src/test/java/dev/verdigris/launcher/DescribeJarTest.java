@@ -9,22 +9,33 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DescribeJarTest {
-    @ParameterizedTest
-    @ValueSource(strings = {"jdk-25", "jdk-17"}) // on which Maven runs
-    void theDescriptorIsPackedByAJdkThatCanReadIt(String maven, @TempDir Path machine)
-            throws Exception {
-        Path older = Shell.jdk(machine.resolve("jdk-17"), "17.0.15", "exit 0");
-        Shell.executable(older.resolve("bin/jar"), "echo too old; exit 1");
-        Path newer = Shell.jdk(machine.resolve("jdk-25"), "25.0.1", "exit 0");
-        Shell.executable(newer.resolve("bin/jar"), "echo \"$@\"");
+  @ParameterizedTest
+  @ValueSource(strings = {"jdk-25", "jdk-17"}) // on which Maven runs
+  void theDescriptorIsPackedByAJdkThatCanReadIt(String maven, @TempDir Path machine)
+      throws Exception {
+    Path older = Shell.jdk(machine.resolve("jdk-17"), "17.0.15", "exit 0");
+    Shell.executable(older.resolve("bin/jar"), "echo too old; exit 1");
+    Path newer = Shell.jdk(machine.resolve("jdk-25"), "25.0.1", "exit 0");
+    Shell.executable(newer.resolve("bin/jar"), "echo \"$@\"");
 
-        var result = Shell.run(Shell.root().resolve("build/describe-jar"), Map.of(
-                        "PATH", older.resolve("bin") + ":/usr/bin:/bin",
-                        "FIND_JDK_MAVEN_PLACES", machine + "/*",
-                        "FIND_JDK_MORE_PLACES", ""),
-                machine.resolve(maven).toString(), "a.jar", "classes", "2026-01-01T00:00:00Z");
+    var result =
+        Shell.run(
+            Shell.root().resolve("build/describe-jar"),
+            Map.of(
+                "PATH", older.resolve("bin") + ":/usr/bin:/bin",
+                "FIND_JDK_MAVEN_PLACES", machine + "/*",
+                "FIND_JDK_MORE_PLACES", ""),
+            machine.resolve(maven).toString(),
+            "a.jar",
+            "classes",
+            "2026-01-01T00:00:00Z");
 
-        assertThat(result).isEqualTo(new Shell.Result(0, "--update --date=2026-01-01T00:00:00Z"
-                + " --file=a.jar -C classes module-info.class\n", ""));
-    }
+    assertThat(result)
+        .isEqualTo(
+            new Shell.Result(
+                0,
+                "--update --date=2026-01-01T00:00:00Z"
+                    + " --file=a.jar -C classes module-info.class\n",
+                ""));
+  }
 }

@@ -14,60 +14,65 @@ import org.jspecify.annotations.Nullable;
 
 /// A live query on one node while all write: how many rows each of them has added.
 final class LiveView implements AutoCloseable {
-    private static final Statement QUERY = Statement.of(
-            "SELECT writer, count(*) FROM probe GROUP BY writer ORDER BY writer");
+  private static final Statement QUERY =
+      Statement.of("SELECT writer, count(*) FROM probe GROUP BY writer ORDER BY writer");
 
-    private final NodeProcess node;
-    private final Subscription subscription;
-    private final LiveRows rows = new LiveRows();
-    private long changes;
+  private final NodeProcess node;
+  private final Subscription subscription;
+  private final LiveRows rows = new LiveRows();
+  private long changes;
 
-    LiveView(NodeProcess node) {
-        this.node = node;
-        this.subscription = node.client().subscribe(QUERY);
-        Thread.ofVirtual().name("live-view").start(() -> subscription.forEach(this::take));
-    }
+  LiveView(NodeProcess node) {
+    this.node = node;
+    this.subscription = node.client().subscribe(QUERY);
+    Thread.ofVirtual().name("live-view").start(() -> subscription.forEach(this::take));
+  }
 
-    private synchronized void take(LiveEvent event) {
-        rows.take(event);
-        changes += event instanceof LiveEvent.Change ? 1 : 0;
-    }
+  private synchronized void take(LiveEvent event) {
+    rows.take(event);
+    changes += event instanceof LiveEvent.Change ? 1 : 0;
+  }
 
-    /// How many changes of the result have been told.
-    synchronized long changes() {
-        return changes;
-    }
+  /// How many changes of the result have been told.
+  synchronized long changes() {
+    return changes;
+  }
 
-    /// The result as it was told, such as `node 1: 40, node 2: 39`.
-    @Override
-    public synchronized String toString() {
-        return text(rows.rows().stream());
-    }
+  /// The result as it was told, such as `node 1: 40, node 2: 39`.
+  @Override
+  public synchronized String toString() {
+    return text(rows.rows().stream());
+  }
 
-    /// Whether it is what the query gives when it is asked anew.
-    boolean isRight() {
-        var fresh = new ArrayList<List<@Nullable Object>>();
-        node.client().query(QUERY, null, new RowSink() {
-            @Override
-            public void columns(List<String> names) {
+  /// Whether it is what the query gives when it is asked anew.
+  boolean isRight() {
+    var fresh = new ArrayList<List<@Nullable Object>>();
+    node.client()
+        .query(
+            QUERY,
+            null,
+            new RowSink() {
+              @Override
+              public void columns(List<String> names) {
                 // As asked for.
-            }
+              }
 
-            @Override
-            public void row(List<@Nullable Object> values) {
+              @Override
+              public void row(List<@Nullable Object> values) {
                 fresh.add(values);
-            }
-        });
-        return toString().equals(text(fresh.stream()));
-    }
+              }
+            });
+    return toString().equals(text(fresh.stream()));
+  }
 
-    private static String text(Stream<List<@Nullable Object>> rows) {
-        return rows.map(row -> row.getFirst() + ": " + row.getLast()).sorted()
-                .collect(Collectors.joining(", "));
-    }
+  private static String text(Stream<List<@Nullable Object>> rows) {
+    return rows.map(row -> row.getFirst() + ": " + row.getLast())
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
 
-    @Override
-    public void close() {
-        subscription.close();
-    }
+  @Override
+  public void close() {
+    subscription.close();
+  }
 }

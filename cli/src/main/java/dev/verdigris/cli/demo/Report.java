@@ -15,79 +15,133 @@ import java.util.Locale;
 /// @param idle latencies while nothing else went on
 /// @param live the live query on the last node
 /// @param nodes one each, in order
-record Report(List<String> sources, Work loaded, Work changed, Latencies busy, Latencies idle,
-        Live live, Absence absence, List<PerNode> nodes, Duration took) {
-    /// @param result as it was told last
-    /// @param isRight whether the query gave the same when it was asked anew
-    record Live(long changes, String result, boolean isRight) {}
+record Report(
+    List<String> sources,
+    Work loaded,
+    Work changed,
+    Latencies busy,
+    Latencies idle,
+    Live live,
+    Absence absence,
+    List<PerNode> nodes,
+    Duration took) {
+  /// @param result as it was told last
+  /// @param isRight whether the query gave the same when it was asked anew
+  record Live(long changes, String result, boolean isRight) {}
 
-    record PerNode(String name, Traffic traffic, ContentDigest digest) {}
+  record PerNode(String name, Traffic traffic, ContentDigest digest) {}
 
-    boolean isEqual() {
-        return nodes.stream().map(PerNode::digest).distinct().count() == 1 && live.isRight();
+  boolean isEqual() {
+    return nodes.stream().map(PerNode::digest).distinct().count() == 1 && live.isRight();
+  }
+
+  void print(PrintWriter out) {
+    Work missed = absence.missed();
+    out.println();
+    line(out, "rows", count(loaded.rows()) + " from " + String.join(" and ", sources));
+    line(out, "loading, one node", work(loaded));
+    line(out, "changing, all nodes", work(changed));
+    out.println();
+    out.printf(
+        Locale.ROOT,
+        "  %-22s%10s%10s%10s%10s%n",
+        "commit to visible",
+        "p50",
+        "p99",
+        "max",
+        "samples");
+    latencies(out, "while busy", busy);
+    latencies(out, "when idle", idle);
+    line(out, "", "(from the writer's answer; looked every " + millis(idle.resolution()) + ")");
+    out.println();
+    line(
+        out,
+        "live on " + nodes.getLast().name(),
+        count(live.changes())
+            + " changes, then "
+            + live.result()
+            + (live.isRight() ? "" : ", which is wrong"));
+    out.println();
+    line(
+        out,
+        absence.node() + " killed",
+        "missed "
+            + count(absence.versions())
+            + " versions: "
+            + work(missed)
+            + ", "
+            + count(Workload.LARGE_TRANSACTION_ROWS)
+            + " of them at once");
+    line(
+        out,
+        "caught up",
+        String.format(
+            Locale.ROOT,
+            "%.2f s after it served again; its start took %.2f s",
+            seconds(absence.catchUp()),
+            seconds(absence.start())));
+    out.println();
+    out.printf(
+        Locale.ROOT,
+        "  %-22s%10s%12s%10s  %s%n",
+        "",
+        "relayed",
+        "duplicates",
+        "rows",
+        "digest of rows and of clocks");
+    for (PerNode node : nodes) {
+      out.printf(
+          Locale.ROOT,
+          "  %-22s%,10d%,12d%,10d  %s %s%n",
+          node.name(),
+          node.traffic().relayed(),
+          node.traffic().duplicates(),
+          node.digest().rowCount(),
+          node.digest().rows(),
+          node.digest().clocks());
     }
+    out.println();
+    out.printf(
+        Locale.ROOT,
+        "%s %.1f s in all.%n",
+        isEqual() ? "All nodes hold the same." : "The nodes differ: this is a bug in verdigris.",
+        seconds(took));
+    out.flush();
+  }
 
-    void print(PrintWriter out) {
-        Work missed = absence.missed();
-        out.println();
-        line(out, "rows", count(loaded.rows()) + " from " + String.join(" and ", sources));
-        line(out, "loading, one node", work(loaded));
-        line(out, "changing, all nodes", work(changed));
-        out.println();
-        out.printf(Locale.ROOT, "  %-22s%10s%10s%10s%10s%n", "commit to visible", "p50", "p99",
-                "max", "samples");
-        latencies(out, "while busy", busy);
-        latencies(out, "when idle", idle);
-        line(out, "", "(from the writer's answer; looked every " + millis(idle.resolution()) + ")");
-        out.println();
-        line(out, "live on " + nodes.getLast().name(), count(live.changes()) + " changes, then "
-                + live.result() + (live.isRight() ? "" : ", which is wrong"));
-        out.println();
-        line(out, absence.node() + " killed", "missed " + count(absence.versions())
-                + " versions: " + work(missed) + ", " + count(Workload.LARGE_TRANSACTION_ROWS)
-                + " of them at once");
-        line(out, "caught up", String.format(Locale.ROOT,
-                "%.2f s after it served again; its start took %.2f s",
-                seconds(absence.catchUp()), seconds(absence.start())));
-        out.println();
-        out.printf(Locale.ROOT, "  %-22s%10s%12s%10s  %s%n", "", "relayed", "duplicates", "rows",
-                "digest of rows and of clocks");
-        for (PerNode node : nodes) {
-            out.printf(Locale.ROOT, "  %-22s%,10d%,12d%,10d  %s %s%n", node.name(),
-                    node.traffic().relayed(), node.traffic().duplicates(),
-                    node.digest().rowCount(), node.digest().rows(), node.digest().clocks());
-        }
-        out.println();
-        out.printf(Locale.ROOT, "%s %.1f s in all.%n", isEqual()
-                ? "All nodes hold the same." : "The nodes differ: this is a bug in verdigris.",
-                seconds(took));
-        out.flush();
-    }
+  private static void latencies(PrintWriter out, String when, Latencies of) {
+    out.printf(
+        Locale.ROOT,
+        "  %-22s%10s%10s%10s%,10d%n",
+        when,
+        millis(of.quantile(0.5)),
+        millis(of.quantile(0.99)),
+        millis(of.max()),
+        of.count());
+  }
 
-    private static void latencies(PrintWriter out, String when, Latencies of) {
-        out.printf(Locale.ROOT, "  %-22s%10s%10s%10s%,10d%n", when, millis(of.quantile(0.5)),
-                millis(of.quantile(0.99)), millis(of.max()), of.count());
-    }
+  private static void line(PrintWriter out, String title, String text) {
+    out.printf(Locale.ROOT, "  %-22s  %s%n", title, text);
+  }
 
-    private static void line(PrintWriter out, String title, String text) {
-        out.printf(Locale.ROOT, "  %-22s  %s%n", title, text);
-    }
+  private static String work(Work work) {
+    return count(work.transactions())
+        + " transactions, "
+        + count(Math.round(work.transactionsPerSecond()))
+        + "/s, "
+        + count(work.rows())
+        + " rows";
+  }
 
-    private static String work(Work work) {
-        return count(work.transactions()) + " transactions, "
-                + count(Math.round(work.transactionsPerSecond())) + "/s, "
-                + count(work.rows()) + " rows";
-    }
+  private static String count(long number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
 
-    private static String count(long number) {
-        return String.format(Locale.ROOT, "%,d", number);
-    }
+  private static String millis(Duration duration) {
+    return String.format(Locale.ROOT, "%.1f ms", duration.toNanos() / 1e6);
+  }
 
-    private static String millis(Duration duration) {
-        return String.format(Locale.ROOT, "%.1f ms", duration.toNanos() / 1e6);
-    }
-
-    private static double seconds(Duration duration) {
-        return duration.toNanos() / 1e9;
-    }
+  private static double seconds(Duration duration) {
+    return duration.toNanos() / 1e9;
+  }
 }

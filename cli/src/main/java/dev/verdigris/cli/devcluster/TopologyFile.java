@@ -21,74 +21,83 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `corro-devcluster` reads the same files. It ignores what stands behind the second name.
 public final class TopologyFile {
-    private static final String NAME = "([A-Za-z0-9](?:[A-Za-z0-9_-]*[A-Za-z0-9])?)";
-    private static final Pattern LINE = Pattern.compile(NAME + " *-> *" + NAME + "(?: +(.+))?");
+  private static final String NAME = "([A-Za-z0-9](?:[A-Za-z0-9_-]*[A-Za-z0-9])?)";
+  private static final Pattern LINE = Pattern.compile(NAME + " *-> *" + NAME + "(?: +(.+))?");
 
-    private final Map<String, Set<String>> joins = new LinkedHashMap<>();
-    private final Map<Pair, Link> links = new HashMap<>();
+  private final Map<String, Set<String>> joins = new LinkedHashMap<>();
+  private final Map<Pair, Link> links = new HashMap<>();
 
-    private TopologyFile() {}
+  private TopologyFile() {}
 
-    /// @param usual what lies between nodes of which the file does not say it
-    /// @throws TopologyException if a line is not as above, or there are too many nodes
-    public static Topology read(Path file, Link usual) throws TextFileException {
-        return parse(TextFile.read(file), file.toString(), usual);
+  /// @param usual what lies between nodes of which the file does not say it
+  /// @throws TopologyException if a line is not as above, or there are too many nodes
+  public static Topology read(Path file, Link usual) throws TextFileException {
+    return parse(TextFile.read(file), file.toString(), usual);
+  }
+
+  static Topology parse(String text, String file, Link usual) {
+    var read = new TopologyFile();
+    int number = 0;
+    for (String line : text.lines().toList()) {
+      number++;
+      // Any kind of space: some are copied from pages.
+      String link = line.replaceFirst("#.*", "").replaceAll("(?U)\\s+", " ").strip();
+      if (!link.isEmpty()) {
+        read.add(link, file + " line " + number, usual);
+      }
     }
-
-    static Topology parse(String text, String file, Link usual) {
-        var read = new TopologyFile();
-        int number = 0;
-        for (String line : text.lines().toList()) {
-            number++;
-            // Any kind of space: some are copied from pages.
-            String link = line.replaceFirst("#.*", "").replaceAll("(?U)\\s+", " ").strip();
-            if (!link.isEmpty()) {
-                read.add(link, file + " line " + number, usual);
-            }
-        }
-        if (read.joins.isEmpty()) {
-            throw new TopologyException(file + " names no nodes: write a line such as A -> B");
-        }
-        return new Topology(read.joins, read.links, usual);
+    if (read.joins.isEmpty()) {
+      throw new TopologyException(file + " names no nodes: write a line such as A -> B");
     }
+    return new Topology(read.joins, read.links, usual);
+  }
 
-    private void add(String line, String where, Link usual) {
-        Matcher parts = LINE.matcher(line);
-        if (!parts.matches()) {
-            throw notALink(line, where);
-        }
-        String node = parts.group(1);
-        String through = parts.group(2);
-        joins.computeIfAbsent(node, _ -> new LinkedHashSet<>()).add(through);
-        joins.computeIfAbsent(through, _ -> new LinkedHashSet<>());
-        if (joins.size() > LocalCluster.NODES_MAX) {
-            throw new TopologyException(where + ": there are more than " + LocalCluster.NODES_MAX
-                    + " nodes, which is the limit");
-        }
-        if (parts.group(3) != null) {
-            Link link = link(parts.group(3), where, usual);
-            if (link == null) {
-                throw notALink(line, where);
-            }
-            Link before = links.putIfAbsent(new Pair(node, through), link);
-            if (before != null && !before.equals(link)) {
-                throw new TopologyException(where + ": an earlier line says something else of the"
-                        + " link between " + node + " and " + through);
-            }
-        }
+  private void add(String line, String where, Link usual) {
+    Matcher parts = LINE.matcher(line);
+    if (!parts.matches()) {
+      throw notALink(line, where);
     }
+    String node = parts.group(1);
+    String through = parts.group(2);
+    joins.computeIfAbsent(node, _ -> new LinkedHashSet<>()).add(through);
+    joins.computeIfAbsent(through, _ -> new LinkedHashSet<>());
+    if (joins.size() > LocalCluster.NODES_MAX) {
+      throw new TopologyException(
+          where + ": there are more than " + LocalCluster.NODES_MAX + " nodes, which is the limit");
+    }
+    if (parts.group(3) != null) {
+      Link link = link(parts.group(3), where, usual);
+      if (link == null) {
+        throw notALink(line, where);
+      }
+      Link before = links.putIfAbsent(new Pair(node, through), link);
+      if (before != null && !before.equals(link)) {
+        throw new TopologyException(
+            where
+                + ": an earlier line says something else of the"
+                + " link between "
+                + node
+                + " and "
+                + through);
+      }
+    }
+  }
 
-    private static @Nullable Link link(String words, String where, Link usual) {
-        try {
-            return LinkSpecParser.parse(words, usual);
-        } catch (IllegalArgumentException tooMuch) {
-            throw new TopologyException(where + ": " + tooMuch.getMessage());
-        }
+  private static @Nullable Link link(String words, String where, Link usual) {
+    try {
+      return LinkSpecParser.parse(words, usual);
+    } catch (IllegalArgumentException tooMuch) {
+      throw new TopologyException(where + ": " + tooMuch.getMessage());
     }
+  }
 
-    private static TopologyException notALink(String line, String where) {
-        return new TopologyException(where + ": '" + line + "' is no link. Write A -> B, with names"
-                + " of letters, digits, - and _; behind it may stand a latency such as 50ms and a"
-                + " loss such as 1%, and anything behind a #");
-    }
+  private static TopologyException notALink(String line, String where) {
+    return new TopologyException(
+        where
+            + ": '"
+            + line
+            + "' is no link. Write A -> B, with names"
+            + " of letters, digits, - and _; behind it may stand a latency such as 50ms and a"
+            + " loss such as 1%, and anything behind a #");
+  }
 }

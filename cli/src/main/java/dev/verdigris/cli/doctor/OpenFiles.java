@@ -7,27 +7,32 @@ import java.util.List;
 
 /// How many files and connections the system lets a node have.
 public final class OpenFiles {
-    private static final int MIN = 4_096;
-    private static final String LIMIT = "Max open files";
+  private static final int MIN = 4_096;
+  private static final String LIMIT = "Max open files";
 
-    private OpenFiles() {}
+  private OpenFiles() {}
 
-    /// @param pid of the node on this host
-    public static List<Finding> examine(long pid) {
-        try {
-            return of(Files.readString(Path.of("/proc/" + pid + "/limits")));
-        } catch (IOException _) {
-            return List.of(); // another system than Linux, or another user's process
-        }
+  /// @param pid of the node on this host
+  public static List<Finding> examine(long pid) {
+    try {
+      return of(Files.readString(Path.of("/proc/" + pid + "/limits")));
+    } catch (IOException _) {
+      return List.of(); // another system than Linux, or another user's process
     }
+  }
 
-    static List<Finding> of(String limits) {
-        return limits.lines().filter(line -> line.startsWith(LIMIT))
-                .map(line -> line.substring(LIMIT.length()).strip().split("\\s+")[0])
-                .filter(soft -> !soft.equals("unlimited") && Long.parseLong(soft) < MIN)
-                .map(soft -> Finding.notice("the node may have only " + soft + " files and"
-                        + " connections open at a time", "set LimitNOFILE=65536 in its systemd"
+  static List<Finding> of(String limits) {
+    return limits
+        .lines()
+        .filter(line -> line.startsWith(LIMIT))
+        .map(line -> line.substring(LIMIT.length()).strip().split("\\s+")[0])
+        .filter(soft -> !soft.equals("unlimited") && Long.parseLong(soft) < MIN)
+        .map(
+            soft ->
+                Finding.notice(
+                    "the node may have only " + soft + " files and" + " connections open at a time",
+                    "set LimitNOFILE=65536 in its systemd"
                         + " unit, or `ulimit -n 65536` before it starts"))
-                .toList();
-    }
+        .toList();
+  }
 }

@@ -20,149 +20,155 @@ import java.util.function.IntFunction;
 ///
 /// Two threads serve all of them: one takes packets in, the other hands them over in time.
 final class LossyUdpProxy implements AutoCloseable {
-    private static final int PACKET_BYTES_MAX = 65_536;
-    private static final int SOCKET_BUFFER_BYTES = 4 << 20;
-    /// Packets on all wires; at the limit further ones are lost, as at a full router.
-    private static final int UNDER_WAY_MAX = 50_000;
+  private static final int PACKET_BYTES_MAX = 65_536;
+  private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
-    private final Selector selector;
-    private final SplittableRandom random;
-    private final DelayQueue<Packet> underWay = new DelayQueue<>();
-    private final Thread delivery;
-    private volatile boolean isClosed;
+  /// Packets on all wires; at the limit further ones are lost, as at a full router.
+  private static final int UNDER_WAY_MAX = 50_000;
 
-    /// @param seed chooses which packets are lost
-    LossyUdpProxy(long seed) throws IOException {
-        selector = Selector.open();
-        random = new SplittableRandom(seed);
-        Thread.ofPlatform().daemon().name("wires-in").start(this::takeIn);
-        delivery = Thread.ofPlatform().daemon().name("wires-out").start(this::deliver);
-    }
+  private final Selector selector;
+  private final SplittableRandom random;
+  private final DelayQueue<Packet> underWay = new DelayQueue<>();
+  private final Thread delivery;
+  private volatile boolean isClosed;
 
-    /// Puts a wire before a node.
-    ///
-    /// @param dialled the UDP port that its peers dial, on loopback
-    /// @param node the one at which it listens
-    /// @param links what lies between it and the peer that dials from a port
-    void add(int dialled, int node, IntFunction<Link> links) throws IOException {
-        DatagramChannel channel = open(dialled);
-        var front = new Front(channel, loopback(node), links, new HashMap<>());
-        channel.register(selector, SelectionKey.OP_READ, front);
-        selector.wakeup();
-    }
+  /// @param seed chooses which packets are lost
+  LossyUdpProxy(long seed) throws IOException {
+    selector = Selector.open();
+    random = new SplittableRandom(seed);
+    Thread.ofPlatform().daemon().name("wires-in").start(this::takeIn);
+    delivery = Thread.ofPlatform().daemon().name("wires-out").start(this::deliver);
+  }
 
-    private static InetSocketAddress loopback(int port) {
-        return new InetSocketAddress(InetAddress.ofLiteral(Ports.HOST), port);
-    }
+  /// Puts a wire before a node.
+  ///
+  /// @param dialled the UDP port that its peers dial, on loopback
+  /// @param node the one at which it listens
+  /// @param links what lies between it and the peer that dials from a port
+  void add(int dialled, int node, IntFunction<Link> links) throws IOException {
+    DatagramChannel channel = open(dialled);
+    var front = new Front(channel, loopback(node), links, new HashMap<>());
+    channel.register(selector, SelectionKey.OP_READ, front);
+    selector.wakeup();
+  }
 
-    private static DatagramChannel open(int port) throws IOException {
-        DatagramChannel channel = DatagramChannel.open();
-        channel.configureBlocking(false);
-        return channel.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER_BYTES)
-                .setOption(StandardSocketOptions.SO_SNDBUF, SOCKET_BUFFER_BYTES)
-                .bind(loopback(port));
-    }
+  private static InetSocketAddress loopback(int port) {
+    return new InetSocketAddress(InetAddress.ofLiteral(Ports.HOST), port);
+  }
 
-    /// One end of a wire.
-    private sealed interface End {
-        DatagramChannel channel();
-    }
+  private static DatagramChannel open(int port) throws IOException {
+    DatagramChannel channel = DatagramChannel.open();
+    channel.configureBlocking(false);
+    return channel
+        .setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER_BYTES)
+        .setOption(StandardSocketOptions.SO_SNDBUF, SOCKET_BUFFER_BYTES)
+        .bind(loopback(port));
+  }
 
-    /// Where peers dial a node.
-    ///
-    /// @param backs by the address of the peer
-    private record Front(DatagramChannel channel, InetSocketAddress node, IntFunction<Link> links,
-            Map<InetSocketAddress, Back> backs) implements End {}
+  /// One end of a wire.
+  private sealed interface End {
+    DatagramChannel channel();
+  }
 
-    /// What speaks to the node in the name of one peer, and sends its answers back.
-    private record Back(DatagramChannel channel, Front front, InetSocketAddress peer, Link link)
-            implements End {}
+  /// Where peers dial a node.
+  ///
+  /// @param backs by the address of the peer
+  private record Front(
+      DatagramChannel channel,
+      InetSocketAddress node,
+      IntFunction<Link> links,
+      Map<InetSocketAddress, Back> backs)
+      implements End {}
 
-    private record Packet(long atNanos, ByteBuffer bytes, DatagramChannel from,
-            InetSocketAddress to) implements Delayed {
-        @Override
-        public long getDelay(TimeUnit unit) {
-            return unit.convert(atNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        }
+  /// What speaks to the node in the name of one peer, and sends its answers back.
+  private record Back(DatagramChannel channel, Front front, InetSocketAddress peer, Link link)
+      implements End {}
 
-        @Override
-        public int compareTo(Delayed other) {
-            return Long.signum(atNanos - ((Packet) other).atNanos);
-        }
-    }
-
-    private void takeIn() {
-        var bytes = ByteBuffer.allocateDirect(PACKET_BYTES_MAX);
-        try (selector) {
-            while (!isClosed) {
-                selector.select(key -> {
-                    try {
-                        read((End) key.attachment(), bytes);
-                    } catch (IOException _) {
-                        // Lost, as packets are.
-                    }
-                });
-            }
-            for (SelectionKey key : selector.keys()) {
-                key.channel().close();
-            }
-        } catch (IOException failure) {
-            throw new IllegalStateException("the wires between nodes broke", failure);
-        }
-    }
-
-    private void read(End end, ByteBuffer bytes) throws IOException {
-        while (end.channel().receive(bytes.clear()) instanceof InetSocketAddress sender) {
-            bytes.flip();
-            switch (end) {
-                case Front front -> {
-                    Back back = back(front, sender);
-                    send(bytes, back.link(), back.channel(), front.node());
-                }
-                case Back back ->
-                        send(bytes, back.link(), back.front().channel(), back.peer());
-            }
-        }
-    }
-
-    private Back back(Front front, InetSocketAddress peer) throws IOException {
-        Back known = front.backs().get(peer);
-        if (known != null) {
-            return known;
-        }
-        var back = new Back(open(0), front, peer, front.links().apply(peer.getPort()));
-        front.backs().put(peer, back);
-        back.channel().register(selector, SelectionKey.OP_READ, back);
-        return back;
-    }
-
-    /// @param bytes are copied
-    private void send(ByteBuffer bytes, Link link, DatagramChannel from, InetSocketAddress to) {
-        if (random.nextDouble() >= link.loss() && underWay.size() < UNDER_WAY_MAX) {
-            var packet = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
-            underWay.add(new Packet(System.nanoTime() + link.delay().toNanos(), packet, from, to));
-        }
-    }
-
-    private void deliver() {
-        try {
-            while (true) {
-                Packet packet = underWay.take();
-                try {
-                    packet.from().send(packet.bytes(), packet.to());
-                } catch (IOException _) {
-                    // Lost, as packets are.
-                }
-            }
-        } catch (InterruptedException _) {
-            // The wires are gone.
-        }
+  private record Packet(long atNanos, ByteBuffer bytes, DatagramChannel from, InetSocketAddress to)
+      implements Delayed {
+    @Override
+    public long getDelay(TimeUnit unit) {
+      return unit.convert(atNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     @Override
-    public void close() {
-        isClosed = true;
-        selector.wakeup();
-        delivery.interrupt();
+    public int compareTo(Delayed other) {
+      return Long.signum(atNanos - ((Packet) other).atNanos);
     }
+  }
+
+  private void takeIn() {
+    var bytes = ByteBuffer.allocateDirect(PACKET_BYTES_MAX);
+    try (selector) {
+      while (!isClosed) {
+        selector.select(
+            key -> {
+              try {
+                read((End) key.attachment(), bytes);
+              } catch (IOException _) {
+                // Lost, as packets are.
+              }
+            });
+      }
+      for (SelectionKey key : selector.keys()) {
+        key.channel().close();
+      }
+    } catch (IOException failure) {
+      throw new IllegalStateException("the wires between nodes broke", failure);
+    }
+  }
+
+  private void read(End end, ByteBuffer bytes) throws IOException {
+    while (end.channel().receive(bytes.clear()) instanceof InetSocketAddress sender) {
+      bytes.flip();
+      switch (end) {
+        case Front front -> {
+          Back back = back(front, sender);
+          send(bytes, back.link(), back.channel(), front.node());
+        }
+        case Back back -> send(bytes, back.link(), back.front().channel(), back.peer());
+      }
+    }
+  }
+
+  private Back back(Front front, InetSocketAddress peer) throws IOException {
+    Back known = front.backs().get(peer);
+    if (known != null) {
+      return known;
+    }
+    var back = new Back(open(0), front, peer, front.links().apply(peer.getPort()));
+    front.backs().put(peer, back);
+    back.channel().register(selector, SelectionKey.OP_READ, back);
+    return back;
+  }
+
+  /// @param bytes are copied
+  private void send(ByteBuffer bytes, Link link, DatagramChannel from, InetSocketAddress to) {
+    if (random.nextDouble() >= link.loss() && underWay.size() < UNDER_WAY_MAX) {
+      var packet = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+      underWay.add(new Packet(System.nanoTime() + link.delay().toNanos(), packet, from, to));
+    }
+  }
+
+  private void deliver() {
+    try {
+      while (true) {
+        Packet packet = underWay.take();
+        try {
+          packet.from().send(packet.bytes(), packet.to());
+        } catch (IOException _) {
+          // Lost, as packets are.
+        }
+      }
+    } catch (InterruptedException _) {
+      // The wires are gone.
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    selector.wakeup();
+    delivery.interrupt();
+  }
 }

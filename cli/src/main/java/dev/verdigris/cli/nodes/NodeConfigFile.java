@@ -14,106 +14,120 @@ import org.jspecify.annotations.Nullable;
 
 /// The configuration of a node.
 final class NodeConfigFile {
-    /// What is the same for all nodes of a cluster.
-    ///
-    /// @param authority the certificate of whom they trust
-    /// @param schema a file or folder with their tables; null if clients make them
-    /// @param token what those who use the API must show; null if nothing
-    record Common(Path authority, @Nullable Path schema, @Nullable String token) {}
+  /// What is the same for all nodes of a cluster.
+  ///
+  /// @param authority the certificate of whom they trust
+  /// @param schema a file or folder with their tables; null if clients make them
+  /// @param token what those who use the API must show; null if nothing
+  record Common(Path authority, @Nullable Path schema, @Nullable String token) {}
 
-    private NodeConfigFile() {}
+  private NodeConfigFile() {}
 
-    /// The ports that a node had when it last ran.
-    static Ports formerPorts(NodeFiles files) {
-        if (!Files.exists(files.config())) {
-            return Ports.ANY;
-        }
-        try {
-            Config config = Config.load(files.config(), Map.of());
-            int gossip = config.gossip().bindAddr().getPort();
-            int dialled = port(config.gossip().externalAddr());
-            return new Ports(config.api().bindAddrs().getFirst().getPort(), gossip,
-                    port(config.gossip().clientAddr()), dialled == gossip ? 0 : dialled);
-        } catch (ConfigException _) {
-            return Ports.ANY; // It is written anew.
-        }
+  /// The ports that a node had when it last ran.
+  static Ports formerPorts(NodeFiles files) {
+    if (!Files.exists(files.config())) {
+      return Ports.ANY;
     }
-
-    private static int port(@Nullable InetSocketAddress address) {
-        return address == null ? 0 : address.getPort();
+    try {
+      Config config = Config.load(files.config(), Map.of());
+      int gossip = config.gossip().bindAddr().getPort();
+      int dialled = port(config.gossip().externalAddr());
+      return new Ports(
+          config.api().bindAddrs().getFirst().getPort(),
+          gossip,
+          port(config.gossip().clientAddr()),
+          dialled == gossip ? 0 : dialled);
+    } catch (ConfigException _) {
+      return Ports.ANY; // It is written anew.
     }
+  }
 
-    /// @param peers whom to join
-    static void write(NodeFiles files, Ports ports, List<Ports> peers, Common common)
-            throws IOException {
-        String text = """
-                [paths]
-                relative_to = "file"
+  private static int port(@Nullable InetSocketAddress address) {
+    return address == null ? 0 : address.getPort();
+  }
 
-                [db]
-                path = %s
-                schema_paths = [%s]
+  /// @param peers whom to join
+  static void write(NodeFiles files, Ports ports, List<Ports> peers, Common common)
+      throws IOException {
+    String text =
+        """
+        [paths]
+        relative_to = "file"
 
-                [api]
-                bind_addr = %s
-                %s
-                [gossip]
-                bind_addr = %s
-                client_addr = %s
-                external_addr = %s
-                bootstrap = [%s]
+        [db]
+        path = %s
+        schema_paths = [%s]
 
-                [gossip.tls]
-                cert_file = %s
-                key_file = %s
-                ca_file = %s
+        [api]
+        bind_addr = %s
+        %s
+        [gossip]
+        bind_addr = %s
+        client_addr = %s
+        external_addr = %s
+        bootstrap = [%s]
 
-                [gossip.tls.client]
-                cert_file = %s
-                key_file = %s
+        [gossip.tls]
+        cert_file = %s
+        key_file = %s
+        ca_file = %s
 
-                [admin]
-                uds_path = %s
-                """.formatted(inner(files, files.database()),
-                common.schema() == null ? "" : quote(common.schema()), address(ports.api()),
-                common.token() == null ? ""
-                        : "authorization.bearer-token = " + quote(common.token()) + "\n",
-                address(ports.gossip()), address(ports.dialler()), address(ports.dialled()),
-                peers.stream().map(peer -> address(peer.dialled()))
-                        .collect(Collectors.joining(", ")),
-                inner(files, files.serverCertificate()), inner(files, files.serverKey()),
+        [gossip.tls.client]
+        cert_file = %s
+        key_file = %s
+
+        [admin]
+        uds_path = %s
+        """
+            .formatted(
+                inner(files, files.database()),
+                common.schema() == null ? "" : quote(common.schema()),
+                address(ports.api()),
+                common.token() == null
+                    ? ""
+                    : "authorization.bearer-token = " + quote(common.token()) + "\n",
+                address(ports.gossip()),
+                address(ports.dialler()),
+                address(ports.dialled()),
+                peers.stream()
+                    .map(peer -> address(peer.dialled()))
+                    .collect(Collectors.joining(", ")),
+                inner(files, files.serverCertificate()),
+                inner(files, files.serverKey()),
                 inner(files, common.authority()),
-                inner(files, files.clientCertificate()), inner(files, files.clientKey()),
+                inner(files, files.clientCertificate()),
+                inner(files, files.clientKey()),
                 inner(files, files.adminSocket()));
-        Files.deleteIfExists(files.config());
-        Files.createFile(files.config(), PosixFilePermissions.asFileAttribute(
-                PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(files.config(), text);
-    }
+    Files.deleteIfExists(files.config());
+    Files.createFile(
+        files.config(),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.writeString(files.config(), text);
+  }
 
-    /// From the node's own folder, so that all may be moved together.
-    private static String inner(NodeFiles files, Path path) {
-        return quote(files.folder().relativize(path));
-    }
+  /// From the node's own folder, so that all may be moved together.
+  private static String inner(NodeFiles files, Path path) {
+    return quote(files.folder().relativize(path));
+  }
 
-    private static String address(int port) {
-        return quote(Ports.HOST + ":" + port);
-    }
+  private static String address(int port) {
+    return quote(Ports.HOST + ":" + port);
+  }
 
-    private static String quote(Object value) {
-        var quoted = new StringBuilder("\"");
-        for (char c : value.toString().toCharArray()) {
-            switch (c) {
-                case '"', '\\' -> quoted.append('\\').append(c);
-                default -> {
-                    if (c < ' ' || c == 0x7f) {
-                        quoted.append("\\u%04x".formatted((int) c));
-                    } else {
-                        quoted.append(c);
-                    }
-                }
-            }
+  private static String quote(Object value) {
+    var quoted = new StringBuilder("\"");
+    for (char c : value.toString().toCharArray()) {
+      switch (c) {
+        case '"', '\\' -> quoted.append('\\').append(c);
+        default -> {
+          if (c < ' ' || c == 0x7f) {
+            quoted.append("\\u%04x".formatted((int) c));
+          } else {
+            quoted.append(c);
+          }
         }
-        return quoted.append('"').toString();
+      }
     }
+    return quoted.append('"').toString();
+  }
 }

@@ -21,159 +21,186 @@ import org.jspecify.annotations.Nullable;
 /// Whoever reads may hang up, which ends a query. A [dev.verdigris.client.ClientException] says
 /// what went wrong.
 final class Answers {
-    private final VerdigrisClient api;
-    private final Names names;
-    private final @Nullable Duration timeout;
-    private Format format;
+  private final VerdigrisClient api;
+  private final Names names;
+  private final @Nullable Duration timeout;
+  private Format format;
 
-    Answers(VerdigrisClient api, Names names, @Nullable Duration timeout, Format format) {
-        this.api = api;
-        this.names = names;
-        this.timeout = timeout;
-        this.format = format;
+  Answers(VerdigrisClient api, Names names, @Nullable Duration timeout, Format format) {
+    this.api = api;
+    this.names = names;
+    this.timeout = timeout;
+    this.format = format;
+  }
+
+  /// Whether `entry` is more than a question.
+  static boolean changes(String entry) {
+    return !Command.isCommand(entry)
+        && Step.of(StatementText.split(entry)).stream()
+            .anyMatch(step -> step instanceof Step.Changes);
+  }
+
+  /// @param entry SQL, or a command other than `.quit`
+  void answer(String entry, PrintWriter out) {
+    if (Command.isCommand(entry)) {
+      String[] words = entry.strip().split("\\s+", 2);
+      obey(words[0], words.length > 1 ? words[1].replaceAll(";$", "") : "", out);
+      return;
+    }
+    for (Step step : Step.of(StatementText.split(entry))) {
+      switch (step) {
+        case Step.Query(StatementText query) -> print(query.text(), out);
+        case Step.Changes(List<StatementText> changes) -> change(changes, out);
+        case Step.Dropped() -> out.println("Nothing was changed.");
+      }
+    }
+  }
+
+  private void print(String query, PrintWriter out) {
+    var rows = new CountedRows(format.printer(out, true), out);
+    double seconds = api.query(Statement.of(query), timeout, rows);
+    rows.printer.end();
+    if (format.takesSeveral()) {
+      out.println(count(rows.count, "row") + " in " + millis(seconds));
+    }
+  }
+
+  private void change(List<StatementText> changes, PrintWriter out) {
+    TransactionResult result =
+        api.transact(
+            changes.stream().map(change -> Statement.of(change.text())).toList(),
+            timeout,
+            notice -> out.println("Note: " + TerminalText.visible(notice)));
+    result.returned().stream()
+        .filter(returned -> !returned.columns().isEmpty())
+        .forEach(returned -> format.printer(out, true).print(returned));
+    long rows = result.rowsAffected().stream().mapToLong(Long::longValue).sum();
+    out.println(count(rows, "row") + " changed in " + millis(result.seconds()));
+  }
+
+  private static String count(long count, String thing) {
+    return count + " " + thing + (count == 1 ? "" : "s");
+  }
+
+  private static String millis(double seconds) {
+    return String.format(Locale.ROOT, "%.1f ms", seconds * 1000);
+  }
+
+  private void obey(String name, String argument, PrintWriter out) {
+    switch (Command.named(name)) {
+      case TABLES ->
+          names.read().keySet().stream()
+              .filter(
+                  table ->
+                      table.toLowerCase(Locale.ROOT).contains(argument.toLowerCase(Locale.ROOT)))
+              .map(TerminalText::visible)
+              .forEach(out::println);
+      case SCHEMA -> printSchema(argument, out);
+      case FORMAT -> choose(argument, out);
+      case HELP -> help(out);
+      case QUIT -> {}
+      case null ->
+          out.println(
+              "There is no "
+                  + TerminalText.visible(name)
+                  + ": .help lists what there is, and SQL begins without a dot.");
+    }
+  }
+
+  private void printSchema(String table, PrintWriter out) {
+    String name = table.replace("\"", "");
+    api.query(
+        Statement.of(
+            "SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL"
+                + " AND type <> 'trigger' AND "
+                + Names.IS_OF_USERS
+                + " AND (? = '' OR tbl_name = ? COLLATE NOCASE)"
+                + " ORDER BY tbl_name, type DESC, name",
+            name,
+            name),
+        timeout,
+        new CountedRows(
+            new RowPrinter() {
+              @Override
+              public void columns(List<String> names) {
+                // There is but one.
+              }
+
+              @Override
+              public void row(List<@Nullable Object> values) {
+                String.valueOf(values.getFirst())
+                    .concat(";")
+                    .lines()
+                    .map(TerminalText::visible)
+                    .forEach(out::println);
+              }
+
+              @Override
+              public void end() {
+                // Nothing is open.
+              }
+            },
+            out));
+  }
+
+  private void choose(String name, PrintWriter out) {
+    Format chosen =
+        Arrays.stream(Format.values())
+            .filter(known -> known.name().equalsIgnoreCase(name))
+            .findFirst()
+            .orElse(null);
+    format = Objects.requireNonNullElse(chosen, format);
+    out.println(
+        chosen == null && !name.isEmpty()
+            ? "There is no such format: table, list, csv, json or ndjson"
+            : "Rows are printed as " + format + ".");
+  }
+
+  private static void help(PrintWriter out) {
+    out.println(
+        "SQL ends with a semicolon and may have several lines. Tab completes names and"
+            + " keywords,\nCtrl-R searches what was entered before, Ctrl-C drops the line or"
+            + " ends the wait.\nStatements between BEGIN and COMMIT are sent together, as one"
+            + " transaction.\n");
+    for (Command command : Command.values()) {
+      out.printf("%-18s %s%n", command.spelled() + " " + command.argument, command.does);
+    }
+  }
+
+  /// Hangs up when nobody reads any more.
+  private static final class CountedRows implements RowSink {
+    private static final int ROWS_PER_CHECK = 64;
+
+    private final RowPrinter printer;
+    private final PrintWriter out;
+    private long count;
+
+    CountedRows(RowPrinter printer, PrintWriter out) {
+      this.printer = printer;
+      this.out = out;
     }
 
-    /// Whether `entry` is more than a question.
-    static boolean changes(String entry) {
-        return !Command.isCommand(entry) && Step.of(StatementText.split(entry)).stream()
-                .anyMatch(step -> step instanceof Step.Changes);
+    @Override
+    public void columns(List<String> names) {
+      printer.columns(names);
     }
 
-    /// @param entry SQL, or a command other than `.quit`
-    void answer(String entry, PrintWriter out) {
-        if (Command.isCommand(entry)) {
-            String[] words = entry.strip().split("\\s+", 2);
-            obey(words[0], words.length > 1 ? words[1].replaceAll(";$", "") : "", out);
-            return;
-        }
-        for (Step step : Step.of(StatementText.split(entry))) {
-            switch (step) {
-                case Step.Query(StatementText query) -> print(query.text(), out);
-                case Step.Changes(List<StatementText> changes) -> change(changes, out);
-                case Step.Dropped() -> out.println("Nothing was changed.");
-            }
-        }
+    @Override
+    public void row(List<@Nullable Object> values) {
+      printer.row(values);
+      count++;
+      if (count % ROWS_PER_CHECK == 0 && out.checkError()) {
+        throw new Abandoned();
+      }
     }
+  }
 
-    private void print(String query, PrintWriter out) {
-        var rows = new CountedRows(format.printer(out, true), out);
-        double seconds = api.query(Statement.of(query), timeout, rows);
-        rows.printer.end();
-        if (format.takesSeveral()) {
-            out.println(count(rows.count, "row") + " in " + millis(seconds));
-        }
+  /// Ends an answer that nobody waits for.
+  static final class Abandoned extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private Abandoned() {
+      super(null, null, false, false);
     }
-
-    private void change(List<StatementText> changes, PrintWriter out) {
-        TransactionResult result = api.transact(
-                changes.stream().map(change -> Statement.of(change.text())).toList(), timeout,
-                notice -> out.println("Note: " + TerminalText.visible(notice)));
-        result.returned().stream().filter(returned -> !returned.columns().isEmpty())
-                .forEach(returned -> format.printer(out, true).print(returned));
-        long rows = result.rowsAffected().stream().mapToLong(Long::longValue).sum();
-        out.println(count(rows, "row") + " changed in " + millis(result.seconds()));
-    }
-
-    private static String count(long count, String thing) {
-        return count + " " + thing + (count == 1 ? "" : "s");
-    }
-
-    private static String millis(double seconds) {
-        return String.format(Locale.ROOT, "%.1f ms", seconds * 1000);
-    }
-
-    private void obey(String name, String argument, PrintWriter out) {
-        switch (Command.named(name)) {
-            case TABLES -> names.read().keySet().stream().filter(table -> table
-                            .toLowerCase(Locale.ROOT).contains(argument.toLowerCase(Locale.ROOT)))
-                    .map(TerminalText::visible).forEach(out::println);
-            case SCHEMA -> printSchema(argument, out);
-            case FORMAT -> choose(argument, out);
-            case HELP -> help(out);
-            case QUIT -> { }
-            case null -> out.println("There is no " + TerminalText.visible(name)
-                    + ": .help lists what there is, and SQL begins without a dot.");
-        }
-    }
-
-    private void printSchema(String table, PrintWriter out) {
-        String name = table.replace("\"", "");
-        api.query(Statement.of("SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL"
-                        + " AND type <> 'trigger' AND " + Names.IS_OF_USERS
-                        + " AND (? = '' OR tbl_name = ? COLLATE NOCASE)"
-                        + " ORDER BY tbl_name, type DESC, name", name, name), timeout,
-                new CountedRows(new RowPrinter() {
-                    @Override
-                    public void columns(List<String> names) {
-                        // There is but one.
-                    }
-
-                    @Override
-                    public void row(List<@Nullable Object> values) {
-                        String.valueOf(values.getFirst()).concat(";").lines()
-                                .map(TerminalText::visible).forEach(out::println);
-                    }
-
-                    @Override
-                    public void end() {
-                        // Nothing is open.
-                    }
-                }, out));
-    }
-
-    private void choose(String name, PrintWriter out) {
-        Format chosen = Arrays.stream(Format.values())
-                .filter(known -> known.name().equalsIgnoreCase(name)).findFirst().orElse(null);
-        format = Objects.requireNonNullElse(chosen, format);
-        out.println(chosen == null && !name.isEmpty()
-                ? "There is no such format: table, list, csv, json or ndjson"
-                : "Rows are printed as " + format + ".");
-    }
-
-    private static void help(PrintWriter out) {
-        out.println("SQL ends with a semicolon and may have several lines. Tab completes names and"
-                + " keywords,\nCtrl-R searches what was entered before, Ctrl-C drops the line or"
-                + " ends the wait.\nStatements between BEGIN and COMMIT are sent together, as one"
-                + " transaction.\n");
-        for (Command command : Command.values()) {
-            out.printf("%-18s %s%n", command.spelled() + " " + command.argument, command.does);
-        }
-    }
-
-    /// Hangs up when nobody reads any more.
-    private static final class CountedRows implements RowSink {
-        private static final int ROWS_PER_CHECK = 64;
-
-        private final RowPrinter printer;
-        private final PrintWriter out;
-        private long count;
-
-        CountedRows(RowPrinter printer, PrintWriter out) {
-            this.printer = printer;
-            this.out = out;
-        }
-
-        @Override
-        public void columns(List<String> names) {
-            printer.columns(names);
-        }
-
-        @Override
-        public void row(List<@Nullable Object> values) {
-            printer.row(values);
-            count++;
-            if (count % ROWS_PER_CHECK == 0 && out.checkError()) {
-                throw new Abandoned();
-            }
-        }
-    }
-
-    /// Ends an answer that nobody waits for.
-    static final class Abandoned extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        private Abandoned() {
-            super(null, null, false, false);
-        }
-    }
+  }
 }

@@ -19,122 +19,133 @@ import org.jline.reader.ParsedLine;
 
 /// Completes tables, columns and keywords, each where it may stand.
 final class Completion implements Completer {
-    private static final Set<String> BEFORE_TABLES =
-            Set.of("FROM", "JOIN", "INTO", "UPDATE", "TABLE");
-    private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$]+");
-    private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}_][\\p{L}\\p{N}_$]*");
+  private static final Set<String> BEFORE_TABLES =
+      Set.of("FROM", "JOIN", "INTO", "UPDATE", "TABLE");
+  private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$]+");
+  private static final Pattern PLAIN_NAME = Pattern.compile("[\\p{L}_][\\p{L}\\p{N}_$]*");
 
-    private final Names names;
+  private final Names names;
 
-    Completion(Names names) {
-        this.names = names;
+  Completion(Names names) {
+    this.names = names;
+  }
+
+  @Override
+  public void complete(LineReader reader, ParsedLine entry, List<Candidate> found) {
+    String word = entry.word();
+    String before = entry.line().substring(0, entry.cursor() - word.length());
+    if (Command.isCommand(entry.line())) {
+      completeCommand(before.strip(), word, found);
+      return;
     }
-
-    @Override
-    public void complete(LineReader reader, ParsedLine entry, List<Candidate> found) {
-        String word = entry.word();
-        String before = entry.line().substring(0, entry.cursor() - word.length());
-        if (Command.isCommand(entry.line())) {
-            completeCommand(before.strip(), word, found);
-            return;
-        }
-        if (before.chars().filter(c -> c == '\'').count() % 2 == 1) {
-            return; // inside a text
-        }
-        Map<String, List<String>> tables = names.recent();
-        String previous = last(before.stripTrailing());
-        if (before.endsWith(".")) {
-            addNames(tables.getOrDefault(tableOf(previous, entry.line(), tables), List.of()),
-                    word, found);
-        } else if (BEFORE_TABLES.contains(previous.toUpperCase(Locale.ROOT))) {
-            addNames(tables.keySet(), word, found);
-        } else {
-            addNames(columns(entry.line(), word, tables), word, found);
-            if (!word.isEmpty()) {
-                addNames(tables.keySet(), word, found);
-                addKeywords(word, found);
-            }
-        }
+    if (before.chars().filter(c -> c == '\'').count() % 2 == 1) {
+      return; // inside a text
     }
-
-    /// Those of the tables that `sql` names; where it names none yet, and `word` has begun, of all.
-    private static Set<String> columns(String sql, String word, Map<String, List<String>> tables) {
-        Set<String> named = WORD.matcher(sql).results().map(match -> match.group())
-                .filter(tables::containsKey).collect(Collectors.toCollection(LinkedHashSet::new));
-        return (named.isEmpty() && !word.isEmpty() ? tables.keySet() : named).stream()
-                .flatMap(name -> tables.getOrDefault(name, List.of()).stream())
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+    Map<String, List<String>> tables = names.recent();
+    String previous = last(before.stripTrailing());
+    if (before.endsWith(".")) {
+      addNames(
+          tables.getOrDefault(tableOf(previous, entry.line(), tables), List.of()), word, found);
+    } else if (BEFORE_TABLES.contains(previous.toUpperCase(Locale.ROOT))) {
+      addNames(tables.keySet(), word, found);
+    } else {
+      addNames(columns(entry.line(), word, tables), word, found);
+      if (!word.isEmpty()) {
+        addNames(tables.keySet(), word, found);
+        addKeywords(word, found);
+      }
     }
+  }
 
-    private void completeCommand(String before, String word, List<Candidate> found) {
-        if (before.equals(".")) {
-            Arrays.stream(Command.values()).filter(command -> fits(command.name(), word))
-                    .forEach(command -> found.add(candidate(command.spelled().substring(1), true)));
-            return;
-        }
-        switch (Command.named(before)) {
-            case SCHEMA, TABLES -> addNames(names.recent().keySet(), word, found);
-            case FORMAT -> Arrays.stream(Format.values())
-                    .map(Format::toString)
-                    .filter(format -> fits(format, word))
-                    .forEach(format -> found.add(candidate(format, false)));
-            case null, default -> { }
-        }
-    }
+  /// Those of the tables that `sql` names; where it names none yet, and `word` has begun, of all.
+  private static Set<String> columns(String sql, String word, Map<String, List<String>> tables) {
+    Set<String> named =
+        WORD.matcher(sql)
+            .results()
+            .map(match -> match.group())
+            .filter(tables::containsKey)
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    return (named.isEmpty() && !word.isEmpty() ? tables.keySet() : named)
+        .stream()
+            .flatMap(name -> tables.getOrDefault(name, List.of()).stream())
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
 
-    /// The table that `name` stands for in `sql`: itself, or the one that it is an alias of.
-    private static String tableOf(String name, String sql, Map<String, List<String>> tables) {
-        if (tables.containsKey(name)) {
-            return name;
-        }
-        Matcher alias = Pattern.compile("([\\p{L}\\p{N}_$]+)\"?\\s+(?:AS\\s+)?"
-                + Pattern.quote(name) + "\\b", Pattern.CASE_INSENSITIVE).matcher(sql);
-        while (alias.find()) {
-            if (tables.containsKey(alias.group(1))) {
-                return alias.group(1);
-            }
-        }
-        return name;
+  private void completeCommand(String before, String word, List<Candidate> found) {
+    if (before.equals(".")) {
+      Arrays.stream(Command.values())
+          .filter(command -> fits(command.name(), word))
+          .forEach(command -> found.add(candidate(command.spelled().substring(1), true)));
+      return;
     }
+    switch (Command.named(before)) {
+      case SCHEMA, TABLES -> addNames(names.recent().keySet(), word, found);
+      case FORMAT ->
+          Arrays.stream(Format.values())
+              .map(Format::toString)
+              .filter(format -> fits(format, word))
+              .forEach(format -> found.add(candidate(format, false)));
+      case null, default -> {}
+    }
+  }
 
-    /// The last word of a text, without a dot or quote behind it; empty if something else is last.
-    private static String last(String text) {
-        int end = text.length();
-        while (end > 0 && (text.charAt(end - 1) == '.' || text.charAt(end - 1) == '"')) {
-            end--;
-        }
-        int start = end;
-        while (start > 0 && Entry.isOfName(text.charAt(start - 1))) {
-            start--;
-        }
-        return text.substring(start, end);
+  /// The table that `name` stands for in `sql`: itself, or the one that it is an alias of.
+  private static String tableOf(String name, String sql, Map<String, List<String>> tables) {
+    if (tables.containsKey(name)) {
+      return name;
     }
+    Matcher alias =
+        Pattern.compile(
+                "([\\p{L}\\p{N}_$]+)\"?\\s+(?:AS\\s+)?" + Pattern.quote(name) + "\\b",
+                Pattern.CASE_INSENSITIVE)
+            .matcher(sql);
+    while (alias.find()) {
+      if (tables.containsKey(alias.group(1))) {
+        return alias.group(1);
+      }
+    }
+    return name;
+  }
 
-    private static void addNames(Collection<String> some, String word, List<Candidate> found) {
-        boolean isQuoted = word.startsWith("\"");
-        for (String name : some) {
-            if (fits(name, isQuoted ? word.substring(1) : word)) {
-                boolean isPlain = PLAIN_NAME.matcher(name).matches() && !Keywords.isReserved(name);
-                found.add(candidate(isPlain && !isQuoted ? name
-                        : '"' + name.replace("\"", "\"\"") + '"', false));
-            }
-        }
+  /// The last word of a text, without a dot or quote behind it; empty if something else is last.
+  private static String last(String text) {
+    int end = text.length();
+    while (end > 0 && (text.charAt(end - 1) == '.' || text.charAt(end - 1) == '"')) {
+      end--;
     }
+    int start = end;
+    while (start > 0 && Entry.isOfName(text.charAt(start - 1))) {
+      start--;
+    }
+    return text.substring(start, end);
+  }
 
-    /// In the case in which the word was begun.
-    private static void addKeywords(String word, List<Candidate> found) {
-        boolean isLower = word.equals(word.toLowerCase(Locale.ROOT));
-        Keywords.all().stream().filter(keyword -> fits(keyword, word))
-                .map(keyword -> isLower ? keyword.toLowerCase(Locale.ROOT) : keyword)
-                .forEach(keyword -> found.add(candidate(keyword, true)));
+  private static void addNames(Collection<String> some, String word, List<Candidate> found) {
+    boolean isQuoted = word.startsWith("\"");
+    for (String name : some) {
+      if (fits(name, isQuoted ? word.substring(1) : word)) {
+        boolean isPlain = PLAIN_NAME.matcher(name).matches() && !Keywords.isReserved(name);
+        found.add(
+            candidate(isPlain && !isQuoted ? name : '"' + name.replace("\"", "\"\"") + '"', false));
+      }
     }
+  }
 
-    private static boolean fits(String name, String word) {
-        return name.regionMatches(true, 0, word, 0, word.length());
-    }
+  /// In the case in which the word was begun.
+  private static void addKeywords(String word, List<Candidate> found) {
+    boolean isLower = word.equals(word.toLowerCase(Locale.ROOT));
+    Keywords.all().stream()
+        .filter(keyword -> fits(keyword, word))
+        .map(keyword -> isLower ? keyword.toLowerCase(Locale.ROOT) : keyword)
+        .forEach(keyword -> found.add(candidate(keyword, true)));
+  }
 
-    /// @param isWhole whether a blank follows
-    private static Candidate candidate(String text, boolean isWhole) {
-        return new Candidate(text, text, null, null, null, null, isWhole);
-    }
+  private static boolean fits(String name, String word) {
+    return name.regionMatches(true, 0, word, 0, word.length());
+  }
+
+  /// @param isWhole whether a blank follows
+  private static Candidate candidate(String text, boolean isWhole) {
+    return new Candidate(text, text, null, null, null, null, isWhole);
+  }
 }

@@ -10,35 +10,35 @@ import org.jspecify.annotations.Nullable;
 /// Where what was entered is kept for the next time. Statements hold data, so it is for its owner
 /// alone.
 final class HistoryFile {
-    private HistoryFile() {}
+  private HistoryFile() {}
 
-    /// Makes the file, or takes the one that is there.
-    ///
-    /// @return null if there is no place for one
-    static @Nullable Path in(Map<String, String> environment) throws IOException {
-        Path folder = folder(environment);
-        if (folder == null) {
-            return null;
-        }
-        Path file = folder.resolve("history");
-        Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(
-                PosixFilePermissions.fromString("rwx------")));
-        var ownersAlone = PosixFilePermissions.fromString("rw-------");
-        if (Files.exists(file)) {
-            Files.setPosixFilePermissions(file, ownersAlone);
-        } else {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(ownersAlone));
-        }
-        return file;
+  /// Makes the file, or takes the one that is there.
+  ///
+  /// @return null if there is no place for one
+  static @Nullable Path in(Map<String, String> environment) throws IOException {
+    Path folder = folder(environment);
+    if (folder == null) {
+      return null;
     }
+    Path file = folder.resolve("history");
+    Files.createDirectories(
+        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    var ownersAlone = PosixFilePermissions.fromString("rw-------");
+    if (Files.exists(file)) {
+      Files.setPosixFilePermissions(file, ownersAlone);
+    } else {
+      Files.createFile(file, PosixFilePermissions.asFileAttribute(ownersAlone));
+    }
+    return file;
+  }
 
-    /// As in the XDG Base Directory Specification, 0.8.
-    private static @Nullable Path folder(Map<String, String> environment) {
-        Path state = Path.of(environment.getOrDefault("XDG_STATE_HOME", ""));
-        if (state.isAbsolute()) {
-            return state.resolve("verdigris");
-        }
-        Path home = Path.of(environment.getOrDefault("HOME", ""));
-        return home.isAbsolute() ? home.resolve(".local/state/verdigris") : null;
+  /// As in the XDG Base Directory Specification, 0.8.
+  private static @Nullable Path folder(Map<String, String> environment) {
+    Path state = Path.of(environment.getOrDefault("XDG_STATE_HOME", ""));
+    if (state.isAbsolute()) {
+      return state.resolve("verdigris");
     }
+    Path home = Path.of(environment.getOrDefault("HOME", ""));
+    return home.isAbsolute() ? home.resolve(".local/state/verdigris") : null;
+  }
 }

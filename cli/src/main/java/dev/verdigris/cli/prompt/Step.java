@@ -7,58 +7,58 @@ import java.util.Set;
 
 /// A part of what was entered that a node can answer at once.
 sealed interface Step {
-    record Query(StatementText statement) implements Step {}
+  record Query(StatementText statement) implements Step {}
 
-    /// Statements for one transaction: what stands between `BEGIN` and `COMMIT`, or what follows
-    /// one another.
-    record Changes(List<StatementText> statements) implements Step {}
+  /// Statements for one transaction: what stands between `BEGIN` and `COMMIT`, or what follows
+  /// one another.
+  record Changes(List<StatementText> statements) implements Step {}
 
-    /// What stood between `BEGIN` and `ROLLBACK`.
-    record Dropped() implements Step {}
+  /// What stood between `BEGIN` and `ROLLBACK`.
+  record Dropped() implements Step {}
 
-    Set<String> READING = Set.of("", "SELECT", "VALUES", "WITH", "EXPLAIN", "PRAGMA");
-    Set<String> ENDS = Set.of("COMMIT", "END", "ROLLBACK");
+  Set<String> READING = Set.of("", "SELECT", "VALUES", "WITH", "EXPLAIN", "PRAGMA");
+  Set<String> ENDS = Set.of("COMMIT", "END", "ROLLBACK");
 
-    /// Whether all statements have their semicolon, and all transactions their end.
-    static boolean areComplete(List<StatementText> statements) {
-        boolean isOpen = false;
-        for (StatementText statement : statements) {
-            isOpen = statement.verb().equals("BEGIN") || isOpen && !endsTransaction(statement);
-        }
-        return !isOpen && (statements.isEmpty() || statements.getLast().isClosed());
+  /// Whether all statements have their semicolon, and all transactions their end.
+  static boolean areComplete(List<StatementText> statements) {
+    boolean isOpen = false;
+    for (StatementText statement : statements) {
+      isOpen = statement.verb().equals("BEGIN") || isOpen && !endsTransaction(statement);
     }
+    return !isOpen && (statements.isEmpty() || statements.getLast().isClosed());
+  }
 
-    static List<Step> of(List<StatementText> statements) {
-        var steps = new ArrayList<Step>();
-        var together = new ArrayList<StatementText>();
-        boolean isFramed = false;
-        for (StatementText statement : statements) {
-            if (isFramed ? endsTransaction(statement) : statement.verb().equals("BEGIN")) {
-                if (statement.verb().equals("ROLLBACK")) {
-                    together.clear();
-                    steps.add(new Dropped());
-                }
-                flush(together, steps);
-                isFramed = !isFramed;
-            } else if (!isFramed && READING.contains(statement.verb())) {
-                flush(together, steps);
-                steps.add(new Query(statement));
-            } else {
-                together.add(statement);
-            }
+  static List<Step> of(List<StatementText> statements) {
+    var steps = new ArrayList<Step>();
+    var together = new ArrayList<StatementText>();
+    boolean isFramed = false;
+    for (StatementText statement : statements) {
+      if (isFramed ? endsTransaction(statement) : statement.verb().equals("BEGIN")) {
+        if (statement.verb().equals("ROLLBACK")) {
+          together.clear();
+          steps.add(new Dropped());
         }
         flush(together, steps);
-        return steps;
+        isFramed = !isFramed;
+      } else if (!isFramed && READING.contains(statement.verb())) {
+        flush(together, steps);
+        steps.add(new Query(statement));
+      } else {
+        together.add(statement);
+      }
     }
+    flush(together, steps);
+    return steps;
+  }
 
-    private static boolean endsTransaction(StatementText statement) {
-        return ENDS.contains(statement.verb());
-    }
+  private static boolean endsTransaction(StatementText statement) {
+    return ENDS.contains(statement.verb());
+  }
 
-    private static void flush(List<StatementText> together, List<Step> steps) {
-        if (!together.isEmpty()) {
-            steps.add(new Changes(List.copyOf(together)));
-            together.clear();
-        }
+  private static void flush(List<StatementText> together, List<Step> steps) {
+    if (!together.isEmpty()) {
+      steps.add(new Changes(List.copyOf(together)));
+      together.clear();
     }
+  }
 }

@@ -16,66 +16,68 @@ import java.nio.charset.StandardCharsets;
 
 /// Functions of the C library for which Java has none of its own. The numbers are those of Linux.
 final class HostCalls {
-    private static final int AF_UNIX = 1;
-    private static final int SOCK_DGRAM = 2;
-    private static final int SOCK_CLOEXEC = 0x80000;
-    private static final int MSG_NOSIGNAL = 0x4000;
-    /// Of `sockaddr_un`: two bytes for the family, the others for the path.
-    private static final int ADDRESS_BYTES = 110;
+  private static final int AF_UNIX = 1;
+  private static final int SOCK_DGRAM = 2;
+  private static final int SOCK_CLOEXEC = 0x80000;
+  private static final int MSG_NOSIGNAL = 0x4000;
 
-    private HostCalls() {}
+  /// Of `sockaddr_un`: two bytes for the family, the others for the path.
+  private static final int ADDRESS_BYTES = 110;
 
-    /// Sends `message` to a Unix datagram socket, which Java's channels cannot. Waits while the
-    /// receiver's queue is full.
-    ///
-    /// @param path of a file; or `@` and a name in Linux's abstract namespace
-    /// @return false if it did not get there
-    static boolean sendDatagram(String path, String message) {
-        byte[] name = path.getBytes(StandardCharsets.UTF_8);
-        if (name.length > ADDRESS_BYTES - 2) {
-            return false;
-        }
-        if (name[0] == '@') {
-            name[0] = 0;
-        }
-        MethodHandle socket = function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
-        MethodHandle sendTo = function("sendto", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT,
-                ADDRESS, JAVA_INT);
-        MethodHandle close = function("close", JAVA_INT, JAVA_INT);
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment address = arena.allocate(ADDRESS_BYTES, Short.BYTES);
-            address.set(JAVA_SHORT, 0, (short) AF_UNIX);
-            MemorySegment.copy(name, 0, address, JAVA_BYTE, 2, name.length);
-            MemorySegment text = arena.allocateFrom(message);
-            long bytes = text.byteSize() - 1; // without C's end
-            int descriptor = (int) socket.invokeExact(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-            if (descriptor < 0) {
-                return false;
-            }
-            long sent = (long) sendTo.invokeExact(descriptor, text, bytes, MSG_NOSIGNAL, address,
-                    2 + name.length);
-            int _ = (int) close.invokeExact(descriptor);
-            return sent == bytes;
-        } catch (Throwable impossible) { // what `invokeExact` declares; C throws nothing
-            throw new IllegalStateException(impossible);
-        }
+  private HostCalls() {}
+
+  /// Sends `message` to a Unix datagram socket, which Java's channels cannot. Waits while the
+  /// receiver's queue is full.
+  ///
+  /// @param path of a file; or `@` and a name in Linux's abstract namespace
+  /// @return false if it did not get there
+  static boolean sendDatagram(String path, String message) {
+    byte[] name = path.getBytes(StandardCharsets.UTF_8);
+    if (name.length > ADDRESS_BYTES - 2) {
+      return false;
     }
-
-    /// Leaves a signal to the system again, which ends the process at once.
-    static void restoreDefault(int signal) {
-        MethodHandle set = function("signal", ADDRESS, JAVA_INT, ADDRESS);
-        try {
-            MemorySegment _ = (MemorySegment) set.invokeExact(signal, MemorySegment.NULL);
-        } catch (Throwable impossible) {
-            throw new IllegalStateException(impossible);
-        }
+    if (name[0] == '@') {
+      name[0] = 0;
     }
-
-    @SuppressWarnings("restricted") // native access is allowed in the manifest
-    private static MethodHandle function(String name, MemoryLayout result,
-            MemoryLayout... parameters) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name),
-                FunctionDescriptor.of(result, parameters));
+    MethodHandle socket = function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
+    MethodHandle sendTo =
+        function("sendto", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT);
+    MethodHandle close = function("close", JAVA_INT, JAVA_INT);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment address = arena.allocate(ADDRESS_BYTES, Short.BYTES);
+      address.set(JAVA_SHORT, 0, (short) AF_UNIX);
+      MemorySegment.copy(name, 0, address, JAVA_BYTE, 2, name.length);
+      MemorySegment text = arena.allocateFrom(message);
+      long bytes = text.byteSize() - 1; // without C's end
+      int descriptor = (int) socket.invokeExact(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+      if (descriptor < 0) {
+        return false;
+      }
+      long sent =
+          (long)
+              sendTo.invokeExact(descriptor, text, bytes, MSG_NOSIGNAL, address, 2 + name.length);
+      int _ = (int) close.invokeExact(descriptor);
+      return sent == bytes;
+    } catch (Throwable impossible) { // what `invokeExact` declares; C throws nothing
+      throw new IllegalStateException(impossible);
     }
+  }
+
+  /// Leaves a signal to the system again, which ends the process at once.
+  static void restoreDefault(int signal) {
+    MethodHandle set = function("signal", ADDRESS, JAVA_INT, ADDRESS);
+    try {
+      MemorySegment _ = (MemorySegment) set.invokeExact(signal, MemorySegment.NULL);
+    } catch (Throwable impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  @SuppressWarnings("restricted") // native access is allowed in the manifest
+  private static MethodHandle function(
+      String name, MemoryLayout result, MemoryLayout... parameters) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, parameters));
+  }
 }

@@ -14,80 +14,80 @@ import tools.jackson.core.json.JsonFactory;
 /// Writes an object per row, each on a line of its own. Values are as in the HTTP API: INTEGER in
 /// all its digits, REAL with a point or an exponent, a BLOB as an array of its bytes.
 final class JsonPrinter implements RowPrinter {
-    private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory FACTORY = new JsonFactory();
 
-    private final PrintWriter out;
-    private final boolean asArray;
-    private List<String> names = List.of();
-    private boolean hasRows;
+  private final PrintWriter out;
+  private final boolean asArray;
+  private List<String> names = List.of();
+  private boolean hasRows;
 
-    /// @param asArray whether all rows are one JSON value
-    JsonPrinter(PrintWriter out, boolean asArray) {
-        this.out = out;
-        this.asArray = asArray;
+  /// @param asArray whether all rows are one JSON value
+  JsonPrinter(PrintWriter out, boolean asArray) {
+    this.out = out;
+    this.asArray = asArray;
+  }
+
+  /// An object cannot have two members of one name: the second `id` is `id:1`, as SQLite itself
+  /// names it in a subquery.
+  @Override
+  public void columns(List<String> columns) {
+    var taken = new HashSet<>(columns);
+    var seen = new HashSet<String>();
+    names = new ArrayList<>();
+    for (String column : columns) {
+      String name = column;
+      for (int i = 1; name.equals(column) && !seen.add(column); i++) {
+        name = taken.add(column + ":" + i) ? column + ":" + i : column;
+      }
+      names.add(name);
     }
-
-    /// An object cannot have two members of one name: the second `id` is `id:1`, as SQLite itself
-    /// names it in a subquery.
-    @Override
-    public void columns(List<String> columns) {
-        var taken = new HashSet<>(columns);
-        var seen = new HashSet<String>();
-        names = new ArrayList<>();
-        for (String column : columns) {
-            String name = column;
-            for (int i = 1; name.equals(column) && !seen.add(column); i++) {
-                name = taken.add(column + ":" + i) ? column + ":" + i : column;
-            }
-            names.add(name);
-        }
-        if (asArray) {
-            out.print("[");
-        }
+    if (asArray) {
+      out.print("[");
     }
+  }
 
-    @Override
-    public void row(List<@Nullable Object> values) {
-        if (asArray) {
-            out.print(hasRows ? ",\n" : "\n");
-        }
-        hasRows = true;
-        var text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-            json.writeStartObject();
-            for (int i = 0; i < values.size(); i++) {
-                json.writeName(names.get(i));
-                write(json, values.get(i));
-            }
-            json.writeEndObject();
-        }
-        out.append(text.getBuffer());
-        if (!asArray) {
-            out.print("\n");
-        }
+  @Override
+  public void row(List<@Nullable Object> values) {
+    if (asArray) {
+      out.print(hasRows ? ",\n" : "\n");
     }
+    hasRows = true;
+    var text = new StringWriter();
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      json.writeStartObject();
+      for (int i = 0; i < values.size(); i++) {
+        json.writeName(names.get(i));
+        write(json, values.get(i));
+      }
+      json.writeEndObject();
+    }
+    out.append(text.getBuffer());
+    if (!asArray) {
+      out.print("\n");
+    }
+  }
 
-    private static void write(JsonGenerator json, @Nullable Object value) {
-        switch (value) {
-            case null -> json.writeNull();
-            case Long whole -> json.writeNumber(whole);
-            case Double real when !Double.isFinite(real) -> json.writeNumber(RealText.of(real));
-            case Double real -> json.writeNumber(real);
-            case byte[] blob -> {
-                json.writeStartArray();
-                for (byte one : blob) {
-                    json.writeNumber(one & 0xff);
-                }
-                json.writeEndArray();
-            }
-            default -> json.writeString(value.toString());
+  private static void write(JsonGenerator json, @Nullable Object value) {
+    switch (value) {
+      case null -> json.writeNull();
+      case Long whole -> json.writeNumber(whole);
+      case Double real when !Double.isFinite(real) -> json.writeNumber(RealText.of(real));
+      case Double real -> json.writeNumber(real);
+      case byte[] blob -> {
+        json.writeStartArray();
+        for (byte one : blob) {
+          json.writeNumber(one & 0xff);
         }
+        json.writeEndArray();
+      }
+      default -> json.writeString(value.toString());
     }
+  }
 
-    @Override
-    public void end() {
-        if (asArray) {
-            out.print(hasRows ? "\n]\n" : "]\n");
-        }
+  @Override
+  public void end() {
+    if (asArray) {
+      out.print(hasRows ? "\n]\n" : "]\n");
     }
+  }
 }

@@ -14,98 +14,106 @@ import tools.jackson.core.json.JsonFactory;
 
 /// JSON for one value of SQL, with the meaning that it has in the HTTP API.
 public final class JsonValue {
-    private static final JsonFactory FACTORY = new JsonFactory();
-    private static final int BYTE_MAX = 0xff;
+  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final int BYTE_MAX = 0xff;
 
-    private JsonValue() {}
+  private JsonValue() {}
 
-    /// @return null, `Boolean`, `Long`, `Double`, `String` or `byte[]`: an array of integers from 0
-    ///     to 255 is a BLOB; any other one and an object are TEXT, the JSON itself
-    public static @Nullable Object read(String text) {
-        try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
-            JsonToken first = json.nextToken();
-            if (first == null) {
-                throw wrong(text);
-            }
-            Object value = switch (first) {
-                case START_ARRAY, START_OBJECT -> structure(json);
-                case VALUE_STRING -> json.getString();
-                case VALUE_NUMBER_INT -> whole(json);
-                case VALUE_NUMBER_FLOAT -> real(json);
-                case VALUE_TRUE -> true;
-                case VALUE_FALSE -> false;
-                default -> null;
-            };
-            if (json.nextToken() != null) {
-                throw wrong(text);
-            }
-            return value;
-        } catch (JacksonException _) {
-            throw wrong(text);
-        }
+  /// @return null, `Boolean`, `Long`, `Double`, `String` or `byte[]`: an array of integers from 0
+  ///     to 255 is a BLOB; any other one and an object are TEXT, the JSON itself
+  public static @Nullable Object read(String text) {
+    try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+      JsonToken first = json.nextToken();
+      if (first == null) {
+        throw wrong(text);
+      }
+      Object value =
+          switch (first) {
+            case START_ARRAY, START_OBJECT -> structure(json);
+            case VALUE_STRING -> json.getString();
+            case VALUE_NUMBER_INT -> whole(json);
+            case VALUE_NUMBER_FLOAT -> real(json);
+            case VALUE_TRUE -> true;
+            case VALUE_FALSE -> false;
+            default -> null;
+          };
+      if (json.nextToken() != null) {
+        throw wrong(text);
+      }
+      return value;
+    } catch (JacksonException _) {
+      throw wrong(text);
     }
+  }
 
-    /// The bytes of a BLOB in hexadecimal digits, bare or as SQL has them: `x'00ff'`.
-    public static byte[] blob(String text) {
-        String digits = text.matches("[xX]'.*'") ? text.substring(2, text.length() - 1) : text;
-        try {
-            return HexFormat.of().parseHex(digits);
-        } catch (IllegalArgumentException _) {
-            throw new SqlInputException("'" + text + "' is not a BLOB: write two hexadecimal digits"
-                    + " for each byte, such as 00ff");
-        }
+  /// The bytes of a BLOB in hexadecimal digits, bare or as SQL has them: `x'00ff'`.
+  public static byte[] blob(String text) {
+    String digits = text.matches("[xX]'.*'") ? text.substring(2, text.length() - 1) : text;
+    try {
+      return HexFormat.of().parseHex(digits);
+    } catch (IllegalArgumentException _) {
+      throw new SqlInputException(
+          "'"
+              + text
+              + "' is not a BLOB: write two hexadecimal digits"
+              + " for each byte, such as 00ff");
     }
+  }
 
-    private static SqlInputException wrong(String text) {
-        return new SqlInputException("'" + text + "' is not a value in JSON, such as 5, 1.5, null,"
-                + " \"text\" or [0,255]; text needs double quotes");
-    }
+  private static SqlInputException wrong(String text) {
+    return new SqlInputException(
+        "'"
+            + text
+            + "' is not a value in JSON, such as 5, 1.5, null,"
+            + " \"text\" or [0,255]; text needs double quotes");
+  }
 
-    private static Object whole(JsonParser json) {
-        try {
-            return json.getLongValue();
-        } catch (JacksonException _) {
-            throw new SqlInputException(json.getString()
-                    + " does not fit into an INTEGER, which has 64 bits; with .0 it is a REAL");
-        }
+  private static Object whole(JsonParser json) {
+    try {
+      return json.getLongValue();
+    } catch (JacksonException _) {
+      throw new SqlInputException(
+          json.getString()
+              + " does not fit into an INTEGER, which has 64 bits; with .0 it is a REAL");
     }
+  }
 
-    private static Object real(JsonParser json) {
-        double value = json.getDoubleValue();
-        if (Double.isInfinite(value) && !RealText.isInfinite(json.getString())) {
-            throw new SqlInputException(json.getString() + " does not fit into a REAL;"
-                    + " 9e999 is an infinite one");
-        }
-        return value;
+  private static Object real(JsonParser json) {
+    double value = json.getDoubleValue();
+    if (Double.isInfinite(value) && !RealText.isInfinite(json.getString())) {
+      throw new SqlInputException(
+          json.getString() + " does not fit into a REAL;" + " 9e999 is an infinite one");
     }
+    return value;
+  }
 
-    private static Object structure(JsonParser json) {
-        var text = new StringWriter();
-        try (JsonGenerator copy = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-            copy.copyCurrentStructureExact(json);
-        }
-        byte[] blob = bytes(text.toString());
-        return blob == null ? text.toString() : blob;
+  private static Object structure(JsonParser json) {
+    var text = new StringWriter();
+    try (JsonGenerator copy = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      copy.copyCurrentStructureExact(json);
     }
+    byte[] blob = bytes(text.toString());
+    return blob == null ? text.toString() : blob;
+  }
 
-    /// @param json without spaces
-    /// @return null if it is something else than an array of bytes
-    private static byte @Nullable [] bytes(String json) {
-        if (json.equals("[]")) {
-            return new byte[0];
-        }
-        if (!json.matches("\\[[0-9]{1,3}(,[0-9]{1,3})*+]")) {
-            return null;
-        }
-        String[] numbers = json.substring(1, json.length() - 1).split(",", -1);
-        var bytes = new byte[numbers.length];
-        for (int i = 0; i < bytes.length; i++) {
-            int value = Integer.parseInt(numbers[i]);
-            if (value > BYTE_MAX) {
-                return null;
-            }
-            bytes[i] = (byte) value;
-        }
-        return bytes;
+  /// @param json without spaces
+  /// @return null if it is something else than an array of bytes
+  private static byte @Nullable [] bytes(String json) {
+    if (json.equals("[]")) {
+      return new byte[0];
     }
+    if (!json.matches("\\[[0-9]{1,3}(,[0-9]{1,3})*+]")) {
+      return null;
+    }
+    String[] numbers = json.substring(1, json.length() - 1).split(",", -1);
+    var bytes = new byte[numbers.length];
+    for (int i = 0; i < bytes.length; i++) {
+      int value = Integer.parseInt(numbers[i]);
+      if (value > BYTE_MAX) {
+        return null;
+      }
+      bytes[i] = (byte) value;
+    }
+    return bytes;
+  }
 }

@@ -6,36 +6,36 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes what `query` has always written: scripts compare it byte by byte.
 final class ListPrinter implements RowPrinter {
-    private final PrintWriter out;
-    private final boolean header;
-    private final StringBuilder line = new StringBuilder();
+  private final PrintWriter out;
+  private final boolean header;
+  private final StringBuilder line = new StringBuilder();
 
-    ListPrinter(PrintWriter out, boolean header) {
-        this.out = out;
-        this.header = header;
-    }
+  ListPrinter(PrintWriter out, boolean header) {
+    this.out = out;
+    this.header = header;
+  }
 
-    @Override
-    public void columns(List<String> names) {
-        if (header) {
-            out.print(String.join("|", names) + "\n");
-        }
+  @Override
+  public void columns(List<String> names) {
+    if (header) {
+      out.print(String.join("|", names) + "\n");
     }
+  }
 
-    @Override
-    public void row(List<@Nullable Object> values) {
-        line.setLength(0);
-        for (int i = 0; i < values.size(); i++) {
-            if (i > 0) {
-                line.append('|');
-            }
-            CellText.append(line, values.get(i));
-        }
-        out.append(line.append('\n'));
+  @Override
+  public void row(List<@Nullable Object> values) {
+    line.setLength(0);
+    for (int i = 0; i < values.size(); i++) {
+      if (i > 0) {
+        line.append('|');
+      }
+      CellText.append(line, values.get(i));
     }
+    out.append(line.append('\n'));
+  }
 
-    @Override
-    public void end() {
-        // Nothing is open.
-    }
+  @Override
+  public void end() {
+    // Nothing is open.
+  }
 }

@@ -5,13 +5,13 @@ import dev.verdigris.client.RowSink;
 
 /// Writes the result of one query.
 public interface RowPrinter extends RowSink {
-    /// To be called behind the last row.
-    void end();
+  /// To be called behind the last row.
+  void end();
 
-    /// Writes the whole of what a statement gives back.
-    default void print(Returned returned) {
-        columns(returned.columns());
-        returned.rows().forEach(this::row);
-        end();
-    }
+  /// Writes the whole of what a statement gives back.
+  default void print(Returned returned) {
+    columns(returned.columns());
+    returned.rows().forEach(this::row);
+    end();
+  }
 }

@@ -9,85 +9,85 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The first rows say how wide the columns are; what is wider behind them stands out.
 final class TablePrinter implements RowPrinter {
-    private static final int ROWS_MEASURED_MAX = 1000;
-    private static final int CHARS_MEASURED_MAX = 1 << 20;
-    private static final String GAP = "  ";
-    private static final String NULL = "NULL";
+  private static final int ROWS_MEASURED_MAX = 1000;
+  private static final int CHARS_MEASURED_MAX = 1 << 20;
+  private static final String GAP = "  ";
+  private static final String NULL = "NULL";
 
-    private final PrintWriter out;
-    private final List<List<String>> measured = new ArrayList<>();
-    private int chars;
-    private int @Nullable [] widths;
+  private final PrintWriter out;
+  private final List<List<String>> measured = new ArrayList<>();
+  private int chars;
+  private int @Nullable [] widths;
 
-    TablePrinter(PrintWriter out) {
-        this.out = out;
+  TablePrinter(PrintWriter out) {
+    this.out = out;
+  }
+
+  @Override
+  public void columns(List<String> names) {
+    measured.add(names.stream().map(TerminalText::visible).toList());
+  }
+
+  @Override
+  public void row(List<@Nullable Object> values) {
+    List<String> cells = values.stream().map(TablePrinter::cell).toList();
+    if (widths != null) {
+      print(cells, widths);
+      return;
     }
-
-    @Override
-    public void columns(List<String> names) {
-        measured.add(names.stream().map(TerminalText::visible).toList());
+    measured.add(cells);
+    chars += cells.stream().mapToInt(String::length).sum();
+    if (measured.size() > ROWS_MEASURED_MAX || chars > CHARS_MEASURED_MAX) {
+      printMeasured();
     }
+  }
 
-    @Override
-    public void row(List<@Nullable Object> values) {
-        List<String> cells = values.stream().map(TablePrinter::cell).toList();
-        if (widths != null) {
-            print(cells, widths);
-            return;
-        }
-        measured.add(cells);
-        chars += cells.stream().mapToInt(String::length).sum();
-        if (measured.size() > ROWS_MEASURED_MAX || chars > CHARS_MEASURED_MAX) {
-            printMeasured();
-        }
+  @Override
+  public void end() {
+    if (widths == null) {
+      printMeasured();
     }
+  }
 
-    @Override
-    public void end() {
-        if (widths == null) {
-            printMeasured();
-        }
+  private static String cell(@Nullable Object value) {
+    if (value == null) {
+      return NULL;
     }
+    if (value.equals(NULL)) {
+      return "'" + NULL + "'"; // the text
+    }
+    var text = new StringBuilder();
+    CellText.append(text, value);
+    return TerminalText.visible(text);
+  }
 
-    private static String cell(@Nullable Object value) {
-        if (value == null) {
-            return NULL;
-        }
-        if (value.equals(NULL)) {
-            return "'" + NULL + "'"; // the text
-        }
-        var text = new StringBuilder();
-        CellText.append(text, value);
-        return TerminalText.visible(text);
+  private void printMeasured() {
+    var wide = new int[measured.getFirst().size()];
+    for (List<String> row : measured) {
+      for (int i = 0; i < wide.length; i++) {
+        wide[i] = Math.max(wide[i], TerminalText.width(row.get(i)));
+      }
     }
+    widths = wide;
+    print(measured.getFirst(), wide);
+    var rule = new ArrayList<String>();
+    for (int width : wide) {
+      rule.add("-".repeat(width));
+    }
+    print(rule, wide);
+    measured.stream().skip(1).forEach(row -> print(row, wide));
+    measured.clear();
+  }
 
-    private void printMeasured() {
-        var wide = new int[measured.getFirst().size()];
-        for (List<String> row : measured) {
-            for (int i = 0; i < wide.length; i++) {
-                wide[i] = Math.max(wide[i], TerminalText.width(row.get(i)));
-            }
-        }
-        widths = wide;
-        print(measured.getFirst(), wide);
-        var rule = new ArrayList<String>();
-        for (int width : wide) {
-            rule.add("-".repeat(width));
-        }
-        print(rule, wide);
-        measured.stream().skip(1).forEach(row -> print(row, wide));
-        measured.clear();
+  private void print(List<String> cells, int[] wide) {
+    var line = new StringBuilder();
+    for (int i = 0; i < cells.size(); i++) {
+      String cell = cells.get(i);
+      line.append(i == 0 ? "" : GAP).append(cell);
+      if (i < cells.size() - 1) {
+        line.repeat(' ', Math.max(0, wide[i] - TerminalText.width(cell)));
+      }
     }
-
-    private void print(List<String> cells, int[] wide) {
-        var line = new StringBuilder();
-        for (int i = 0; i < cells.size(); i++) {
-            String cell = cells.get(i);
-            line.append(i == 0 ? "" : GAP).append(cell);
-            if (i < cells.size() - 1) {
-                line.repeat(' ', Math.max(0, wide[i] - TerminalText.width(cell)));
-            }
-        }
-        out.append(line.append('\n'));
-    }
+    out.append(line.append('\n'));
+  }
 }

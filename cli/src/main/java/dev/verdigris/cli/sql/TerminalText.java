@@ -3,75 +3,78 @@ package dev.verdigris.cli.sql;
 /// Text as a terminal shows it: on one line, of a known width, and without anything that a terminal
 /// would obey.
 public final class TerminalText {
-    public static final String CUT = "\u2026";
+  public static final String CUT = "\u2026";
 
-    /// First and last code points of those that take two columns, after `wcwidth` of Markus Kuhn.
-    /// Emojis are asked of the JDK.
-    private static final int[] WIDE = {
-        0x1100, 0x115f, 0x2329, 0x232a, 0x2e80, 0x303e, 0x3041, 0xa4cf, 0xa960, 0xa97c,
-        0xac00, 0xd7a3, 0xf900, 0xfaff, 0xfe10, 0xfe19, 0xfe30, 0xfe6f, 0xff01, 0xff60,
-        0xffe0, 0xffe6, 0x20000, 0x3fffd,
+  /// First and last code points of those that take two columns, after `wcwidth` of Markus Kuhn.
+  /// Emojis are asked of the JDK.
+  private static final int[] WIDE = {
+    0x1100, 0x115f, 0x2329, 0x232a, 0x2e80, 0x303e, 0x3041, 0xa4cf, 0xa960, 0xa97c,
+    0xac00, 0xd7a3, 0xf900, 0xfaff, 0xfe10, 0xfe19, 0xfe30, 0xfe6f, 0xff01, 0xff60,
+    0xffe0, 0xffe6, 0x20000, 0x3fffd,
+  };
+
+  private static final int JOINER = 0x200d;
+  private static final int EMOJI_VARIANT = 0xfe0f;
+
+  private TerminalText() {}
+
+  /// `text` with a dot for each character that is none to look at.
+  public static String visible(CharSequence text) {
+    var shown = new StringBuilder();
+    text.codePoints().map(c -> isVisible(c) ? c : '\u00b7').forEach(shown::appendCodePoint);
+    return shown.toString();
+  }
+
+  /// How many columns `text` takes; never too few. An emoji that is made of others may take less.
+  public static int width(String text) {
+    return text.codePoints().map(TerminalText::width).sum();
+  }
+
+  /// `text` if it takes at most `columns`, else as much of its beginning as leaves room for
+  /// [#CUT].
+  public static String cut(String text, int columns) {
+    if (width(text) <= columns) {
+      return text;
+    }
+    var shown = new StringBuilder();
+    int left = columns - 1;
+    for (int c : text.codePoints().toArray()) {
+      left -= width(c);
+      if (left < 0) {
+        break;
+      }
+      shown.appendCodePoint(c);
+    }
+    return shown.append(CUT).toString();
+  }
+
+  private static boolean isVisible(int c) {
+    return switch (Character.getType(c)) {
+      case Character.CONTROL,
+          Character.LINE_SEPARATOR,
+          Character.PARAGRAPH_SEPARATOR,
+          Character.SURROGATE ->
+          false;
+      case Character.FORMAT -> c == JOINER;
+      default -> true;
     };
-    private static final int JOINER = 0x200d;
-    private static final int EMOJI_VARIANT = 0xfe0f;
+  }
 
-    private TerminalText() {}
+  private static int width(int c) {
+    return switch (Character.getType(c)) {
+      // The variant makes two columns of a character that took one.
+      case Character.NON_SPACING_MARK, Character.ENCLOSING_MARK -> c == EMOJI_VARIANT ? 1 : 0;
+      case Character.FORMAT -> 0;
+      default -> isWide(c) ? 2 : 1;
+    };
+  }
 
-    /// `text` with a dot for each character that is none to look at.
-    public static String visible(CharSequence text) {
-        var shown = new StringBuilder();
-        text.codePoints().map(c -> isVisible(c) ? c : '\u00b7').forEach(shown::appendCodePoint);
-        return shown.toString();
+  private static boolean isWide(int c) {
+    for (int i = 0; i < WIDE.length && WIDE[i] <= c; i += 2) {
+      if (c <= WIDE[i + 1]) {
+        return true;
+      }
     }
-
-    /// How many columns `text` takes; never too few. An emoji that is made of others may take less.
-    public static int width(String text) {
-        return text.codePoints().map(TerminalText::width).sum();
-    }
-
-    /// `text` if it takes at most `columns`, else as much of its beginning as leaves room for
-    /// [#CUT].
-    public static String cut(String text, int columns) {
-        if (width(text) <= columns) {
-            return text;
-        }
-        var shown = new StringBuilder();
-        int left = columns - 1;
-        for (int c : text.codePoints().toArray()) {
-            left -= width(c);
-            if (left < 0) {
-                break;
-            }
-            shown.appendCodePoint(c);
-        }
-        return shown.append(CUT).toString();
-    }
-
-    private static boolean isVisible(int c) {
-        return switch (Character.getType(c)) {
-            case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR,
-                    Character.SURROGATE -> false;
-            case Character.FORMAT -> c == JOINER;
-            default -> true;
-        };
-    }
-
-    private static int width(int c) {
-        return switch (Character.getType(c)) {
-            // The variant makes two columns of a character that took one.
-            case Character.NON_SPACING_MARK, Character.ENCLOSING_MARK ->
-                    c == EMOJI_VARIANT ? 1 : 0;
-            case Character.FORMAT -> 0;
-            default -> isWide(c) ? 2 : 1;
-        };
-    }
-
-    private static boolean isWide(int c) {
-        for (int i = 0; i < WIDE.length && WIDE[i] <= c; i += 2) {
-            if (c <= WIDE[i + 1]) {
-                return true;
-            }
-        }
-        return Character.isEmojiPresentation(c);
-    }
+    return Character.isEmojiPresentation(c);
+  }
 }

@@ -17,31 +17,34 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The whole, with real processes, and little to do.
 class DemoTest {
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @Test
-    void threeNodesAgreeAfterOneOfThemWasKilledAndNothingIsLeft()
-            throws IOException, TlsException, InterruptedException {
-        Path input = Files.writeString(folder.resolve("input.csv"), """
-                name,note
-                a,1
-                b,"2, quoted"
-                c,3
-                """);
-        List<Table> tables = List.of(Inputs.read(input));
-        var out = new StringWriter();
-        Path data;
-        try (var cluster = LocalCluster.prepare(Demo.NODES, Demo.schema(tables), false)) {
-            data = cluster.folder();
-            var progress = new Progress(new PrintWriter(new StringWriter()), false);
-            var demo = new Demo(cluster, tables, new Demo.Size(15, 10, 5), progress);
-            assertThat(demo.run(System.nanoTime(), new PrintWriter(out))).isTrue();
-            assertThat(cluster.nodes()).allMatch(node -> node.isRunning());
-        }
-        assertThat(out.toString()).contains("All nodes hold the same.", "node 2 killed",
-                "10,000 of them at once");
-        assertThat(out.toString()).containsPattern(
-                "live on node 3 +[0-9,]+ changes, then node 1: \\d+, node 2: \\d+,");
-        assertThat(data).doesNotExist();
+  @Test
+  void threeNodesAgreeAfterOneOfThemWasKilledAndNothingIsLeft()
+      throws IOException, TlsException, InterruptedException {
+    Path input =
+        Files.writeString(
+            folder.resolve("input.csv"),
+            """
+            name,note
+            a,1
+            b,"2, quoted"
+            c,3
+            """);
+    List<Table> tables = List.of(Inputs.read(input));
+    var out = new StringWriter();
+    Path data;
+    try (var cluster = LocalCluster.prepare(Demo.NODES, Demo.schema(tables), false)) {
+      data = cluster.folder();
+      var progress = new Progress(new PrintWriter(new StringWriter()), false);
+      var demo = new Demo(cluster, tables, new Demo.Size(15, 10, 5), progress);
+      assertThat(demo.run(System.nanoTime(), new PrintWriter(out))).isTrue();
+      assertThat(cluster.nodes()).allMatch(node -> node.isRunning());
     }
+    assertThat(out.toString())
+        .contains("All nodes hold the same.", "node 2 killed", "10,000 of them at once");
+    assertThat(out.toString())
+        .containsPattern("live on node 3 +[0-9,]+ changes, then node 1: \\d+, node 2: \\d+,");
+    assertThat(data).doesNotExist();
+  }
 }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 
 class MemoryTest {
-    @Test
-    void aMachineThatIsTooSmallSaysForHowManyNodesItIsLargeEnough() {
-        assertThatThrownBy(() -> Memory.require(32, 2_000)).isInstanceOf(TopologyException.class)
-                .hasMessage("32 nodes take some 4800 MB of memory, and 2000 are free here: that is"
-                        + " enough for 13");
-        assertThatCode(() -> Memory.require(13, 2_000)).doesNotThrowAnyException();
-        assertThatCode(() -> Memory.require(1)).doesNotThrowAnyException();
-    }
+  @Test
+  void aMachineThatIsTooSmallSaysForHowManyNodesItIsLargeEnough() {
+    assertThatThrownBy(() -> Memory.require(32, 2_000))
+        .isInstanceOf(TopologyException.class)
+        .hasMessage(
+            "32 nodes take some 4800 MB of memory, and 2000 are free here: that is"
+                + " enough for 13");
+    assertThatCode(() -> Memory.require(13, 2_000)).doesNotThrowAnyException();
+    assertThatCode(() -> Memory.require(1)).doesNotThrowAnyException();
+  }
 }

@@ -21,45 +21,52 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TopologyFileTest {
-    private static final Link USUAL = new Link(Duration.ofMillis(5), 0.5);
+  private static final Link USUAL = new Link(Duration.ofMillis(5), 0.5);
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    private static Topology parse(String text) {
-        return TopologyFile.parse(text, "t.txt", USUAL);
-    }
+  private static Topology parse(String text) {
+    return TopologyFile.parse(text, "t.txt", USUAL);
+  }
 
-    @Test
-    void aNodeJoinsThroughThoseThatItsLinesName() {
-        Topology star = parse("A -> B\nA -> C\nC -> B\n");
-        assertThat(star.nodes()).containsExactly("A", "B", "C");
-        assertThat(star.joins()).containsExactlyInAnyOrderEntriesOf(
-                Map.of("A", Set.of("B", "C"), "B", Set.of(), "C", Set.of("B")));
-        assertThat(star.usual()).isEqualTo(USUAL);
-        assertThat(parse("A -> A").nodes()).as("a node alone").containsExactly("A");
-    }
+  @Test
+  void aNodeJoinsThroughThoseThatItsLinesName() {
+    Topology star = parse("A -> B\nA -> C\nC -> B\n");
+    assertThat(star.nodes()).containsExactly("A", "B", "C");
+    assertThat(star.joins())
+        .containsExactlyInAnyOrderEntriesOf(
+            Map.of("A", Set.of("B", "C"), "B", Set.of(), "C", Set.of("B")));
+    assertThat(star.usual()).isEqualTo(USUAL);
+    assertThat(parse("A -> A").nodes()).as("a node alone").containsExactly("A");
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void filesAreReadAsEditorsAndPeopleWriteThem(String charset) throws IOException {
-        String text = "\ufeff# three nodes\r\n\r\n  node-1 -> node_2  # near\r\n"
-                + "\tnode_2->3\u00a0\r\n3   ->  node-1";
-        Path file = Files.write(folder.resolve("t"), text.getBytes(Charset.forName(charset)));
-        assertThat(TopologyFile.read(file, USUAL).joins()).containsExactlyInAnyOrderEntriesOf(
-                Map.of("node-1", Set.of("node_2"), "node_2", Set.of("3"), "3", Set.of("node-1")));
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void filesAreReadAsEditorsAndPeopleWriteThem(String charset) throws IOException {
+    String text =
+        "\ufeff# three nodes\r\n\r\n  node-1 -> node_2  # near\r\n"
+            + "\tnode_2->3\u00a0\r\n3   ->  node-1";
+    Path file = Files.write(folder.resolve("t"), text.getBytes(Charset.forName(charset)));
+    assertThat(TopologyFile.read(file, USUAL).joins())
+        .containsExactlyInAnyOrderEntriesOf(
+            Map.of("node-1", Set.of("node_2"), "node_2", Set.of("3"), "3", Set.of("node-1")));
+  }
 
-    @Test
-    void aLinkMayHaveALatencyAndALossOfItsOwn() {
-        Topology ring = parse("A -> B 50ms 1%\nB -> C 0.5% # lossy\nC -> A 0.2s\nB -> A");
-        assertThat(ring.links()).containsExactlyInAnyOrderEntriesOf(Map.of(
+  @Test
+  void aLinkMayHaveALatencyAndALossOfItsOwn() {
+    Topology ring = parse("A -> B 50ms 1%\nB -> C 0.5% # lossy\nC -> A 0.2s\nB -> A");
+    assertThat(ring.links())
+        .containsExactlyInAnyOrderEntriesOf(
+            Map.of(
                 new Pair("B", "A"), new Link(Duration.ofMillis(50), 0.01),
                 new Pair("B", "C"), new Link(Duration.ofMillis(5), 0.005),
                 new Pair("A", "C"), new Link(Duration.ofMillis(200), 0.5)));
-    }
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "A > B          | t.txt line 2: 'A > B' is no link. Write A -> B",
         "A              | no link",
         "A -> B -> C    | no link",
@@ -71,28 +78,29 @@ class TopologyFileTest {
         "A -> B 2s      | a latency of 2s is too much: it may be 500ms",
         "A -> B 100%    | less than 100%",
         "X -> Y 3ms     | an earlier line says something else of the link between X and Y"
-    })
-    void anotherLineIsRefusedWithItsPlaceAndWhatIsAllowed(String line, String problem) {
-        assertThatThrownBy(() -> parse("Y -> X 1ms\n" + line + "\nC -> D"))
-                .isInstanceOf(TopologyException.class)
-                .hasMessageStartingWith("t.txt line 2: ").hasMessageContaining(problem);
-    }
+      })
+  void anotherLineIsRefusedWithItsPlaceAndWhatIsAllowed(String line, String problem) {
+    assertThatThrownBy(() -> parse("Y -> X 1ms\n" + line + "\nC -> D"))
+        .isInstanceOf(TopologyException.class)
+        .hasMessageStartingWith("t.txt line 2: ")
+        .hasMessageContaining(problem);
+  }
 
-    @Test
-    void aFileHasSomeNodesAndNotTooMany() {
-        assertThatThrownBy(() -> parse("# nothing\n")).hasMessageContaining("t.txt names no nodes");
-        var many = new StringBuilder();
-        for (int i = 0; i < 40; i++) {
-            many.append("a").append(i).append(" -> b\n");
-        }
-        assertThatThrownBy(() -> parse(many.toString()))
-                .hasMessageContaining("t.txt line 32: there are more than 32 nodes");
+  @Test
+  void aFileHasSomeNodesAndNotTooMany() {
+    assertThatThrownBy(() -> parse("# nothing\n")).hasMessageContaining("t.txt names no nodes");
+    var many = new StringBuilder();
+    for (int i = 0; i < 40; i++) {
+      many.append("a").append(i).append(" -> b\n");
     }
+    assertThatThrownBy(() -> parse(many.toString()))
+        .hasMessageContaining("t.txt line 32: there are more than 32 nodes");
+  }
 
-    @Test
-    void aFileThatIsNoTextIsRefused() throws IOException {
-        Path file = Files.write(folder.resolve("t"), "A -> Z\u00fc".getBytes(
-                StandardCharsets.ISO_8859_1));
-        assertThatThrownBy(() -> TopologyFile.read(file, USUAL)).hasMessageContaining("UTF-8");
-    }
+  @Test
+  void aFileThatIsNoTextIsRefused() throws IOException {
+    Path file =
+        Files.write(folder.resolve("t"), "A -> Z\u00fc".getBytes(StandardCharsets.ISO_8859_1));
+    assertThatThrownBy(() -> TopologyFile.read(file, USUAL)).hasMessageContaining("UTF-8");
+  }
 }

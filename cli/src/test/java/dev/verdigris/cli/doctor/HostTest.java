@@ -24,124 +24,143 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Faults of hosts and configurations, made on this one.
 class HostTest {
-    private static final Instant NOW = Instant.parse("2026-05-01T00:00:00Z");
-    private static final String SOUND = """
-            db.path = '%1$s/state.db'
-            db.schema_paths = ['%1$s']
-            api.bind_addr = '127.0.0.1:8080'
-            gossip.bind_addr = '127.0.0.1:8787'
-            """;
+  private static final Instant NOW = Instant.parse("2026-05-01T00:00:00Z");
+  private static final String SOUND =
+      """
+      db.path = '%1$s/state.db'
+      db.schema_paths = ['%1$s']
+      api.bind_addr = '127.0.0.1:8080'
+      gossip.bind_addr = '127.0.0.1:8787'
+      """;
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @BeforeEach
-    void makeCertificates() throws TlsException {
-        CertificateAuthority authority = CertificateAuthority.create(NOW);
-        authority.credentials().save(folder.resolve("ca.pem"), folder.resolve("ca.key"),
-                CertificateFiles.Existing.REFUSE);
-        authority.issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), NOW).save(
-                folder.resolve("cert.pem"), folder.resolve("key.pem"),
-                CertificateFiles.Existing.REFUSE);
-    }
+  @BeforeEach
+  void makeCertificates() throws TlsException {
+    CertificateAuthority authority = CertificateAuthority.create(NOW);
+    authority
+        .credentials()
+        .save(folder.resolve("ca.pem"), folder.resolve("ca.key"), CertificateFiles.Existing.REFUSE);
+    authority
+        .issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), NOW)
+        .save(
+            folder.resolve("cert.pem"),
+            folder.resolve("key.pem"),
+            CertificateFiles.Existing.REFUSE);
+  }
 
-    private List<Finding> examine(Instant now, String toml) {
-        return Host.examine(Config.parse(toml.formatted(folder), "test", Map.of()), now);
-    }
+  private List<Finding> examine(Instant now, String toml) {
+    return Host.examine(Config.parse(toml.formatted(folder), "test", Map.of()), now);
+  }
 
-    private List<Finding> examineTls(Instant now, String bound) {
-        return examine(now, SOUND.replace("127.0.0.1:8787", bound) + """
-                [gossip.tls]
-                cert_file = '%1$s/cert.pem'
-                key_file = '%1$s/key.pem'
-                ca_file = '%1$s/ca.pem'
-                """);
-    }
+  private List<Finding> examineTls(Instant now, String bound) {
+    return examine(
+        now,
+        SOUND.replace("127.0.0.1:8787", bound)
+            + """
+            [gossip.tls]
+            cert_file = '%1$s/cert.pem'
+            key_file = '%1$s/key.pem'
+            ca_file = '%1$s/ca.pem'
+            """);
+  }
 
-    private static void assertFound(List<Finding> findings, String problem) {
-        assertThat(findings).filteredOn(found -> found.problem().contains(problem)).hasSize(1)
-                .allSatisfy(found -> assertThat(found.fix()).isNotBlank());
-    }
+  private static void assertFound(List<Finding> findings, String problem) {
+    assertThat(findings)
+        .filteredOn(found -> found.problem().contains(problem))
+        .hasSize(1)
+        .allSatisfy(found -> assertThat(found.fix()).isNotBlank());
+  }
 
-    @Test
-    void nothingIsWrongWithASoundHost() {
-        assertThat(examineTls(NOW, "127.0.0.1:8787")).isEmpty();
-    }
+  @Test
+  void nothingIsWrongWithASoundHost() {
+    assertThat(examineTls(NOW, "127.0.0.1:8787")).isEmpty();
+  }
 
-    @Test
-    void certificatesThatExpireOrHaveOrAreOfTheFutureAreFound() {
-        assertFound(examineTls(NOW.plus(Duration.ofDays(350)), "127.0.0.1:8787"), "expires at");
-        assertFound(examineTls(NOW.plus(Duration.ofDays(370)), "127.0.0.1:8787"), "has expired");
-        assertThat(examineTls(NOW.minus(Duration.ofDays(1)), "127.0.0.1:8787"))
-                .filteredOn(found -> found.problem().contains("valid only from")).hasSize(2);
-    }
+  @Test
+  void certificatesThatExpireOrHaveOrAreOfTheFutureAreFound() {
+    assertFound(examineTls(NOW.plus(Duration.ofDays(350)), "127.0.0.1:8787"), "expires at");
+    assertFound(examineTls(NOW.plus(Duration.ofDays(370)), "127.0.0.1:8787"), "has expired");
+    assertThat(examineTls(NOW.minus(Duration.ofDays(1)), "127.0.0.1:8787"))
+        .filteredOn(found -> found.problem().contains("valid only from"))
+        .hasSize(2);
+  }
 
-    @Test
-    void aRevocationListThatIsLateAndAnOwnCertificateOnItAreFound() throws Exception {
-        Path list = folder.resolve("crl.pem");
-        CertificateFiles.writeRevocations(list, CertificateAuthority
-                .load(folder.resolve("ca.pem"), folder.resolve("ca.key"))
-                .issuingFor(Duration.ofDays(1)).revoke(null,
-                        CertificateFiles.readCertificates(folder.resolve("cert.pem")), NOW));
-        List<Finding> findings = examine(NOW.plus(Duration.ofDays(2)), SOUND + """
+  @Test
+  void aRevocationListThatIsLateAndAnOwnCertificateOnItAreFound() throws Exception {
+    Path list = folder.resolve("crl.pem");
+    CertificateFiles.writeRevocations(
+        list,
+        CertificateAuthority.load(folder.resolve("ca.pem"), folder.resolve("ca.key"))
+            .issuingFor(Duration.ofDays(1))
+            .revoke(null, CertificateFiles.readCertificates(folder.resolve("cert.pem")), NOW));
+    List<Finding> findings =
+        examine(
+            NOW.plus(Duration.ofDays(2)),
+            SOUND
+                + """
                 [gossip.tls]
                 cert_file = '%1$s/cert.pem'
                 key_file = '%1$s/key.pem'
                 ca_file = '%1$s/ca.pem'
                 crl_file = '%1$s/crl.pem'
                 """);
-        assertFound(findings, "was to be renewed until");
-        assertFound(findings, "gossip.tls.cert_file: it was revoked at");
-    }
+    assertFound(findings, "was to be renewed until");
+    assertFound(findings, "gossip.tls.cert_file: it was revoked at");
+  }
 
-    @Test
-    void aCertificateForAnotherAddressIsFound() {
-        assertFound(examineTls(NOW, "127.0.0.2:8787"), "peers dial 127.0.0.2");
-    }
+  @Test
+  void aCertificateForAnotherAddressIsFound() {
+    assertFound(examineTls(NOW, "127.0.0.2:8787"), "peers dial 127.0.0.2");
+  }
 
-    @Test
-    void aKeyThatIsAnothersIsFound() throws IOException {
-        Files.copy(folder.resolve("ca.key"), folder.resolve("key.pem"),
-                StandardCopyOption.REPLACE_EXISTING);
-        assertThat(examineTls(NOW, "127.0.0.1:8787")).hasSize(1);
-    }
+  @Test
+  void aKeyThatIsAnothersIsFound() throws IOException {
+    Files.copy(
+        folder.resolve("ca.key"), folder.resolve("key.pem"), StandardCopyOption.REPLACE_EXISTING);
+    assertThat(examineTls(NOW, "127.0.0.1:8787")).hasSize(1);
+  }
 
-    @ParameterizedTest
-    @CsvSource({
-        "api.bind_addr = '127.0.0.1:8080', api.bind_addr = '0.0.0.0:8080', may read and write all",
-        "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '0.0.0.0:8787', anybody",
-        "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '192.0.2.1:8787', no interface",
-        "db.schema_paths = ['%1$s'], db.schema_paths = ['%1$s/none'], is not there",
-        "db.schema_paths = ['%1$s'], db.ddl = 'local', no table is replicated"})
-    void whatTheConfigurationGetsWrongIsFound(String line, String instead, String problem) {
-        assertFound(examine(NOW, SOUND.replace(line, instead)
-                + "gossip.plaintext = true"), problem);
-    }
+  @ParameterizedTest
+  @CsvSource({
+    "api.bind_addr = '127.0.0.1:8080', api.bind_addr = '0.0.0.0:8080', may read and write all",
+    "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '0.0.0.0:8787', anybody",
+    "gossip.bind_addr = '127.0.0.1:8787', gossip.bind_addr = '192.0.2.1:8787', no interface",
+    "db.schema_paths = ['%1$s'], db.schema_paths = ['%1$s/none'], is not there",
+    "db.schema_paths = ['%1$s'], db.ddl = 'local', no table is replicated"
+  })
+  void whatTheConfigurationGetsWrongIsFound(String line, String instead, String problem) {
+    assertFound(examine(NOW, SOUND.replace(line, instead) + "gossip.plaintext = true"), problem);
+  }
 
-    @Test
-    void aListenerThatLetsNobodyInIsFound() {
-        assertFound(examine(NOW, SOUND + "gossip.plaintext = true\n"
-                + "api.pg.addr = '127.0.0.1:5432'"), "lets nobody in");
-    }
+  @Test
+  void aListenerThatLetsNobodyInIsFound() {
+    assertFound(
+        examine(NOW, SOUND + "gossip.plaintext = true\n" + "api.pg.addr = '127.0.0.1:5432'"),
+        "lets nobody in");
+  }
 
-    @Test
-    void aNodeThatLooksOnlyForItselfIsFound() {
-        assertFound(examine(NOW, SOUND + "gossip.plaintext = true\n"
-                + "gossip.bootstrap = ['127.0.0.1:8787']"), "names only this node itself");
-    }
+  @Test
+  void aNodeThatLooksOnlyForItselfIsFound() {
+    assertFound(
+        examine(NOW, SOUND + "gossip.plaintext = true\n" + "gossip.bootstrap = ['127.0.0.1:8787']"),
+        "names only this node itself");
+  }
 
-    @Test
-    void aDiskThatFillsUpIsFound() {
-        long gib = 1 << 30;
-        assertThat(Host.room(new DiskSpace(10 * gib, 100 * gib), folder)).isEmpty();
-        assertFound(Host.room(new DiskSpace(3 * gib, 100 * gib), folder).stream().toList(),
-                "3072 MiB are free");
-        assertFound(Host.room(new DiskSpace(gib / 10, 100 * gib), folder).stream().toList(),
-                "writes fail");
-    }
+  @Test
+  void aDiskThatFillsUpIsFound() {
+    long gib = 1 << 30;
+    assertThat(Host.room(new DiskSpace(10 * gib, 100 * gib), folder)).isEmpty();
+    assertFound(
+        Host.room(new DiskSpace(3 * gib, 100 * gib), folder).stream().toList(),
+        "3072 MiB are free");
+    assertFound(
+        Host.room(new DiskSpace(gib / 10, 100 * gib), folder).stream().toList(), "writes fail");
+  }
 
-    @Test
-    void anInterfaceThatCarriesTooLittleIsFound() {
-        assertThat(Host.mtu("eth0", 1500)).isEmpty();
-        assertFound(Host.mtu("wg0", 1200).stream().toList(), "wg0 carries packets of 1200 bytes");
-    }
+  @Test
+  void anInterfaceThatCarriesTooLittleIsFound() {
+    assertThat(Host.mtu("eth0", 1500)).isEmpty();
+    assertFound(Host.mtu("wg0", 1200).stream().toList(), "wg0 carries packets of 1200 bytes");
+  }
 }

@@ -23,214 +23,241 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Faults that take days or many hosts to come about, put into what a real node says of itself: one
 /// value is changed, and it must have been there.
 class RulesTest {
-    private static final Map<String, Object> BEHIND =
-            Map.of("versions", 30L, "seconds", 45.0, "actors", 2L, "peers", 3L);
+  private static final Map<String, Object> BEHIND =
+      Map.of("versions", 30L, "seconds", 45.0, "actors", 2L, "peers", 3L);
 
-    @TempDir private static Path folder;
-    private static Agent agent;
-    private static AdminClient admin;
+  @TempDir private static Path folder;
+  private static Agent agent;
+  private static AdminClient admin;
 
-    @BeforeAll
-    static void start() throws Exception {
-        agent = Agent.start(Config.parse("""
+  @BeforeAll
+  static void start() throws Exception {
+    agent =
+        Agent.start(
+            Config.parse(
+                """
                 db.path = '%1$s/state.db'
                 api.bind_addr = '127.0.0.1:0'
                 gossip.bind_addr = '127.0.0.1:0'
                 gossip.plaintext = true
                 admin.uds_path = '%1$s/admin.sock'
-                """.formatted(folder), "test", Map.of()));
-        admin = AdminClient.connect(folder.resolve("admin.sock"));
-    }
+                """
+                    .formatted(folder),
+                "test",
+                Map.of()));
+    admin = AdminClient.connect(folder.resolve("admin.sock"));
+  }
 
-    @AfterAll
-    static void stop() {
-        admin.close();
-        agent.close();
-    }
+  @AfterAll
+  static void stop() {
+    admin.close();
+    agent.close();
+  }
 
-    private static Object ask(String command) {
-        var answers = new ArrayList<@Nullable Object>();
-        admin.ask(command, new AdminClient.Replies() {
-            @Override
-            public void log(String message) {}
+  private static Object ask(String command) {
+    var answers = new ArrayList<@Nullable Object>();
+    admin.ask(
+        command,
+        new AdminClient.Replies() {
+          @Override
+          public void log(String message) {}
 
-            @Override
-            public void json(@Nullable Object value) {
-                answers.add(value);
-            }
+          @Override
+          public void json(@Nullable Object value) {
+            answers.add(value);
+          }
         });
-        return Objects.requireNonNull(answers.getFirst());
-    }
+    return Objects.requireNonNull(answers.getFirst());
+  }
 
-    /// With another value at the end of `names`, which a node must have said.
-    private static Object with(Object json, @Nullable Object value, String... names) {
-        var changed = new LinkedHashMap<Object, @Nullable Object>((Map<?, ?>) json);
-        assertThat(changed).containsKey(names[0]);
-        changed.put(names[0], names.length == 1 ? value
-                : with(Objects.requireNonNull(changed.get(names[0])), value,
-                        Arrays.copyOfRange(names, 1, names.length)));
-        return changed;
-    }
+  /// With another value at the end of `names`, which a node must have said.
+  private static Object with(Object json, @Nullable Object value, String... names) {
+    var changed = new LinkedHashMap<Object, @Nullable Object>((Map<?, ?>) json);
+    assertThat(changed).containsKey(names[0]);
+    changed.put(
+        names[0],
+        names.length == 1
+            ? value
+            : with(
+                Objects.requireNonNull(changed.get(names[0])),
+                value,
+                Arrays.copyOfRange(names, 1, names.length)));
+    return changed;
+  }
 
-    /// Of a node that a busy machine has not kept waiting, or that does not say so.
-    private static Object stats() {
-        return with(ask("\"Stats\""), 0L, "membership", "pauses");
-    }
+  /// Of a node that a busy machine has not kept waiting, or that does not say so.
+  private static Object stats() {
+    return with(ask("\"Stats\""), 0L, "membership", "pauses");
+  }
 
-    private static List<Finding> peers(Object stats, List<Answer> lags, List<Answer> unreached) {
-        return Peers.examine(new Answer(stats), lags, unreached);
-    }
+  private static List<Finding> peers(Object stats, List<Answer> lags, List<Answer> unreached) {
+    return Peers.examine(new Answer(stats), lags, unreached);
+  }
 
-    private static List<Finding> peers(Object stats) {
-        return peers(stats, List.of(new Answer(ask("{\"Cluster\":\"Lag\"}"))), List.of());
-    }
+  private static List<Finding> peers(Object stats) {
+    return peers(stats, List.of(new Answer(ask("{\"Cluster\":\"Lag\"}"))), List.of());
+  }
 
-    private static void assertFound(List<Finding> findings, String problem) {
-        assertThat(findings).filteredOn(found -> found.problem().contains(problem)).hasSize(1)
-                .allSatisfy(found -> assertThat(found.fix()).isNotBlank());
-    }
+  private static void assertFound(List<Finding> findings, String problem) {
+    assertThat(findings)
+        .filteredOn(found -> found.problem().contains(problem))
+        .hasSize(1)
+        .allSatisfy(found -> assertThat(found.fix()).isNotBlank());
+  }
 
-    @Test
-    void aSoundNodeOfItsOwnIsOnlySaidToBeAlone() {
-        assertThat(peers(stats())).hasSize(1);
-        assertFound(peers(ask("\"Stats\"")), "alone");
-        assertThat(data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of())).isEmpty();
-    }
+  @Test
+  void aSoundNodeOfItsOwnIsOnlySaidToBeAlone() {
+    assertThat(peers(stats())).hasSize(1);
+    assertFound(peers(ask("\"Stats\"")), "alone");
+    assertThat(data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of())).isEmpty();
+  }
 
-    @ParameterizedTest
-    @CsvSource({
-        "membership, other_cluster, another cluster id",
-        "membership, missed, members are down",
-        "membership, news_held_back, comes and goes",
-        "membership, health, too slow for its peers",
-        "membership, pauses, stood still",
-        "membership, members_refused, more members than",
-        "clocks, ahead, are ahead",
-        "clocks, behind, behind",
-        "intake, dropped, messages were dropped",
-        "broadcast, dropped, messages were dropped",
-        "intake, actors_refused, more actors"})
-    void whatACounterTellsIsFound(String group, String counter, String problem) {
-        assertFound(peers(with(ask("\"Stats\""), 7L, group, counter)), problem);
-    }
+  @ParameterizedTest
+  @CsvSource({
+    "membership, other_cluster, another cluster id",
+    "membership, missed, members are down",
+    "membership, news_held_back, comes and goes",
+    "membership, health, too slow for its peers",
+    "membership, pauses, stood still",
+    "membership, members_refused, more members than",
+    "clocks, ahead, are ahead",
+    "clocks, behind, behind",
+    "intake, dropped, messages were dropped",
+    "broadcast, dropped, messages were dropped",
+    "intake, actors_refused, more actors"
+  })
+  void whatACounterTellsIsFound(String group, String counter, String problem) {
+    assertFound(peers(with(ask("\"Stats\""), 7L, group, counter)), problem);
+  }
 
-    @ParameterizedTest
-    @CsvSource({"ours_wrong, most other nodes agree", "ours_unset, never set"})
-    void ourOwnClockIsFoundToBeWrong(String key, String problem) {
-        assertFound(peers(with(ask("\"Stats\""), true, "clocks", key)), problem);
-    }
+  @ParameterizedTest
+  @CsvSource({"ours_wrong, most other nodes agree", "ours_unset, never set"})
+  void ourOwnClockIsFoundToBeWrong(String key, String problem) {
+    assertFound(peers(with(ask("\"Stats\""), true, "clocks", key)), problem);
+  }
 
-    @Test
-    void whoIsBehindOrCannotBeReachedIsNamed() {
-        var self = new Answer(BEHIND);
-        var peer = new Answer(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));
-        assertFound(peers(ask("\"Stats\""), List.of(self), List.of()), "this node is behind");
-        assertFound(peers(ask("\"Stats\""), List.of(self, peer), List.of()), "192.0.2.7:8787");
-        var away = new Answer(Map.of("addr", "192.0.2.9:8787", "why", "no answer", "seconds", 70L));
-        assertFound(peers(ask("\"Stats\""), List.of(self), List.of(away)), "no answer");
-    }
+  @Test
+  void whoIsBehindOrCannotBeReachedIsNamed() {
+    var self = new Answer(BEHIND);
+    var peer = new Answer(Map.of("addr", "192.0.2.7:8787", "versions", 5L, "seconds", 60.0));
+    assertFound(peers(ask("\"Stats\""), List.of(self), List.of()), "this node is behind");
+    assertFound(peers(ask("\"Stats\""), List.of(self, peer), List.of()), "192.0.2.7:8787");
+    var away = new Answer(Map.of("addr", "192.0.2.9:8787", "why", "no answer", "seconds", 70L));
+    assertFound(peers(ask("\"Stats\""), List.of(self), List.of(away)), "no answer");
+  }
 
-    private static List<Finding> data(Object stats, Object schema, List<Answer> queries) {
-        return Data.examine(new Answer(stats).at("store"), new Answer(schema), queries);
-    }
+  private static List<Finding> data(Object stats, Object schema, List<Answer> queries) {
+    return Data.examine(new Answer(stats).at("store"), new Answer(schema), queries);
+  }
 
-    private static List<Finding> store(String key, Object value) {
-        return data(with(ask("\"Stats\""), value, "store", key), ask("{\"Schema\":\"State\"}"),
-                List.of());
-    }
+  private static List<Finding> store(String key, Object value) {
+    return data(
+        with(ask("\"Stats\""), value, "store", key), ask("{\"Schema\":\"State\"}"), List.of());
+  }
 
-    private static List<Finding> schema(String key, Object value) {
-        return data(ask("\"Stats\""), with(ask("{\"Schema\":\"State\"}"), value, key), List.of());
-    }
+  private static List<Finding> schema(String key, Object value) {
+    return data(ask("\"Stats\""), with(ask("{\"Schema\":\"State\"}"), value, key), List.of());
+  }
 
-    @Test
-    void whatIsWrongWithTheDatabaseIsFound() {
-        assertFound(store("wal_bytes", 5L << 30), "write-ahead log has 5120 MiB");
-        assertFound(store("readers_ended", 1L), "queries were ended");
-        Object unwell = with(ask("\"Stats\""), "unwell", "store", "health");
-        var store = new LinkedHashMap<Object, @Nullable Object>(
-                (Map<?, ?>) Objects.requireNonNull(((Map<?, ?>) unwell).get("store")));
-        store.put("unwell_since", "today");
-        store.put("unwell_reason", "disk full");
-        assertFound(data(with(unwell, store, "store"), ask("{\"Schema\":\"State\"}"), List.of()),
-                "disk full");
-    }
+  @Test
+  void whatIsWrongWithTheDatabaseIsFound() {
+    assertFound(store("wal_bytes", 5L << 30), "write-ahead log has 5120 MiB");
+    assertFound(store("readers_ended", 1L), "queries were ended");
+    Object unwell = with(ask("\"Stats\""), "unwell", "store", "health");
+    var store =
+        new LinkedHashMap<Object, @Nullable Object>(
+            (Map<?, ?>) Objects.requireNonNull(((Map<?, ?>) unwell).get("store")));
+    store.put("unwell_since", "today");
+    store.put("unwell_reason", "disk full");
+    assertFound(
+        data(with(unwell, store, "store"), ask("{\"Schema\":\"State\"}"), List.of()), "disk full");
+  }
 
-    @Test
-    void whatIsWrongWithTheSchemaAndLiveQueriesIsFound() {
-        assertFound(schema("parked", Map.of("CHECK constraint failed", 3L)), "CHECK constraint");
-        assertFound(schema("absent", List.of(Map.of("table", "t", "whole_table", true, "columns",
-                List.of(), "cells", 9L))), "a table t that the schema here does not have");
-        assertFound(schema("refused", Map.of("problem", "no key", "file", "a.sql", "line", 3L)),
-                "no key (a.sql:3)");
-        var query = new Answer(Map.of("ms_per_sec_cost", 400.0, "sql", "SELECT 1", "id", "x"));
-        assertFound(data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of(query)),
-                "takes 400 ms");
-    }
+  @Test
+  void whatIsWrongWithTheSchemaAndLiveQueriesIsFound() {
+    assertFound(schema("parked", Map.of("CHECK constraint failed", 3L)), "CHECK constraint");
+    assertFound(
+        schema(
+            "absent",
+            List.of(Map.of("table", "t", "whole_table", true, "columns", List.of(), "cells", 9L))),
+        "a table t that the schema here does not have");
+    assertFound(
+        schema("refused", Map.of("problem", "no key", "file", "a.sql", "line", 3L)),
+        "no key (a.sql:3)");
+    var query = new Answer(Map.of("ms_per_sec_cost", 400.0, "sql", "SELECT 1", "id", "x"));
+    assertFound(
+        data(ask("\"Stats\""), ask("{\"Schema\":\"State\"}"), List.of(query)), "takes 400 ms");
+  }
 
-    @Test
-    void conflictsAreFoundWhereThereAreSome() {
-        assertThat(Data.conflicts(new Answer(ask("\"Status\"")))).isEmpty();
-        assertFound(Data.conflicts(new Answer(Map.of("conflicts", 2L))), "2 rows wait");
-    }
+  @Test
+  void conflictsAreFoundWhereThereAreSome() {
+    assertThat(Data.conflicts(new Answer(ask("\"Status\"")))).isEmpty();
+    assertFound(Data.conflicts(new Answer(Map.of("conflicts", 2L))), "2 rows wait");
+  }
 
-    @Test
-    void aFileThatIsMostlyEmptyIsFound() {
-        Object status = ask("\"Status\"");
-        assertThat(Data.emptiness(new Answer(status))).isEmpty();
-        long gib = 1L << 30;
-        Object large = with(status, 5 * gib, "database_bytes");
-        assertThat(Data.emptiness(new Answer(with(large, 2 * gib, "database_free_bytes"))))
-                .isEmpty();
-        assertFound(Data.emptiness(new Answer(with(large, 3 * gib, "database_free_bytes"))),
-                "3072 of the 5120 MiB");
-    }
+  @Test
+  void aFileThatIsMostlyEmptyIsFound() {
+    Object status = ask("\"Status\"");
+    assertThat(Data.emptiness(new Answer(status))).isEmpty();
+    long gib = 1L << 30;
+    Object large = with(status, 5 * gib, "database_bytes");
+    assertThat(Data.emptiness(new Answer(with(large, 2 * gib, "database_free_bytes")))).isEmpty();
+    assertFound(
+        Data.emptiness(new Answer(with(large, 3 * gib, "database_free_bytes"))),
+        "3072 of the 5120 MiB");
+  }
 
-    @Test
-    void aNodeThatHearsNobodyIsNotCalledSlow() {
-        Object cutOff = with(with(with(stats(), 1L, "membership", "down"), 1L, "membership",
-                "missed"), 8L, "membership", "health");
-        assertThat(peers(cutOff)).singleElement().satisfies(found ->
-                assertThat(found.problem()).contains("hears nobody: 1 member is down"));
-    }
+  @Test
+  void aNodeThatHearsNobodyIsNotCalledSlow() {
+    Object cutOff =
+        with(
+            with(with(stats(), 1L, "membership", "down"), 1L, "membership", "missed"),
+            8L,
+            "membership",
+            "health");
+    assertThat(peers(cutOff))
+        .singleElement()
+        .satisfies(found -> assertThat(found.problem()).contains("hears nobody: 1 member is down"));
+  }
 
-    @Test
-    void aMemberThatHasSaidGoodbyeIsNotMissed() {
-        assertThat(peers(with(stats(), 1L, "membership", "down"))).isEmpty();
-    }
+  @Test
+  void aMemberThatHasSaidGoodbyeIsNotMissed() {
+    assertThat(peers(with(stats(), 1L, "membership", "down"))).isEmpty();
+  }
 
-    @Test
-    void aFileThatIsNotKeptFromItsTemplateIsFound() {
-        var template = new LinkedHashMap<String, @Nullable Object>();
-        template.put("target", "/etc/proxy.conf");
-        template.put("problem", null);
-        assertThat(Templates.examine(new Answer(List.of(template)))).isEmpty();
-        template.put("problem", "the command ended with exit status 1");
-        assertFound(Templates.examine(new Answer(List.of(template))), "/etc/proxy.conf is not kept"
-                + " from its template: the command ended with exit status 1");
-        assertThat(Templates.examine(new Answer(ask("{\"Templates\":\"Status\"}")))).isEmpty();
-    }
+  @Test
+  void aFileThatIsNotKeptFromItsTemplateIsFound() {
+    var template = new LinkedHashMap<String, @Nullable Object>();
+    template.put("target", "/etc/proxy.conf");
+    template.put("problem", null);
+    assertThat(Templates.examine(new Answer(List.of(template)))).isEmpty();
+    template.put("problem", "the command ended with exit status 1");
+    assertFound(
+        Templates.examine(new Answer(List.of(template))),
+        "/etc/proxy.conf is not kept" + " from its template: the command ended with exit status 1");
+    assertThat(Templates.examine(new Answer(ask("{\"Templates\":\"Status\"}")))).isEmpty();
+  }
 
-    @Test
-    void backupsThatFailAreFoundUntilOneIsMade() {
-        var backup = new LinkedHashMap<String, @Nullable Object>();
-        backup.put("made_at", null);
-        backup.put("failed_at", "2026-05-01T12:00:00Z");
-        backup.put("failed_reason", "disk full");
-        var stats = new Answer(Map.of("backup", backup));
-        assertFound(Backups.examine(stats), "disk full; it knows of no earlier backup");
-        backup.put("made_at", "2026-04-01T12:00:00Z");
-        assertFound(Backups.examine(stats), "of 2026-04-01");
-        backup.put("made_at", "2026-05-01T13:00:00Z");
-        assertThat(Backups.examine(stats)).isEmpty();
-        assertThat(Backups.examine(new Answer(ask("\"Stats\"")))).isEmpty();
-    }
+  @Test
+  void backupsThatFailAreFoundUntilOneIsMade() {
+    var backup = new LinkedHashMap<String, @Nullable Object>();
+    backup.put("made_at", null);
+    backup.put("failed_at", "2026-05-01T12:00:00Z");
+    backup.put("failed_reason", "disk full");
+    var stats = new Answer(Map.of("backup", backup));
+    assertFound(Backups.examine(stats), "disk full; it knows of no earlier backup");
+    backup.put("made_at", "2026-04-01T12:00:00Z");
+    assertFound(Backups.examine(stats), "of 2026-04-01");
+    backup.put("made_at", "2026-05-01T13:00:00Z");
+    assertThat(Backups.examine(stats)).isEmpty();
+    assertThat(Backups.examine(new Answer(ask("\"Stats\"")))).isEmpty();
+  }
 
-    @Test
-    void aLowLimitOfOpenFilesIsFound() {
-        String line = "Max open files            %s                 524288               files\n";
-        assertFound(OpenFiles.of(line.formatted("1024")), "only 1024 files");
-        assertThat(OpenFiles.of(line.formatted("65536"))).isEmpty();
-        assertThat(OpenFiles.of(line.formatted("unlimited"))).isEmpty();
-    }
+  @Test
+  void aLowLimitOfOpenFilesIsFound() {
+    String line = "Max open files            %s                 524288               files\n";
+    assertFound(OpenFiles.of(line.formatted("1024")), "only 1024 files");
+    assertThat(OpenFiles.of(line.formatted("65536"))).isEmpty();
+    assertThat(OpenFiles.of(line.formatted("unlimited"))).isEmpty();
+  }
 }

@@ -16,30 +16,37 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InputsTest {
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @Test
-    void csvKeepsWhatQuotesProtect() throws IOException {
-        Table table = Inputs.read(file("a.csv",
-                "\ufeffname,\"a \"\"b\"\"\",entry\r\n\"x,\ny\",007,\r\n\r\nü,,3\r\n"));
-        assertThat(table.columns()).containsExactly(new Column("entry", "INTEGER", true),
-                new Column("name", "TEXT", false), new Column("a \"b\"", "TEXT", false),
-                new Column("entry_2", "TEXT", false));
-        assertThat(table.rows()).containsExactly(
-                List.of(1L, "x,\ny", "007", ""), List.of(2L, "ü", "", "3"));
-        assertThat(table.createSql()).isEqualTo("""
-                CREATE TABLE "input" (
-                    "entry" INTEGER NOT NULL,
-                    "name" TEXT,
-                    "a ""b""\" TEXT,
-                    "entry_2" TEXT,
-                    PRIMARY KEY ("entry")
-                );
-                """);
-    }
+  @Test
+  void csvKeepsWhatQuotesProtect() throws IOException {
+    Table table =
+        Inputs.read(
+            file("a.csv", "\ufeffname,\"a \"\"b\"\"\",entry\r\n\"x,\ny\",007,\r\n\r\nü,,3\r\n"));
+    assertThat(table.columns())
+        .containsExactly(
+            new Column("entry", "INTEGER", true),
+            new Column("name", "TEXT", false),
+            new Column("a \"b\"", "TEXT", false),
+            new Column("entry_2", "TEXT", false));
+    assertThat(table.rows())
+        .containsExactly(List.of(1L, "x,\ny", "007", ""), List.of(2L, "ü", "", "3"));
+    assertThat(table.createSql())
+        .isEqualTo(
+            """
+            CREATE TABLE "input" (
+                "entry" INTEGER NOT NULL,
+                "name" TEXT,
+                "a ""b""\" TEXT,
+                "entry_2" TEXT,
+                PRIMARY KEY ("entry")
+            );
+            """);
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
         "name;port\na,1;80\nb;81\n",
         "name\tport\na,1\t80\nb\t81\n",
         "name|port\na,1|80\nb|81\n",
@@ -49,44 +56,47 @@ class InputsTest {
         "Services\n\nname;port\na,1;80\n\nb;81\n;\n",
         "Services;;\n;;\n name ;port;\na,1;80;\nb;81;\n",
         "\"name\", \"port\"\n\"a,1\", \"80\"\nb,81\n",
-    })
-    void csvIsReadAsSpreadsheetsAndPeopleWriteIt(String text) throws IOException {
-        Table table = Inputs.read(file("a.csv", text));
-        assertThat(table.columns()).extracting(Column::name)
-                .containsExactly("entry", "name", "port");
-        assertThat(table.rows()).containsExactly(
-                List.of(1L, "a,1", "80"), List.of(2L, "b", "81"));
-    }
+      })
+  void csvIsReadAsSpreadsheetsAndPeopleWriteIt(String text) throws IOException {
+    Table table = Inputs.read(file("a.csv", text));
+    assertThat(table.columns()).extracting(Column::name).containsExactly("entry", "name", "port");
+    assertThat(table.rows()).containsExactly(List.of(1L, "a,1", "80"), List.of(2L, "b", "81"));
+  }
 
-    @Test
-    void whatWasGuessedAboutAFileIsSaidWithItsName() throws IOException {
-        Path file = folder.resolve("a.csv");
-        Files.write(file, "Orte\nname;ort\na;Z\u00fcrich\n".getBytes(
-                Charset.forName("windows-1252")));
-        Table table = Inputs.read(file);
-        assertThat(table.rows()).containsExactly(List.of(1L, "a", "Z\u00fcrich"));
-        assertThat(table.source())
-                .isEqualTo(file + ", header in line 2, read as Windows-1252");
-    }
+  @Test
+  void whatWasGuessedAboutAFileIsSaidWithItsName() throws IOException {
+    Path file = folder.resolve("a.csv");
+    Files.write(file, "Orte\nname;ort\na;Z\u00fcrich\n".getBytes(Charset.forName("windows-1252")));
+    Table table = Inputs.read(file);
+    assertThat(table.rows()).containsExactly(List.of(1L, "a", "Z\u00fcrich"));
+    assertThat(table.source()).isEqualTo(file + ", header in line 2, read as Windows-1252");
+  }
 
-    @Test
-    void ndjsonTakesTheColumnsOfAllLines() throws IOException {
-        Table table = Inputs.read(file("a.txt", """
+  @Test
+  void ndjsonTakesTheColumnsOfAllLines() throws IOException {
+    Table table =
+        Inputs.read(
+            file(
+                "a.txt",
+                """
                 {"id": 1, "on": true, "x": 1.5}
 
                 {"id": "007", "deep": {"a": [1, null]}, "big": 18446744073709551616}
                 """));
-        assertThat(table.columns()).extracting(Column::name)
-                .containsExactly("entry", "id", "on", "x", "deep", "big");
-        assertThat(table.rows()).containsExactly(
-                Arrays.asList(1L, 1L, 1L, 1.5, null, null),
-                Arrays.asList(2L, "007", null, null, "{\"a\":[1,null]}",
-                        "18446744073709551616"));
-        assertThat(table.createSql()).contains("\"id\",\n");
-    }
+    assertThat(table.columns())
+        .extracting(Column::name)
+        .containsExactly("entry", "id", "on", "x", "deep", "big");
+    assertThat(table.rows())
+        .containsExactly(
+            Arrays.asList(1L, 1L, 1L, 1.5, null, null),
+            Arrays.asList(2L, "007", null, null, "{\"a\":[1,null]}", "18446744073709551616"));
+    assertThat(table.createSql()).contains("\"id\",\n");
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "a.csv    | ''              | is empty",
         "a.csv    | a,b             | holds no rows",
         "a.csv    | a,b\\n1,2,3     | is not CSV",
@@ -96,50 +106,60 @@ class InputsTest {
         "a.ndjson | {}              | holds no values",
         "a.jsonl  | {\"a\":1}\\n{\"a\" | line 2 is not JSON",
         "a.jsonl  | {\"a\":1} {}    | line 1 holds more than one JSON object",
-    })
-    void whatCannotBeReadSaysWhyAndWhere(String name, String text, String reason)
-            throws IOException {
-        Path file = file(name, text.replace("\\n", "\n"));
-        assertThatThrownBy(() -> Inputs.read(file)).isInstanceOf(InputException.class)
-                .hasMessageStartingWith(file.toString()).hasMessageContaining(reason);
-    }
+      })
+  void whatCannotBeReadSaysWhyAndWhere(String name, String text, String reason) throws IOException {
+    Path file = file(name, text.replace("\\n", "\n"));
+    assertThatThrownBy(() -> Inputs.read(file))
+        .isInstanceOf(InputException.class)
+        .hasMessageStartingWith(file.toString())
+        .hasMessageContaining(reason);
+  }
 
-    @Test
-    void aPathThatIsNoFileIsNamedWithTheReason() {
-        Path absent = folder.resolve("absent");
-        assertThatThrownBy(() -> Inputs.read(absent)).isInstanceOf(InputException.class)
-                .hasMessage(absent + " does not exist");
-        assertThatThrownBy(() -> Inputs.read(folder)).isInstanceOf(InputException.class)
-                .hasMessage(folder + " is a folder, not a file");
-    }
+  @Test
+  void aPathThatIsNoFileIsNamedWithTheReason() {
+    Path absent = folder.resolve("absent");
+    assertThatThrownBy(() -> Inputs.read(absent))
+        .isInstanceOf(InputException.class)
+        .hasMessage(absent + " does not exist");
+    assertThatThrownBy(() -> Inputs.read(folder))
+        .isInstanceOf(InputException.class)
+        .hasMessage(folder + " is a folder, not a file");
+  }
 
-    @Test
-    void columnsThatSqliteCannotTellApartAreRenamed() {
-        assertThat(ColumnNames.of(List.of("a", "A", "", " ", "ENTRY", "a_2")))
-                .containsExactly("a", "A_2", "column", "column_2", "ENTRY_2", "a_2_2");
-    }
+  @Test
+  void columnsThatSqliteCannotTellApartAreRenamed() {
+    assertThat(ColumnNames.of(List.of("a", "A", "", " ", "ENTRY", "a_2")))
+        .containsExactly("a", "A_2", "column", "column_2", "ENTRY_2", "a_2_2");
+  }
 
-    @Test
-    void tooManyRowsAreRefused() {
-        String text = "a\n" + "1\n".repeat(Inputs.ROWS_MAX + 1);
-        assertThatThrownBy(() -> Csv.parse(text, "big")).isInstanceOf(InputException.class)
-                .hasMessage("big has more than 200000 rows; give a smaller file");
-    }
+  @Test
+  void tooManyRowsAreRefused() {
+    String text = "a\n" + "1\n".repeat(Inputs.ROWS_MAX + 1);
+    assertThatThrownBy(() -> Csv.parse(text, "big"))
+        .isInstanceOf(InputException.class)
+        .hasMessage("big has more than 200000 rows; give a smaller file");
+  }
 
-    @Test
-    void statementsNameTheKey() {
-        Table table = Services.parse("ssh 22/tcp", "services");
-        assertThat(table.upsertSql()).startsWith(table.insertSql()).endsWith(
-                " ON CONFLICT (\"name\", \"port\", \"protocol\")"
-                        + " DO UPDATE SET \"comment\" = excluded.\"comment\"");
-        assertThat(table.deleteSql()).isEqualTo("DELETE FROM \"services\""
+  @Test
+  void statementsNameTheKey() {
+    Table table = Services.parse("ssh 22/tcp", "services");
+    assertThat(table.upsertSql())
+        .startsWith(table.insertSql())
+        .endsWith(
+            " ON CONFLICT (\"name\", \"port\", \"protocol\")"
+                + " DO UPDATE SET \"comment\" = excluded.\"comment\"");
+    assertThat(table.deleteSql())
+        .isEqualTo(
+            "DELETE FROM \"services\""
                 + " WHERE \"name\" = ? AND \"port\" = ? AND \"protocol\" = ?");
-        assertThat(table.insertSql()).isEqualTo("INSERT INTO \"services\""
+    assertThat(table.insertSql())
+        .isEqualTo(
+            "INSERT INTO \"services\""
                 + " (\"name\", \"port\", \"protocol\", \"aliases\", \"comment\")"
                 + " VALUES (?, ?, ?, ?, ?)");
-    }
+  }
 
-    private Path file(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text);
-    }
+  private Path file(String name, String text) throws IOException {
+    return Files.writeString(folder.resolve(name), text);
+  }
 }

@@ -10,30 +10,34 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TopologyTest {
-    /// @param joins the name of a node and that of the one through which it joins
-    private static Topology of(String... joins) {
-        var through = new LinkedHashMap<String, Set<String>>();
-        for (String join : joins) {
-            through.put(join.substring(0, 1), Set.of(join.substring(1)));
-            through.putIfAbsent(join.substring(1), Set.of());
-        }
-        return new Topology(through, Map.of(), Link.DIRECT);
+  /// @param joins the name of a node and that of the one through which it joins
+  private static Topology of(String... joins) {
+    var through = new LinkedHashMap<String, Set<String>>();
+    for (String join : joins) {
+      through.put(join.substring(0, 1), Set.of(join.substring(1)));
+      through.putIfAbsent(join.substring(1), Set.of());
     }
+    return new Topology(through, Map.of(), Link.DIRECT);
+  }
 
-    @Test
-    void whoIsNotJoinedIsAClusterOfItsOwn() {
-        assertThat(of("AB", "CD", "DB", "EF").clusters()).satisfiesExactlyInAnyOrder(
-                first -> assertThat(first).containsExactlyInAnyOrder("A", "B", "C", "D"),
-                second -> assertThat(second).containsExactlyInAnyOrder("E", "F"));
-    }
+  @Test
+  void whoIsNotJoinedIsAClusterOfItsOwn() {
+    assertThat(of("AB", "CD", "DB", "EF").clusters())
+        .satisfiesExactlyInAnyOrder(
+            first -> assertThat(first).containsExactlyInAnyOrder("A", "B", "C", "D"),
+            second -> assertThat(second).containsExactlyInAnyOrder("E", "F"));
+  }
 
-    @Test
-    void nodesStartAfterThoseThroughWhomTheyJoin() {
-        Topology chain = of("AB", "BC", "CD");
-        List<NodeProcess> nodes = chain.nodes().stream()
-                .map(name -> new NodeProcess(name, new NodeFiles(Path.of(name)), false)).toList();
-        assertThat(chain.inOrderOfStart(nodes)).extracting(NodeProcess::name)
-                .containsExactly("D", "C", "B", "A");
-        assertThat(of("AB", "BA").inOrderOfStart(nodes.subList(0, 2))).hasSize(2);
-    }
+  @Test
+  void nodesStartAfterThoseThroughWhomTheyJoin() {
+    Topology chain = of("AB", "BC", "CD");
+    List<NodeProcess> nodes =
+        chain.nodes().stream()
+            .map(name -> new NodeProcess(name, new NodeFiles(Path.of(name)), false))
+            .toList();
+    assertThat(chain.inOrderOfStart(nodes))
+        .extracting(NodeProcess::name)
+        .containsExactly("D", "C", "B", "A");
+    assertThat(of("AB", "BA").inOrderOfStart(nodes.subList(0, 2))).hasSize(2);
+  }
 }

@@ -35,116 +35,141 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What somebody types, and what they see, with a node in this process.
 class PromptTest {
-    private static Agent agent;
-    private static VerdigrisClient api;
+  private static Agent agent;
+  private static VerdigrisClient api;
 
-    @BeforeAll
-    static void start(@TempDir Path folder)
-            throws IOException, AgentException, InterruptedException {
-        Path schema = Files.writeString(folder.resolve("t.sql"), """
-                CREATE TABLE apps (id INTEGER NOT NULL PRIMARY KEY, name TEXT, "open ports" TEXT);
-                CREATE TABLE hosts (address TEXT NOT NULL PRIMARY KEY);
-                """);
-        agent = Agent.start(Config.parse("""
+  @BeforeAll
+  static void start(@TempDir Path folder) throws IOException, AgentException, InterruptedException {
+    Path schema =
+        Files.writeString(
+            folder.resolve("t.sql"),
+            """
+            CREATE TABLE apps (id INTEGER NOT NULL PRIMARY KEY, name TEXT, "open ports" TEXT);
+            CREATE TABLE hosts (address TEXT NOT NULL PRIMARY KEY);
+            """);
+    agent =
+        Agent.start(
+            Config.parse(
+                """
                 db.path = "%1$s/t.db"
                 db.schema_paths = ["%2$s"]
                 api.bind_addr = "127.0.0.1:0"
                 gossip.bind_addr = "127.0.0.1:0"
                 gossip.plaintext = true
                 admin.uds_path = "%1$s/s"
-                """.formatted(folder, schema), "test", Map.of()));
-        api = new VerdigrisClient(URI.create("http://127.0.0.1:"
-                + agent.apiAddresses().getFirst().getPort()), null);
-    }
+                """
+                    .formatted(folder, schema),
+                "test",
+                Map.of()));
+    api =
+        new VerdigrisClient(
+            URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort()), null);
+  }
 
-    @AfterAll
-    static void stop() {
-        agent.close();
-    }
+  @AfterAll
+  static void stop() {
+    agent.close();
+  }
 
-    private static Terminal terminal(String typed, ByteArrayOutputStream seen) throws IOException {
-        return new DumbTerminal("test", "dumb", new ByteArrayInputStream(
-                typed.getBytes(StandardCharsets.UTF_8)), seen, StandardCharsets.UTF_8);
-    }
+  private static Terminal terminal(String typed, ByteArrayOutputStream seen) throws IOException {
+    return new DumbTerminal(
+        "test",
+        "dumb",
+        new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
+        seen,
+        StandardCharsets.UTF_8);
+  }
 
-    /// @return what the terminal shows
-    private static String type(String typed, @Nullable Path history) throws IOException {
-        var seen = new ByteArrayOutputStream();
-        try (Terminal terminal = terminal(typed, seen)) {
-            new Prompt(api, null, Format.TABLE).run(terminal, history);
-        }
-        return seen.toString(StandardCharsets.UTF_8).replace("\r", "");
+  /// @return what the terminal shows
+  private static String type(String typed, @Nullable Path history) throws IOException {
+    var seen = new ByteArrayOutputStream();
+    try (Terminal terminal = terminal(typed, seen)) {
+      new Prompt(api, null, Format.TABLE).run(terminal, history);
     }
+    return seen.toString(StandardCharsets.UTF_8).replace("\r", "");
+  }
 
-    @Test
-    void statementsAreAnsweredOneAfterTheOtherWhateverGoesWrong(@TempDir Path state)
-            throws IOException {
-        Path history = Objects.requireNonNull(
-                HistoryFile.in(Map.of("XDG_STATE_HOME", state.toString())));
-        String seen = type("""
-                INSERT INTO apps (id, name)
-                VALUES (1, 'a;b!'), (2, NULL);
-                UPDATE apps SET name = 'c' WHERE id = 3 RETURNING 'nobody';
-                INSERT INTO hosts VALUES ('here') RETURNING address AS host;
-                selct 1;
-                BEGIN; DELETE FROM apps;
-                ROLLBACK;
-                SELECT name
-                FROM apps ORDER BY id;
-                .tables
-                .nonsense
-                .format csv
-                SELECT 1 AS one;
-                exit
-                SELECT 'too late';
-                """, history);
-        assertThat(seen).contains(api.node().getAuthority() + "> ", "2 rows changed in ",
-                "'nobody'\n--------\n0 rows changed in ", "host\n----\nhere\n1 row changed in ",
-                "Error: near \"selct\": syntax error\n", "Nothing was changed.\n",
-                "name\n----\na;b!\nNULL\n2 rows in ", "apps\nhosts\n", "There is no .nonsense",
-                "one\n1\n").doesNotContain("too late");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history)))
-                .isEqualTo("rw-------");
-        assertThat(Files.readString(history)).contains("INSERT INTO apps");
-    }
+  @Test
+  void statementsAreAnsweredOneAfterTheOtherWhateverGoesWrong(@TempDir Path state)
+      throws IOException {
+    Path history =
+        Objects.requireNonNull(HistoryFile.in(Map.of("XDG_STATE_HOME", state.toString())));
+    String seen =
+        type(
+            """
+            INSERT INTO apps (id, name)
+            VALUES (1, 'a;b!'), (2, NULL);
+            UPDATE apps SET name = 'c' WHERE id = 3 RETURNING 'nobody';
+            INSERT INTO hosts VALUES ('here') RETURNING address AS host;
+            selct 1;
+            BEGIN; DELETE FROM apps;
+            ROLLBACK;
+            SELECT name
+            FROM apps ORDER BY id;
+            .tables
+            .nonsense
+            .format csv
+            SELECT 1 AS one;
+            exit
+            SELECT 'too late';
+            """,
+            history);
+    assertThat(seen)
+        .contains(
+            api.node().getAuthority() + "> ",
+            "2 rows changed in ",
+            "'nobody'\n--------\n0 rows changed in ",
+            "host\n----\nhere\n1 row changed in ",
+            "Error: near \"selct\": syntax error\n",
+            "Nothing was changed.\n",
+            "name\n----\na;b!\nNULL\n2 rows in ",
+            "apps\nhosts\n",
+            "There is no .nonsense",
+            "one\n1\n")
+        .doesNotContain("too late");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history)))
+        .isEqualTo("rw-------");
+    assertThat(Files.readString(history)).contains("INSERT INTO apps");
+  }
 
-    @Test
-    void whoDoesNotKnowHowAStatementEndsCanLeaveAllTheSame() throws IOException {
-        assertThat(type("clear\n.quit\nSELECT 'too late';\n", null))
-                .doesNotContain("too late", "Error");
-    }
+  @Test
+  void whoDoesNotKnowHowAStatementEndsCanLeaveAllTheSame() throws IOException {
+    assertThat(type("clear\n.quit\nSELECT 'too late';\n", null))
+        .doesNotContain("too late", "Error");
+  }
 
-    @Test
-    void aNodeThatDoesNotAnswerIsSaidAtOnce() {
-        var nobody = new VerdigrisClient(URI.create("http://127.0.0.1:1"), null);
-        assertThatThrownBy(() -> new Prompt(nobody, null, Format.TABLE).run(Map.of()))
-                .isInstanceOf(ClientException.class).hasMessageContaining("127.0.0.1:1");
-    }
+  @Test
+  void aNodeThatDoesNotAnswerIsSaidAtOnce() {
+    var nobody = new VerdigrisClient(URI.create("http://127.0.0.1:1"), null);
+    assertThatThrownBy(() -> new Prompt(nobody, null, Format.TABLE).run(Map.of()))
+        .isInstanceOf(ClientException.class)
+        .hasMessageContaining("127.0.0.1:1");
+  }
 
-    @Test
-    void tablesColumnsAndKeywordsAreCompletedWhereTheyMayStand() throws IOException {
-        assertThat(completed("SELECT * FROM ")).containsExactly("apps", "hosts");
-        assertThat(completed("SELECT a.| FROM apps a"))
-                .containsExactly("id", "name", "\"open ports\"");
-        assertThat(completed("SELECT \"op| FROM apps")).containsExactly("\"open ports\"");
-        assertThat(completed("SELECT * FROM hosts WHERE add")).containsExactly("address", "add");
-        assertThat(completed("SELECT addr")).as("no table is named yet").containsExactly("address");
-        assertThat(completed("SEL")).containsExactly("SELECT");
-        assertThat(completed("sel")).containsExactly("select");
-        assertThat(completed("SELECT 'sel")).isEmpty();
-        assertThat(completed(".f")).containsExactly("format");
-        assertThat(completed(".format ")).contains("ndjson");
-    }
+  @Test
+  void tablesColumnsAndKeywordsAreCompletedWhereTheyMayStand() throws IOException {
+    assertThat(completed("SELECT * FROM ")).containsExactly("apps", "hosts");
+    assertThat(completed("SELECT a.| FROM apps a")).containsExactly("id", "name", "\"open ports\"");
+    assertThat(completed("SELECT \"op| FROM apps")).containsExactly("\"open ports\"");
+    assertThat(completed("SELECT * FROM hosts WHERE add")).containsExactly("address", "add");
+    assertThat(completed("SELECT addr")).as("no table is named yet").containsExactly("address");
+    assertThat(completed("SEL")).containsExactly("SELECT");
+    assertThat(completed("sel")).containsExactly("select");
+    assertThat(completed("SELECT 'sel")).isEmpty();
+    assertThat(completed(".f")).containsExactly("format");
+    assertThat(completed(".format ")).contains("ndjson");
+  }
 
-    /// @param typed with a `|` where the cursor is, or at its end
-    private static List<String> completed(String typed) throws IOException {
-        int cursor = typed.contains("|") ? typed.indexOf('|') : typed.length();
-        var found = new ArrayList<Candidate>();
-        try (Terminal terminal = terminal("", new ByteArrayOutputStream())) {
-            LineReader reader = LineReaderBuilder.builder().terminal(terminal).build();
-            new Completion(new Names(api)).complete(reader,
-                    Entry.parse(typed.replace("|", ""), cursor, ParseContext.COMPLETE), found);
-        }
-        return found.stream().map(Candidate::value).toList();
+  /// @param typed with a `|` where the cursor is, or at its end
+  private static List<String> completed(String typed) throws IOException {
+    int cursor = typed.contains("|") ? typed.indexOf('|') : typed.length();
+    var found = new ArrayList<Candidate>();
+    try (Terminal terminal = terminal("", new ByteArrayOutputStream())) {
+      LineReader reader = LineReaderBuilder.builder().terminal(terminal).build();
+      new Completion(new Names(api))
+          .complete(
+              reader, Entry.parse(typed.replace("|", ""), cursor, ParseContext.COMPLETE), found);
     }
+    return found.stream().map(Candidate::value).toList();
+  }
 }

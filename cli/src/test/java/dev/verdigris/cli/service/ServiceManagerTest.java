@@ -26,85 +26,93 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 @Timeout(60)
 class ServiceManagerTest {
-    @Test
-    void eachSignOfLifeFollowsAnAnswerOfTheService(@TempDir Path folder) throws Throwable {
-        Path socket = folder.resolve("notify");
-        try (var systemd = new Systemd(socket)) {
-            var manager = ServiceManager.awaits(Map.of("NOTIFY_SOCKET", socket.toString(),
-                    "WATCHDOG_USEC", "4000"));
-            manager.starting("opening");
-            assertThat(systemd.hears()).isEqualTo("STATUS=opening");
+  @Test
+  void eachSignOfLifeFollowsAnAnswerOfTheService(@TempDir Path folder) throws Throwable {
+    Path socket = folder.resolve("notify");
+    try (var systemd = new Systemd(socket)) {
+      var manager =
+          ServiceManager.awaits(
+              Map.of("NOTIFY_SOCKET", socket.toString(), "WATCHDOG_USEC", "4000"));
+      manager.starting("opening");
+      assertThat(systemd.hears()).isEqualTo("STATUS=opening");
 
-            var answers = new SynchronousQueue<String>();
-            manager.ready(answers::take);
-            assertThat(systemd.hears()).isEqualTo("READY=1");
-            answers.put("well");
-            assertThat(systemd.hears()).isEqualTo("WATCHDOG=1\nSTATUS=well");
-            answers.put("full \u00fc");
-            assertThat(systemd.hears()).isEqualTo("WATCHDOG=1\nSTATUS=full \u00fc");
+      var answers = new SynchronousQueue<String>();
+      manager.ready(answers::take);
+      assertThat(systemd.hears()).isEqualTo("READY=1");
+      answers.put("well");
+      assertThat(systemd.hears()).isEqualTo("WATCHDOG=1\nSTATUS=well");
+      answers.put("full \u00fc");
+      assertThat(systemd.hears()).isEqualTo("WATCHDOG=1\nSTATUS=full \u00fc");
 
-            manager.stopping("closing");
-            assertThat(systemd.hears()).as("nothing came without an answer")
-                    .isEqualTo("STOPPING=1\nSTATUS=closing");
-        }
+      manager.stopping("closing");
+      assertThat(systemd.hears())
+          .as("nothing came without an answer")
+          .isEqualTo("STOPPING=1\nSTATUS=closing");
+    }
+  }
+
+  @Test
+  void namesInTheAbstractNamespaceAreReached() throws Throwable {
+    String name = "@verdigris-test-" + ProcessHandle.current().pid();
+    try (var systemd = new Systemd(Path.of(name))) {
+      ServiceManager.awaits(Map.of("NOTIFY_SOCKET", name)).starting("x");
+      assertThat(systemd.hears()).isEqualTo("STATUS=x");
+    }
+  }
+
+  /// The other end: a datagram socket, which Java has for the network only.
+  private static final class Systemd implements AutoCloseable {
+    private static final int AF_UNIX = 1;
+    private static final int SOCK_DGRAM = 2;
+    private static final int BYTES_MAX = 1_024;
+
+    private final Arena arena = Arena.ofConfined();
+    private final int descriptor;
+
+    Systemd(Path path) throws Throwable {
+      byte[] name = path.toString().getBytes(StandardCharsets.UTF_8);
+      if (name[0] == '@') {
+        name[0] = 0;
+      }
+      MemorySegment address = arena.allocate(2 + name.length, 2);
+      address.set(JAVA_SHORT, 0, (short) AF_UNIX);
+      MemorySegment.copy(name, 0, address, JAVA_BYTE, 2, name.length);
+      descriptor =
+          (int)
+              function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT)
+                  .invokeExact(AF_UNIX, SOCK_DGRAM, 0);
+      int bound =
+          (int)
+              function("bind", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT)
+                  .invokeExact(descriptor, address, 2 + name.length);
+      assertThat(bound).isZero();
     }
 
-    @Test
-    void namesInTheAbstractNamespaceAreReached() throws Throwable {
-        String name = "@verdigris-test-" + ProcessHandle.current().pid();
-        try (var systemd = new Systemd(Path.of(name))) {
-            ServiceManager.awaits(Map.of("NOTIFY_SOCKET", name)).starting("x");
-            assertThat(systemd.hears()).isEqualTo("STATUS=x");
-        }
+    String hears() throws Throwable {
+      MemorySegment bytes = arena.allocate(BYTES_MAX);
+      long length =
+          (long)
+              function("recv", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT)
+                  .invokeExact(descriptor, bytes, (long) BYTES_MAX, 0);
+      return new String(bytes.asSlice(0, length).toArray(JAVA_BYTE), StandardCharsets.UTF_8);
     }
 
-    /// The other end: a datagram socket, which Java has for the network only.
-    private static final class Systemd implements AutoCloseable {
-        private static final int AF_UNIX = 1;
-        private static final int SOCK_DGRAM = 2;
-        private static final int BYTES_MAX = 1_024;
-
-        private final Arena arena = Arena.ofConfined();
-        private final int descriptor;
-
-        Systemd(Path path) throws Throwable {
-            byte[] name = path.toString().getBytes(StandardCharsets.UTF_8);
-            if (name[0] == '@') {
-                name[0] = 0;
-            }
-            MemorySegment address = arena.allocate(2 + name.length, 2);
-            address.set(JAVA_SHORT, 0, (short) AF_UNIX);
-            MemorySegment.copy(name, 0, address, JAVA_BYTE, 2, name.length);
-            descriptor = (int) function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT)
-                    .invokeExact(AF_UNIX, SOCK_DGRAM, 0);
-            int bound = (int) function("bind", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT)
-                    .invokeExact(descriptor, address, 2 + name.length);
-            assertThat(bound).isZero();
-        }
-
-        String hears() throws Throwable {
-            MemorySegment bytes = arena.allocate(BYTES_MAX);
-            long length = (long) function("recv", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT)
-                    .invokeExact(descriptor, bytes, (long) BYTES_MAX, 0);
-            return new String(bytes.asSlice(0, length).toArray(JAVA_BYTE), StandardCharsets.UTF_8);
-        }
-
-        @SuppressWarnings("restricted")
-        private static MethodHandle function(String name, MemoryLayout result,
-                MemoryLayout... parameters) {
-            Linker linker = Linker.nativeLinker();
-            return linker.downcallHandle(linker.defaultLookup().findOrThrow(name),
-                    FunctionDescriptor.of(result, parameters));
-        }
-
-        @Override
-        public void close() {
-            try {
-                int _ = (int) function("close", JAVA_INT, JAVA_INT).invokeExact(descriptor);
-            } catch (Throwable impossible) {
-                throw new IllegalStateException(impossible);
-            }
-            arena.close();
-        }
+    @SuppressWarnings("restricted")
+    private static MethodHandle function(
+        String name, MemoryLayout result, MemoryLayout... parameters) {
+      Linker linker = Linker.nativeLinker();
+      return linker.downcallHandle(
+          linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, parameters));
     }
+
+    @Override
+    public void close() {
+      try {
+        int _ = (int) function("close", JAVA_INT, JAVA_INT).invokeExact(descriptor);
+      } catch (Throwable impossible) {
+        throw new IllegalStateException(impossible);
+      }
+      arena.close();
+    }
+  }
 }

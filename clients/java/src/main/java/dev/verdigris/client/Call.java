@@ -8,46 +8,46 @@ import java.net.URI;
 /// A request to a node that is connected. Nothing was sent yet.
 @FunctionalInterface
 interface Call {
-    /// Sends the request, once, and waits for the answer.
-    ///
-    /// @return the body, which must be closed
-    /// @throws ClientException if the node refuses
-    InputStream make() throws IOException;
+  /// Sends the request, once, and waits for the answer.
+  ///
+  /// @return the body, which must be closed
+  /// @throws ClientException if the node refuses
+  InputStream make() throws IOException;
 
-    /// Connects, or takes a connection that is there.
-    static Call open(URI node, Request request) throws IOException {
-        var peer = Endpoint.of(node, !isVirtual(Thread.currentThread()));
-        Connection kept = IdleConnections.OF_PROCESS.take(peer, System.nanoTime());
-        if (kept != null) {
-            return () -> body(kept, request);
-        }
-        if (JdkCall.isWanted(node)) {
-            return JdkCall.open(node, request);
-        }
-        var connection = new Connection(peer);
-        connection.open(request.silenceMillisMax());
-        return () -> body(connection, request);
+  /// Connects, or takes a connection that is there.
+  static Call open(URI node, Request request) throws IOException {
+    var peer = Endpoint.of(node, !isVirtual(Thread.currentThread()));
+    Connection kept = IdleConnections.OF_PROCESS.take(peer, System.nanoTime());
+    if (kept != null) {
+      return () -> body(kept, request);
     }
+    if (JdkCall.isWanted(node)) {
+      return JdkCall.open(node, request);
+    }
+    var connection = new Connection(peer);
+    connection.open(request.silenceMillisMax());
+    return () -> body(connection, request);
+  }
 
-    /// By the name of their group, which JEP 444 gives; Java 17 has no other way to ask.
-    private static boolean isVirtual(Thread thread) {
-        ThreadGroup group = thread.getThreadGroup();
-        return group != null && "VirtualThreads".equals(group.getName());
-    }
+  /// By the name of their group, which JEP 444 gives; Java 17 has no other way to ask.
+  private static boolean isVirtual(Thread thread) {
+    ThreadGroup group = thread.getThreadGroup();
+    return group != null && "VirtualThreads".equals(group.getName());
+  }
 
-    private static InputStream body(Connection connection, Request request) throws IOException {
-        Response answer;
-        try {
-            answer = connection.post(request);
-        } catch (IOException | RuntimeException failure) {
-            connection.close();
-            throw failure;
-        }
-        if (answer.status() == HttpURLConnection.HTTP_OK) {
-            return answer.body().detached();
-        }
-        try (InputStream body = answer.body()) {
-            throw VerdigrisClient.refusal(answer.status(), body);
-        }
+  private static InputStream body(Connection connection, Request request) throws IOException {
+    Response answer;
+    try {
+      answer = connection.post(request);
+    } catch (IOException | RuntimeException failure) {
+      connection.close();
+      throw failure;
     }
+    if (answer.status() == HttpURLConnection.HTTP_OK) {
+      return answer.body().detached();
+    }
+    try (InputStream body = answer.body()) {
+      throw VerdigrisClient.refusal(answer.status(), body);
+    }
+  }
 }

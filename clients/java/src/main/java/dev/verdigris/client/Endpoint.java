@@ -18,48 +18,51 @@ import org.jspecify.annotations.Nullable;
 /// @param isSteady whether the connection outlives an interruption of the thread that waits on it;
 ///     only of platform threads
 record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean isSteady) {
-    private static final int HTTP_PORT = 80;
-    private static final int HTTPS_PORT = 443;
+  private static final int HTTP_PORT = 80;
+  private static final int HTTPS_PORT = 443;
 
-    /// With the TLS that `HttpsURLConnection` would use.
-    static Endpoint of(URI node, boolean isSteady) {
-        boolean isSecured = isSecured(node);
-        int port = node.getPort() >= 0 ? node.getPort() : isSecured ? HTTPS_PORT : HTTP_PORT;
-        return new Endpoint(node.getHost(), port,
-                isSecured ? HttpsURLConnection.getDefaultSSLSocketFactory() : null, isSteady);
-    }
+  /// With the TLS that `HttpsURLConnection` would use.
+  static Endpoint of(URI node, boolean isSteady) {
+    boolean isSecured = isSecured(node);
+    int port = node.getPort() >= 0 ? node.getPort() : isSecured ? HTTPS_PORT : HTTP_PORT;
+    return new Endpoint(
+        node.getHost(),
+        port,
+        isSecured ? HttpsURLConnection.getDefaultSSLSocketFactory() : null,
+        isSteady);
+  }
 
-    static boolean isSecured(URI node) {
-        return "https".equalsIgnoreCase(node.getScheme());
-    }
+  static boolean isSecured(URI node) {
+    return "https".equalsIgnoreCase(node.getScheme());
+  }
 
-    InetSocketAddress resolve() throws UnknownHostException {
-        var address = new InetSocketAddress(host, port);
-        if (address.isUnresolved()) {
-            throw new UnknownHostException(host);
-        }
-        return address;
+  InetSocketAddress resolve() throws UnknownHostException {
+    var address = new InetSocketAddress(host, port);
+    if (address.isUnresolved()) {
+      throw new UnknownHostException(host);
     }
+    return address;
+  }
 
-    /// Greets the peer, whose certificate must be for its host.
-    SSLSocket secured(Socket plain, SSLSocketFactory factory) throws IOException {
-        var secured = (SSLSocket) factory.createSocket(plain, host, port, true);
-        SSLParameters parameters = secured.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        secured.setSSLParameters(parameters);
-        secured.startHandshake();
-        return secured;
-    }
+  /// Greets the peer, whose certificate must be for its host.
+  SSLSocket secured(Socket plain, SSLSocketFactory factory) throws IOException {
+    var secured = (SSLSocket) factory.createSocket(plain, host, port, true);
+    SSLParameters parameters = secured.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    secured.setSSLParameters(parameters);
+    secured.startHandshake();
+    return secured;
+  }
 
-    @Override
-    public int hashCode() {
-        return host.hashCode() + port; // the rest is mostly the same
-    }
+  @Override
+  public int hashCode() {
+    return host.hashCode() + port; // the rest is mostly the same
+  }
 
-    /// As the header `host` wants it.
-    @Override
-    public String toString() {
-        boolean isUsual = port == (tls == null ? HTTP_PORT : HTTPS_PORT);
-        return isUsual ? host : host + ":" + port;
-    }
+  /// As the header `host` wants it.
+  @Override
+  public String toString() {
+    boolean isUsual = port == (tls == null ? HTTP_PORT : HTTPS_PORT);
+    return isUsual ? host : host + ":" + port;
+  }
 }

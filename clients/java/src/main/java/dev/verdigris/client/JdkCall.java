@@ -16,58 +16,58 @@ import javax.net.ssl.HttpsURLConnection;
 /// Each transaction but the first on a connection takes a millisecond more, in which it looks
 /// whether the connection still lives.
 final class JdkCall {
-    private JdkCall() {}
+  private JdkCall() {}
 
-    /// Whether the program wants a proxy, a login, cookies, or a TLS of its own making.
-    static boolean isWanted(URI node) {
-        return Authenticator.getDefault() != null || CookieHandler.getDefault() != null
-                || System.getProperty("http.agent") != null || hasProxy(node)
-                || Endpoint.isSecured(node) && hasTlsOfItsOwn();
-    }
+  /// Whether the program wants a proxy, a login, cookies, or a TLS of its own making.
+  static boolean isWanted(URI node) {
+    return Authenticator.getDefault() != null
+        || CookieHandler.getDefault() != null
+        || System.getProperty("http.agent") != null
+        || hasProxy(node)
+        || Endpoint.isSecured(node) && hasTlsOfItsOwn();
+  }
 
-    private static boolean hasProxy(URI node) {
-        ProxySelector selector = ProxySelector.getDefault();
-        List<Proxy> ways = selector == null ? List.of() : selector.select(node);
-        return !ways.isEmpty() && ways.get(0).type() != Proxy.Type.DIRECT;
-    }
+  private static boolean hasProxy(URI node) {
+    ProxySelector selector = ProxySelector.getDefault();
+    List<Proxy> ways = selector == null ? List.of() : selector.select(node);
+    return !ways.isEmpty() && ways.get(0).type() != Proxy.Type.DIRECT;
+  }
 
-    private static boolean hasTlsOfItsOwn() {
-        String verifier = HttpsURLConnection.getDefaultHostnameVerifier().getClass().getName();
-        return !verifier.startsWith("javax.net.ssl.") || System.getProperty("https.protocols")
-                != null || System.getProperty("https.cipherSuites") != null;
-    }
+  private static boolean hasTlsOfItsOwn() {
+    String verifier = HttpsURLConnection.getDefaultHostnameVerifier().getClass().getName();
+    return !verifier.startsWith("javax.net.ssl.")
+        || System.getProperty("https.protocols") != null
+        || System.getProperty("https.cipherSuites") != null;
+  }
 
-    /// Connects. Nothing is sent until the call is made.
-    static Call open(URI node, Request request) throws IOException {
-        var connection = (HttpURLConnection)
-                node.resolve(request.target()).toURL().openConnection();
-        connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
-        connection.setReadTimeout(request.silenceMillisMax());
-        connection.setRequestMethod("POST");
-        connection.setRequestProperty("content-type", "application/json");
-        connection.setRequestProperty(Request.ERRORS_HEADER, Request.ERRORS_PLAIN);
-        if (request.bearerToken() != null) {
-            connection.setRequestProperty("authorization", "Bearer " + request.bearerToken());
-        }
-        connection.setDoOutput(true);
-        if (!request.isRepeatable()) { // else the JDK may send again what it has kept
-            connection.setFixedLengthStreamingMode(request.body().length);
-        }
-        connection.connect();
-        return () -> answer(connection, request.body());
+  /// Connects. Nothing is sent until the call is made.
+  static Call open(URI node, Request request) throws IOException {
+    var connection = (HttpURLConnection) node.resolve(request.target()).toURL().openConnection();
+    connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
+    connection.setReadTimeout(request.silenceMillisMax());
+    connection.setRequestMethod("POST");
+    connection.setRequestProperty("content-type", "application/json");
+    connection.setRequestProperty(Request.ERRORS_HEADER, Request.ERRORS_PLAIN);
+    if (request.bearerToken() != null) {
+      connection.setRequestProperty("authorization", "Bearer " + request.bearerToken());
     }
+    connection.setDoOutput(true);
+    if (!request.isRepeatable()) { // else the JDK may send again what it has kept
+      connection.setFixedLengthStreamingMode(request.body().length);
+    }
+    connection.connect();
+    return () -> answer(connection, request.body());
+  }
 
-    private static InputStream answer(HttpURLConnection connection, byte[] body)
-            throws IOException {
-        try (OutputStream out = connection.getOutputStream()) {
-            out.write(body);
-        }
-        int status = connection.getResponseCode();
-        if (status == HttpURLConnection.HTTP_OK) {
-            return connection.getInputStream();
-        }
-        InputStream errors = connection.getErrorStream();
-        throw VerdigrisClient.refusal(status,
-                errors == null ? InputStream.nullInputStream() : errors);
+  private static InputStream answer(HttpURLConnection connection, byte[] body) throws IOException {
+    try (OutputStream out = connection.getOutputStream()) {
+      out.write(body);
     }
+    int status = connection.getResponseCode();
+    if (status == HttpURLConnection.HTTP_OK) {
+      return connection.getInputStream();
+    }
+    InputStream errors = connection.getErrorStream();
+    throw VerdigrisClient.refusal(status, errors == null ? InputStream.nullInputStream() : errors);
+  }
 }

@@ -19,202 +19,202 @@ import tools.jackson.core.util.RecyclerPool;
 
 /// The little JSON that the API speaks, as maps, lists and scalars.
 final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory FACTORY = new JsonFactory();
 
-    private Json() {}
+  private Json() {}
 
-    /// For a stream that is silent most of the time.
-    static JsonParser patientParser(InputStream in) {
-        return SmallBuffers.FACTORY.createParser(ObjectReadContext.empty(), in);
-    }
+  /// For a stream that is silent most of the time.
+  static JsonParser patientParser(InputStream in) {
+    return SmallBuffers.FACTORY.createParser(ObjectReadContext.empty(), in);
+  }
 
-    static JsonParser parser(InputStream in) {
-        return FACTORY.createParser(ObjectReadContext.empty(), in);
-    }
+  static JsonParser parser(InputStream in) {
+    return FACTORY.createParser(ObjectReadContext.empty(), in);
+  }
 
-    /// The value whose first token is current.
-    static @Nullable Object read(JsonParser in) {
-        return switch (in.currentToken()) {
-            case START_OBJECT -> {
-                var map = new LinkedHashMap<String, @Nullable Object>();
-                while (in.nextToken() != JsonToken.END_OBJECT) {
-                    String name = in.currentName();
-                    in.nextToken();
-                    map.put(name, read(in));
-                }
-                yield map;
-            }
-            case START_ARRAY -> array(in);
-            case VALUE_STRING -> in.getString();
-            case VALUE_NUMBER_INT -> in.getLongValue();
-            case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            default -> null;
-        };
-    }
-
-    private static List<@Nullable Object> array(JsonParser in) {
-        JsonToken token = in.nextToken();
-        if (token == JsonToken.END_ARRAY) {
-            return Bytes.NONE;
+  /// The value whose first token is current.
+  static @Nullable Object read(JsonParser in) {
+    return switch (in.currentToken()) {
+      case START_OBJECT -> {
+        var map = new LinkedHashMap<String, @Nullable Object>();
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+          String name = in.currentName();
+          in.nextToken();
+          map.put(name, read(in));
         }
-        var list = new ArrayList<@Nullable Object>();
-        if (token == JsonToken.VALUE_NUMBER_INT) {
-            var bytes = new ByteArrayOutputStream();
-            while (token == JsonToken.VALUE_NUMBER_INT && in.getLongValue() >= 0
-                    && in.getLongValue() <= 0xff) {
-                bytes.write(in.getIntValue());
-                token = in.nextToken();
-            }
-            var begin = new Bytes(bytes.toByteArray());
-            if (token == JsonToken.END_ARRAY) {
-                return begin;
-            }
-            list.addAll(begin);
-        }
-        for (; token != JsonToken.END_ARRAY; token = in.nextToken()) {
-            list.add(read(in));
-        }
-        return list;
+        yield map;
+      }
+      case START_ARRAY -> array(in);
+      case VALUE_STRING -> in.getString();
+      case VALUE_NUMBER_INT -> in.getLongValue();
+      case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
+      case VALUE_TRUE -> true;
+      case VALUE_FALSE -> false;
+      default -> null;
+    };
+  }
+
+  private static List<@Nullable Object> array(JsonParser in) {
+    JsonToken token = in.nextToken();
+    if (token == JsonToken.END_ARRAY) {
+      return Bytes.NONE;
+    }
+    var list = new ArrayList<@Nullable Object>();
+    if (token == JsonToken.VALUE_NUMBER_INT) {
+      var bytes = new ByteArrayOutputStream();
+      while (token == JsonToken.VALUE_NUMBER_INT
+          && in.getLongValue() >= 0
+          && in.getLongValue() <= 0xff) {
+        bytes.write(in.getIntValue());
+        token = in.nextToken();
+      }
+      var begin = new Bytes(bytes.toByteArray());
+      if (token == JsonToken.END_ARRAY) {
+        return begin;
+      }
+      list.addAll(begin);
+    }
+    for (; token != JsonToken.END_ARRAY; token = in.nextToken()) {
+      list.add(read(in));
+    }
+    return list;
+  }
+
+  /// A list of numbers from 0 to 255, as BLOBs come: large ones would not fit into memory as
+  /// objects.
+  private static final class Bytes extends AbstractList<@Nullable Object> {
+    static final Bytes NONE = new Bytes(new byte[0]);
+
+    private final byte[] bytes;
+
+    Bytes(byte[] bytes) {
+      this.bytes = bytes;
     }
 
-    /// A list of numbers from 0 to 255, as BLOBs come: large ones would not fit into memory as
-    /// objects.
-    private static final class Bytes extends AbstractList<@Nullable Object> {
-        static final Bytes NONE = new Bytes(new byte[0]);
+    @Override
+    public Object get(int index) {
+      return bytes[index] & 0xffL;
+    }
 
-        private final byte[] bytes;
+    @Override
+    public int size() {
+      return bytes.length;
+    }
+  }
 
-        Bytes(byte[] bytes) {
-            this.bytes = bytes;
+  /// The body of `/v1/transactions`.
+  static byte[] statements(List<Statement> statements) {
+    var out = new ByteArrayOutputStream();
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+      json.writeStartArray();
+      statements.forEach(statement -> write(json, statement));
+      json.writeEndArray();
+    }
+    return out.toByteArray();
+  }
+
+  /// The body of `/v1/queries`.
+  static byte[] statement(Statement statement) {
+    var out = new ByteArrayOutputStream();
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+      write(json, statement);
+    }
+    return out.toByteArray();
+  }
+
+  private static void write(JsonGenerator json, Statement statement) {
+    if (statement.params().isEmpty()) {
+      json.writeString(statement.sql());
+      return;
+    }
+    json.writeStartArray();
+    json.writeString(statement.sql());
+    json.writeStartArray();
+    statement.params().forEach(value -> write(json, value));
+    json.writeEndArray();
+    json.writeEndArray();
+  }
+
+  private static void write(JsonGenerator json, @Nullable Object value) {
+    if (value == null) {
+      json.writeNull();
+    } else if (value instanceof Boolean flag) {
+      json.writeBoolean(flag);
+    } else if (value instanceof Integer number) {
+      json.writeNumber(number);
+    } else if (value instanceof Long number) {
+      json.writeNumber(number);
+    } else if (value instanceof Double number) {
+      write(json, number.doubleValue());
+    } else if (value instanceof String text) {
+      json.writeString(text);
+    } else if (value instanceof byte[] bytes) {
+      json.writeStartArray();
+      for (byte one : bytes) {
+        json.writeNumber(one & 0xff);
+      }
+      json.writeEndArray();
+    } else {
+      throw new IllegalArgumentException("a parameter of type " + value.getClass().getName());
+    }
+  }
+
+  private static void write(JsonGenerator json, double number) {
+    if (Double.isNaN(number)) {
+      throw new IllegalArgumentException("JSON has no NaN; send null, or text");
+    } else if (Double.isInfinite(number)) {
+      json.writeNumber(number > 0 ? "9e999" : "-9e999"); // too large for any double
+    } else {
+      json.writeNumber(number);
+    }
+  }
+
+  static Map<?, ?> asMap(@Nullable Object value) {
+    return value instanceof Map<?, ?> map ? map : Map.of();
+  }
+
+  static List<?> asList(@Nullable Object value) {
+    return value instanceof List<?> list ? list : List.of();
+  }
+
+  /// The values of a row or a key; an array among them is a BLOB.
+  static List<@Nullable Object> values(@Nullable Object json) {
+    List<?> row = asList(json);
+    var values = new ArrayList<@Nullable Object>(row.size());
+    for (Object value : row) {
+      values.add(value instanceof Bytes blob ? blob.bytes : value);
+    }
+    return values;
+  }
+
+  /// As [#values], for one of several who take the same: nothing that can be changed is shared.
+  static List<@Nullable Object> copied(@Nullable Object json) {
+    List<@Nullable Object> values = values(json);
+    values.replaceAll(value -> value instanceof byte[] blob ? blob.clone() : value);
+    return values;
+  }
+
+  /// The usual ones have some 16 KiB, and a parser keeps them while it waits.
+  private static final class SmallBuffers
+      extends RecyclerPool.NonRecyclingPoolBase<BufferRecycler> {
+    static final JsonFactory FACTORY =
+        JsonFactory.builder().recyclerPool(new SmallBuffers()).build();
+
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public BufferRecycler acquirePooled() {
+      return new BufferRecycler() {
+        @Override
+        protected int byteBufferLength(int use) {
+          return 1024;
         }
 
         @Override
-        public Object get(int index) {
-            return bytes[index] & 0xffL;
+        protected int charBufferLength(int use) {
+          return 256;
         }
-
-        @Override
-        public int size() {
-            return bytes.length;
-        }
+      };
     }
-
-    /// The body of `/v1/transactions`.
-    static byte[] statements(List<Statement> statements) {
-        var out = new ByteArrayOutputStream();
-        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
-            json.writeStartArray();
-            statements.forEach(statement -> write(json, statement));
-            json.writeEndArray();
-        }
-        return out.toByteArray();
-    }
-
-    /// The body of `/v1/queries`.
-    static byte[] statement(Statement statement) {
-        var out = new ByteArrayOutputStream();
-        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
-            write(json, statement);
-        }
-        return out.toByteArray();
-    }
-
-    private static void write(JsonGenerator json, Statement statement) {
-        if (statement.params().isEmpty()) {
-            json.writeString(statement.sql());
-            return;
-        }
-        json.writeStartArray();
-        json.writeString(statement.sql());
-        json.writeStartArray();
-        statement.params().forEach(value -> write(json, value));
-        json.writeEndArray();
-        json.writeEndArray();
-    }
-
-    private static void write(JsonGenerator json, @Nullable Object value) {
-        if (value == null) {
-            json.writeNull();
-        } else if (value instanceof Boolean flag) {
-            json.writeBoolean(flag);
-        } else if (value instanceof Integer number) {
-            json.writeNumber(number);
-        } else if (value instanceof Long number) {
-            json.writeNumber(number);
-        } else if (value instanceof Double number) {
-            write(json, number.doubleValue());
-        } else if (value instanceof String text) {
-            json.writeString(text);
-        } else if (value instanceof byte[] bytes) {
-            json.writeStartArray();
-            for (byte one : bytes) {
-                json.writeNumber(one & 0xff);
-            }
-            json.writeEndArray();
-        } else {
-            throw new IllegalArgumentException(
-                    "a parameter of type " + value.getClass().getName());
-        }
-    }
-
-    private static void write(JsonGenerator json, double number) {
-        if (Double.isNaN(number)) {
-            throw new IllegalArgumentException("JSON has no NaN; send null, or text");
-        } else if (Double.isInfinite(number)) {
-            json.writeNumber(number > 0 ? "9e999" : "-9e999"); // too large for any double
-        } else {
-            json.writeNumber(number);
-        }
-    }
-
-    static Map<?, ?> asMap(@Nullable Object value) {
-        return value instanceof Map<?, ?> map ? map : Map.of();
-    }
-
-    static List<?> asList(@Nullable Object value) {
-        return value instanceof List<?> list ? list : List.of();
-    }
-
-    /// The values of a row or a key; an array among them is a BLOB.
-    static List<@Nullable Object> values(@Nullable Object json) {
-        List<?> row = asList(json);
-        var values = new ArrayList<@Nullable Object>(row.size());
-        for (Object value : row) {
-            values.add(value instanceof Bytes blob ? blob.bytes : value);
-        }
-        return values;
-    }
-
-    /// As [#values], for one of several who take the same: nothing that can be changed is shared.
-    static List<@Nullable Object> copied(@Nullable Object json) {
-        List<@Nullable Object> values = values(json);
-        values.replaceAll(value -> value instanceof byte[] blob ? blob.clone() : value);
-        return values;
-    }
-
-    /// The usual ones have some 16 KiB, and a parser keeps them while it waits.
-    private static final class SmallBuffers
-            extends RecyclerPool.NonRecyclingPoolBase<BufferRecycler> {
-        static final JsonFactory FACTORY =
-                JsonFactory.builder().recyclerPool(new SmallBuffers()).build();
-
-        private static final long serialVersionUID = 1;
-
-        @Override
-        public BufferRecycler acquirePooled() {
-            return new BufferRecycler() {
-                @Override
-                protected int byteBufferLength(int use) {
-                    return 1024;
-                }
-
-                @Override
-                protected int charBufferLength(int use) {
-                    return 256;
-                }
-            };
-        }
-    }
+  }
 }

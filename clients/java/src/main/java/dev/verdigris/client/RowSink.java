@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes a query's answer as it streams in.
 public interface RowSink {
-    /// Called once, first.
-    void columns(List<String> names);
+  /// Called once, first.
+  void columns(List<String> names);
 
-    /// @param values each null, `Long`, `Double`, `String` or `byte[]`
-    void row(List<@Nullable Object> values);
+  /// @param values each null, `Long`, `Double`, `String` or `byte[]`
+  void row(List<@Nullable Object> values);
 }

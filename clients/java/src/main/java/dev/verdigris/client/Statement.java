@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// @param params each null, `Boolean`, `Long`, `Integer`, a `Double` but not NaN, `String` or
 ///     `byte[]`
 public record Statement(String sql, List<@Nullable Object> params) {
-    public Statement {
-        params = Collections.unmodifiableList(new ArrayList<>(params));
-    }
+  public Statement {
+    params = Collections.unmodifiableList(new ArrayList<>(params));
+  }
 
-    public static Statement of(String sql, @Nullable Object... params) {
-        var list = new ArrayList<@Nullable Object>();
-        Collections.addAll(list, params);
-        return new Statement(sql, list);
-    }
+  public static Statement of(String sql, @Nullable Object... params) {
+    var list = new ArrayList<@Nullable Object>();
+    Collections.addAll(list, params);
+    return new Statement(sql, list);
+  }
 }

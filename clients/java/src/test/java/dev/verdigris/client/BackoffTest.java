@@ -8,14 +8,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BackoffTest {
-    @Test
-    void pausesGrowToALimitAndAreShortAgainWhenAllIsWell() {
-        var backoff = new Backoff(new Random(1));
-        assertThat(backoff.next()).isLessThan(Backoff.FIRST_MAX);
-        var pauses = Stream.generate(backoff::next).limit(200).toList();
-        assertThat(pauses).allMatch(pause -> pause.compareTo(Backoff.LONGEST) < 0)
-                .anyMatch(pause -> pause.compareTo(Duration.ofSeconds(9)) > 0);
-        backoff.reset();
-        assertThat(backoff.next()).isLessThan(Backoff.FIRST_MAX);
-    }
+  @Test
+  void pausesGrowToALimitAndAreShortAgainWhenAllIsWell() {
+    var backoff = new Backoff(new Random(1));
+    assertThat(backoff.next()).isLessThan(Backoff.FIRST_MAX);
+    var pauses = Stream.generate(backoff::next).limit(200).toList();
+    assertThat(pauses)
+        .allMatch(pause -> pause.compareTo(Backoff.LONGEST) < 0)
+        .anyMatch(pause -> pause.compareTo(Duration.ofSeconds(9)) > 0);
+    backoff.reset();
+    assertThat(backoff.next()).isLessThan(Backoff.FIRST_MAX);
+  }
 }

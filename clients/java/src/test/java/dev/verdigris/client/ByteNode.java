@@ -16,117 +16,121 @@ import javax.net.ServerSocketFactory;
 /// A server on a real socket, of which a test decides every byte: each connection gets a thread and
 /// the test's dialogue.
 final class ByteNode implements AutoCloseable {
-    /// The head and the body of an answer to a transaction that changed one row.
-    static final String BODY = "{\"results\":[{\"rows_affected\":1}],\"time\":0.1,\"version\":1}";
-    static final String ANSWER =
-            "HTTP/1.1 200 OK\r\ncontent-length: " + BODY.length() + "\r\n\r\n" + BODY;
+  /// The head and the body of an answer to a transaction that changed one row.
+  static final String BODY = "{\"results\":[{\"rows_affected\":1}],\"time\":0.1,\"version\":1}";
 
-    @FunctionalInterface
-    interface Dialogue {
-        void hold(Line client) throws Exception;
-    }
+  static final String ANSWER =
+      "HTTP/1.1 200 OK\r\ncontent-length: " + BODY.length() + "\r\n\r\n" + BODY;
 
-    private final ServerSocket listener;
-    private final List<Socket> open = new CopyOnWriteArrayList<>();
-    private final Dialogue dialogue;
+  @FunctionalInterface
+  interface Dialogue {
+    void hold(Line client) throws Exception;
+  }
 
-    /// The bodies of all requests, in their order.
-    final List<String> requests = new CopyOnWriteArrayList<>();
+  private final ServerSocket listener;
+  private final List<Socket> open = new CopyOnWriteArrayList<>();
+  private final Dialogue dialogue;
 
-    ByteNode(Dialogue dialogue) throws IOException {
-        this(ServerSocketFactory.getDefault(), dialogue);
-    }
+  /// The bodies of all requests, in their order.
+  final List<String> requests = new CopyOnWriteArrayList<>();
 
-    ByteNode(ServerSocketFactory sockets, Dialogue dialogue) throws IOException {
-        this.dialogue = dialogue;
-        listener = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        Thread.ofVirtual().start(this::serve);
-    }
+  ByteNode(Dialogue dialogue) throws IOException {
+    this(ServerSocketFactory.getDefault(), dialogue);
+  }
 
-    /// Answers whatever is asked, on every connection and for as long as somebody asks.
-    static ByteNode obliging() throws IOException {
-        return new ByteNode(client -> {
-            while (client.hears()) {
-                client.says(ANSWER);
-            }
+  ByteNode(ServerSocketFactory sockets, Dialogue dialogue) throws IOException {
+    this.dialogue = dialogue;
+    listener = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    Thread.ofVirtual().start(this::serve);
+  }
+
+  /// Answers whatever is asked, on every connection and for as long as somebody asks.
+  static ByteNode obliging() throws IOException {
+    return new ByteNode(
+        client -> {
+          while (client.hears()) {
+            client.says(ANSWER);
+          }
         });
-    }
+  }
 
-    int port() {
-        return listener.getLocalPort();
-    }
+  int port() {
+    return listener.getLocalPort();
+  }
 
-    URI uri() {
-        return URI.create("http://127.0.0.1:" + port());
-    }
+  URI uri() {
+    return URI.create("http://127.0.0.1:" + port());
+  }
 
-    /// How many there have been.
-    int connections() {
-        return open.size();
-    }
+  /// How many there have been.
+  int connections() {
+    return open.size();
+  }
 
-    private void serve() {
-        try {
-            while (true) {
-                Socket socket = listener.accept();
-                open.add(socket);
-                Thread.ofVirtual().start(() -> {
-                    try (socket) {
-                        dialogue.hold(new Line(socket));
-                    } catch (Exception _) {
-                        // The client has seen enough, or the test.
-                    }
+  private void serve() {
+    try {
+      while (true) {
+        Socket socket = listener.accept();
+        open.add(socket);
+        Thread.ofVirtual()
+            .start(
+                () -> {
+                  try (socket) {
+                    dialogue.hold(new Line(socket));
+                  } catch (Exception _) {
+                    // The client has seen enough, or the test.
+                  }
                 });
-            }
-        } catch (IOException _) {
-            // The end of the test.
-        }
+      }
+    } catch (IOException _) {
+      // The end of the test.
+    }
+  }
+
+  /// One connection.
+  final class Line {
+    final Socket socket;
+    private final InputStream in;
+
+    private Line(Socket socket) throws IOException {
+      this.socket = socket;
+      in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /// One connection.
-    final class Line {
-        final Socket socket;
-        private final InputStream in;
-
-        private Line(Socket socket) throws IOException {
-            this.socket = socket;
-            in = new BufferedInputStream(socket.getInputStream());
+    /// Reads the next request; false if there is none.
+    boolean hears() throws IOException {
+      int length = 0;
+      String line = line();
+      if (line.isEmpty()) {
+        return false;
+      }
+      for (; !line.isEmpty(); line = line()) {
+        if (line.toLowerCase(Locale.ROOT).startsWith("content-length: ")) {
+          length = Integer.parseInt(line.substring(16));
         }
-
-        /// Reads the next request; false if there is none.
-        boolean hears() throws IOException {
-            int length = 0;
-            String line = line();
-            if (line.isEmpty()) {
-                return false;
-            }
-            for (; !line.isEmpty(); line = line()) {
-                if (line.toLowerCase(Locale.ROOT).startsWith("content-length: ")) {
-                    length = Integer.parseInt(line.substring(16));
-                }
-            }
-            requests.add(new String(in.readNBytes(length), StandardCharsets.UTF_8));
-            return true;
-        }
-
-        private String line() throws IOException {
-            var line = new StringBuilder();
-            for (int c = in.read(); c >= 0 && c != '\n'; c = in.read()) {
-                line.append((char) c);
-            }
-            return line.toString().strip();
-        }
-
-        void says(String answer) throws IOException {
-            socket.getOutputStream().write(answer.getBytes(StandardCharsets.ISO_8859_1));
-        }
+      }
+      requests.add(new String(in.readNBytes(length), StandardCharsets.UTF_8));
+      return true;
     }
 
-    @Override
-    public void close() throws IOException {
-        listener.close();
-        for (Socket socket : open) {
-            socket.close();
-        }
+    private String line() throws IOException {
+      var line = new StringBuilder();
+      for (int c = in.read(); c >= 0 && c != '\n'; c = in.read()) {
+        line.append((char) c);
+      }
+      return line.toString().strip();
     }
+
+    void says(String answer) throws IOException {
+      socket.getOutputStream().write(answer.getBytes(StandardCharsets.ISO_8859_1));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    for (Socket socket : open) {
+      socket.close();
+    }
+  }
 }

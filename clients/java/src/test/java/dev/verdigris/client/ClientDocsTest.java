@@ -26,137 +26,151 @@ import org.junit.jupiter.api.io.TempDir;
 /// The examples of `docs/client.md` are compiled and run as they stand there, but for the address.
 @Timeout(120)
 class ClientDocsTest {
-    private static final Path PAGE = Path.of("../..", "docs", "client.md");
-    private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
-    private static final Duration LOOK = Duration.ofMillis(5);
-    private static final String ID = "corro-query-id: a";
-    private static final String ROWS = """
-            {"columns":["name","host"]}
-            {"row":[1,["web","host-1"]]}
-            {"eoq":{"time":0.1,"change_id":7}}
-            {"change":["insert",2,["api","host-2"],8]}
-            """;
+  private static final Path PAGE = Path.of("../..", "docs", "client.md");
+  private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
+  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final String ID = "corro-query-id: a";
+  private static final String ROWS =
+      """
+      {"columns":["name","host"]}
+      {"row":[1,["web","host-1"]]}
+      {"eoq":{"time":0.1,"change_id":7}}
+      {"change":["insert",2,["api","host-2"],8]}
+      """;
 
-    @TempDir private Path classes;
-    private ScriptedNode node;
+  @TempDir private Path classes;
+  private ScriptedNode node;
 
-    @BeforeEach
-    void listen() throws IOException {
-        node = new ScriptedNode();
+  @BeforeEach
+  void listen() throws IOException {
+    node = new ScriptedNode();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    node.close();
+  }
+
+  @Test
+  void writeAndRead() throws Exception {
+    node.finishes("{\"results\":[{\"rows_affected\":1}],\"time\":0.1,\"version\":1}")
+        .finishes("{\"row\":[1,[\"web\",80]]}\n{\"eoq\":{\"time\":0.1}}\n");
+    assertThat(run(0)).contains("[web, 80]");
+  }
+
+  @Test
+  void followAQuery() throws Exception {
+    node.holds(ROWS, ID);
+    assertThat(runUntil(1, 2)).containsExactly("[[web, host-1]]", "[[web, host-1], [api, host-2]]");
+  }
+
+  @Test
+  void goOnAfterARestart() throws Exception {
+    node.holds(ROWS, ID).holds("{\"change\":[\"delete\",1,[\"web\",\"host-1\"],9]}\n", ID);
+    assertThat(run(2))
+        .last()
+        .asString()
+        .isEqualTo("run 2: Change[kind=DELETE, rowId=1, values=[web, host-1], changeId=9]");
+  }
+
+  @Test
+  void followATable() throws Exception {
+    node.holds("{\"notify\":[\"update\",[\"web\"]]}\n{\"notify\":[\"delete\",[\"api\"]]}\n");
+    assertThat(runUntil(3, 3))
+        .containsExactly("read the table now", "read the row [web]", "forget the row [api]");
+  }
+
+  @Test
+  void theClientRunsOnJava17() throws Exception {
+    String jackson = Java17.jackson().toString();
+    Java17.compile(classes, System.getProperty("java.class.path"), Java17.client());
+    Java17.compile(classes, classes.toString(), Java17.source("Example.java", source(1)));
+    node.holds(ROWS, ID);
+    Process program =
+        new ProcessBuilder(
+                Java17.command().toString(),
+                "-cp",
+                classes + File.pathSeparator + jackson,
+                "Example")
+            .redirectErrorStream(true)
+            .start();
+    try (BufferedReader printed = program.inputReader()) {
+      assertThat(printed.readLine()).isEqualTo("[[web, host-1]]");
+      assertThat(printed.readLine()).isEqualTo("[[web, host-1], [api, host-2]]");
+    } finally {
+      program.destroyForcibly().waitFor();
     }
+    assertThat(Files.readString(Path.of("pom.xml")))
+        .contains("<maven.compiler.release>17</maven.compiler.release>");
+  }
 
-    @AfterEach
-    void close() throws IOException {
-        node.close();
-    }
+  @Test
+  void theDependencyOnThePageIsWhatIsBuilt() throws IOException {
+    String built = Files.readString(Path.of("pom.xml")).replaceAll("\\s+", "");
+    String page = Files.readString(PAGE).replaceAll("\\s+", "");
+    Matcher version = Pattern.compile("<version>.*?</version>").matcher(built);
+    assertThat(version.find()).isTrue();
+    assertThat(page)
+        .contains(
+            "<dependency><groupId>dev.verdigris</groupId>"
+                + "<artifactId>verdigris-client</artifactId>"
+                + version.group()
+                + "</dependency>");
+    assertThat(page)
+        .contains(
+            "implementation(\"dev.verdigris:verdigris-client:"
+                + version.group().replaceAll("<.*?>", "")
+                + "\")");
+  }
 
-    @Test
-    void writeAndRead() throws Exception {
-        node.finishes("{\"results\":[{\"rows_affected\":1}],\"time\":0.1,\"version\":1}")
-                .finishes("{\"row\":[1,[\"web\",80]]}\n{\"eoq\":{\"time\":0.1}}\n");
-        assertThat(run(0)).contains("[web, 80]");
-    }
+  private List<String> run(int example) throws Exception {
+    return runUntil(example, Integer.MAX_VALUE);
+  }
 
-    @Test
-    void followAQuery() throws Exception {
-        node.holds(ROWS, ID);
-        assertThat(runUntil(1, 2)).containsExactly(
-                "[[web, host-1]]", "[[web, host-1], [api, host-2]]");
+  /// Runs an example until it ends or has printed so many lines.
+  private List<String> runUntil(int example, int lines) throws Exception {
+    var printed = new ByteArrayOutputStream();
+    PrintStream before = System.out;
+    System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try {
+      Runnable program = compile(source(example));
+      Thread running = Thread.ofVirtual().start(program);
+      while (!running.join(LOOK) && lines(printed).size() < lines) {
+        // It has more to print.
+      }
+      running.interrupt();
+      running.join();
+    } finally {
+      System.setOut(before);
     }
+    return lines(printed);
+  }
 
-    @Test
-    void goOnAfterARestart() throws Exception {
-        node.holds(ROWS, ID).holds("{\"change\":[\"delete\",1,[\"web\",\"host-1\"],9]}\n", ID);
-        assertThat(run(2)).last().asString()
-                .isEqualTo("run 2: Change[kind=DELETE, rowId=1, values=[web, host-1], changeId=9]");
-    }
+  private static List<String> lines(ByteArrayOutputStream printed) {
+    return printed.toString(StandardCharsets.UTF_8).lines().toList();
+  }
 
-    @Test
-    void followATable() throws Exception {
-        node.holds("{\"notify\":[\"update\",[\"web\"]]}\n{\"notify\":[\"delete\",[\"api\"]]}\n");
-        assertThat(runUntil(3, 3)).containsExactly(
-                "read the table now", "read the row [web]", "forget the row [api]");
-    }
+  private String source(int example) throws IOException {
+    String page = Files.readString(PAGE);
+    List<String> examples =
+        EXAMPLE.matcher(page).results().map((MatchResult found) -> found.group(1)).toList();
+    assertThat(examples).as("an example without a test").hasSize(4);
+    return examples.get(example).replace("http://127.0.0.1:8080", node.uri().toString());
+  }
 
-    @Test
-    void theClientRunsOnJava17() throws Exception {
-        String jackson = Java17.jackson().toString();
-        Java17.compile(classes, System.getProperty("java.class.path"), Java17.client());
-        Java17.compile(classes, classes.toString(), Java17.source("Example.java", source(1)));
-        node.holds(ROWS, ID);
-        Process program = new ProcessBuilder(Java17.command().toString(), "-cp",
-                classes + File.pathSeparator + jackson, "Example")
-                .redirectErrorStream(true).start();
-        try (BufferedReader printed = program.inputReader()) {
-            assertThat(printed.readLine()).isEqualTo("[[web, host-1]]");
-            assertThat(printed.readLine()).isEqualTo("[[web, host-1], [api, host-2]]");
-        } finally {
-            program.destroyForcibly().waitFor();
-        }
-        assertThat(Files.readString(Path.of("pom.xml")))
-                .contains("<maven.compiler.release>17</maven.compiler.release>");
-    }
-
-    @Test
-    void theDependencyOnThePageIsWhatIsBuilt() throws IOException {
-        String built = Files.readString(Path.of("pom.xml")).replaceAll("\\s+", "");
-        String page = Files.readString(PAGE).replaceAll("\\s+", "");
-        Matcher version = Pattern.compile("<version>.*?</version>").matcher(built);
-        assertThat(version.find()).isTrue();
-        assertThat(page).contains("<dependency><groupId>dev.verdigris</groupId>"
-                + "<artifactId>verdigris-client</artifactId>" + version.group() + "</dependency>");
-        assertThat(page).contains("implementation(\"dev.verdigris:verdigris-client:"
-                + version.group().replaceAll("<.*?>", "") + "\")");
-    }
-
-    private List<String> run(int example) throws Exception {
-        return runUntil(example, Integer.MAX_VALUE);
-    }
-
-    /// Runs an example until it ends or has printed so many lines.
-    private List<String> runUntil(int example, int lines) throws Exception {
-        var printed = new ByteArrayOutputStream();
-        PrintStream before = System.out;
-        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-        try {
-            Runnable program = compile(source(example));
-            Thread running = Thread.ofVirtual().start(program);
-            while (!running.join(LOOK) && lines(printed).size() < lines) {
-                // It has more to print.
-            }
-            running.interrupt();
-            running.join();
-        } finally {
-            System.setOut(before);
-        }
-        return lines(printed);
-    }
-
-    private static List<String> lines(ByteArrayOutputStream printed) {
-        return printed.toString(StandardCharsets.UTF_8).lines().toList();
-    }
-
-    private String source(int example) throws IOException {
-        String page = Files.readString(PAGE);
-        List<String> examples = EXAMPLE.matcher(page).results()
-                .map((MatchResult found) -> found.group(1)).toList();
-        assertThat(examples).as("an example without a test").hasSize(4);
-        return examples.get(example).replace("http://127.0.0.1:8080", node.uri().toString());
-    }
-
-    private Runnable compile(String source) throws Exception {
-        Java17.compile(classes, System.getProperty("java.class.path"),
-                Java17.source("Example.java", source));
-        var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()});
-        Class<?> program = loader.loadClass("Example");
-        var main = program.getDeclaredMethod("main", String[].class);
-        main.setAccessible(true);
-        return () -> {
-            try {
-                main.invoke(null, (Object) new String[0]);
-            } catch (ReflectiveOperationException failure) {
-                throw new LinkageError(String.valueOf(failure.getCause()), failure);
-            }
-        };
-    }
+  private Runnable compile(String source) throws Exception {
+    Java17.compile(
+        classes, System.getProperty("java.class.path"), Java17.source("Example.java", source));
+    var loader = new URLClassLoader(new URL[] {classes.toUri().toURL()});
+    Class<?> program = loader.loadClass("Example");
+    var main = program.getDeclaredMethod("main", String[].class);
+    main.setAccessible(true);
+    return () -> {
+      try {
+        main.invoke(null, (Object) new String[0]);
+      } catch (ReflectiveOperationException failure) {
+        throw new LinkageError(String.valueOf(failure.getCause()), failure);
+      }
+    };
+  }
 }

@@ -11,49 +11,49 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class IdleConnectionsTest {
-    private final IdleConnections idle = new IdleConnections(2, Duration.ofNanos(10));
-    private ByteNode node;
+  private final IdleConnections idle = new IdleConnections(2, Duration.ofNanos(10));
+  private ByteNode node;
 
-    @BeforeEach
-    void listen() throws IOException {
-        node = ByteNode.obliging();
-    }
+  @BeforeEach
+  void listen() throws IOException {
+    node = ByteNode.obliging();
+  }
 
-    @AfterEach
-    void close() throws IOException {
-        node.close();
-    }
+  @AfterEach
+  void close() throws IOException {
+    node.close();
+  }
 
-    private Connection connect(boolean isSteady) throws IOException {
-        var connection = new Connection(Endpoint.of(node.uri(), isSteady));
-        connection.open(0);
-        return connection;
-    }
+  private Connection connect(boolean isSteady) throws IOException {
+    var connection = new Connection(Endpoint.of(node.uri(), isSteady));
+    connection.open(0);
+    return connection;
+  }
 
-    @Test
-    void theOneThatWasUsedLastIsTakenAndTheOldestGoes() throws IOException {
-        Connection first = connect(true);
-        Connection second = connect(true);
-        Connection third = connect(true);
-        idle.keep(first, 0);
-        idle.keep(second, 0);
-        idle.keep(third, 0);
-        assertThat(first.isUsable()).as("two are enough").isFalse();
-        assertThat(idle.take(first.peer(), 0)).isSameAs(third);
-        assertThat(idle.take(first.peer(), 0)).isSameAs(second);
-        assertThat(idle.take(first.peer(), 0)).isNull();
-        second.close();
-        third.close();
-    }
+  @Test
+  void theOneThatWasUsedLastIsTakenAndTheOldestGoes() throws IOException {
+    Connection first = connect(true);
+    Connection second = connect(true);
+    Connection third = connect(true);
+    idle.keep(first, 0);
+    idle.keep(second, 0);
+    idle.keep(third, 0);
+    assertThat(first.isUsable()).as("two are enough").isFalse();
+    assertThat(idle.take(first.peer(), 0)).isSameAs(third);
+    assertThat(idle.take(first.peer(), 0)).isSameAs(second);
+    assertThat(idle.take(first.peer(), 0)).isNull();
+    second.close();
+    third.close();
+  }
 
-    @Test
-    void whatHasWaitedForTooLongIsClosedWhenOthersCome() throws IOException {
-        Connection old = connect(false);
-        Connection recent = connect(true);
-        idle.keep(old, 0);
-        idle.keep(recent, 11);
-        assertThat(old.isUsable()).isFalse();
-        assertThat(idle.take(recent.peer(), 22)).as("too old by now").isNull();
-        assertThat(recent.isUsable()).isFalse();
-    }
+  @Test
+  void whatHasWaitedForTooLongIsClosedWhenOthersCome() throws IOException {
+    Connection old = connect(false);
+    Connection recent = connect(true);
+    idle.keep(old, 0);
+    idle.keep(recent, 11);
+    assertThat(old.isUsable()).isFalse();
+    assertThat(idle.take(recent.peer(), 22)).as("too old by now").isNull();
+    assertThat(recent.isUsable()).isFalse();
+  }
 }

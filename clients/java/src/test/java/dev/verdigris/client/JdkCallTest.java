@@ -15,35 +15,38 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class JdkCallTest {
-    private static final int ABSENT = 2; // nobody gets this port by chance
+  private static final int ABSENT = 2; // nobody gets this port by chance
 
-    private final ProxySelector usual = ProxySelector.getDefault();
+  private final ProxySelector usual = ProxySelector.getDefault();
 
-    @AfterEach
-    void goAsUsual() {
-        ProxySelector.setDefault(usual);
-    }
+  @AfterEach
+  void goAsUsual() {
+    ProxySelector.setDefault(usual);
+  }
 
-    @Test
-    void callsGoThroughTheProxyThatTheProgramHasSet() throws IOException {
-        try (ByteNode proxy = ByteNode.obliging()) {
-            ProxySelector.setDefault(new ProxySelector() {
-                @Override
-                public List<Proxy> select(URI uri) {
-                    return List.of(uri.getPort() != ABSENT ? Proxy.NO_PROXY
-                            : new Proxy(Proxy.Type.HTTP, new InetSocketAddress(
-                                    proxy.uri().getHost(), proxy.port())));
-                }
-
-                @Override
-                public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {}
-            });
-            var client = new VerdigrisClient(URI.create("http://127.0.0.1:" + ABSENT), null);
-            for (int i = 0; i < 2; i++) {
-                assertThat(client.transact(List.of(Statement.of("x")), null).version())
-                        .isEqualTo(1);
+  @Test
+  void callsGoThroughTheProxyThatTheProgramHasSet() throws IOException {
+    try (ByteNode proxy = ByteNode.obliging()) {
+      ProxySelector.setDefault(
+          new ProxySelector() {
+            @Override
+            public List<Proxy> select(URI uri) {
+              return List.of(
+                  uri.getPort() != ABSENT
+                      ? Proxy.NO_PROXY
+                      : new Proxy(
+                          Proxy.Type.HTTP,
+                          new InetSocketAddress(proxy.uri().getHost(), proxy.port())));
             }
-            assertThat(proxy.requests).containsExactly("[\"x\"]", "[\"x\"]");
-        }
+
+            @Override
+            public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {}
+          });
+      var client = new VerdigrisClient(URI.create("http://127.0.0.1:" + ABSENT), null);
+      for (int i = 0; i < 2; i++) {
+        assertThat(client.transact(List.of(Statement.of("x")), null).version()).isEqualTo(1);
+      }
+      assertThat(proxy.requests).containsExactly("[\"x\"]", "[\"x\"]");
     }
+  }
 }

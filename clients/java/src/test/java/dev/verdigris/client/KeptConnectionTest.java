@@ -20,172 +20,193 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// No transaction is sent twice, and none fails because a connection had gone while nobody used it.
 @Timeout(120)
 class KeptConnectionTest {
-    private static void transact(ByteNode node, int number) {
-        new VerdigrisClient(node.uri(), null)
-                .transact(List.of(Statement.of(String.valueOf(number))), null);
-    }
+  private static void transact(ByteNode node, int number) {
+    new VerdigrisClient(node.uri(), null)
+        .transact(List.of(Statement.of(String.valueOf(number))), null);
+  }
 
-    private static List<String> numbers(int count) {
-        var numbers = new ArrayList<String>();
-        for (int i = 0; i < count; i++) {
-            numbers.add("[\"" + i + "\"]");
-        }
-        return numbers;
+  private static List<String> numbers(int count) {
+    var numbers = new ArrayList<String>();
+    for (int i = 0; i < count; i++) {
+      numbers.add("[\"" + i + "\"]");
     }
+    return numbers;
+  }
 
-    private static <T> T on(boolean isVirtual, Callable<T> work) throws Exception {
-        var task = new FutureTask<>(work);
-        (isVirtual ? Thread.ofVirtual() : Thread.ofPlatform()).start(task);
-        return task.get();
+  private static <T> T on(boolean isVirtual, Callable<T> work) throws Exception {
+    var task = new FutureTask<>(work);
+    (isVirtual ? Thread.ofVirtual() : Thread.ofPlatform()).start(task);
+    return task.get();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneConnectionCarriesWhatFollowsEachOther(boolean isVirtual) throws Exception {
+    try (ByteNode node = ByteNode.obliging()) {
+      on(
+          isVirtual,
+          () -> {
+            for (int i = 0; i < 9; i++) {
+              transact(node, i); // each time by a client of its own
+            }
+            return null;
+          });
+      assertThat(node.requests).isEqualTo(numbers(9));
+      assertThat(node.connections()).isEqualTo(1);
     }
+  }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void oneConnectionCarriesWhatFollowsEachOther(boolean isVirtual) throws Exception {
-        try (ByteNode node = ByteNode.obliging()) {
-            on(isVirtual, () -> {
-                for (int i = 0; i < 9; i++) {
-                    transact(node, i); // each time by a client of its own
-                }
-                return null;
-            });
-            assertThat(node.requests).isEqualTo(numbers(9));
-            assertThat(node.connections()).isEqualTo(1);
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false, 1", "false, 3", "true, 1", "true, 3"})
-    void aConnectionThatHasGoneWhileIdleIsNoticedBeforeItIsUsed(boolean isVirtual, int answers)
-            throws Exception {
-        var closed = new Semaphore(0);
-        try (var node = new ByteNode(client -> {
-            for (int i = 0; i < answers; i++) {
+  @ParameterizedTest
+  @CsvSource({"false, 1", "false, 3", "true, 1", "true, 3"})
+  void aConnectionThatHasGoneWhileIdleIsNoticedBeforeItIsUsed(boolean isVirtual, int answers)
+      throws Exception {
+    var closed = new Semaphore(0);
+    try (var node =
+        new ByteNode(
+            client -> {
+              for (int i = 0; i < answers; i++) {
                 client.hears();
                 client.says(ByteNode.ANSWER);
+              }
+              client.socket.close();
+              closed.release();
+            })) {
+      on(
+          isVirtual,
+          () -> {
+            for (int i = 1; i <= 30; i++) {
+              transact(node, i - 1);
+              if (i % answers == 0) {
+                closed.acquire();
+              }
             }
-            client.socket.close();
-            closed.release();
-        })) {
-            on(isVirtual, () -> {
-                for (int i = 1; i <= 30; i++) {
-                    transact(node, i - 1);
-                    if (i % answers == 0) {
-                        closed.acquire();
-                    }
-                }
-                return null;
-            });
-            assertThat(node.requests).isEqualTo(numbers(30));
-            assertThat(node.connections()).isEqualTo(30 / answers);
-        }
+            return null;
+          });
+      assertThat(node.requests).isEqualTo(numbers(30));
+      assertThat(node.connections()).isEqualTo(30 / answers);
     }
+  }
 
-    /// Of a server that keeps no connection and does not say so.
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFarewellBehindTheFirstAnswerIsWaitedFor(boolean isSteady) throws IOException {
-        try (ByteNode node = ByteNode.obliging()) {
-            var connection = new Connection(Endpoint.of(node.uri(), isSteady));
-            connection.open(0);
-            connection.post(new Request("/", null, new byte[0], 0, false)).body().readAllBytes();
-            long begun = System.nanoTime();
-            assertThat(connection.isUsable()).isTrue();
-            assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(1_000_000);
-            connection.close();
-        }
+  /// Of a server that keeps no connection and does not say so.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFarewellBehindTheFirstAnswerIsWaitedFor(boolean isSteady) throws IOException {
+    try (ByteNode node = ByteNode.obliging()) {
+      var connection = new Connection(Endpoint.of(node.uri(), isSteady));
+      connection.open(0);
+      connection.post(new Request("/", null, new byte[0], 0, false)).body().readAllBytes();
+      long begun = System.nanoTime();
+      assertThat(connection.isUsable()).isTrue();
+      assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(1_000_000);
+      connection.close();
     }
+  }
 
-    @Test
-    void aTransactionWhoseAnswerIsLostIsNotSentAgain() throws IOException {
-        try (var node = new ByteNode(ByteNode.Line::hears)) {
-            assertThatThrownBy(() -> transact(node, 0)).isInstanceOf(ClientException.class)
-                    .hasMessageStartingWith("cannot talk to " + node.uri())
-                    .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
-            assertThat(node.requests).isEqualTo(numbers(1));
-        }
+  @Test
+  void aTransactionWhoseAnswerIsLostIsNotSentAgain() throws IOException {
+    try (var node = new ByteNode(ByteNode.Line::hears)) {
+      assertThatThrownBy(() -> transact(node, 0))
+          .isInstanceOf(ClientException.class)
+          .hasMessageStartingWith("cannot talk to " + node.uri())
+          .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
+      assertThat(node.requests).isEqualTo(numbers(1));
     }
+  }
 
-    @Test
-    void aConnectionThatSpeaksUnaskedIsGivenUp() throws IOException {
-        try (var node = new ByteNode(client -> {
-            while (client.hears()) {
+  @Test
+  void aConnectionThatSpeaksUnaskedIsGivenUp() throws IOException {
+    try (var node =
+        new ByteNode(
+            client -> {
+              while (client.hears()) {
                 client.says(ByteNode.ANSWER + ByteNode.ANSWER);
-            }
-        })) {
-            transact(node, 0);
-            transact(node, 1);
-            assertThat(node.connections()).isEqualTo(2);
-        }
+              }
+            })) {
+      transact(node, 0);
+      transact(node, 1);
+      assertThat(node.connections()).isEqualTo(2);
     }
+  }
 
-    @Test
-    void aServerThatSaysItWillCloseIsBelieved() throws IOException {
-        try (var node = new ByteNode(client -> {
-            while (client.hears()) {
+  @Test
+  void aServerThatSaysItWillCloseIsBelieved() throws IOException {
+    try (var node =
+        new ByteNode(
+            client -> {
+              while (client.hears()) {
                 client.says(ByteNode.ANSWER.replace("\r\n\r\n", "\r\nConnection: Close\r\n\r\n"));
-            }
-        })) {
-            transact(node, 0);
-            transact(node, 1);
-            assertThat(node.connections()).isEqualTo(2);
-        }
+              }
+            })) {
+      transact(node, 0);
+      transact(node, 1);
+      assertThat(node.connections()).isEqualTo(2);
     }
+  }
 
-    /// As it is for sockets without channels: whoever cleans up can still write.
-    @Test
-    void aPlatformThreadThatIsInterruptedStillWrites() throws Exception {
-        try (ByteNode node = ByteNode.obliging()) {
-            boolean isStillInterrupted = on(false, () -> {
+  /// As it is for sockets without channels: whoever cleans up can still write.
+  @Test
+  void aPlatformThreadThatIsInterruptedStillWrites() throws Exception {
+    try (ByteNode node = ByteNode.obliging()) {
+      boolean isStillInterrupted =
+          on(
+              false,
+              () -> {
                 Thread.currentThread().interrupt();
                 transact(node, 0);
                 transact(node, 1);
                 return Thread.interrupted();
-            });
-            assertThat(isStillInterrupted).isTrue();
-            assertThat(node.requests).isEqualTo(numbers(2));
-        }
+              });
+      assertThat(isStillInterrupted).isTrue();
+      assertThat(node.requests).isEqualTo(numbers(2));
     }
+  }
 
-    @Test
-    void anInterruptionDoesNotLoseTheAnswerThatAPlatformThreadWaitsFor() throws Exception {
-        var heard = new CountDownLatch(1);
-        var interrupted = new CountDownLatch(1);
-        try (var node = new ByteNode(client -> {
-            client.hears();
-            heard.countDown();
-            interrupted.await();
-            client.says(ByteNode.ANSWER);
-        })) {
-            var done = new CompletableFuture<Boolean>();
-            Thread writer = Thread.ofPlatform().start(() -> {
-                transact(node, 0);
-                done.complete(Thread.interrupted());
-            });
-            heard.await();
-            writer.interrupt();
-            interrupted.countDown();
-            assertThat(done.get()).isTrue();
-        }
+  @Test
+  void anInterruptionDoesNotLoseTheAnswerThatAPlatformThreadWaitsFor() throws Exception {
+    var heard = new CountDownLatch(1);
+    var interrupted = new CountDownLatch(1);
+    try (var node =
+        new ByteNode(
+            client -> {
+              client.hears();
+              heard.countDown();
+              interrupted.await();
+              client.says(ByteNode.ANSWER);
+            })) {
+      var done = new CompletableFuture<Boolean>();
+      Thread writer =
+          Thread.ofPlatform()
+              .start(
+                  () -> {
+                    transact(node, 0);
+                    done.complete(Thread.interrupted());
+                  });
+      heard.await();
+      writer.interrupt();
+      interrupted.countDown();
+      assertThat(done.get()).isTrue();
     }
+  }
 
-    @Test
-    void manyThreadsShareWhatIsThere() throws Exception {
-        try (ByteNode node = ByteNode.obliging()) {
-            var threads = new ArrayList<Thread>();
-            for (int i = 0; i < 16; i++) {
-                Thread.Builder kind = i % 2 == 0 ? Thread.ofVirtual() : Thread.ofPlatform();
-                threads.add(kind.start(() -> {
-                    for (int j = 0; j < 50; j++) {
-                        transact(node, j);
-                    }
+  @Test
+  void manyThreadsShareWhatIsThere() throws Exception {
+    try (ByteNode node = ByteNode.obliging()) {
+      var threads = new ArrayList<Thread>();
+      for (int i = 0; i < 16; i++) {
+        Thread.Builder kind = i % 2 == 0 ? Thread.ofVirtual() : Thread.ofPlatform();
+        threads.add(
+            kind.start(
+                () -> {
+                  for (int j = 0; j < 50; j++) {
+                    transact(node, j);
+                  }
                 }));
-            }
-            for (Thread thread : threads) {
-                thread.join();
-            }
-            assertThat(node.requests).hasSize(800);
-            assertThat(node.connections()).isLessThanOrEqualTo(16);
-        }
+      }
+      for (Thread thread : threads) {
+        thread.join();
+      }
+      assertThat(node.requests).hasSize(800);
+      assertThat(node.connections()).isLessThanOrEqualTo(16);
     }
+  }
 }

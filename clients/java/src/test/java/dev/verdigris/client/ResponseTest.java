@@ -15,130 +15,159 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Answers as servers, proxies and what is none may give them.
 @Timeout(120)
 class ResponseTest {
-    private static final String HEAD = "HTTP/1.1 200 OK\r\n";
-    private static final String CHUNKS = "7\r\n" + ByteNode.BODY.substring(0, 7) + "\r\n"
-            + Integer.toHexString(ByteNode.BODY.length() - 7).toUpperCase() + ";x=y\r\n"
-            + ByteNode.BODY.substring(7) + "\r\n0\r\n";
+  private static final String HEAD = "HTTP/1.1 200 OK\r\n";
+  private static final String CHUNKS =
+      "7\r\n"
+          + ByteNode.BODY.substring(0, 7)
+          + "\r\n"
+          + Integer.toHexString(ByteNode.BODY.length() - 7).toUpperCase()
+          + ";x=y\r\n"
+          + ByteNode.BODY.substring(7)
+          + "\r\n0\r\n";
 
-    /// Of a client that asks twice, so that it must have found the end of the first answer.
-    private static void assertUnderstood(String answer) throws IOException {
-        try (var node = new ByteNode(client -> {
-            while (client.hears()) {
+  /// Of a client that asks twice, so that it must have found the end of the first answer.
+  private static void assertUnderstood(String answer) throws IOException {
+    try (var node =
+        new ByteNode(
+            client -> {
+              while (client.hears()) {
                 client.says(answer);
-            }
-        })) {
-            var client = new VerdigrisClient(node.uri(), null);
-            for (int i = 0; i < 2; i++) {
-                assertThat(client.transact(List.of(), null).rowsAffected()).containsExactly(1L);
-            }
-            assertThat(node.connections()).isEqualTo(1);
-        }
+              }
+            })) {
+      var client = new VerdigrisClient(node.uri(), null);
+      for (int i = 0; i < 2; i++) {
+        assertThat(client.transact(List.of(), null).rowsAffected()).containsExactly(1L);
+      }
+      assertThat(node.connections()).isEqualTo(1);
     }
+  }
 
-    private static void assertRefused(String answer, String why) throws IOException {
-        try (var node = new ByteNode(client -> {
-            client.hears();
-            client.says(answer);
-        })) {
-            assertThatThrownBy(() ->
-                    new VerdigrisClient(node.uri(), null).transact(List.of(), null))
-                    .isInstanceOf(ClientException.class).hasMessageContaining(why);
-        }
+  private static void assertRefused(String answer, String why) throws IOException {
+    try (var node =
+        new ByteNode(
+            client -> {
+              client.hears();
+              client.says(answer);
+            })) {
+      assertThatThrownBy(() -> new VerdigrisClient(node.uri(), null).transact(List.of(), null))
+          .isInstanceOf(ClientException.class)
+          .hasMessageContaining(why);
     }
+  }
 
-    @Test
-    void anAnswerMayComeByteByByte() throws IOException {
-        try (var node = new ByteNode(client -> {
-            client.hears();
-            client.socket.setTcpNoDelay(true);
-            for (byte one : ByteNode.ANSWER.getBytes(StandardCharsets.ISO_8859_1)) {
+  @Test
+  void anAnswerMayComeByteByByte() throws IOException {
+    try (var node =
+        new ByteNode(
+            client -> {
+              client.hears();
+              client.socket.setTcpNoDelay(true);
+              for (byte one : ByteNode.ANSWER.getBytes(StandardCharsets.ISO_8859_1)) {
                 client.socket.getOutputStream().write(one);
-            }
-        })) {
-            assertThat(new VerdigrisClient(node.uri(), null).transact(List.of(), null).version())
-                    .isEqualTo(1);
-        }
+              }
+            })) {
+      assertThat(new VerdigrisClient(node.uri(), null).transact(List.of(), null).version())
+          .isEqualTo(1);
     }
+  }
 
-    @Test
-    void anAnswerMayComeInChunks() throws IOException {
-        assertUnderstood(HEAD + "Transfer-Encoding: chunked\r\n\r\n" + CHUNKS + "\r\n");
-    }
+  @Test
+  void anAnswerMayComeInChunks() throws IOException {
+    assertUnderstood(HEAD + "Transfer-Encoding: chunked\r\n\r\n" + CHUNKS + "\r\n");
+  }
 
-    @Test
-    void headersMayFollowTheLastChunk() throws IOException {
-        assertUnderstood(HEAD + "transfer-encoding: chunked\r\n\r\n" + CHUNKS + "a: b\r\n\r\n");
-    }
+  @Test
+  void headersMayFollowTheLastChunk() throws IOException {
+    assertUnderstood(HEAD + "transfer-encoding: chunked\r\n\r\n" + CHUNKS + "a: b\r\n\r\n");
+  }
 
-    @Test
-    void anAnswerMayGoOnUntilTheConnectionEnds() throws IOException {
-        try (var node = new ByteNode(client -> {
-            client.hears();
-            client.says(HEAD + "\r\n" + ByteNode.BODY);
-        })) {
-            var client = new VerdigrisClient(node.uri(), null);
-            assertThat(client.transact(List.of(), null).version()).isEqualTo(1);
-        }
+  @Test
+  void anAnswerMayGoOnUntilTheConnectionEnds() throws IOException {
+    try (var node =
+        new ByteNode(
+            client -> {
+              client.hears();
+              client.says(HEAD + "\r\n" + ByteNode.BODY);
+            })) {
+      var client = new VerdigrisClient(node.uri(), null);
+      assertThat(client.transact(List.of(), null).version()).isEqualTo(1);
     }
+  }
 
-    @Test
-    void whatIsSaidBeforeTheAnswerIsPassedOver() throws IOException {
-        assertUnderstood("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\na: b\r\n\r\n"
-                + ByteNode.ANSWER);
-    }
+  @Test
+  void whatIsSaidBeforeTheAnswerIsPassedOver() throws IOException {
+    assertUnderstood(
+        "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\na: b\r\n\r\n" + ByteNode.ANSWER);
+  }
 
-    @Test
-    void headersMayBeMoreThanABufferHolds() throws IOException {
-        assertUnderstood(HEAD + ("x-cookie: " + "x".repeat(9_000) + "\r\n").repeat(3)
-                + ByteNode.ANSWER.substring(ByteNode.ANSWER.indexOf("content-length")));
-    }
+  @Test
+  void headersMayBeMoreThanABufferHolds() throws IOException {
+    assertUnderstood(
+        HEAD
+            + ("x-cookie: " + "x".repeat(9_000) + "\r\n").repeat(3)
+            + ByteNode.ANSWER.substring(ByteNode.ANSWER.indexOf("content-length")));
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"-ERR unknown command\r\n", "SSH-2.0-OpenSSH_9.2\r\n", "HTTP/1.1\r\n",
-        "HTTP/1.1 OK\r\n\r\n", "HTTP/2 200\r\n\r\n", "\r\n"})
-    void whatIsNoAnswerIsSaidToBeNone(String garbage) throws IOException {
-        assertRefused(garbage, "what answers does not speak HTTP");
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-ERR unknown command\r\n",
+        "SSH-2.0-OpenSSH_9.2\r\n",
+        "HTTP/1.1\r\n",
+        "HTTP/1.1 OK\r\n\r\n",
+        "HTTP/2 200\r\n\r\n",
+        "\r\n"
+      })
+  void whatIsNoAnswerIsSaidToBeNone(String garbage) throws IOException {
+    assertRefused(garbage, "what answers does not speak HTTP");
+  }
 
-    @Test
-    void aHeadWithoutEndIsNotReadForEver() throws IOException {
-        assertRefused(HEAD + "a: b\r\n".repeat(100_000), "what answers does not speak HTTP");
-        assertRefused(HEAD + "a".repeat(1_000_000), "what answers does not speak HTTP");
-    }
+  @Test
+  void aHeadWithoutEndIsNotReadForEver() throws IOException {
+    assertRefused(HEAD + "a: b\r\n".repeat(100_000), "what answers does not speak HTTP");
+    assertRefused(HEAD + "a".repeat(1_000_000), "what answers does not speak HTTP");
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"content-length: -1", "content-length: many",
-        "transfer-encoding: chunked\r\n\r\n-1", "transfer-encoding: chunked\r\n\r\nx"})
-    void aLengthThatIsNoneIsSaidToBeNone(String length) throws IOException {
-        assertRefused(HEAD + length + "\r\n\r\n", "a length of \"");
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "content-length: -1",
+        "content-length: many",
+        "transfer-encoding: chunked\r\n\r\n-1",
+        "transfer-encoding: chunked\r\n\r\nx"
+      })
+  void aLengthThatIsNoneIsSaidToBeNone(String length) throws IOException {
+    assertRefused(HEAD + length + "\r\n\r\n", "a length of \"");
+  }
 
-    @Test
-    void anAnswerThatBreaksOffIsNoAnswer() throws IOException {
-        assertRefused(ByteNode.ANSWER.substring(0, ByteNode.ANSWER.length() - 1), "hung up");
-    }
+  @Test
+  void anAnswerThatBreaksOffIsNoAnswer() throws IOException {
+    assertRefused(ByteNode.ANSWER.substring(0, ByteNode.ANSWER.length() - 1), "hung up");
+  }
 
-    @Test
-    void aServerThatHasHeardEnoughIsHeard() throws IOException {
-        try (var node = new ByteNode(client -> client.says(
-                "HTTP/1.1 413 Too Large\r\ncontent-length: 8\r\n\r\ntoo much"))) {
-            var large = Statement.of("?", "x".repeat(50_000_000));
-            assertThatThrownBy(() ->
-                    new VerdigrisClient(node.uri(), null).transact(List.of(large), null))
-                    .hasMessage("HTTP status 413: too much");
-        }
+  @Test
+  void aServerThatHasHeardEnoughIsHeard() throws IOException {
+    try (var node =
+        new ByteNode(
+            client -> client.says("HTTP/1.1 413 Too Large\r\ncontent-length: 8\r\n\r\ntoo much"))) {
+      var large = Statement.of("?", "x".repeat(50_000_000));
+      assertThatThrownBy(() -> new VerdigrisClient(node.uri(), null).transact(List.of(large), null))
+          .hasMessage("HTTP status 413: too much");
     }
+  }
 
-    @Test
-    void aServerThatStallsIsLeftAfterAWhile() throws IOException {
-        try (var node = new ByteNode(client -> {
-            client.hears();
-            client.says(ByteNode.ANSWER.substring(0, 20));
-            client.hears();
-        })) {
-            var client = new VerdigrisClient(List.of(node.uri()), null, Duration.ofMillis(99));
-            assertThatThrownBy(() -> client.transact(List.of(), Duration.ofMillis(1)))
-                    .hasMessageContaining("timed out");
-        }
+  @Test
+  void aServerThatStallsIsLeftAfterAWhile() throws IOException {
+    try (var node =
+        new ByteNode(
+            client -> {
+              client.hears();
+              client.says(ByteNode.ANSWER.substring(0, 20));
+              client.hears();
+            })) {
+      var client = new VerdigrisClient(List.of(node.uri()), null, Duration.ofMillis(99));
+      assertThatThrownBy(() -> client.transact(List.of(), Duration.ofMillis(1)))
+          .hasMessageContaining("timed out");
     }
+  }
 }

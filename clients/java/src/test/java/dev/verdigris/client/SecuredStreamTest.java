@@ -28,87 +28,105 @@ import org.junit.jupiter.api.io.TempDir;
 /// Nodes have no TLS of their own; a proxy before them may.
 @Timeout(120)
 class SecuredStreamTest {
-    private static final char[] PASSWORD = "password".toCharArray();
+  private static final char[] PASSWORD = "password".toCharArray();
 
-    /// With a certificate for `localhost`, which it trusts itself.
-    private static SSLContext secrets;
+  /// With a certificate for `localhost`, which it trusts itself.
+  private static SSLContext secrets;
 
-    private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
+  private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
 
-    @BeforeAll
-    static void makeSecrets(@TempDir Path directory)
-            throws IOException, InterruptedException, GeneralSecurityException {
-        Path file = directory.resolve("keys");
-        int status = new ProcessBuilder(
+  @BeforeAll
+  static void makeSecrets(@TempDir Path directory)
+      throws IOException, InterruptedException, GeneralSecurityException {
+    Path file = directory.resolve("keys");
+    int status =
+        new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:TieredStopAtLevel=1",
-                "-genkeypair", "-keyalg", "EC", "-dname", "CN=localhost", "-alias", "a",
-                "-ext", "san=dns:localhost", "-keystore", file.toString(),
-                "-storepass", new String(PASSWORD)).inheritIO().start().waitFor();
-        assertThat(status).isZero();
-        KeyStore keys = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(file)) {
-            keys.load(in, PASSWORD);
-        }
-        var own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        own.init(keys, PASSWORD);
-        var trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trusted.init(keys);
-        secrets = SSLContext.getInstance("TLS");
-        secrets.init(own.getKeyManagers(), trusted.getTrustManagers(), null);
+                "-genkeypair",
+                "-keyalg",
+                "EC",
+                "-dname",
+                "CN=localhost",
+                "-alias",
+                "a",
+                "-ext",
+                "san=dns:localhost",
+                "-keystore",
+                file.toString(),
+                "-storepass",
+                new String(PASSWORD))
+            .inheritIO()
+            .start()
+            .waitFor();
+    assertThat(status).isZero();
+    KeyStore keys = KeyStore.getInstance("PKCS12");
+    try (InputStream in = Files.newInputStream(file)) {
+      keys.load(in, PASSWORD);
     }
+    var own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    own.init(keys, PASSWORD);
+    var trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trusted.init(keys);
+    secrets = SSLContext.getInstance("TLS");
+    secrets.init(own.getKeyManagers(), trusted.getTrustManagers(), null);
+  }
 
-    @BeforeEach
-    void trust() {
-        HttpsURLConnection.setDefaultSSLSocketFactory(secrets.getSocketFactory());
+  @BeforeEach
+  void trust() {
+    HttpsURLConnection.setDefaultSSLSocketFactory(secrets.getSocketFactory());
+  }
+
+  @AfterEach
+  void trustAsUsual() {
+    HttpsURLConnection.setDefaultSSLSocketFactory(usual);
+  }
+
+  private static Subscription subscribe(ScriptedNode node, String host) {
+    var address = URI.create("https://" + host + ":" + node.uri().getPort());
+    return new VerdigrisClient(address, null).subscribe(Statement.of("SELECT 1"));
+  }
+
+  @Test
+  void aStreamIsSecuredIfItsAddressSaysSoByACertificateForItsHost() throws Exception {
+    try (var node = new ScriptedNode(secrets.getServerSocketFactory())) {
+      node.holds("{\"columns\":[\"1\"]}\n", "corro-query-id: a");
+      try (Subscription subscription = subscribe(node, "localhost")) {
+        assertThat(subscription.iterator().next()).isEqualTo(new LiveEvent.Start(List.of("1")));
+      }
+      assertThatThrownBy(() -> subscribe(node, "127.0.0.1"))
+          .isInstanceOf(ClientException.class)
+          .hasMessageContaining("127.0.0.1");
     }
+  }
 
-    @AfterEach
-    void trustAsUsual() {
-        HttpsURLConnection.setDefaultSSLSocketFactory(usual);
-    }
-
-    private static Subscription subscribe(ScriptedNode node, String host) {
-        var address = URI.create("https://" + host + ":" + node.uri().getPort());
-        return new VerdigrisClient(address, null).subscribe(Statement.of("SELECT 1"));
-    }
-
-    @Test
-    void aStreamIsSecuredIfItsAddressSaysSoByACertificateForItsHost() throws Exception {
-        try (var node = new ScriptedNode(secrets.getServerSocketFactory())) {
-            node.holds("{\"columns\":[\"1\"]}\n", "corro-query-id: a");
-            try (Subscription subscription = subscribe(node, "localhost")) {
-                assertThat(subscription.iterator().next())
-                        .isEqualTo(new LiveEvent.Start(List.of("1")));
-            }
-            assertThatThrownBy(() -> subscribe(node, "127.0.0.1"))
-                    .isInstanceOf(ClientException.class).hasMessageContaining("127.0.0.1");
-        }
-    }
-
-    /// The client shows its own certificate where it is asked for one.
-    @Test
-    void callsKeepTheirSecuredConnectionUntilTheServerCloses() throws Exception {
-        var closed = new Semaphore(0);
-        try (var node = new ByteNode(secrets.getServerSocketFactory(), client -> {
-            ((SSLSocket) client.socket).setNeedClientAuth(true);
-            for (int i = 0; i < 4 && client.hears(); i++) {
+  /// The client shows its own certificate where it is asked for one.
+  @Test
+  void callsKeepTheirSecuredConnectionUntilTheServerCloses() throws Exception {
+    var closed = new Semaphore(0);
+    try (var node =
+        new ByteNode(
+            secrets.getServerSocketFactory(),
+            client -> {
+              ((SSLSocket) client.socket).setNeedClientAuth(true);
+              for (int i = 0; i < 4 && client.hears(); i++) {
                 client.says(ByteNode.ANSWER);
-            }
-            client.socket.close();
-            closed.release();
-        })) {
-            var client = new VerdigrisClient(URI.create("https://localhost:" + node.port()), null);
-            for (int i = 1; i <= 12; i++) {
-                assertThat(client.transact(List.of(), null).version()).isEqualTo(1);
-                if (i % 4 == 0) {
-                    closed.acquire();
-                }
-            }
-            assertThat(node.connections()).isEqualTo(3);
-            URI alias = URI.create("https://127.0.0.1:" + node.port());
-            assertThatThrownBy(() -> new VerdigrisClient(alias, null).transact(List.of(), null))
-                    .isInstanceOf(ClientException.class).hasMessageContaining("127.0.0.1");
+              }
+              client.socket.close();
+              closed.release();
+            })) {
+      var client = new VerdigrisClient(URI.create("https://localhost:" + node.port()), null);
+      for (int i = 1; i <= 12; i++) {
+        assertThat(client.transact(List.of(), null).version()).isEqualTo(1);
+        if (i % 4 == 0) {
+          closed.acquire();
         }
+      }
+      assertThat(node.connections()).isEqualTo(3);
+      URI alias = URI.create("https://127.0.0.1:" + node.port());
+      assertThatThrownBy(() -> new VerdigrisClient(alias, null).transact(List.of(), null))
+          .isInstanceOf(ClientException.class)
+          .hasMessageContaining("127.0.0.1");
     }
+  }
 }

@@ -29,308 +29,337 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class SubscriptionTest {
-    private static final Statement QUERY = Statement.of("SELECT name FROM apps");
-    private static final String ID = "corro-query-id: a";
-    private static final String ROWS = """
-            {"columns":["name"]}
-            {"row":[1,["web"]]}
-            {"eoq":{"time":0.1,"change_id":7}}
-            """;
-    private static final List<LiveEvent> ROWS_TOLD = List.of(
-            new Start(List.of("name")), new Row(1, List.of("web")), new Complete(7));
+  private static final Statement QUERY = Statement.of("SELECT name FROM apps");
+  private static final String ID = "corro-query-id: a";
+  private static final String ROWS =
+      """
+      {"columns":["name"]}
+      {"row":[1,["web"]]}
+      {"eoq":{"time":0.1,"change_id":7}}
+      """;
+  private static final List<LiveEvent> ROWS_TOLD =
+      List.of(new Start(List.of("name")), new Row(1, List.of("web")), new Complete(7));
 
-    private ScriptedNode node;
+  private ScriptedNode node;
 
-    @BeforeEach
-    void listen() throws IOException {
-        node = new ScriptedNode();
+  @BeforeEach
+  void listen() throws IOException {
+    node = new ScriptedNode();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    node.close();
+  }
+
+  private static String insert(int changeId) {
+    return "{\"change\":[\"insert\","
+        + changeId
+        + ",[\"app"
+        + changeId
+        + "\"],"
+        + changeId
+        + "]}\n";
+  }
+
+  private static LiveEvent inserted(int changeId) {
+    return new Change(Kind.INSERT, changeId, List.of("app" + changeId), changeId);
+  }
+
+  private Subscription subscribe(StreamOptions options) {
+    return new VerdigrisClient(node.uri(), null).subscribe(QUERY, options);
+  }
+
+  /// Subscribes, and takes as many events.
+  private List<LiveEvent> take(int count) {
+    try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
+      return take(subscription, count);
     }
+  }
 
-    @AfterEach
-    void close() throws IOException {
-        node.close();
+  private static List<LiveEvent> take(Subscription subscription, int count) {
+    var events = new ArrayList<LiveEvent>();
+    while (events.size() < count) {
+      events.add(subscription.iterator().next());
     }
+    return events;
+  }
 
-    private static String insert(int changeId) {
-        return "{\"change\":[\"insert\"," + changeId + ",[\"app" + changeId + "\"]," + changeId
-                + "]}\n";
-    }
+  private static List<LiveEvent> all(List<LiveEvent> some, LiveEvent... more) {
+    var all = new ArrayList<>(some);
+    all.addAll(List.of(more));
+    return all;
+  }
 
-    private static LiveEvent inserted(int changeId) {
-        return new Change(Kind.INSERT, changeId, List.of("app" + changeId), changeId);
-    }
-
-    private Subscription subscribe(StreamOptions options) {
-        return new VerdigrisClient(node.uri(), null).subscribe(QUERY, options);
-    }
-
-    /// Subscribes, and takes as many events.
-    private List<LiveEvent> take(int count) {
-        try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
-            return take(subscription, count);
-        }
-    }
-
-    private static List<LiveEvent> take(Subscription subscription, int count) {
-        var events = new ArrayList<LiveEvent>();
-        while (events.size() < count) {
-            events.add(subscription.iterator().next());
-        }
-        return events;
-    }
-
-    private static List<LiveEvent> all(List<LiveEvent> some, LiveEvent... more) {
-        var all = new ArrayList<>(some);
-        all.addAll(List.of(more));
-        return all;
-    }
-
-    @Test
-    void rowsComeFirstAndThenTheirChanges() {
-        node.holds(ROWS + """
-                {"change":["update",1,["web2"],8]}
-                {"change":["delete",1,["web2"],9]}
-                """, ID);
-        assertThat(take(5)).isEqualTo(all(ROWS_TOLD,
+  @Test
+  void rowsComeFirstAndThenTheirChanges() {
+    node.holds(
+        ROWS
+            + """
+            {"change":["update",1,["web2"],8]}
+            {"change":["delete",1,["web2"],9]}
+            """,
+        ID);
+    assertThat(take(5))
+        .isEqualTo(
+            all(
+                ROWS_TOLD,
                 new Change(Kind.UPDATE, 1, List.of("web2"), 8),
                 new Change(Kind.DELETE, 1, List.of("web2"), 9)));
-        assertThat(node.requests).containsExactly(
-                "/v1/subscriptions&skip_rows=false \"SELECT name FROM apps\"");
-    }
+    assertThat(node.requests)
+        .containsExactly("/v1/subscriptions&skip_rows=false \"SELECT name FROM apps\"");
+  }
 
-    @Test
-    void aBrokenConnectionIsResumedBehindTheLastWholeChange() {
-        node.cuts(ROWS + insert(8) + "{\"change\":[\"ins", ID).holds(insert(9), ID);
-        assertThat(take(5)).isEqualTo(all(ROWS_TOLD, inserted(8), inserted(9)));
-        assertThat(node.requests).hasSize(2).last().asString()
-                .startsWith("/v1/subscriptions&skip_rows=false&from=8 \"SELECT");
-    }
+  @Test
+  void aBrokenConnectionIsResumedBehindTheLastWholeChange() {
+    node.cuts(ROWS + insert(8) + "{\"change\":[\"ins", ID).holds(insert(9), ID);
+    assertThat(take(5)).isEqualTo(all(ROWS_TOLD, inserted(8), inserted(9)));
+    assertThat(node.requests)
+        .hasSize(2)
+        .last()
+        .asString()
+        .startsWith("/v1/subscriptions&skip_rows=false&from=8 \"SELECT");
+  }
 
-    @Test
-    void anAnswerThatEndsInOrderIsResumedToo() {
-        node.finishes(ROWS, ID).holds(insert(8), ID);
-        assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
-    }
+  @Test
+  void anAnswerThatEndsInOrderIsResumedToo() {
+    node.finishes(ROWS, ID).holds(insert(8), ID);
+    assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
+  }
 
-    @Test
-    void aConnectionThatBreaksAmongTheRowsBeginsAnew() {
-        node.cuts("{\"columns\":[\"name\"]}\n{\"row\":[1,[\"web\"]]}\n", ID).holds(ROWS, ID);
-        assertThat(take(5)).isEqualTo(all(ROWS_TOLD.subList(0, 2),
-                ROWS_TOLD.toArray(LiveEvent[]::new)));
-    }
+  @Test
+  void aConnectionThatBreaksAmongTheRowsBeginsAnew() {
+    node.cuts("{\"columns\":[\"name\"]}\n{\"row\":[1,[\"web\"]]}\n", ID).holds(ROWS, ID);
+    assertThat(take(5))
+        .isEqualTo(all(ROWS_TOLD.subList(0, 2), ROWS_TOLD.toArray(LiveEvent[]::new)));
+  }
 
-    @Test
-    void aMissedChangeIsFetched() {
-        node.holds(ROWS + insert(9), ID).holds(insert(8) + insert(9), ID);
-        assertThat(take(5)).isEqualTo(all(ROWS_TOLD, inserted(8), inserted(9)));
-        assertThat(node.requests.get(1)).contains("from=7");
-    }
+  @Test
+  void aMissedChangeIsFetched() {
+    node.holds(ROWS + insert(9), ID).holds(insert(8) + insert(9), ID);
+    assertThat(take(5)).isEqualTo(all(ROWS_TOLD, inserted(8), inserted(9)));
+    assertThat(node.requests.get(1)).contains("from=7");
+  }
 
-    @Test
-    void changesThatStayAwayMakeTheResultBeginAnew() {
-        node.holds(ROWS + insert(9), ID).holds(insert(9), ID).holds(ROWS, ID);
-        assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
-        assertThat(node.requests.get(2)).doesNotContain("from=");
-    }
+  @Test
+  void changesThatStayAwayMakeTheResultBeginAnew() {
+    node.holds(ROWS + insert(9), ID).holds(insert(9), ID).holds(ROWS, ID);
+    assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
+    assertThat(node.requests.get(2)).doesNotContain("from=");
+  }
 
-    @Test
-    void aNodeThatHasForgottenTheSubscriptionBeginsAnew() {
-        node.cuts(ROWS, ID).refuses(400, "{\"error\":\"no existing subscription found\"}")
-                .holds(ROWS, ID);
-        assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
-    }
+  @Test
+  void aNodeThatHasForgottenTheSubscriptionBeginsAnew() {
+    node.cuts(ROWS, ID)
+        .refuses(400, "{\"error\":\"no existing subscription found\"}")
+        .holds(ROWS, ID);
+    assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
+  }
 
-    @Test
-    void changesOfAnotherSubscriptionAreNotTakenForOurs() {
-        node.cuts(ROWS, ID).holds(insert(8), "corro-query-id: b").holds(ROWS, "corro-query-id: b");
-        assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
-    }
+  @Test
+  void changesOfAnotherSubscriptionAreNotTakenForOurs() {
+    node.cuts(ROWS, ID).holds(insert(8), "corro-query-id: b").holds(ROWS, "corro-query-id: b");
+    assertThat(take(6)).isEqualTo(all(ROWS_TOLD, ROWS_TOLD.toArray(LiveEvent[]::new)));
+  }
 
-    @Test
-    void anotherNodeStandsInForOneThatStaysAway() throws IOException {
-        try (var other = new ScriptedNode()) {
-            node.holds(ROWS, ID);
-            other.holds(ROWS, ID);
-            var client = new VerdigrisClient(List.of(node.uri(), other.uri()), null);
-            try (Subscription subscription = client.subscribe(QUERY)) {
-                assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
-                node.close();
-                assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
-            }
-            assertThat(other.requests).singleElement().asString().doesNotContain("from=");
-        }
+  @Test
+  void anotherNodeStandsInForOneThatStaysAway() throws IOException {
+    try (var other = new ScriptedNode()) {
+      node.holds(ROWS, ID);
+      other.holds(ROWS, ID);
+      var client = new VerdigrisClient(List.of(node.uri(), other.uri()), null);
+      try (Subscription subscription = client.subscribe(QUERY)) {
+        assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
+        node.close();
+        assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
+      }
+      assertThat(other.requests).singleElement().asString().doesNotContain("from=");
     }
+  }
 
-    @Test
-    void aNodeThatIsBusyAtTheBeginningIsPassedOver() throws IOException {
-        try (var other = new ScriptedNode()) {
-            node.refuses(503, "too many streams are open");
-            other.holds(ROWS, ID);
-            var client = new VerdigrisClient(List.of(node.uri(), other.uri()), null);
-            try (Subscription subscription = client.subscribe(QUERY)) {
-                assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
-            }
-        }
+  @Test
+  void aNodeThatIsBusyAtTheBeginningIsPassedOver() throws IOException {
+    try (var other = new ScriptedNode()) {
+      node.refuses(503, "too many streams are open");
+      other.holds(ROWS, ID);
+      var client = new VerdigrisClient(List.of(node.uri(), other.uri()), null);
+      try (Subscription subscription = client.subscribe(QUERY)) {
+        assertThat(take(subscription, 3)).isEqualTo(ROWS_TOLD);
+      }
     }
+  }
 
-    @Test
-    void whatIsNoNodeIsSaidToBeNone() throws IOException {
-        try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> {
+  @Test
+  void whatIsNoNodeIsSaidToBeNone() throws IOException {
+    try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread.ofVirtual()
+          .start(
+              () -> {
                 try (Socket client = listener.accept()) {
-                    client.getOutputStream().write("-ERR unknown command\r\n".getBytes(US_ASCII));
-                    client.getInputStream().transferTo(OutputStream.nullOutputStream());
+                  client.getOutputStream().write("-ERR unknown command\r\n".getBytes(US_ASCII));
+                  client.getInputStream().transferTo(OutputStream.nullOutputStream());
                 } catch (IOException _) {
-                    // It has hung up.
+                  // It has hung up.
                 }
-            });
-            URI there = URI.create("http://127.0.0.1:" + listener.getLocalPort());
-            assertThatThrownBy(() -> new VerdigrisClient(there, null).subscribe(QUERY))
-                    .isInstanceOf(ClientException.class)
-                    .hasMessage("cannot talk to " + there + ": what answers does not speak HTTP");
-        }
+              });
+      URI there = URI.create("http://127.0.0.1:" + listener.getLocalPort());
+      assertThatThrownBy(() -> new VerdigrisClient(there, null).subscribe(QUERY))
+          .isInstanceOf(ClientException.class)
+          .hasMessage("cannot talk to " + there + ": what answers does not speak HTTP");
     }
+  }
 
-    @Test
-    void aQueryThatIsRefusedIsRefusedAtOnce() {
-        node.refuses(400, "{\"error\":\"no such table: apps\"}");
-        assertThatThrownBy(() -> take(1)).isInstanceOf(ClientException.class)
-                .hasMessage("no such table: apps");
+  @Test
+  void aQueryThatIsRefusedIsRefusedAtOnce() {
+    node.refuses(400, "{\"error\":\"no such table: apps\"}");
+    assertThatThrownBy(() -> take(1))
+        .isInstanceOf(ClientException.class)
+        .hasMessage("no such table: apps");
+  }
+
+  @Test
+  void aNodeThatCannotGoOnIsBelievedTheThirdTime() {
+    String broken = "{\"columns\":[\"name\"]}\n{\"error\":\"integer overflow\"}\n";
+    node.finishes(broken, ID).finishes(broken, ID).finishes(broken, ID);
+    assertThatThrownBy(() -> take(9))
+        .isInstanceOf(ClientException.class)
+        .hasMessage("integer overflow");
+    assertThat(node.requests).hasSize(3);
+  }
+
+  @Test
+  void aNodeThatIsOnlyBusyIsAskedAgain() {
+    node.cuts(ROWS, ID).refuses(503, "max concurrency limit reached").holds(insert(8), ID);
+    assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
+  }
+
+  @Test
+  void changesAloneBeginWhereTheyAreAskedForAndAreResumed() {
+    node.cuts(insert(4) + insert(5), ID).holds(insert(6), ID);
+    try (Subscription subscription = subscribe(StreamOptions.DEFAULT.skippingRows())) {
+      assertThat(take(subscription, 4))
+          .containsExactly(new Start(List.of()), inserted(4), inserted(5), inserted(6));
     }
+    assertThat(node.requests.get(1)).contains("skip_rows=true&from=5");
+  }
 
-    @Test
-    void aNodeThatCannotGoOnIsBelievedTheThirdTime() {
-        String broken = "{\"columns\":[\"name\"]}\n{\"error\":\"integer overflow\"}\n";
-        node.finishes(broken, ID).finishes(broken, ID).finishes(broken, ID);
-        assertThatThrownBy(() -> take(9)).isInstanceOf(ClientException.class)
-                .hasMessage("integer overflow");
-        assertThat(node.requests).hasSize(3);
+  @Test
+  void aPositionThatWasKeptIsWhereTheNextProgramGoesOn() {
+    node.holds(ROWS + insert(8), ID).holds(insert(9), ID);
+    Position kept;
+    try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
+      take(subscription, 2);
+      assertThat(subscription.position()).as("the rows are not all here").isNull();
+      take(subscription, 2);
+      kept = subscription.position();
     }
-
-    @Test
-    void aNodeThatIsOnlyBusyIsAskedAgain() {
-        node.cuts(ROWS, ID).refuses(503, "max concurrency limit reached").holds(insert(8), ID);
-        assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
+    assertThat(kept).isEqualTo(new Position(node.uri(), "a", 8));
+    try (Subscription next = subscribe(StreamOptions.DEFAULT.from(kept))) {
+      assertThat(take(next, 1)).containsExactly(inserted(9));
     }
+  }
 
-    @Test
-    void changesAloneBeginWhereTheyAreAskedForAndAreResumed() {
-        node.cuts(insert(4) + insert(5), ID).holds(insert(6), ID);
-        try (Subscription subscription = subscribe(StreamOptions.DEFAULT.skippingRows())) {
-            assertThat(take(subscription, 4)).containsExactly(
-                    new Start(List.of()), inserted(4), inserted(5), inserted(6));
-        }
-        assertThat(node.requests.get(1)).contains("skip_rows=true&from=5");
+  @Test
+  void aNodeThatMissesItsHeartbeatsIsLeft() {
+    node.holds(ROWS, ID, "verdigris-heartbeat: 0.3").holds(insert(8), ID);
+    assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
+  }
+
+  @Test
+  void aStreamThatHasNothingToTellIsNoFailure() throws IOException {
+    String soonSilent = "verdigris-heartbeat: 0.05";
+    node.cuts(ROWS, ID);
+    for (int i = 0; i <= ReconnectingStream.TRIES_PER_NODE; i++) {
+      node.holds("", ID, soonSilent);
     }
-
-    @Test
-    void aPositionThatWasKeptIsWhereTheNextProgramGoesOn() {
-        node.holds(ROWS + insert(8), ID).holds(insert(9), ID);
-        Position kept;
-        try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
-            take(subscription, 2);
-            assertThat(subscription.position()).as("the rows are not all here").isNull();
-            take(subscription, 2);
-            kept = subscription.position();
-        }
-        assertThat(kept).isEqualTo(new Position(node.uri(), "a", 8));
-        try (Subscription next = subscribe(StreamOptions.DEFAULT.from(kept))) {
-            assertThat(take(next, 1)).containsExactly(inserted(9));
-        }
+    node.holds(insert(8), ID);
+    try (var other = new ScriptedNode();
+        Subscription subscription =
+            new VerdigrisClient(List.of(node.uri(), other.uri()), null)
+                .subscribe(QUERY, StreamOptions.DEFAULT.patience(Duration.ofMillis(50)))) {
+      assertThat(take(subscription, 4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
     }
+  }
 
-    @Test
-    void aNodeThatMissesItsHeartbeatsIsLeft() {
-        node.holds(ROWS, ID, "verdigris-heartbeat: 0.3").holds(insert(8), ID);
-        assertThat(take(4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
-    }
-
-    @Test
-    void aStreamThatHasNothingToTellIsNoFailure() throws IOException {
-        String soonSilent = "verdigris-heartbeat: 0.05";
-        node.cuts(ROWS, ID);
-        for (int i = 0; i <= ReconnectingStream.TRIES_PER_NODE; i++) {
-            node.holds("", ID, soonSilent);
-        }
-        node.holds(insert(8), ID);
-        try (var other = new ScriptedNode();
-                Subscription subscription = new VerdigrisClient(
-                        List.of(node.uri(), other.uri()), null)
-                        .subscribe(QUERY, StreamOptions.DEFAULT.patience(Duration.ofMillis(50)))) {
-            assertThat(take(subscription, 4)).isEqualTo(all(ROWS_TOLD, inserted(8)));
-        }
-    }
-
-    @Test
-    void aConnectionThatIsThereAgainIsToldBeforeAnythingChanges() {
-        node.cuts(ROWS, ID).holds("", ID);
-        var told = new ArrayList<String>();
-        var resumed = new CompletableFuture<Boolean>();
-        StreamOptions options = StreamOptions.DEFAULT.interruptions(why -> told.add("broken"))
-                .resumptions(() -> {
-                    told.add("resumed");
-                    resumed.complete(true);
+  @Test
+  void aConnectionThatIsThereAgainIsToldBeforeAnythingChanges() {
+    node.cuts(ROWS, ID).holds("", ID);
+    var told = new ArrayList<String>();
+    var resumed = new CompletableFuture<Boolean>();
+    StreamOptions options =
+        StreamOptions.DEFAULT
+            .interruptions(why -> told.add("broken"))
+            .resumptions(
+                () -> {
+                  told.add("resumed");
+                  resumed.complete(true);
                 });
-        try (Subscription subscription = subscribe(options)) {
-            Thread reader = Thread.ofPlatform().start(() -> subscription.forEach(event -> { }));
-            assertThat(resumed.orTimeout(60, TimeUnit.SECONDS).join()).isTrue();
-            assertThat(told).containsExactly("broken", "resumed");
-            reader.interrupt();
-        }
+    try (Subscription subscription = subscribe(options)) {
+      Thread reader = Thread.ofPlatform().start(() -> subscription.forEach(event -> {}));
+      assertThat(resumed.orTimeout(60, TimeUnit.SECONDS).join()).isTrue();
+      assertThat(told).containsExactly("broken", "resumed");
+      reader.interrupt();
     }
+  }
 
-    @Test
-    void patienceEnds() {
-        node.cuts(ROWS, ID).refuses(503, "").refuses(503, "").refuses(503, "");
-        var interruptions = new ArrayList<String>();
-        StreamOptions options = StreamOptions.DEFAULT.patience(Duration.ZERO)
-                .interruptions(interruptions::add);
-        try (Subscription subscription = subscribe(options)) {
-            assertThatThrownBy(() -> take(subscription, 4)).isInstanceOf(ClientException.class)
-                    .hasMessageContaining("the last problem: HTTP status 503");
-        }
-        assertThat(interruptions).hasSizeGreaterThan(1)
-                .allSatisfy(why -> assertThat(why).startsWith(node.uri().toString()));
+  @Test
+  void patienceEnds() {
+    node.cuts(ROWS, ID).refuses(503, "").refuses(503, "").refuses(503, "");
+    var interruptions = new ArrayList<String>();
+    StreamOptions options =
+        StreamOptions.DEFAULT.patience(Duration.ZERO).interruptions(interruptions::add);
+    try (Subscription subscription = subscribe(options)) {
+      assertThatThrownBy(() -> take(subscription, 4))
+          .isInstanceOf(ClientException.class)
+          .hasMessageContaining("the last problem: HTTP status 503");
     }
+    assertThat(interruptions)
+        .hasSizeGreaterThan(1)
+        .allSatisfy(why -> assertThat(why).startsWith(node.uri().toString()));
+  }
 
-    @Test
-    void closingEndsTheLoopOfAnotherThread() throws Exception {
-        node.holds(ROWS, ID);
-        var told = new CompletableFuture<Integer>();
-        Subscription subscription = subscribe(StreamOptions.DEFAULT);
-        var complete = new CompletableFuture<Boolean>();
-        Thread.ofPlatform().start(() -> {
-            int events = 0;
-            for (LiveEvent event : subscription) {
+  @Test
+  void closingEndsTheLoopOfAnotherThread() throws Exception {
+    node.holds(ROWS, ID);
+    var told = new CompletableFuture<Integer>();
+    Subscription subscription = subscribe(StreamOptions.DEFAULT);
+    var complete = new CompletableFuture<Boolean>();
+    Thread.ofPlatform()
+        .start(
+            () -> {
+              int events = 0;
+              for (LiveEvent event : subscription) {
                 events++;
                 if (event instanceof Complete) {
-                    complete.complete(true);
+                  complete.complete(true);
                 }
-            }
-            told.complete(events);
-        });
-        complete.get(60, TimeUnit.SECONDS);
-        subscription.close();
-        assertThat(told.get(60, TimeUnit.SECONDS)).isEqualTo(3);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void interruptingAThreadEndsItsLoop(boolean isVirtual) throws InterruptedException {
-        node.holds(ROWS, ID);
-        try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
-            var complete = new CompletableFuture<Boolean>();
-            Thread.Builder kind = isVirtual ? Thread.ofVirtual() : Thread.ofPlatform();
-            Thread reader = kind.start(() -> {
-                for (LiveEvent event : subscription) {
-                    if (event instanceof Complete) {
-                        complete.complete(true);
-                    }
-                }
+              }
+              told.complete(events);
             });
-            complete.join();
-            reader.interrupt();
-            assertThat(reader.join(Duration.ofSeconds(60))).isTrue();
-        }
+    complete.get(60, TimeUnit.SECONDS);
+    subscription.close();
+    assertThat(told.get(60, TimeUnit.SECONDS)).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void interruptingAThreadEndsItsLoop(boolean isVirtual) throws InterruptedException {
+    node.holds(ROWS, ID);
+    try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
+      var complete = new CompletableFuture<Boolean>();
+      Thread.Builder kind = isVirtual ? Thread.ofVirtual() : Thread.ofPlatform();
+      Thread reader =
+          kind.start(
+              () -> {
+                for (LiveEvent event : subscription) {
+                  if (event instanceof Complete) {
+                    complete.complete(true);
+                  }
+                }
+              });
+      complete.join();
+      reader.interrupt();
+      assertThat(reader.join(Duration.ofSeconds(60))).isTrue();
     }
+  }
 }

@@ -13,21 +13,26 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class TableUpdatesTest {
-    @Test
-    void aConnectionThatBreaksIsFollowedByAStart() throws IOException {
-        try (var node = new ScriptedNode()) {
-            node.cuts("{\"notify\":[\"update\",[1,\"a\"]]}\n{\"notify\":[\"delete\",[2,\"b\"]]}\n")
-                    .holds("{\"notify\":[\"update\",[3,\"c\"]]}\n");
-            var events = new ArrayList<TableEvent>();
-            try (TableUpdates updates = new VerdigrisClient(node.uri(), null)
-                    .updates("my table", StreamOptions.DEFAULT)) {
-                while (events.size() < 5) {
-                    events.add(updates.iterator().next());
-                }
-            }
-            assertThat(events).containsExactly(new Start(), new Changed(List.of(1L, "a")),
-                    new Deleted(List.of(2L, "b")), new Start(), new Changed(List.of(3L, "c")));
-            assertThat(node.requests).containsOnly("/v1/updates/my%20table ");
+  @Test
+  void aConnectionThatBreaksIsFollowedByAStart() throws IOException {
+    try (var node = new ScriptedNode()) {
+      node.cuts("{\"notify\":[\"update\",[1,\"a\"]]}\n{\"notify\":[\"delete\",[2,\"b\"]]}\n")
+          .holds("{\"notify\":[\"update\",[3,\"c\"]]}\n");
+      var events = new ArrayList<TableEvent>();
+      try (TableUpdates updates =
+          new VerdigrisClient(node.uri(), null).updates("my table", StreamOptions.DEFAULT)) {
+        while (events.size() < 5) {
+          events.add(updates.iterator().next());
         }
+      }
+      assertThat(events)
+          .containsExactly(
+              new Start(),
+              new Changed(List.of(1L, "a")),
+              new Deleted(List.of(2L, "b")),
+              new Start(),
+              new Changed(List.of(3L, "c")));
+      assertThat(node.requests).containsOnly("/v1/updates/my%20table ");
     }
+  }
 }

@@ -19,224 +19,259 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class VerdigrisClientTest {
-    private HttpServer server;
-    private final List<String> requests = new ArrayList<>();
-    private @Nullable String errors;
-    private int status = 200;
-    private String answer = "";
+  private HttpServer server;
+  private final List<String> requests = new ArrayList<>();
+  private @Nullable String errors;
+  private int status = 200;
+  private String answer = "";
 
-    @BeforeEach
-    void listen() throws IOException {
-        server = HttpServer.create(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", exchange -> {
-            String body = new String(exchange.getRequestBody().readAllBytes(),
-                    StandardCharsets.UTF_8);
-            errors = exchange.getRequestHeaders().getFirst("verdigris-errors");
-            requests.add(exchange.getRequestURI() + " "
-                    + exchange.getRequestHeaders().getFirst("authorization") + " " + body);
-            byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
-            try (var out = exchange.getResponseBody()) {
-                out.write(bytes);
-            }
+  @BeforeEach
+  void listen() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          String body =
+              new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+          errors = exchange.getRequestHeaders().getFirst("verdigris-errors");
+          requests.add(
+              exchange.getRequestURI()
+                  + " "
+                  + exchange.getRequestHeaders().getFirst("authorization")
+                  + " "
+                  + body);
+          byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
+          try (var out = exchange.getResponseBody()) {
+            out.write(bytes);
+          }
         });
-        server.start();
+    server.start();
+  }
+
+  @AfterEach
+  void close() {
+    server.stop(0);
+  }
+
+  private VerdigrisClient client(@Nullable String token) {
+    return new VerdigrisClient(
+        URI.create("http://127.0.0.1:" + server.getAddress().getPort()), token);
+  }
+
+  private record Rows(List<String> names, List<List<@Nullable Object>> rows) implements RowSink {
+    @Override
+    public void columns(List<String> columns) {
+      names.addAll(columns);
     }
 
-    @AfterEach
-    void close() {
-        server.stop(0);
+    @Override
+    public void row(List<@Nullable Object> values) {
+      rows.add(values);
     }
+  }
 
-    private VerdigrisClient client(@Nullable String token) {
-        return new VerdigrisClient(
-                URI.create("http://127.0.0.1:" + server.getAddress().getPort()), token);
-    }
+  private Rows query() {
+    var rows = new Rows(new ArrayList<>(), new ArrayList<>());
+    client(null).query(Statement.of("SELECT 1"), Duration.ofSeconds(2), rows);
+    return rows;
+  }
 
-    private record Rows(List<String> names, List<List<@Nullable Object>> rows) implements RowSink {
-        @Override
-        public void columns(List<String> columns) {
-            names.addAll(columns);
-        }
-
-        @Override
-        public void row(List<@Nullable Object> values) {
-            rows.add(values);
-        }
-    }
-
-    private Rows query() {
-        var rows = new Rows(new ArrayList<>(), new ArrayList<>());
-        client(null).query(Statement.of("SELECT 1"), Duration.ofSeconds(2), rows);
-        return rows;
-    }
-
-    @Test
-    void aTransactionCarriesItsStatementsAndToken() {
-        answer = """
-                {"results":[{"rows_affected":2,"time":0.1},{"rows_affected":0,"time":0.1}],\
-                "time":0.25,"version":7,"actor_id":"ab"}""";
-        TransactionResult result = client("secret").transact(List.of(Statement.of("DELETE FROM t"),
-                Statement.of("INSERT INTO t VALUES(?,?,?)", 1L, null, new byte[] {1, -1})), null);
-        assertThat(result).isEqualTo(new TransactionResult(List.of(2L, 0L), 0.25, 7L, "ab"));
-        assertThat(requests).containsExactly("/v1/transactions Bearer secret "
+  @Test
+  void aTransactionCarriesItsStatementsAndToken() {
+    answer =
+        """
+        {"results":[{"rows_affected":2,"time":0.1},{"rows_affected":0,"time":0.1}],\
+        "time":0.25,"version":7,"actor_id":"ab"}\
+        """;
+    TransactionResult result =
+        client("secret")
+            .transact(
+                List.of(
+                    Statement.of("DELETE FROM t"),
+                    Statement.of("INSERT INTO t VALUES(?,?,?)", 1L, null, new byte[] {1, -1})),
+                null);
+    assertThat(result).isEqualTo(new TransactionResult(List.of(2L, 0L), 0.25, 7L, "ab"));
+    assertThat(requests)
+        .containsExactly(
+            "/v1/transactions Bearer secret "
                 + "[\"DELETE FROM t\",[\"INSERT INTO t VALUES(?,?,?)\",[1,null,[1,255]]]]");
-    }
+  }
 
-    @Test
-    void aTransactionTellsWhatItsStatementsGiveBack() {
-        answer = """
-                {"results":[{"rows_affected":2,"time":0.1,"last_insert_rowid":9007199254740993,\
-                "columns":["id","b"],"rows":[[1,2],[9007199254740993,[0,255]]]},\
-                {"rows_affected":0,"time":0.1,"columns":["c"],"rows":[]},\
-                {"rows_affected":1,"time":0.1}],"time":0.25,"version":7,"actor_id":"ab"}""";
-        List<Returned> returned = client(null).transact(List.of(), null).returned();
-        assertThat(returned).usingRecursiveComparison().isEqualTo(List.of(
-                new Returned(List.of("id", "b"), List.of(List.of(1L, 2L),
-                        List.of(9007199254740993L, new byte[] {0, -1})), 9007199254740993L),
-                new Returned(List.of("c"), List.of(), null), Returned.NOTHING));
-    }
+  @Test
+  void aTransactionTellsWhatItsStatementsGiveBack() {
+    answer =
+        """
+        {"results":[{"rows_affected":2,"time":0.1,"last_insert_rowid":9007199254740993,\
+        "columns":["id","b"],"rows":[[1,2],[9007199254740993,[0,255]]]},\
+        {"rows_affected":0,"time":0.1,"columns":["c"],"rows":[]},\
+        {"rows_affected":1,"time":0.1}],"time":0.25,"version":7,"actor_id":"ab"}\
+        """;
+    List<Returned> returned = client(null).transact(List.of(), null).returned();
+    assertThat(returned)
+        .usingRecursiveComparison()
+        .isEqualTo(
+            List.of(
+                new Returned(
+                    List.of("id", "b"),
+                    List.of(List.of(1L, 2L), List.of(9007199254740993L, new byte[] {0, -1})),
+                    9007199254740993L),
+                new Returned(List.of("c"), List.of(), null),
+                Returned.NOTHING));
+  }
 
-    @Test
-    void aQueryStreamsTypedRows() {
-        answer = """
-                {"columns":["a","b","c","d","e"]}
-                {"row":[1,[null,9223372036854775807,1.0,"é",[1,255]]]}
-                {"eoq":{"time":0.5}}
-                """;
-        Rows got = query();
-        assertThat(got.names()).containsExactly("a", "b", "c", "d", "e");
-        assertThat(got.rows()).hasSize(1);
-        assertThat(got.rows().getFirst()).containsExactly(
-                null, Long.MAX_VALUE, 1.0, "é", new byte[] {1, -1});
-        assertThat(requests).containsExactly("/v1/queries?timeout=2 null \"SELECT 1\"");
-    }
+  @Test
+  void aQueryStreamsTypedRows() {
+    answer =
+        """
+        {"columns":["a","b","c","d","e"]}
+        {"row":[1,[null,9223372036854775807,1.0,"é",[1,255]]]}
+        {"eoq":{"time":0.5}}
+        """;
+    Rows got = query();
+    assertThat(got.names()).containsExactly("a", "b", "c", "d", "e");
+    assertThat(got.rows()).hasSize(1);
+    assertThat(got.rows().getFirst())
+        .containsExactly(null, Long.MAX_VALUE, 1.0, "é", new byte[] {1, -1});
+    assertThat(requests).containsExactly("/v1/queries?timeout=2 null \"SELECT 1\"");
+  }
 
-    @Test
-    void numbersThatCouldBeBytesAreNumbersUnlessTheyAreInAnArray() {
-        answer = """
-                {"columns":["a","b"]}
-                {"row":[1,[255,0]]}
-                {"row":[2,[7,256]]}
-                {"row":[3,[7,[]]]}
-                {"eoq":{"time":0.5}}
-                """;
-        assertThat(query().rows()).usingRecursiveComparison().isEqualTo(List.of(
-                List.of(255L, 0L), List.of(7L, 256L), List.of(7L, new byte[0])));
-    }
+  @Test
+  void numbersThatCouldBeBytesAreNumbersUnlessTheyAreInAnArray() {
+    answer =
+        """
+        {"columns":["a","b"]}
+        {"row":[1,[255,0]]}
+        {"row":[2,[7,256]]}
+        {"row":[3,[7,[]]]}
+        {"eoq":{"time":0.5}}
+        """;
+    assertThat(query().rows())
+        .usingRecursiveComparison()
+        .isEqualTo(List.of(List.of(255L, 0L), List.of(7L, 256L), List.of(7L, new byte[0])));
+  }
 
-    @Test
-    void anErrorAtTheEndOfTheStreamIsThrown() {
-        answer = "{\"columns\":[]}\n{\"error\":\"interrupted\"}\n";
-        assertThatThrownBy(this::query).isInstanceOf(ClientException.class)
-                .hasMessage("interrupted");
-    }
+  @Test
+  void anErrorAtTheEndOfTheStreamIsThrown() {
+    answer = "{\"columns\":[]}\n{\"error\":\"interrupted\"}\n";
+    assertThatThrownBy(this::query).isInstanceOf(ClientException.class).hasMessage("interrupted");
+  }
 
-    @Test
-    void errorsAreWantedAsSqliteWordsThem() {
-        answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
-        query();
-        assertThat(errors).isEqualTo("plain");
-    }
+  @Test
+  void errorsAreWantedAsSqliteWordsThem() {
+    answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
+    query();
+    assertThat(errors).isEqualTo("plain");
+  }
 
-    @Test
-    void anAnswerThatBreaksOffIsNotTakenForTheWhole() {
-        answer = "{\"columns\":[]}\n{\"row\":[1,[1]]}\n";
-        assertThatThrownBy(this::query).hasMessageContaining("ended before");
-    }
+  @Test
+  void anAnswerThatBreaksOffIsNotTakenForTheWhole() {
+    answer = "{\"columns\":[]}\n{\"row\":[1,[1]]}\n";
+    assertThatThrownBy(this::query).hasMessageContaining("ended before");
+  }
 
-    @Test
-    void theNodesOwnWordsComeWithARefusal() {
-        status = 400;
-        answer = "{\"error\":\"no such table: nope\"}";
-        assertThatThrownBy(this::query).hasMessage("no such table: nope");
-        answer = "{\"results\":[{\"error\":\"broken\"}],\"time\":0.0,\"version\":null}";
-        assertThatThrownBy(() -> client(null).transact(List.of(), null)).hasMessage("broken");
-        status = 503;
-        answer = "max concurrency limit reached";
-        assertThatThrownBy(this::query)
-                .hasMessage("HTTP status 503: max concurrency limit reached");
-        status = 401;
-        answer = "";
-        assertThatThrownBy(this::query).hasMessageContaining("bearer token")
-                .satisfies(e -> assertThat(((ClientException) e).status()).isEqualTo(401));
-    }
+  @Test
+  void theNodesOwnWordsComeWithARefusal() {
+    status = 400;
+    answer = "{\"error\":\"no such table: nope\"}";
+    assertThatThrownBy(this::query).hasMessage("no such table: nope");
+    answer = "{\"results\":[{\"error\":\"broken\"}],\"time\":0.0,\"version\":null}";
+    assertThatThrownBy(() -> client(null).transact(List.of(), null)).hasMessage("broken");
+    status = 503;
+    answer = "max concurrency limit reached";
+    assertThatThrownBy(this::query).hasMessage("HTTP status 503: max concurrency limit reached");
+    status = 401;
+    answer = "";
+    assertThatThrownBy(this::query)
+        .hasMessageContaining("bearer token")
+        .satisfies(e -> assertThat(((ClientException) e).status()).isEqualTo(401));
+  }
 
-    @Test
-    void aTimeoutBelowASecondIsNotNone() {
-        answer = "{\"results\":[],\"time\":0.0,\"version\":null,\"actor_id\":\"ab\"}";
-        client(null).transact(List.of(), Duration.ofMillis(500));
-        client(null).transact(List.of(), Duration.ofMillis(1_001));
-        client(null).transact(List.of(), Duration.ofSeconds(-99)); // for the node to refuse
-        assertThat(requests).containsExactly("/v1/transactions?timeout=1 null []",
-                "/v1/transactions?timeout=2 null []", "/v1/transactions?timeout=-99 null []");
-    }
+  @Test
+  void aTimeoutBelowASecondIsNotNone() {
+    answer = "{\"results\":[],\"time\":0.0,\"version\":null,\"actor_id\":\"ab\"}";
+    client(null).transact(List.of(), Duration.ofMillis(500));
+    client(null).transact(List.of(), Duration.ofMillis(1_001));
+    client(null).transact(List.of(), Duration.ofSeconds(-99)); // for the node to refuse
+    assertThat(requests)
+        .containsExactly(
+            "/v1/transactions?timeout=1 null []",
+            "/v1/transactions?timeout=2 null []",
+            "/v1/transactions?timeout=-99 null []");
+  }
 
-    @Test
-    void whatIsNoNumberInJsonIsNotSentAsText() {
-        var insert = Statement.of("INSERT INTO t VALUES(?)", Double.NaN);
-        assertThatThrownBy(() -> client(null).transact(List.of(insert), null))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("NaN");
-        assertThat(requests).isEmpty();
-    }
+  @Test
+  void whatIsNoNumberInJsonIsNotSentAsText() {
+    var insert = Statement.of("INSERT INTO t VALUES(?)", Double.NaN);
+    assertThatThrownBy(() -> client(null).transact(List.of(insert), null))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("NaN");
+    assertThat(requests).isEmpty();
+  }
 
-    @Test
-    void anInfiniteNumberGoesInAsItComesOut() {
-        answer = "{\"columns\":[\"a\",\"b\"]}\n{\"row\":[1,[9e999,-9e999]]}\n"
-                + "{\"eoq\":{\"time\":0.0}}\n";
-        var rows = new Rows(new ArrayList<>(), new ArrayList<>());
-        client(null).query(Statement.of("SELECT ?, ?", Double.POSITIVE_INFINITY,
-                Double.NEGATIVE_INFINITY), Duration.ofSeconds(2), rows);
-        assertThat(rows.rows()).containsExactly(
-                List.of(Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY));
-        assertThat(requests.getFirst()).endsWith("[\"SELECT ?, ?\",[9e999,-9e999]]");
-    }
+  @Test
+  void anInfiniteNumberGoesInAsItComesOut() {
+    answer =
+        "{\"columns\":[\"a\",\"b\"]}\n{\"row\":[1,[9e999,-9e999]]}\n"
+            + "{\"eoq\":{\"time\":0.0}}\n";
+    var rows = new Rows(new ArrayList<>(), new ArrayList<>());
+    client(null)
+        .query(
+            Statement.of("SELECT ?, ?", Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY),
+            Duration.ofSeconds(2),
+            rows);
+    assertThat(rows.rows())
+        .containsExactly(List.of(Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY));
+    assertThat(requests.getFirst()).endsWith("[\"SELECT ?, ?\",[9e999,-9e999]]");
+  }
 
-    @Test
-    @Timeout(120)
-    void aNodeThatHasVanishedIsNotWaitedForForEver() throws IOException {
-        try (var node = new ScriptedNode()) {
-            node.holds("{\"columns\":[]}\n");
-            var client = new VerdigrisClient(List.of(node.uri()), null, Duration.ofMillis(99));
-            var rows = new Rows(new ArrayList<>(), new ArrayList<>());
-            assertThatThrownBy(() ->
-                    client.query(Statement.of("SELECT 1"), Duration.ofMillis(1), rows))
-                    .hasMessageContaining("timed out")
-                    .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
-        }
+  @Test
+  @Timeout(120)
+  void aNodeThatHasVanishedIsNotWaitedForForEver() throws IOException {
+    try (var node = new ScriptedNode()) {
+      node.holds("{\"columns\":[]}\n");
+      var client = new VerdigrisClient(List.of(node.uri()), null, Duration.ofMillis(99));
+      var rows = new Rows(new ArrayList<>(), new ArrayList<>());
+      assertThatThrownBy(() -> client.query(Statement.of("SELECT 1"), Duration.ofMillis(1), rows))
+          .hasMessageContaining("timed out")
+          .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
     }
+  }
 
-    @Test
-    void nobodyThereIsSaidPlainly() {
-        server.stop(0);
-        assertThatThrownBy(this::query).hasMessageContaining("cannot talk to http://127.0.0.1:")
-                .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
-    }
+  @Test
+  void nobodyThereIsSaidPlainly() {
+    server.stop(0);
+    assertThatThrownBy(this::query)
+        .hasMessageContaining("cannot talk to http://127.0.0.1:")
+        .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
+  }
 
-    @Test
-    void theNextNodeIsAskedIfOneCannotBeReached() throws IOException {
-        URI absent = URI.create("http://127.0.0.1:1"); // nobody gets this port by chance
-        answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
-        URI here = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        var rows = new Rows(new ArrayList<>(), new ArrayList<>());
-        assertThat(new VerdigrisClient(List.of(absent, here), null)
-                .query(Statement.of("SELECT 1"), null, rows)).isEqualTo(0.5);
-    }
+  @Test
+  void theNextNodeIsAskedIfOneCannotBeReached() throws IOException {
+    URI absent = URI.create("http://127.0.0.1:1"); // nobody gets this port by chance
+    answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
+    URI here = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    var rows = new Rows(new ArrayList<>(), new ArrayList<>());
+    assertThat(
+            new VerdigrisClient(List.of(absent, here), null)
+                .query(Statement.of("SELECT 1"), null, rows))
+        .isEqualTo(0.5);
+  }
 
-    /// The connection to the first node is kept, and only its use tells that it is dead.
-    @Test
-    void theNextNodeIsAskedIfOneHasGoneSinceItAnswered() throws IOException {
-        answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
-        try (var next = new ScriptedNode()) {
-            next.finishes("{\"columns\":[]}\n{\"eoq\":{\"time\":0.7}}\n");
-            var client = new VerdigrisClient(List.of(
-                    URI.create("http://127.0.0.1:" + server.getAddress().getPort()), next.uri()),
-                    null);
-            var rows = new Rows(new ArrayList<>(), new ArrayList<>());
-            assertThat(client.query(Statement.of("SELECT 1"), null, rows)).isEqualTo(0.5);
-            server.stop(0);
-            assertThat(client.query(Statement.of("SELECT 1"), null, rows)).isEqualTo(0.7);
-        }
+  /// The connection to the first node is kept, and only its use tells that it is dead.
+  @Test
+  void theNextNodeIsAskedIfOneHasGoneSinceItAnswered() throws IOException {
+    answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
+    try (var next = new ScriptedNode()) {
+      next.finishes("{\"columns\":[]}\n{\"eoq\":{\"time\":0.7}}\n");
+      var client =
+          new VerdigrisClient(
+              List.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), next.uri()),
+              null);
+      var rows = new Rows(new ArrayList<>(), new ArrayList<>());
+      assertThat(client.query(Statement.of("SELECT 1"), null, rows)).isEqualTo(0.5);
+      server.stop(0);
+      assertThat(client.query(Statement.of("SELECT 1"), null, rows)).isEqualTo(0.7);
     }
+  }
 }

@@ -25,24 +25,61 @@ import java.time.Duration;
 ///     sync
 /// @param missingPerPeerMax the same for those that one peer was the first to name
 /// @param namesMax names that wait to be told to one peer; at the limit they go at once
-public record BroadcastLimits(long bytesPerSecond, long burstBytes, int pendingMax,
-        long pendingBytesMax, long peerBytesPerSecond, long peerBurstBytes,
-        long peerWaitingBytesMax, long pushBytesMax, Duration keptFor, int keptMax,
-        long keptBytesMax, int answersMax, int missingMax, int missingPerPeerMax, int namesMax) {
-    public static final BroadcastLimits DEFAULT = new BroadcastLimits(
-            64L << 20, 32L << 20, 20_000, 64L << 20, 32L << 20, 8L << 20, 8L << 20, 64L << 10,
-            Duration.ofSeconds(10), 8_192, 16L << 20, 32, 8_192, 2_048, 1_024);
+public record BroadcastLimits(
+    long bytesPerSecond,
+    long burstBytes,
+    int pendingMax,
+    long pendingBytesMax,
+    long peerBytesPerSecond,
+    long peerBurstBytes,
+    long peerWaitingBytesMax,
+    long pushBytesMax,
+    Duration keptFor,
+    int keptMax,
+    long keptBytesMax,
+    int answersMax,
+    int missingMax,
+    int missingPerPeerMax,
+    int namesMax) {
+  public static final BroadcastLimits DEFAULT =
+      new BroadcastLimits(
+          64L << 20,
+          32L << 20,
+          20_000,
+          64L << 20,
+          32L << 20,
+          8L << 20,
+          8L << 20,
+          64L << 10,
+          Duration.ofSeconds(10),
+          8_192,
+          16L << 20,
+          32,
+          8_192,
+          2_048,
+          1_024);
 
-    public BroadcastLimits {
-        if (bytesPerSecond < 1 || burstBytes < 1 || pendingMax < 1 || pendingBytesMax < 1
-                || peerBytesPerSecond < 1 || peerBurstBytes < 1 || peerWaitingBytesMax < 1
-                || pushBytesMax < 1 || !keptFor.isPositive() || keptMax < 1 || keptBytesMax < 1
-                || answersMax < 1 || missingMax < 1 || missingPerPeerMax < 1 || namesMax < 1
-                || namesMax > NAMES_MAX) {
-            throw new IllegalArgumentException("a limit of broadcast is out of range: " + this);
-        }
+  public BroadcastLimits {
+    if (bytesPerSecond < 1
+        || burstBytes < 1
+        || pendingMax < 1
+        || pendingBytesMax < 1
+        || peerBytesPerSecond < 1
+        || peerBurstBytes < 1
+        || peerWaitingBytesMax < 1
+        || pushBytesMax < 1
+        || !keptFor.isPositive()
+        || keptMax < 1
+        || keptBytesMax < 1
+        || answersMax < 1
+        || missingMax < 1
+        || missingPerPeerMax < 1
+        || namesMax < 1
+        || namesMax > NAMES_MAX) {
+      throw new IllegalArgumentException("a limit of broadcast is out of range: " + this);
     }
+  }
 
-    /// What fits one message.
-    private static final int NAMES_MAX = 4_096;
+  /// What fits one message.
+  private static final int NAMES_MAX = 4_096;
 }

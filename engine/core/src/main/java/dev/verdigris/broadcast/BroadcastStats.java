@@ -18,7 +18,20 @@ package dev.verdigris.broadcast;
 /// @param missingRefused rumors heard of and left to sync, because too many were waited for
 /// @param kept changesets kept now for peers that ask
 /// @param keptBytes their estimated size
-public record BroadcastStats(long originated, long relayed, long duplicates, long rumorsSent,
-        long bytesSent, long messagesSent, long dropped, int pending, long pendingBytes,
-        long asked, long answered, long refused, int missing, long missingRefused, int kept,
-        long keptBytes) {}
+public record BroadcastStats(
+    long originated,
+    long relayed,
+    long duplicates,
+    long rumorsSent,
+    long bytesSent,
+    long messagesSent,
+    long dropped,
+    int pending,
+    long pendingBytes,
+    long asked,
+    long answered,
+    long refused,
+    int missing,
+    long missingRefused,
+    int kept,
+    long keptBytes) {}

@@ -15,19 +15,29 @@ import java.time.Duration;
 /// @param originSendsMax how often the writer's node sends, each time to peers it has not sent to
 /// @param relaySendsMax the same for a relaying node
 /// @param resendAfter from the first to the second sending; twice as long to the next, and so on
-public record GossipConfig(int directPeersMax, int fanoutExtra, int hopsMax, int originSendsMax,
-        int relaySendsMax, Duration resendAfter) {
-    public static final GossipConfig DEFAULT =
-            new GossipConfig(8, 2, 10, 2, 1, Duration.ofMillis(500));
+public record GossipConfig(
+    int directPeersMax,
+    int fanoutExtra,
+    int hopsMax,
+    int originSendsMax,
+    int relaySendsMax,
+    Duration resendAfter) {
+  public static final GossipConfig DEFAULT =
+      new GossipConfig(8, 2, 10, 2, 1, Duration.ofMillis(500));
 
-    /// The pause doubles with each sending.
-    private static final int SENDS_MAX = 16;
+  /// The pause doubles with each sending.
+  private static final int SENDS_MAX = 16;
 
-    public GossipConfig {
-        if (directPeersMax < 1 || fanoutExtra < 0 || hopsMax < 1 || originSendsMax < 1
-                || relaySendsMax < 1 || originSendsMax > SENDS_MAX || relaySendsMax > SENDS_MAX
-                || !resendAfter.isPositive()) {
-            throw new IllegalArgumentException("a knob of gossip is out of range: " + this);
-        }
+  public GossipConfig {
+    if (directPeersMax < 1
+        || fanoutExtra < 0
+        || hopsMax < 1
+        || originSendsMax < 1
+        || relaySendsMax < 1
+        || originSendsMax > SENDS_MAX
+        || relaySendsMax > SENDS_MAX
+        || !resendAfter.isPositive()) {
+      throw new IllegalArgumentException("a knob of gossip is out of range: " + this);
     }
+  }
 }

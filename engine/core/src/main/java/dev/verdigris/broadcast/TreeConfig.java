@@ -27,27 +27,45 @@ import java.time.Duration;
 ///     whoever all the others could not reach hears of them in the end. Two more messages each
 ///     time, five among 800 nodes
 /// @param asksMax how often one rumor is asked for before it is left to sync
-public record TreeConfig(int entries, int entriesBulky, long bulkyBytes, Duration farFrom,
-        int fanoutMax, int neighbourhoodsDirectMax, int strangersMax, int listeners,
-        int listenersElsewhere, Duration tellAgainAfter, int asksMax) {
-    public static final TreeConfig DEFAULT = new TreeConfig(
-            4, 2, 4L << 10, Duration.ofMillis(100), 16, 32, 1_000, 4, 4, Duration.ofMillis(500), 6);
+public record TreeConfig(
+    int entries,
+    int entriesBulky,
+    long bulkyBytes,
+    Duration farFrom,
+    int fanoutMax,
+    int neighbourhoodsDirectMax,
+    int strangersMax,
+    int listeners,
+    int listenersElsewhere,
+    Duration tellAgainAfter,
+    int asksMax) {
+  public static final TreeConfig DEFAULT =
+      new TreeConfig(
+          4, 2, 4L << 10, Duration.ofMillis(100), 16, 32, 1_000, 4, 4, Duration.ofMillis(500), 6);
 
-    private static final int FANOUT_LEAST = 2;
+  private static final int FANOUT_LEAST = 2;
 
-    public TreeConfig {
-        if (entries < 1 || entries > RelayInstruction.Slice.FELLOWS_MAX || entriesBulky < 1
-                || entriesBulky > entries || bulkyBytes < 1 || !farFrom.isPositive()
-                || fanoutMax < FANOUT_LEAST || neighbourhoodsDirectMax < 2
-                || strangersMax < 1 || listeners < 1
-                || listenersElsewhere < 1 || !tellAgainAfter.isPositive() || asksMax < 1) {
-            throw new IllegalArgumentException("a knob of the tree is out of range: " + this);
-        }
+  public TreeConfig {
+    if (entries < 1
+        || entries > RelayInstruction.Slice.FELLOWS_MAX
+        || entriesBulky < 1
+        || entriesBulky > entries
+        || bulkyBytes < 1
+        || !farFrom.isPositive()
+        || fanoutMax < FANOUT_LEAST
+        || neighbourhoodsDirectMax < 2
+        || strangersMax < 1
+        || listeners < 1
+        || listenersElsewhere < 1
+        || !tellAgainAfter.isPositive()
+        || asksMax < 1) {
+      throw new IllegalArgumentException("a knob of the tree is out of range: " + this);
     }
+  }
 
-    /// Into how many parts a node cuts a range of `count` members: so many that, if the range is
-    /// not too large for it, each part is told by one node.
-    int fanout(int count) {
-        return Math.clamp(count / (fanoutMax / 2), FANOUT_LEAST, fanoutMax);
-    }
+  /// Into how many parts a node cuts a range of `count` members: so many that, if the range is
+  /// not too large for it, each part is told by one node.
+  int fanout(int count) {
+    return Math.clamp(count / (fanoutMax / 2), FANOUT_LEAST, fanoutMax);
+  }
 }

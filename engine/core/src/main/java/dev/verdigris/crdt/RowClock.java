@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// @param cells per column of the table, null where the column was not written in this life; all
 ///     null unless the row is alive
 public record RowClock(long causalLength, @Nullable Stamp record, List<@Nullable Cell> cells) {
-    public RowClock {
-        cells = Collections.unmodifiableList(Arrays.asList(cells.toArray(new Cell[0])));
-    }
+  public RowClock {
+    cells = Collections.unmodifiableList(Arrays.asList(cells.toArray(new Cell[0])));
+  }
 
-    public boolean isAlive() {
-        return causalLength % 2 == 1;
-    }
+  public boolean isAlive() {
+    return causalLength % 2 == 1;
+  }
 }

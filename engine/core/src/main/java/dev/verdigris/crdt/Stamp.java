@@ -8,13 +8,13 @@ import dev.verdigris.model.DbVersion;
 /// The order, by site and then by version, means nothing in time: it settles what nothing else
 /// does.
 public record Stamp(ActorId site, DbVersion version) implements Comparable<Stamp> {
-    @Override
-    public int compareTo(Stamp other) {
-        int bySite = site.compareTo(other.site);
-        return bySite != 0 ? bySite : version.compareTo(other.version);
-    }
+  @Override
+  public int compareTo(Stamp other) {
+    int bySite = site.compareTo(other.site);
+    return bySite != 0 ? bySite : version.compareTo(other.version);
+  }
 
-    public boolean isAfter(Stamp other) {
-        return compareTo(other) > 0;
-    }
+  public boolean isAfter(Stamp other) {
+    return compareTo(other) > 0;
+  }
 }

@@ -9,5 +9,11 @@ package dev.verdigris.intake;
 /// @param waiting changesets in the queue now
 /// @param waitingBytes their estimated size
 /// @param actorsRefused changesets refused because the book holds as many actors as it may
-public record IntakeStats(long queued, long duplicates, long dropped, long batchesFailed,
-        int waiting, long waitingBytes, long actorsRefused) {}
+public record IntakeStats(
+    long queued,
+    long duplicates,
+    long dropped,
+    long batchesFailed,
+    int waiting,
+    long waitingBytes,
+    long actorsRefused) {}

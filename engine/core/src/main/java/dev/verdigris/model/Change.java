@@ -14,34 +14,41 @@ import java.util.Objects;
 ///     the causal length
 /// @param causalLength the row's causal length at its writer: odd alive, even deleted
 /// @param seq the row's position in the transaction
-public record Change(String table, PackedKey key, String column, SqlValue value,
-        long columnVersion, long causalLength, Seq seq) {
-    /// The name that stands for the row itself; cr-sqlite's sentinel.
-    public static final String ROW = "-1";
+public record Change(
+    String table,
+    PackedKey key,
+    String column,
+    SqlValue value,
+    long columnVersion,
+    long causalLength,
+    Seq seq) {
+  /// The name that stands for the row itself; cr-sqlite's sentinel.
+  public static final String ROW = "-1";
 
-    /// Counts and positions; strings of tables and columns are mostly shared.
-    private static final long FIXED_BYTES = 48;
+  /// Counts and positions; strings of tables and columns are mostly shared.
+  private static final long FIXED_BYTES = 48;
 
-    public Change {
-        Objects.requireNonNull(table);
-        Objects.requireNonNull(column);
-    }
+  public Change {
+    Objects.requireNonNull(table);
+    Objects.requireNonNull(column);
+  }
 
-    /// About how much memory it takes.
-    public long estimatedBytes() {
-        long valueBytes = switch (value) {
-            case SqlValue.Text(var utf8) -> utf8.length;
-            case SqlValue.Blob(var bytes) -> bytes.length;
-            case SqlValue.Null _, SqlValue.Int _, SqlValue.Real _ -> 0;
+  /// About how much memory it takes.
+  public long estimatedBytes() {
+    long valueBytes =
+        switch (value) {
+          case SqlValue.Text(var utf8) -> utf8.length;
+          case SqlValue.Blob(var bytes) -> bytes.length;
+          case SqlValue.Null _, SqlValue.Int _, SqlValue.Real _ -> 0;
         };
-        return FIXED_BYTES + key.bytes().length + column.length() + valueBytes;
-    }
+    return FIXED_BYTES + key.bytes().length + column.length() + valueBytes;
+  }
 
-    public boolean isRow() {
-        return column.equals(ROW);
-    }
+  public boolean isRow() {
+    return column.equals(ROW);
+  }
 
-    public boolean isOfSameRow(Change other) {
-        return table.equals(other.table) && key.equals(other.key);
-    }
+  public boolean isOfSameRow(Change other) {
+    return table.equals(other.table) && key.equals(other.key);
+  }
 }

@@ -15,193 +15,195 @@ import java.util.List;
 ///
 /// @param bytes owned by this value; nobody may change it
 public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
-    public static final int VALUES_MAX = 255;
+  public static final int VALUES_MAX = 255;
 
-    private static final int INTEGER = 1;
-    private static final int REAL = 2;
-    private static final int TEXT = 3;
-    private static final int BLOB = 4;
-    private static final int NULL = 5;
+  private static final int INTEGER = 1;
+  private static final int REAL = 2;
+  private static final int TEXT = 3;
+  private static final int BLOB = 4;
+  private static final int NULL = 5;
 
-    /// @throws IllegalArgumentException if there are more than [#VALUES_MAX] values
-    public static PackedKey pack(List<SqlValue> values) {
-        if (values.size() > VALUES_MAX) {
-            throw new IllegalArgumentException("a key of " + values.size() + " columns");
+  /// @throws IllegalArgumentException if there are more than [#VALUES_MAX] values
+  public static PackedKey pack(List<SqlValue> values) {
+    if (values.size() > VALUES_MAX) {
+      throw new IllegalArgumentException("a key of " + values.size() + " columns");
+    }
+    int size = 1;
+    for (SqlValue value : values) {
+      size += packedSize(value);
+    }
+    var out = new byte[size];
+    out[0] = (byte) values.size();
+    int at = 1;
+    for (SqlValue value : values) {
+      at = pack(value, out, at);
+    }
+    return new PackedKey(out);
+  }
+
+  private static int packedSize(SqlValue value) {
+    return switch (value) {
+      case SqlValue.Null _ -> 1;
+      case SqlValue.Int(var number) -> 1 + byteCount(number);
+      case SqlValue.Real _ -> 1 + Double.BYTES;
+      case SqlValue.Text(var utf8) -> 1 + byteCount(utf8.length) + utf8.length;
+      case SqlValue.Blob(var bytes) -> 1 + byteCount(bytes.length) + bytes.length;
+    };
+  }
+
+  private static int byteCount(long number) {
+    return (Long.SIZE - Long.numberOfLeadingZeros(number) + 7) / 8;
+  }
+
+  private static int pack(SqlValue value, byte[] out, int at) {
+    return switch (value) {
+      case SqlValue.Null _ -> {
+        out[at] = NULL;
+        yield at + 1;
+      }
+      case SqlValue.Int(var number) -> packNumber(INTEGER, number, out, at);
+      case SqlValue.Real(var real) -> {
+        out[at] = REAL;
+        yield putBigEndian(Double.doubleToRawLongBits(real), Double.BYTES, out, at + 1);
+      }
+      case SqlValue.Text(var utf8) -> packBytes(TEXT, utf8, out, at);
+      case SqlValue.Blob(var bytes) -> packBytes(BLOB, bytes, out, at);
+    };
+  }
+
+  private static int packNumber(int type, long number, byte[] out, int at) {
+    int count = byteCount(number);
+    out[at] = (byte) (count << 3 | type);
+    return putBigEndian(number, count, out, at + 1);
+  }
+
+  private static int packBytes(int type, byte[] bytes, byte[] out, int at) {
+    int start = packNumber(type, bytes.length, out, at);
+    System.arraycopy(bytes, 0, out, start, bytes.length);
+    return start + bytes.length;
+  }
+
+  private static int putBigEndian(long number, int count, byte[] out, int at) {
+    for (int i = 0; i < count; i++) {
+      out[at + i] = (byte) (number >>> 8 * (count - 1 - i));
+    }
+    return at + count;
+  }
+
+  /// Takes the values of a key, counted from 0.
+  public interface Visitor {
+    void isNull(int value);
+
+    void integer(int value, long number);
+
+    void real(int value, double number);
+
+    /// @param bytes the key's own, in which the text's UTF-8 stands
+    void text(int value, byte[] bytes, int from, int length);
+
+    void blob(int value, byte[] bytes, int from, int length);
+  }
+
+  /// How many values the key says it has; 0 if it is empty, which is malformed.
+  public int valueCount() {
+    return bytes.length == 0 ? 0 : bytes[0] & 0xff;
+  }
+
+  /// Shows the key's values in the order of the table's PRIMARY KEY, without copying them.
+  ///
+  /// Bytes after the last value are ignored, as upstream does.
+  ///
+  /// @throws MalformedMessage if the bytes are not a packed key; values before have been shown
+  public void visit(Visitor visitor) throws MalformedMessage {
+    visit(bytes, 0, bytes.length, visitor);
+  }
+
+  /// As the other, for a key that stands among other bytes.
+  public static void visit(byte[] bytes, int from, int to, Visitor visitor)
+      throws MalformedMessage {
+    if (from == to) {
+      throw new MalformedMessage("empty key");
+    }
+    int values = bytes[from] & 0xff;
+    int at = from + 1;
+    for (int i = 0; i < values; i++) {
+      need(at, 1, to);
+      int type = bytes[at] & 0x7;
+      int numberBytes = (bytes[at] & 0xff) >>> 3;
+      at++;
+      if (numberBytes > Long.BYTES) {
+        throw new MalformedMessage("number width in key", numberBytes);
+      }
+      switch (type) {
+        case NULL -> visitor.isNull(i);
+        case REAL -> {
+          visitor.real(i, Double.longBitsToDouble(number(bytes, at, Double.BYTES, to)));
+          at += Double.BYTES;
         }
-        int size = 1;
-        for (SqlValue value : values) {
-            size += packedSize(value);
+        case INTEGER -> {
+          visitor.integer(i, number(bytes, at, numberBytes, to));
+          at += numberBytes;
         }
-        var out = new byte[size];
-        out[0] = (byte) values.size();
-        int at = 1;
-        for (SqlValue value : values) {
-            at = pack(value, out, at);
+        case TEXT, BLOB -> {
+          long length = number(bytes, at, numberBytes, to);
+          at += numberBytes;
+          need(at, length, to);
+          if (type == TEXT) {
+            visitor.text(i, bytes, at, (int) length);
+          } else {
+            visitor.blob(i, bytes, at, (int) length);
+          }
+          at += (int) length;
         }
-        return new PackedKey(out);
+        default -> throw new MalformedMessage("value type in key", type);
+      }
     }
+  }
 
-    private static int packedSize(SqlValue value) {
-        return switch (value) {
-            case SqlValue.Null _ -> 1;
-            case SqlValue.Int(var number) -> 1 + byteCount(number);
-            case SqlValue.Real _ -> 1 + Double.BYTES;
-            case SqlValue.Text(var utf8) -> 1 + byteCount(utf8.length) + utf8.length;
-            case SqlValue.Blob(var bytes) -> 1 + byteCount(bytes.length) + bytes.length;
-        };
-    }
+  /// The key's values in the order of the table's PRIMARY KEY.
+  ///
+  /// @throws MalformedMessage if the bytes are not a packed key
+  public List<SqlValue> unpack() throws MalformedMessage {
+    var values = new ArrayList<SqlValue>(valueCount());
+    visit(
+        new Visitor() {
+          @Override
+          public void isNull(int value) {
+            values.add(SqlValue.NULL);
+          }
 
-    private static int byteCount(long number) {
-        return (Long.SIZE - Long.numberOfLeadingZeros(number) + 7) / 8;
-    }
+          @Override
+          public void integer(int value, long number) {
+            values.add(SqlValue.of(number));
+          }
 
-    private static int pack(SqlValue value, byte[] out, int at) {
-        return switch (value) {
-            case SqlValue.Null _ -> {
-                out[at] = NULL;
-                yield at + 1;
-            }
-            case SqlValue.Int(var number) -> packNumber(INTEGER, number, out, at);
-            case SqlValue.Real(var real) -> {
-                out[at] = REAL;
-                yield putBigEndian(Double.doubleToRawLongBits(real), Double.BYTES, out, at + 1);
-            }
-            case SqlValue.Text(var utf8) -> packBytes(TEXT, utf8, out, at);
-            case SqlValue.Blob(var bytes) -> packBytes(BLOB, bytes, out, at);
-        };
-    }
+          @Override
+          public void real(int value, double number) {
+            values.add(SqlValue.of(number));
+          }
 
-    private static int packNumber(int type, long number, byte[] out, int at) {
-        int count = byteCount(number);
-        out[at] = (byte) (count << 3 | type);
-        return putBigEndian(number, count, out, at + 1);
-    }
+          @Override
+          public void text(int value, byte[] in, int from, int length) {
+            values.add(new SqlValue.Text(Arrays.copyOfRange(in, from, from + length)));
+          }
 
-    private static int packBytes(int type, byte[] bytes, byte[] out, int at) {
-        int start = packNumber(type, bytes.length, out, at);
-        System.arraycopy(bytes, 0, out, start, bytes.length);
-        return start + bytes.length;
-    }
-
-    private static int putBigEndian(long number, int count, byte[] out, int at) {
-        for (int i = 0; i < count; i++) {
-            out[at + i] = (byte) (number >>> 8 * (count - 1 - i));
-        }
-        return at + count;
-    }
-
-    /// Takes the values of a key, counted from 0.
-    public interface Visitor {
-        void isNull(int value);
-
-        void integer(int value, long number);
-
-        void real(int value, double number);
-
-        /// @param bytes the key's own, in which the text's UTF-8 stands
-        void text(int value, byte[] bytes, int from, int length);
-
-        void blob(int value, byte[] bytes, int from, int length);
-    }
-
-    /// How many values the key says it has; 0 if it is empty, which is malformed.
-    public int valueCount() {
-        return bytes.length == 0 ? 0 : bytes[0] & 0xff;
-    }
-
-    /// Shows the key's values in the order of the table's PRIMARY KEY, without copying them.
-    ///
-    /// Bytes after the last value are ignored, as upstream does.
-    ///
-    /// @throws MalformedMessage if the bytes are not a packed key; values before have been shown
-    public void visit(Visitor visitor) throws MalformedMessage {
-        visit(bytes, 0, bytes.length, visitor);
-    }
-
-    /// As the other, for a key that stands among other bytes.
-    public static void visit(byte[] bytes, int from, int to, Visitor visitor)
-            throws MalformedMessage {
-        if (from == to) {
-            throw new MalformedMessage("empty key");
-        }
-        int values = bytes[from] & 0xff;
-        int at = from + 1;
-        for (int i = 0; i < values; i++) {
-            need(at, 1, to);
-            int type = bytes[at] & 0x7;
-            int numberBytes = (bytes[at] & 0xff) >>> 3;
-            at++;
-            if (numberBytes > Long.BYTES) {
-                throw new MalformedMessage("number width in key", numberBytes);
-            }
-            switch (type) {
-                case NULL -> visitor.isNull(i);
-                case REAL -> {
-                    visitor.real(i, Double.longBitsToDouble(number(bytes, at, Double.BYTES, to)));
-                    at += Double.BYTES;
-                }
-                case INTEGER -> {
-                    visitor.integer(i, number(bytes, at, numberBytes, to));
-                    at += numberBytes;
-                }
-                case TEXT, BLOB -> {
-                    long length = number(bytes, at, numberBytes, to);
-                    at += numberBytes;
-                    need(at, length, to);
-                    if (type == TEXT) {
-                        visitor.text(i, bytes, at, (int) length);
-                    } else {
-                        visitor.blob(i, bytes, at, (int) length);
-                    }
-                    at += (int) length;
-                }
-                default -> throw new MalformedMessage("value type in key", type);
-            }
-        }
-    }
-
-    /// The key's values in the order of the table's PRIMARY KEY.
-    ///
-    /// @throws MalformedMessage if the bytes are not a packed key
-    public List<SqlValue> unpack() throws MalformedMessage {
-        var values = new ArrayList<SqlValue>(valueCount());
-        visit(new Visitor() {
-            @Override
-            public void isNull(int value) {
-                values.add(SqlValue.NULL);
-            }
-
-            @Override
-            public void integer(int value, long number) {
-                values.add(SqlValue.of(number));
-            }
-
-            @Override
-            public void real(int value, double number) {
-                values.add(SqlValue.of(number));
-            }
-
-            @Override
-            public void text(int value, byte[] in, int from, int length) {
-                values.add(new SqlValue.Text(Arrays.copyOfRange(in, from, from + length)));
-            }
-
-            @Override
-            public void blob(int value, byte[] in, int from, int length) {
-                values.add(new SqlValue.Blob(Arrays.copyOfRange(in, from, from + length)));
-            }
+          @Override
+          public void blob(int value, byte[] in, int from, int length) {
+            values.add(new SqlValue.Blob(Arrays.copyOfRange(in, from, from + length)));
+          }
         });
-        return values;
-    }
+    return values;
+  }
 
-    /// Finds out whether [#unpack] would work, without the cost of the values.
-    ///
-    /// @throws MalformedMessage if the bytes are not a packed key
-    public void requireWellFormed() throws MalformedMessage {
-        visit(NOBODY);
-    }
+  /// Finds out whether [#unpack] would work, without the cost of the values.
+  ///
+  /// @throws MalformedMessage if the bytes are not a packed key
+  public void requireWellFormed() throws MalformedMessage {
+    visit(NOBODY);
+  }
 
-    private static final Visitor NOBODY = new Visitor() {
+  private static final Visitor NOBODY =
+      new Visitor() {
         @Override
         public void isNull(int value) {}
 
@@ -216,41 +218,40 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
 
         @Override
         public void blob(int value, byte[] bytes, int from, int length) {}
-    };
+      };
 
-    private static long number(byte[] bytes, int at, int count, int end)
-            throws MalformedMessage {
-        need(at, count, end);
-        long number = 0;
-        for (int i = at; i < at + count; i++) {
-            number = number << 8 | bytes[i] & 0xff;
-        }
-        return number;
+  private static long number(byte[] bytes, int at, int count, int end) throws MalformedMessage {
+    need(at, count, end);
+    long number = 0;
+    for (int i = at; i < at + count; i++) {
+      number = number << 8 | bytes[i] & 0xff;
     }
+    return number;
+  }
 
-    private static void need(int at, long count, int end) throws MalformedMessage {
-        if (count < 0 || count > end - at) {
-            throw new MalformedMessage("key ends early", end);
-        }
+  private static void need(int at, long count, int end) throws MalformedMessage {
+    if (count < 0 || count > end - at) {
+      throw new MalformedMessage("key ends early", end);
     }
+  }
 
-    @Override
-    public int compareTo(PackedKey other) {
-        return Arrays.compareUnsigned(bytes, other.bytes);
-    }
+  @Override
+  public int compareTo(PackedKey other) {
+    return Arrays.compareUnsigned(bytes, other.bytes);
+  }
 
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof PackedKey(var theirs) && Arrays.equals(bytes, theirs);
-    }
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof PackedKey(var theirs) && Arrays.equals(bytes, theirs);
+  }
 
-    @Override
-    public int hashCode() {
-        return Arrays.hashCode(bytes);
-    }
+  @Override
+  public int hashCode() {
+    return Arrays.hashCode(bytes);
+  }
 
-    @Override
-    public String toString() {
-        return HexFormat.of().formatHex(bytes);
-    }
+  @Override
+  public String toString() {
+    return HexFormat.of().formatHex(bytes);
+  }
 }

@@ -6,7 +6,7 @@ package dev.verdigris.model;
 ///     partial
 /// @param lastSeq the transaction's last position
 public record Partial(RangeSet held, Seq lastSeq) {
-    public RangeSet missing() {
-        return RangeSet.of(SeqRange.upTo(lastSeq)).minus(held);
-    }
+  public RangeSet missing() {
+    return RangeSet.of(SeqRange.upTo(lastSeq)).minus(held);
+  }
 }

@@ -8,13 +8,13 @@ package dev.verdigris.protocol;
 /// @param fence from a node that does not hold all from before this, the node takes no changes
 /// @param firstLife the causal length of rows that begin where nothing is known; odd
 public record GcWatermarks(long held, long fence, long firstLife) {
-    /// Of a node that says nothing, as those of the first release.
-    public static final GcWatermarks NONE = new GcWatermarks(0, 0, 1);
+  /// Of a node that says nothing, as those of the first release.
+  public static final GcWatermarks NONE = new GcWatermarks(0, 0, 1);
 
-    public GcWatermarks {
-        if (held < 0 || fence < 0 || firstLife < 1 || firstLife % 2 == 0) {
-            throw new IllegalArgumentException(
-                    "held " + held + ", fence " + fence + ", first life " + firstLife);
-        }
+  public GcWatermarks {
+    if (held < 0 || fence < 0 || firstLife < 1 || firstLife % 2 == 0) {
+      throw new IllegalArgumentException(
+          "held " + held + ", fence " + fence + ", first life " + firstLife);
     }
+  }
 }

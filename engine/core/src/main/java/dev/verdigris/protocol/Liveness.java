@@ -2,11 +2,11 @@ package dev.verdigris.protocol;
 
 /// What is believed of a member. Alive and suspected members are *active*: they get messages.
 public enum Liveness {
-    ALIVE,
-    SUSPECT,
-    DOWN;
+  ALIVE,
+  SUSPECT,
+  DOWN;
 
-    public boolean isActive() {
-        return this != DOWN;
-    }
+  public boolean isActive() {
+    return this != DOWN;
+  }
 }

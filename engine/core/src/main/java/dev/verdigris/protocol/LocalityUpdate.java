@@ -9,10 +9,10 @@ import dev.verdigris.model.ActorId;
 ///
 /// @param neighbourhood as in [MemberUpdate#neighbourhood], from 1
 public record LocalityUpdate(ActorId member, int neighbourhood) {
-    /// @throws IllegalArgumentException if the number is out of range
-    public LocalityUpdate {
-        if (neighbourhood < 1 || neighbourhood > MemberUpdate.NEIGHBOURHOOD_MAX) {
-            throw new IllegalArgumentException("neighbourhood " + neighbourhood);
-        }
+  /// @throws IllegalArgumentException if the number is out of range
+  public LocalityUpdate {
+    if (neighbourhood < 1 || neighbourhood > MemberUpdate.NEIGHBOURHOOD_MAX) {
+      throw new IllegalArgumentException("neighbourhood " + neighbourhood);
     }
+  }
 }

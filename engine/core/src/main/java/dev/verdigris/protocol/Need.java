@@ -7,11 +7,11 @@ import dev.verdigris.model.VersionRange;
 
 /// What one node asks of another in a sync.
 public sealed interface Need {
-    ActorId actor();
+  ActorId actor();
 
-    /// Whole versions of which we hold nothing.
-    record Whole(ActorId actor, VersionRange versions) implements Need {}
+  /// Whole versions of which we hold nothing.
+  record Whole(ActorId actor, VersionRange versions) implements Need {}
 
-    /// The positions we miss of a version that has come in part.
-    record Part(ActorId actor, DbVersion version, RangeSet seqs) implements Need {}
+  /// The positions we miss of a version that has come in part.
+  record Part(ActorId actor, DbVersion version, RangeSet seqs) implements Need {}
 }

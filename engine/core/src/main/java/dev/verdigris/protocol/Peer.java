@@ -12,15 +12,20 @@ import org.jspecify.annotations.Nullable;
 ///     Null if nothing was measured
 /// @param neighbourhood the members it says it is near to, as in [MemberUpdate#neighbourhood]
 /// @param suspected whether it is silent and has yet to refute
-public record Peer(ActorId actor, NodeAddress address, @Nullable Duration rttMin,
-        @Nullable Integer ring, int neighbourhood, boolean suspected) {
-    /// A peer of which nothing is known but the distance.
-    public Peer(ActorId actor, NodeAddress address, @Nullable Duration rttMin) {
-        this(actor, address, rttMin, null, 0, false);
-    }
+public record Peer(
+    ActorId actor,
+    NodeAddress address,
+    @Nullable Duration rttMin,
+    @Nullable Integer ring,
+    int neighbourhood,
+    boolean suspected) {
+  /// A peer of which nothing is known but the distance.
+  public Peer(ActorId actor, NodeAddress address, @Nullable Duration rttMin) {
+    this(actor, address, rttMin, null, 0, false);
+  }
 
-    public Peer(ActorId actor, NodeAddress address, @Nullable Duration rttMin,
-            @Nullable Integer ring) {
-        this(actor, address, rttMin, ring, 0, false);
-    }
+  public Peer(
+      ActorId actor, NodeAddress address, @Nullable Duration rttMin, @Nullable Integer ring) {
+    this(actor, address, rttMin, ring, 0, false);
+  }
 }

@@ -10,30 +10,33 @@ import org.jspecify.annotations.Nullable;
 /// Names a rumor without its content: which positions of which transaction it holds. A writer cuts
 /// each of its transactions once, so a rumor has the same name at every node.
 public record RumorId(ActorId actor, DbVersion version, SeqRange seqs)
-        implements Comparable<RumorId> {
-    private static final Comparator<RumorId> ORDER = Comparator.comparing(RumorId::actor)
-            .thenComparing(RumorId::version)
-            .thenComparing(id -> id.seqs().first())
-            .thenComparing(id -> id.seqs().last());
+    implements Comparable<RumorId> {
+  private static final Comparator<RumorId> ORDER =
+      Comparator.comparing(RumorId::actor)
+          .thenComparing(RumorId::version)
+          .thenComparing(id -> id.seqs().first())
+          .thenComparing(id -> id.seqs().last());
 
-    public static RumorId of(Changeset.Full chunk) {
-        return new RumorId(chunk.actor(), chunk.version(), chunk.seqs());
-    }
+  public static RumorId of(Changeset.Full chunk) {
+    return new RumorId(chunk.actor(), chunk.version(), chunk.seqs());
+  }
 
-    /// As a record would say, but at once, as in [ActorId#equals].
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof RumorId that && version.value() == that.version.value()
-                && actor.equals(that.actor) && seqs.equals(that.seqs);
-    }
+  /// As a record would say, but at once, as in [ActorId#equals].
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof RumorId that
+        && version.value() == that.version.value()
+        && actor.equals(that.actor)
+        && seqs.equals(that.seqs);
+  }
 
-    @Override
-    public int hashCode() {
-        return 31 * (31 * actor.hashCode() + version.hashCode()) + seqs.hashCode();
-    }
+  @Override
+  public int hashCode() {
+    return 31 * (31 * actor.hashCode() + version.hashCode()) + seqs.hashCode();
+  }
 
-    @Override
-    public int compareTo(RumorId other) {
-        return ORDER.compare(this, other);
-    }
+  @Override
+  public int compareTo(RumorId other) {
+    return ORDER.compare(this, other);
+  }
 }

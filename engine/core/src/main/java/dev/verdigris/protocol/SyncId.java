@@ -7,16 +7,16 @@ import java.util.Comparator;
 /// @param number unique per role and process; given by `Node` to those it opens and by the driver
 ///     to those it accepts
 public record SyncId(Role role, long number) implements Comparable<SyncId> {
-    private static final Comparator<SyncId> ORDER =
-            Comparator.comparing(SyncId::role).thenComparingLong(SyncId::number);
+  private static final Comparator<SyncId> ORDER =
+      Comparator.comparing(SyncId::role).thenComparingLong(SyncId::number);
 
-    public enum Role {
-        CLIENT,
-        SERVER
-    }
+  public enum Role {
+    CLIENT,
+    SERVER
+  }
 
-    @Override
-    public int compareTo(SyncId other) {
-        return ORDER.compare(this, other);
-    }
+  @Override
+  public int compareTo(SyncId other) {
+    return ORDER.compare(this, other);
+  }
 }

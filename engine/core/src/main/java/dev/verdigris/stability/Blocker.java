@@ -9,16 +9,16 @@ import java.time.Duration;
 ///     since 1970, 0 if nothing
 /// @param absent how long the member has been away, as far as we have seen
 public record Blocker(ActorId member, Why why, long until, Duration absent) {
-    public enum Why {
-        /// It is away.
-        AWAY,
-        /// Since our start we have not had all that it holds.
-        NOT_SYNCED,
-        /// It does not say yet what it holds: its first day, or an earlier release.
-        SILENT,
-        /// We ourselves hold versions that are parked.
-        PARKED,
-        /// Nothing is wrong: news takes its time.
-        BEHIND
-    }
+  public enum Why {
+    /// It is away.
+    AWAY,
+    /// Since our start we have not had all that it holds.
+    NOT_SYNCED,
+    /// It does not say yet what it holds: its first day, or an earlier release.
+    SILENT,
+    /// We ourselves hold versions that are parked.
+    PARKED,
+    /// Nothing is wrong: news takes its time.
+    BEHIND
+  }
 }

@@ -10,12 +10,12 @@ import java.time.Duration;
 /// @param slack no deletion is forgotten earlier. Makes up for what a disk loses with the power,
 ///     for syncs that take long, and for what is written down only now and then
 public record StabilityConfig(boolean forgets, Duration absence, Duration slack) {
-    public static final StabilityConfig DEFAULT =
-            new StabilityConfig(false, Duration.ofDays(36_500), Duration.ofDays(1));
+  public static final StabilityConfig DEFAULT =
+      new StabilityConfig(false, Duration.ofDays(36_500), Duration.ofDays(1));
 
-    public StabilityConfig {
-        if (slack.toSeconds() < 2 || absence.compareTo(slack) < 0) {
-            throw new IllegalArgumentException("absence " + absence + ", slack " + slack);
-        }
+  public StabilityConfig {
+    if (slack.toSeconds() < 2 || absence.compareTo(slack) < 0) {
+      throw new IllegalArgumentException("absence " + absence + ", slack " + slack);
     }
+  }
 }

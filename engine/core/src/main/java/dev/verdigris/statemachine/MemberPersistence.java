@@ -9,22 +9,22 @@ import java.util.function.Consumer;
 
 /// Has the members written down now and then, if they have changed.
 final class MemberPersistence {
-    static final Duration PERIOD = Duration.ofMinutes(1);
+  static final Duration PERIOD = Duration.ofMinutes(1);
 
-    private List<RememberedMember> written;
+  private List<RememberedMember> written;
 
-    MemberPersistence(List<RememberedMember> written) {
-        this.written = List.copyOf(written);
+  MemberPersistence(List<RememberedMember> written) {
+    this.written = List.copyOf(written);
+  }
+
+  static void startTimer(Consumer<? super Effect> out) {
+    out.accept(new Effect.StartTimer(new TimerKey.Remember(), PERIOD));
+  }
+
+  void write(List<RememberedMember> members, Consumer<? super Effect> out) {
+    if (!members.equals(written)) {
+      written = List.copyOf(members);
+      out.accept(new Effect.Remember(written));
     }
-
-    static void startTimer(Consumer<? super Effect> out) {
-        out.accept(new Effect.StartTimer(new TimerKey.Remember(), PERIOD));
-    }
-
-    void write(List<RememberedMember> members, Consumer<? super Effect> out) {
-        if (!members.equals(written)) {
-            written = List.copyOf(members);
-            out.accept(new Effect.Remember(written));
-        }
-    }
+  }
 }

@@ -9,26 +9,26 @@ import java.time.Duration;
 /// The signs are a timer that fired late, helpers that did not even say that they try, and a
 /// suspicion of ourselves.
 final class LocalHealthMultiplier {
-    private final int max;
-    private int score;
+  private final int max;
+  private int score;
 
-    LocalHealthMultiplier(int max) {
-        this.max = max;
-    }
+  LocalHealthMultiplier(int max) {
+    this.max = max;
+  }
 
-    int score() {
-        return score;
-    }
+  int score() {
+    return score;
+  }
 
-    void worsen(int by) {
-        score = Math.min(max, score + by);
-    }
+  void worsen(int by) {
+    score = Math.min(max, score + by);
+  }
 
-    void improve() {
-        score = Math.max(0, score - 1);
-    }
+  void improve() {
+    score = Math.max(0, score - 1);
+  }
 
-    Duration scale(Duration time) {
-        return time.multipliedBy(score + 1L);
-    }
+  Duration scale(Duration time) {
+    return time.multipliedBy(score + 1L);
+  }
 }

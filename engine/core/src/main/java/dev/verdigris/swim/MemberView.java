@@ -10,9 +10,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param roundTrips the latest measured, newest first, at most [Rtt#SAMPLES_MAX]
 /// @param ring 0 (nearest) to 5 (farthest); null if nothing was measured
-public record MemberView(Identity identity, long incarnation, Liveness liveness,
-        List<Duration> roundTrips, @Nullable Integer ring) {
-    public MemberView {
-        roundTrips = List.copyOf(roundTrips);
-    }
+public record MemberView(
+    Identity identity,
+    long incarnation,
+    Liveness liveness,
+    List<Duration> roundTrips,
+    @Nullable Integer ring) {
+  public MemberView {
+    roundTrips = List.copyOf(roundTrips);
+  }
 }

@@ -22,7 +22,23 @@ package dev.verdigris.swim;
 /// @param otherCluster packets and news of nodes of another cluster, ignored
 /// @param implausible packets and news that could not be meant, ignored: births more than a year
 ///     ahead of our clock, above all
-public record SwimStats(int alive, int suspected, int down, int missed, long ups, long suspicions,
-        long accusations, long downs, long verdicts, long refutations, long rejoins, long pauses,
-        int health, int newsWaiting, long newsDropped, long newsHeldBack, long membersRefused,
-        long otherCluster, long implausible) {}
+public record SwimStats(
+    int alive,
+    int suspected,
+    int down,
+    int missed,
+    long ups,
+    long suspicions,
+    long accusations,
+    long downs,
+    long verdicts,
+    long refutations,
+    long rejoins,
+    long pauses,
+    int health,
+    int newsWaiting,
+    long newsDropped,
+    long newsHeldBack,
+    long membersRefused,
+    long otherCluster,
+    long implausible) {}

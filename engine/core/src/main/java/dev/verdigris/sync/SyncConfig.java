@@ -20,19 +20,39 @@ import java.time.Duration;
 ///     for us
 /// @param versionsPerRequest about how many versions one request asks for. Lower shares the load
 ///     among peers more evenly; higher costs fewer messages
-public record SyncConfig(int clientSessionsMax, int serverSessionsMax, Duration roundMin,
-        Duration roundMax, Duration gapGrace, Duration silenceTimeout, Duration idleTimeout,
-        Duration serveTimeout, int requestsOutstandingMax, int versionsPerRequest) {
-    public static final SyncConfig DEFAULT = new SyncConfig(3, 3, Duration.ofSeconds(1),
-            Duration.ofSeconds(15), Duration.ofMillis(500), Duration.ofSeconds(5),
-            Duration.ofSeconds(30), Duration.ofMinutes(5), 8, 128);
+public record SyncConfig(
+    int clientSessionsMax,
+    int serverSessionsMax,
+    Duration roundMin,
+    Duration roundMax,
+    Duration gapGrace,
+    Duration silenceTimeout,
+    Duration idleTimeout,
+    Duration serveTimeout,
+    int requestsOutstandingMax,
+    int versionsPerRequest) {
+  public static final SyncConfig DEFAULT =
+      new SyncConfig(
+          3,
+          3,
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(15),
+          Duration.ofMillis(500),
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(30),
+          Duration.ofMinutes(5),
+          8,
+          128);
 
-    public SyncConfig {
-        if (clientSessionsMax < 1 || serverSessionsMax < 1 || requestsOutstandingMax < 1
-                || requestsOutstandingMax > SyncServer.REQUESTS_WAITING_MAX
-                || versionsPerRequest < 1 || !roundMin.isPositive()
-                || roundMin.compareTo(roundMax) > 0) {
-            throw new IllegalArgumentException("a limit of sync is out of range: " + this);
-        }
+  public SyncConfig {
+    if (clientSessionsMax < 1
+        || serverSessionsMax < 1
+        || requestsOutstandingMax < 1
+        || requestsOutstandingMax > SyncServer.REQUESTS_WAITING_MAX
+        || versionsPerRequest < 1
+        || !roundMin.isPositive()
+        || roundMin.compareTo(roundMax) > 0) {
+      throw new IllegalArgumentException("a limit of sync is out of range: " + this);
     }
+  }
 }

@@ -10,5 +10,12 @@ package dev.verdigris.sync;
 /// @param malformed sessions ended because the peer broke the protocol
 /// @param clientOpen syncs we run now
 /// @param serverOpen syncs we serve now
-public record SyncStats(long rounds, long clientSessions, long changesetsReceived, long served,
-        long turnedAway, long malformed, int clientOpen, int serverOpen) {}
+public record SyncStats(
+    long rounds,
+    long clientSessions,
+    long changesetsReceived,
+    long served,
+    long turnedAway,
+    long malformed,
+    int clientOpen,
+    int serverOpen) {}

@@ -26,118 +26,132 @@ import java.util.stream.Stream;
 
 /// One [Swim], what it is told and what it does.
 abstract class SwimScene {
-    static final long WALL_NANOS = 1_767_225_600_000_000_000L;
-    /// Of a clock that is ahead by 400 days.
-    static final Timestamp FAR_AHEAD =
-            Timestamp.ofUnixNanos(WALL_NANOS + Duration.ofDays(400).toNanos());
-    static final Identity ANN = identity(1, 10);
-    static final Identity BOB = identity(2, 20);
-    static final Identity CYN = identity(3, 30);
-    static final SwimConfig CONFIG = SwimConfig.DEFAULT;
+  static final long WALL_NANOS = 1_767_225_600_000_000_000L;
 
-    Duration clockError = Duration.ZERO;
-    final HybridClock clock = new HybridClock(() -> WALL_NANOS + clockError.toNanos());
-    final List<Effect> effects = new ArrayList<>();
-    Swim swim = fresh(CONFIG);
-    final Map<ActorId, Long> pinged = new HashMap<>();
-    Moment now = Moment.START;
+  /// Of a clock that is ahead by 400 days.
+  static final Timestamp FAR_AHEAD =
+      Timestamp.ofUnixNanos(WALL_NANOS + Duration.ofDays(400).toNanos());
 
-    static Identity identity(int actor, long birth) {
-        return new Identity(SwimCluster.actor(actor), SwimCluster.address(actor),
-                new Timestamp(birth), ClusterId.DEFAULT);
+  static final Identity ANN = identity(1, 10);
+  static final Identity BOB = identity(2, 20);
+  static final Identity CYN = identity(3, 30);
+  static final SwimConfig CONFIG = SwimConfig.DEFAULT;
+
+  Duration clockError = Duration.ZERO;
+  final HybridClock clock = new HybridClock(() -> WALL_NANOS + clockError.toNanos());
+  final List<Effect> effects = new ArrayList<>();
+  Swim swim = fresh(CONFIG);
+  final Map<ActorId, Long> pinged = new HashMap<>();
+  Moment now = Moment.START;
+
+  static Identity identity(int actor, long birth) {
+    return new Identity(
+        SwimCluster.actor(actor),
+        SwimCluster.address(actor),
+        new Timestamp(birth),
+        ClusterId.DEFAULT);
+  }
+
+  Swim fresh(SwimConfig config) {
+    return new Swim(config, ANN, clock, new SplittableRandom(1));
+  }
+
+  static MemberUpdate alive(Identity member, long incarnation) {
+    return new MemberUpdate(member, incarnation, Liveness.ALIVE);
+  }
+
+  static MemberUpdate suspect(Identity member, long incarnation, Identity... accusers) {
+    return new MemberUpdate(
+        member, incarnation, Liveness.SUSPECT, Stream.of(accusers).map(Identity::actor).toList());
+  }
+
+  static MemberUpdate down(Identity member, long incarnation) {
+    return new MemberUpdate(member, incarnation, Liveness.DOWN);
+  }
+
+  void receive(Identity from, SwimBody body, MemberUpdate... updates) {
+    receive(new SwimPacket(from, 0, ANN.actor(), ANN.address(), body, List.of(updates)));
+  }
+
+  void receive(SwimPacket packet) {
+    effects.clear();
+    swim.receive(packet, now, effects::add);
+  }
+
+  void fire(TimerKey.Swim key) {
+    effects.clear();
+    swim.timerFired(key, now, effects::add);
+    for (SwimPacket packet : sent()) {
+      if (packet.body() instanceof SwimBody.Ping(long probe)) {
+        pinged.put(packet.to(), probe);
+      }
     }
+  }
 
-    Swim fresh(SwimConfig config) {
-        return new Swim(config, ANN, clock, new SplittableRandom(1));
-    }
+  void pass(Duration time) {
+    now = now.plus(time);
+  }
 
-    static MemberUpdate alive(Identity member, long incarnation) {
-        return new MemberUpdate(member, incarnation, Liveness.ALIVE);
-    }
+  List<SwimPacket> sent() {
+    return effects.stream()
+        .filter(Effect.Send.class::isInstance)
+        .map(effect -> (SwimPacket) ((Effect.Send) effect).message())
+        .toList();
+  }
 
-    static MemberUpdate suspect(Identity member, long incarnation, Identity... accusers) {
-        return new MemberUpdate(member, incarnation, Liveness.SUSPECT,
-                Stream.of(accusers).map(Identity::actor).toList());
-    }
+  <B extends SwimBody> SwimPacket onlySent(Class<B> body) {
+    List<SwimPacket> matching =
+        sent().stream().filter(packet -> body.isInstance(packet.body())).toList();
+    assertThat(matching).hasSize(1);
+    return matching.getFirst();
+  }
 
-    static MemberUpdate down(Identity member, long incarnation) {
-        return new MemberUpdate(member, incarnation, Liveness.DOWN);
-    }
+  List<Event> announced() {
+    return effects.stream()
+        .filter(Effect.Announce.class::isInstance)
+        .map(effect -> ((Effect.Announce) effect).event())
+        .toList();
+  }
 
-    void receive(Identity from, SwimBody body, MemberUpdate... updates) {
-        receive(new SwimPacket(from, 0, ANN.actor(), ANN.address(), body, List.of(updates)));
-    }
+  List<Effect.StartTimer> started(TimerKey key) {
+    return effects.stream()
+        .filter(Effect.StartTimer.class::isInstance)
+        .map(Effect.StartTimer.class::cast)
+        .filter(timer -> timer.key().equals(key))
+        .toList();
+  }
 
-    void receive(SwimPacket packet) {
-        effects.clear();
-        swim.receive(packet, now, effects::add);
-    }
+  Liveness liveness(Identity member) {
+    return swim.members().stream()
+        .filter(view -> view.identity().equals(member))
+        .map(MemberView::liveness)
+        .findFirst()
+        .orElseThrow();
+  }
 
-    void fire(TimerKey.Swim key) {
-        effects.clear();
-        swim.timerFired(key, now, effects::add);
-        for (SwimPacket packet : sent()) {
-            if (packet.body() instanceof SwimBody.Ping(long probe)) {
-                pinged.put(packet.to(), probe);
-            }
-        }
-    }
+  /// The number of the last ping that was sent to a member.
+  long probeOf(Identity member) {
+    Long number = pinged.get(member.actor());
+    return Objects.requireNonNull(number);
+  }
 
-    void pass(Duration time) {
-        now = now.plus(time);
-    }
+  void fireProbeIndirect() {
+    pass(CONFIG.probing().directTimeout());
+    fire(new TimerKey.ProbeIndirect());
+  }
 
-    List<SwimPacket> sent() {
-        return effects.stream().filter(Effect.Send.class::isInstance)
-                .map(effect -> (SwimPacket) ((Effect.Send) effect).message()).toList();
-    }
+  /// Pings the only member, and lets the direct and the indirect answer be late.
+  void failProbe() {
+    fire(new TimerKey.ProbeNext());
+    pass(CONFIG.probing().directTimeout());
+    fire(new TimerKey.ProbeIndirect());
+    passTheRestOfThePeriod();
+    fire(new TimerKey.ProbeNext());
+  }
 
-    <B extends SwimBody> SwimPacket onlySent(Class<B> body) {
-        List<SwimPacket> matching =
-                sent().stream().filter(packet -> body.isInstance(packet.body())).toList();
-        assertThat(matching).hasSize(1);
-        return matching.getFirst();
-    }
+  void passTheRestOfThePeriod() {
+    pass(CONFIG.probing().period().minus(CONFIG.probing().directTimeout()));
+  }
 
-    List<Event> announced() {
-        return effects.stream().filter(Effect.Announce.class::isInstance)
-                .map(effect -> ((Effect.Announce) effect).event()).toList();
-    }
-
-    List<Effect.StartTimer> started(TimerKey key) {
-        return effects.stream().filter(Effect.StartTimer.class::isInstance)
-                .map(Effect.StartTimer.class::cast).filter(timer -> timer.key().equals(key))
-                .toList();
-    }
-
-    Liveness liveness(Identity member) {
-        return swim.members().stream().filter(view -> view.identity().equals(member))
-                .map(MemberView::liveness).findFirst().orElseThrow();
-    }
-
-    /// The number of the last ping that was sent to a member.
-    long probeOf(Identity member) {
-        Long number = pinged.get(member.actor());
-        return Objects.requireNonNull(number);
-    }
-
-    void fireProbeIndirect() {
-        pass(CONFIG.probing().directTimeout());
-        fire(new TimerKey.ProbeIndirect());
-    }
-
-    /// Pings the only member, and lets the direct and the indirect answer be late.
-    void failProbe() {
-        fire(new TimerKey.ProbeNext());
-        pass(CONFIG.probing().directTimeout());
-        fire(new TimerKey.ProbeIndirect());
-        passTheRestOfThePeriod();
-        fire(new TimerKey.ProbeNext());
-    }
-
-    void passTheRestOfThePeriod() {
-        pass(CONFIG.probing().period().minus(CONFIG.probing().directTimeout()));
-    }
-
-    // Joining.
+  // Joining.
 }

@@ -3,13 +3,13 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.versionvector.VersionVectorView;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.protocol.Peer;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,57 +21,58 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CandidatesTest {
-    private static final int FARTHEST = 5;
+  private static final int FARTHEST = 5;
 
-    private final Lag lag = new Lag(actor(0), new VersionVectorView(new TreeMap<>()),
-            new HybridClock(() -> 1));
-    private final Candidates candidates = new Candidates(new SplittableRandom(1));
+  private final Lag lag =
+      new Lag(actor(0), new VersionVectorView(new TreeMap<>()), new HybridClock(() -> 1));
+  private final Candidates candidates = new Candidates(new SplittableRandom(1));
 
-    private static Peer peer(int number, int ring) {
-        return new Peer(actor(number), new NodeAddress(0, number, 1), null, ring);
+  private static Peer peer(int number, int ring) {
+    return new Peer(actor(number), new NodeAddress(0, number, 1), null, ring);
+  }
+
+  private Map<ActorId, Integer> rounds(List<Peer> peers, int count) {
+    var tried = new HashMap<ActorId, Integer>();
+    Moment now = Moment.START;
+    for (int i = 0; i < count; i++) {
+      now = now.plus(Duration.ofSeconds(1));
+      for (Peer peer : candidates.pick(peers, Set.of(), 1, lag, now)) {
+        candidates.tried(peer.actor(), now);
+        tried.merge(peer.actor(), 1, Integer::sum);
+      }
     }
+    return tried;
+  }
 
-    private Map<ActorId, Integer> rounds(List<Peer> peers, int count) {
-        var tried = new HashMap<ActorId, Integer>();
-        Moment now = Moment.START;
-        for (int i = 0; i < count; i++) {
-            now = now.plus(Duration.ofSeconds(1));
-            for (Peer peer : candidates.pick(peers, Set.of(), 1, lag, now)) {
-                candidates.tried(peer.actor(), now);
-                tried.merge(peer.actor(), 1, Integer::sum);
-            }
-        }
-        return tried;
+  @Test
+  void nearPeersHaveTheirTurnMoreOftenAndFarOnesHaveItToo() {
+    List<Peer> peers =
+        IntStream.rangeClosed(1, 10).mapToObj(i -> peer(i, i <= 5 ? 0 : FARTHEST)).toList();
+    Map<ActorId, Integer> tried = rounds(peers, 1_000);
+    for (int i = 1; i <= 5; i++) {
+      assertThat(tried.get(actor(i))).isBetween(110, 190);
+      assertThat(tried.get(actor(5 + i))).isBetween(15, 90);
     }
+  }
 
-    @Test
-    void nearPeersHaveTheirTurnMoreOftenAndFarOnesHaveItToo() {
-        List<Peer> peers = IntStream.rangeClosed(1, 10)
-                .mapToObj(i -> peer(i, i <= 5 ? 0 : FARTHEST)).toList();
-        Map<ActorId, Integer> tried = rounds(peers, 1_000);
-        for (int i = 1; i <= 5; i++) {
-            assertThat(tried.get(actor(i))).isBetween(110, 190);
-            assertThat(tried.get(actor(5 + i))).isBetween(15, 90);
-        }
-    }
+  @Test
+  void ofEquallyFarPeersTheOneNotAskedForLongestComesFirst() {
+    Map<ActorId, Integer> tried = rounds(List.of(peer(1, 2), peer(2, 2)), 100);
+    assertThat(tried.get(actor(1))).isBetween(49, 51);
+  }
 
-    @Test
-    void ofEquallyFarPeersTheOneNotAskedForLongestComesFirst() {
-        Map<ActorId, Integer> tried = rounds(List.of(peer(1, 2), peer(2, 2)), 100);
-        assertThat(tried.get(actor(1))).isBetween(49, 51);
-    }
+  @Test
+  void whoseOwnVersionsWeLackComesBeforeNearerOnes() {
+    lag.heard(actor(2), new DbVersion(3), Moment.START);
+    assertThat(
+            candidates.pick(List.of(peer(1, 0), peer(2, FARTHEST)), Set.of(), 1, lag, Moment.START))
+        .containsExactly(peer(2, FARTHEST));
+  }
 
-    @Test
-    void whoseOwnVersionsWeLackComesBeforeNearerOnes() {
-        lag.heard(actor(2), new DbVersion(3), Moment.START);
-        assertThat(candidates.pick(List.of(peer(1, 0), peer(2, FARTHEST)), Set.of(), 1, lag,
-                Moment.START)).containsExactly(peer(2, FARTHEST));
-    }
-
-    @Test
-    void nobodyWithWhomASyncIsOpenIsPicked() {
-        List<Peer> peers = List.of(peer(1, 0), peer(2, 0), peer(3, 0));
-        assertThat(candidates.pick(peers, Set.of(actor(1), actor(3)), 3, lag, Moment.START))
-                .containsExactly(peer(2, 0));
-    }
+  @Test
+  void nobodyWithWhomASyncIsOpenIsPicked() {
+    List<Peer> peers = List.of(peer(1, 0), peer(2, 0), peer(3, 0));
+    assertThat(candidates.pick(peers, Set.of(actor(1), actor(3)), 3, lag, Moment.START))
+        .containsExactly(peer(2, 0));
+  }
 }

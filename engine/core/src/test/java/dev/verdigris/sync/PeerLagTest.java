@@ -3,14 +3,14 @@ package dev.verdigris.sync;
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.versionvector.VersionVectorView;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.sync.PeerLag.Behind;
 import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.VersionVectorView;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -18,54 +18,56 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class PeerLagTest {
-    private static final ActorId A = actor(1);
-    private static final ActorId B = actor(2);
-    private static final ActorId PEER = actor(3);
+  private static final ActorId A = actor(1);
+  private static final ActorId B = actor(2);
+  private static final ActorId PEER = actor(3);
 
-    private final VersionVectorView books = new VersionVectorView(new TreeMap<>(
-            Map.of(A, book(10, RangeSet.EMPTY), B, book(5, RangeSet.of(2, 3)))));
-    private final PeerLag lag = new PeerLag(new CachedSyncState(books));
-    private Moment now = Moment.START;
+  private final VersionVectorView books =
+      new VersionVectorView(
+          new TreeMap<>(Map.of(A, book(10, RangeSet.EMPTY), B, book(5, RangeSet.of(2, 3)))));
+  private final PeerLag lag = new PeerLag(new CachedSyncState(books));
+  private Moment now = Moment.START;
 
-    private static ActorVersions book(long head, RangeSet gaps) {
-        return new ActorVersions(new DbVersion(head), gaps, Collections.emptyNavigableMap());
-    }
+  private static ActorVersions book(long head, RangeSet gaps) {
+    return new ActorVersions(new DbVersion(head), gaps, Collections.emptyNavigableMap());
+  }
 
-    private void told(Map<ActorId, ActorVersions> held) {
-        lag.told(PEER, new SyncState(new TreeMap<>(held)), now);
-    }
+  private void told(Map<ActorId, ActorVersions> held) {
+    lag.told(PEER, new SyncState(new TreeMap<>(held)), now);
+  }
 
-    @Test
-    void nothingIsKnownOfWhoHasNotBeenAsked() {
-        assertThat(lag.of(PEER, now)).isEmpty();
-    }
+  @Test
+  void nothingIsKnownOfWhoHasNotBeenAsked() {
+    assertThat(lag.of(PEER, now)).isEmpty();
+  }
 
-    @Test
-    void whatWeHoldAndThePeerDoesNotIsCounted() {
-        told(Map.of(A, book(7, RangeSet.of(1, 2))));
-        assertThat(lag.of(PEER, now)).map(Behind::versions).as("1, 2, 8, 9, 10 of A; 1, 4, 5 of B")
-                .contains(8L);
-    }
+  @Test
+  void whatWeHoldAndThePeerDoesNotIsCounted() {
+    told(Map.of(A, book(7, RangeSet.of(1, 2))));
+    assertThat(lag.of(PEER, now))
+        .map(Behind::versions)
+        .as("1, 2, 8, 9, 10 of A; 1, 4, 5 of B")
+        .contains(8L);
+  }
 
-    @Test
-    void whatOnlyThePeerHoldsIsNotMissingThere() {
-        told(Map.of(A, book(12, RangeSet.EMPTY), B, book(5, RangeSet.EMPTY)));
-        assertThat(lag.of(PEER, now)).contains(new Behind(0, Duration.ZERO, Duration.ZERO));
-    }
+  @Test
+  void whatOnlyThePeerHoldsIsNotMissingThere() {
+    told(Map.of(A, book(12, RangeSet.EMPTY), B, book(5, RangeSet.EMPTY)));
+    assertThat(lag.of(PEER, now)).contains(new Behind(0, Duration.ZERO, Duration.ZERO));
+  }
 
-    @Test
-    void aPeerIsBehindSinceItWasFirstSeenSoWithoutAPause() {
-        told(Map.of());
-        now = now.plus(Duration.ofSeconds(20));
-        told(Map.of(A, book(10, RangeSet.EMPTY)));
-        now = now.plus(Duration.ofSeconds(3));
-        assertThat(lag.of(PEER, now))
-                .contains(new Behind(3, Duration.ofSeconds(23), Duration.ofSeconds(3)));
-        lag.equal(PEER, now);
-        now = now.plus(Duration.ofSeconds(4));
-        assertThat(lag.of(PEER, now))
-                .contains(new Behind(0, Duration.ZERO, Duration.ofSeconds(4)));
-        told(Map.of());
-        assertThat(lag.of(PEER, now)).map(Behind::age).contains(Duration.ZERO);
-    }
+  @Test
+  void aPeerIsBehindSinceItWasFirstSeenSoWithoutAPause() {
+    told(Map.of());
+    now = now.plus(Duration.ofSeconds(20));
+    told(Map.of(A, book(10, RangeSet.EMPTY)));
+    now = now.plus(Duration.ofSeconds(3));
+    assertThat(lag.of(PEER, now))
+        .contains(new Behind(3, Duration.ofSeconds(23), Duration.ofSeconds(3)));
+    lag.equal(PEER, now);
+    now = now.plus(Duration.ofSeconds(4));
+    assertThat(lag.of(PEER, now)).contains(new Behind(0, Duration.ZERO, Duration.ofSeconds(4)));
+    told(Map.of());
+    assertThat(lag.of(PEER, now)).map(Behind::age).contains(Duration.ZERO);
+  }
 }

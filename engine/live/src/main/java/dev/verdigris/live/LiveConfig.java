@@ -14,25 +14,25 @@ import java.util.function.LongSupplier;
 ///     [#CHANGES_KEPT] are kept longer
 /// @param nanoClock monotonic
 public record LiveConfig(
-        Path directory, int queriesMax, Duration idle, Duration logKept, LongSupplier nanoClock) {
-    public static final int QUERIES_MAX_DEFAULT = 20_000;
-    public static final Duration IDLE_DEFAULT = Duration.ofMinutes(10);
-    public static final Duration LOG_KEPT_DEFAULT = Duration.ofMinutes(5);
+    Path directory, int queriesMax, Duration idle, Duration logKept, LongSupplier nanoClock) {
+  public static final int QUERIES_MAX_DEFAULT = 20_000;
+  public static final Duration IDLE_DEFAULT = Duration.ofMinutes(10);
+  public static final Duration LOG_KEPT_DEFAULT = Duration.ofMinutes(5);
 
-    /// Changes of each query that are kept however old they are.
-    public static final int CHANGES_KEPT = 500;
+  /// Changes of each query that are kept however old they are.
+  public static final int CHANGES_KEPT = 500;
 
-    /// Changes of each query that are kept at most, however young they are.
-    public static final int CHANGES_MAX = 1_000_000;
+  /// Changes of each query that are kept at most, however young they are.
+  public static final int CHANGES_MAX = 1_000_000;
 
-    public LiveConfig {
-        if (queriesMax < 1) {
-            throw new IllegalArgumentException(queriesMax + " live queries");
-        }
+  public LiveConfig {
+    if (queriesMax < 1) {
+      throw new IllegalArgumentException(queriesMax + " live queries");
     }
+  }
 
-    public static LiveConfig of(Path directory) {
-        return new LiveConfig(directory, QUERIES_MAX_DEFAULT, IDLE_DEFAULT, LOG_KEPT_DEFAULT,
-                System::nanoTime);
-    }
+  public static LiveConfig of(Path directory) {
+    return new LiveConfig(
+        directory, QUERIES_MAX_DEFAULT, IDLE_DEFAULT, LOG_KEPT_DEFAULT, System::nanoTime);
+  }
 }

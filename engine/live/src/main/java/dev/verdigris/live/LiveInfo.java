@@ -15,16 +15,25 @@ import java.util.UUID;
 /// @param followers streams
 /// @param costMillisPerSecond work for it during the last seconds, per second
 /// @param pauseMillis between two runs of a query that is run as a whole, as it costs so much
-public record LiveInfo(UUID id, String hash, String sql, List<String> tables, Strategy strategy,
-        String reason, long rows, long lastChange, int followers, double costMillisPerSecond,
-        long pauseMillis) {
-    /// How changes are found.
-    public enum Strategy {
-        /// Only rows that a change can concern are read.
-        KEYED,
-        /// The whole query is run again and compared.
-        WHOLE,
-        /// Not known yet: the query waits for its first run.
-        PENDING
-    }
+public record LiveInfo(
+    UUID id,
+    String hash,
+    String sql,
+    List<String> tables,
+    Strategy strategy,
+    String reason,
+    long rows,
+    long lastChange,
+    int followers,
+    double costMillisPerSecond,
+    long pauseMillis) {
+  /// How changes are found.
+  public enum Strategy {
+    /// Only rows that a change can concern are read.
+    KEYED,
+    /// The whole query is run again and compared.
+    WHOLE,
+    /// Not known yet: the query waits for its first run.
+    PENDING
+  }
 }

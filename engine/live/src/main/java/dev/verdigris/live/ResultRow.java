@@ -11,37 +11,37 @@ import java.util.Arrays;
 /// @param identity what tells it from others, as JSON; the cells themselves if nothing else does
 /// @param cells the values that clients get, as JSON with commas between them
 record ResultRow(Bytes identity, byte[] cells) {
-    /// Bytes that are equal if their content is. Nobody may change them.
-    record Bytes(byte[] bytes) {
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Bytes(var theirs) && Arrays.equals(bytes, theirs);
-        }
-
-        @Override
-        public int hashCode() {
-            return Arrays.hashCode(bytes);
-        }
+  /// Bytes that are equal if their content is. Nobody may change them.
+  record Bytes(byte[] bytes) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Bytes(var theirs) && Arrays.equals(bytes, theirs);
     }
 
-    /// Reads the current row of a statement that was made from `rows`.
-    ///
-    /// @param json to be used and cleared
-    static ResultRow read(Rows rows, Statement row, JsonBytes json) {
-        json.clear();
-        int front = rows.identityColumns();
-        RowValues.append(json, row, front);
-        byte[] cells = json.toByteArray();
-        if (front == 0) {
-            return new ResultRow(new Bytes(cells), cells);
-        }
-        json.clear();
-        RowValues.append(json, row, 0, front);
-        return new ResultRow(new Bytes(json.toByteArray()), cells);
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(bytes);
     }
+  }
 
-    /// What the row is found by in the results: a hash of its identity. Two rows may share it.
-    long key() {
-        return SeaHash.of(identity.bytes());
+  /// Reads the current row of a statement that was made from `rows`.
+  ///
+  /// @param json to be used and cleared
+  static ResultRow read(Rows rows, Statement row, JsonBytes json) {
+    json.clear();
+    int front = rows.identityColumns();
+    RowValues.append(json, row, front);
+    byte[] cells = json.toByteArray();
+    if (front == 0) {
+      return new ResultRow(new Bytes(cells), cells);
     }
+    json.clear();
+    RowValues.append(json, row, 0, front);
+    return new ResultRow(new Bytes(json.toByteArray()), cells);
+  }
+
+  /// What the row is found by in the results: a hash of its identity. Two rows may share it.
+  long key() {
+    return SeaHash.of(identity.bytes());
+  }
 }

@@ -22,313 +22,338 @@ import org.junit.jupiter.api.io.TempDir;
 /// What lasts and what ends: restarts, crashes, slow clients, time, schemas.
 @Order(2)
 class LiveLifeTest {
-    private static final String ALL = "SELECT * FROM tests";
+  private static final String ALL = "SELECT * FROM tests";
 
-    @TempDir
-    private Path directory = Path.of("");
+  @TempDir private Path directory = Path.of("");
 
-    private final List<LiveNode> nodes = new ArrayList<>();
-    private LiveNode node;
+  private final List<LiveNode> nodes = new ArrayList<>();
+  private LiveNode node;
 
-    private LiveNode open(Path where) {
-        var opened = new LiveNode(where, 1);
-        nodes.add(opened);
-        return opened;
-    }
+  private LiveNode open(Path where) {
+    var opened = new LiveNode(where, 1);
+    nodes.add(opened);
+    return opened;
+  }
 
-    @BeforeEach
-    void begin() {
-        node = open(directory);
-        node.write("INSERT INTO tests VALUES (1, 'a')");
-    }
+  @BeforeEach
+  void begin() {
+    node = open(directory);
+    node.write("INSERT INTO tests VALUES (1, 'a')");
+  }
 
-    @AfterEach
-    void close() {
-        nodes.forEach(LiveNode::close);
-    }
+  @AfterEach
+  void close() {
+    nodes.forEach(LiveNode::close);
+  }
 
-    private UUID followedThroughTwoChanges() {
-        var follower = node.subscribe(ALL);
-        follower.lines();
-        node.write("INSERT INTO tests VALUES (2, 'b')");
-        node.write("INSERT INTO tests VALUES (3, 'c')");
-        assertThat(follower.lines()).hasSize(2);
-        return follower.subscription().id();
-    }
+  private UUID followedThroughTwoChanges() {
+    var follower = node.subscribe(ALL);
+    follower.lines();
+    node.write("INSERT INTO tests VALUES (2, 'b')");
+    node.write("INSERT INTO tests VALUES (3, 'c')");
+    assertThat(follower.lines()).hasSize(2);
+    return follower.subscription().id();
+  }
 
-    @Test
-    void idsAndRowsOutliveARestart() {
-        UUID id = followedThroughTwoChanges();
-        node.close();
-        node = open(directory);
-        var back = node.follow(id, new Start.After(1));
-        node.write("UPDATE tests SET text = 'd' WHERE id = 2");
-        assertThat(back.lines()).containsExactly("{\"change\":[\"insert\",3,[3,\"c\"],2]}",
-                "{\"change\":[\"update\",2,[2,\"d\"],3]}");
-        assertThat(node.subscribe(ALL).subscription().id()).isEqualTo(id);
-    }
+  @Test
+  void idsAndRowsOutliveARestart() {
+    UUID id = followedThroughTwoChanges();
+    node.close();
+    node = open(directory);
+    var back = node.follow(id, new Start.After(1));
+    node.write("UPDATE tests SET text = 'd' WHERE id = 2");
+    assertThat(back.lines())
+        .containsExactly(
+            "{\"change\":[\"insert\",3,[3,\"c\"],2]}", "{\"change\":[\"update\",2,[2,\"d\"],3]}");
+    assertThat(node.subscribe(ALL).subscription().id()).isEqualTo(id);
+  }
 
-    @Test
-    void whatWasWrittenWhileNobodyListenedIsToldAfterTheStart() {
-        UUID id = followedThroughTwoChanges();
-        node.live().close();
-        node.write("DELETE FROM tests WHERE id = 1", "INSERT INTO tests VALUES (4, 'e')");
-        node.close();
-        node = open(directory);
-        assertThat(node.follow(id, new Start.After(2)).lines()).containsExactly(
-                "{\"change\":[\"insert\",4,[4,\"e\"],3]}",
-                "{\"change\":[\"delete\",1,[1,\"a\"],4]}");
-    }
+  @Test
+  void whatWasWrittenWhileNobodyListenedIsToldAfterTheStart() {
+    UUID id = followedThroughTwoChanges();
+    node.live().close();
+    node.write("DELETE FROM tests WHERE id = 1", "INSERT INTO tests VALUES (4, 'e')");
+    node.close();
+    node = open(directory);
+    assertThat(node.follow(id, new Start.After(2)).lines())
+        .containsExactly(
+            "{\"change\":[\"insert\",4,[4,\"e\"],3]}", "{\"change\":[\"delete\",1,[1,\"a\"],4]}");
+  }
 
-    /// The files as they lie there in the middle of the work are what a killed process leaves.
-    private Path killed() throws IOException {
-        Path copy = directory.resolve("copy");
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(path -> !path.startsWith(copy)).toList()) {
-                Path to = copy.resolve(directory.relativize(file).toString());
-                if (Files.isRegularFile(file)) {
-                    Files.createDirectories(to.getParent());
-                    Files.copy(file, to);
-                }
-            }
+  /// The files as they lie there in the middle of the work are what a killed process leaves.
+  private Path killed() throws IOException {
+    Path copy = directory.resolve("copy");
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(path -> !path.startsWith(copy)).toList()) {
+        Path to = copy.resolve(directory.relativize(file).toString());
+        if (Files.isRegularFile(file)) {
+          Files.createDirectories(to.getParent());
+          Files.copy(file, to);
         }
-        return copy;
+      }
     }
+    return copy;
+  }
 
-    @Test
-    void idsAndRowsOutliveACrash() throws IOException {
-        UUID id = followedThroughTwoChanges();
-        LiveNode risen = open(killed());
-        var back = risen.follow(id, new Start.After(1));
-        risen.write("DELETE FROM tests WHERE id = 3");
-        assertThat(back.lines()).containsExactly("{\"change\":[\"insert\",3,[3,\"c\"],2]}",
-                "{\"change\":[\"delete\",3,[3,\"c\"],3]}");
+  @Test
+  void idsAndRowsOutliveACrash() throws IOException {
+    UUID id = followedThroughTwoChanges();
+    LiveNode risen = open(killed());
+    var back = risen.follow(id, new Start.After(1));
+    risen.write("DELETE FROM tests WHERE id = 3");
+    assertThat(back.lines())
+        .containsExactly(
+            "{\"change\":[\"insert\",3,[3,\"c\"],2]}", "{\"change\":[\"delete\",3,[3,\"c\"],3]}");
+  }
+
+  @Test
+  void afterThePowerWasLostAllBeginsAnew() throws IOException {
+    UUID id = followedThroughTwoChanges();
+    Path copy = killed();
+    try (Connection results = ResultTables.writer(copy.resolve("live-1"))) {
+      results.exec("PRAGMA application_id = 2"); // of no start of a host: it would be odd
     }
+    LiveNode risen = open(copy);
+    assertThat(risen.live().follow(id, new Start.Rows())).isNull();
+    assertThat(risen.subscribe(ALL).lines()).hasSize(5);
+  }
 
-    @Test
-    void afterThePowerWasLostAllBeginsAnew() throws IOException {
-        UUID id = followedThroughTwoChanges();
-        Path copy = killed();
-        try (Connection results = ResultTables.writer(copy.resolve("live-1"))) {
-            results.exec("PRAGMA application_id = 2"); // of no start of a host: it would be odd
-        }
-        LiveNode risen = open(copy);
-        assertThat(risen.live().follow(id, new Start.Rows())).isNull();
-        assertThat(risen.subscribe(ALL).lines()).hasSize(5);
+  @Test
+  void aQueryThatNobodyFollowsForLongEnds() {
+    var follower = node.subscribe(ALL);
+    UUID id = follower.subscription().id();
+    follower.lines();
+    follower.close();
+    node.pass(Duration.ofMinutes(9));
+    node.live().awaitTold();
+    assertThat(node.live().info(id)).isNotNull();
+    node.pass(Duration.ofMinutes(2));
+    LiveNode.await().until(() -> node.live().info(id) == null);
+    assertThat(node.live().follow(id, new Start.Rows())).isNull();
+    assertThat(node.subscribe(ALL).subscription().id()).isNotEqualTo(id);
+  }
+
+  @Test
+  void aQueryThatIsFollowedStaysHoweverQuietItIs() {
+    var follower = node.subscribe(ALL);
+    follower.lines();
+    for (int i = 0; i < 30; i++) {
+      node.pass(Duration.ofMinutes(1));
+      node.live().awaitTold();
     }
+    node.write("DELETE FROM tests");
+    assertThat(follower.lines()).hasSize(1);
+  }
 
-    @Test
-    void aQueryThatNobodyFollowsForLongEnds() {
-        var follower = node.subscribe(ALL);
-        UUID id = follower.subscription().id();
-        follower.lines();
-        follower.close();
-        node.pass(Duration.ofMinutes(9));
-        node.live().awaitTold();
-        assertThat(node.live().info(id)).isNotNull();
-        node.pass(Duration.ofMinutes(2));
-        LiveNode.await().until(() -> node.live().info(id) == null);
-        assertThat(node.live().follow(id, new Start.Rows())).isNull();
-        assertThat(node.subscribe(ALL).subscription().id()).isNotEqualTo(id);
+  @Test
+  void oldChangesAreRemovedAndWhoeverNeedsThemIsTold() {
+    var follower = node.subscribe(ALL);
+    UUID id = follower.subscription().id();
+    follower.lines();
+    for (int i = 0; i < 600; i++) {
+      node.write("UPDATE tests SET text = " + i + " WHERE id = 1");
+      node.live().awaitTold();
     }
-
-    @Test
-    void aQueryThatIsFollowedStaysHoweverQuietItIs() {
-        var follower = node.subscribe(ALL);
-        follower.lines();
-        for (int i = 0; i < 30; i++) {
-            node.pass(Duration.ofMinutes(1));
-            node.live().awaitTold();
-        }
-        node.write("DELETE FROM tests");
-        assertThat(follower.lines()).hasSize(1);
+    assertThat(node.follow(id, new Start.After(1)).lines()).hasSize(599);
+    for (int i = 0; i < 2; i++) {
+      node.pass(LiveConfig.LOG_KEPT_DEFAULT);
+      node.live().awaitTold();
     }
+    var late = node.follow(id, new Start.After(1));
+    assertThat(late.lines())
+        .containsExactly(
+            "{\"error\":\"subscription already deleted older " + "changes, min change id: 101\"}");
+    assertThat(late.events().isEnded()).isTrue();
+    assertThat(node.follow(id, new Start.After(100)).lines()).hasSize(500);
+  }
 
-    @Test
-    void oldChangesAreRemovedAndWhoeverNeedsThemIsTold() {
-        var follower = node.subscribe(ALL);
-        UUID id = follower.subscription().id();
-        follower.lines();
-        for (int i = 0; i < 600; i++) {
-            node.write("UPDATE tests SET text = " + i + " WHERE id = 1");
-            node.live().awaitTold();
-        }
-        assertThat(node.follow(id, new Start.After(1)).lines()).hasSize(599);
-        for (int i = 0; i < 2; i++) {
-            node.pass(LiveConfig.LOG_KEPT_DEFAULT);
-            node.live().awaitTold();
-        }
-        var late = node.follow(id, new Start.After(1));
-        assertThat(late.lines()).containsExactly("{\"error\":\"subscription already deleted older "
-                + "changes, min change id: 101\"}");
-        assertThat(late.events().isEnded()).isTrue();
-        assertThat(node.follow(id, new Start.After(100)).lines()).hasSize(500);
+  @Test
+  void aClientThatDoesNotReadGetsAllOfItLater() {
+    var slow = node.subscribe(ALL);
+    slow.lines();
+    for (int i = 0; i < 20; i++) {
+      node.write("UPDATE tests SET text = printf('%0*d', 50000, " + i + ") WHERE id = 1");
+      node.live().awaitTold();
     }
-
-    @Test
-    void aClientThatDoesNotReadGetsAllOfItLater() {
-        var slow = node.subscribe(ALL);
-        slow.lines();
-        for (int i = 0; i < 20; i++) {
-            node.write("UPDATE tests SET text = printf('%0*d', 50000, " + i + ") WHERE id = 1");
-            node.live().awaitTold();
-        }
-        List<String> lines = slow.lines();
-        assertThat(lines).hasSize(20);
-        for (int i = 0; i < 20; i++) {
-            assertThat(lines.get(i)).endsWith("," + (i + 1) + "]}");
-        }
-        node.write("DELETE FROM tests");
-        assertThat(slow.lines()).hasSize(1);
+    List<String> lines = slow.lines();
+    assertThat(lines).hasSize(20);
+    for (int i = 0; i < 20; i++) {
+      assertThat(lines.get(i)).endsWith("," + (i + 1) + "]}");
     }
+    node.write("DELETE FROM tests");
+    assertThat(slow.lines()).hasSize(1);
+  }
 
-    @Test
-    void aLargeResultReachesAClientThatTakesItsTime() {
-        node.write("WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) "
-                + "INSERT INTO tests SELECT i, 'a text of a certain length' FROM n");
-        node.subscribe(ALL).lines();
-        var slow = node.subscribe(ALL);
-        assertThat(slow.next()).isNotNull();
-        node.write("DELETE FROM tests WHERE id > 10");
-        List<String> rest = slow.lines();
-        assertThat(rest.stream().filter(line -> line.startsWith("{\"row\"")).count())
-                .isGreaterThan(10_000);
-        assertThat(rest.stream().filter(line -> line.startsWith("{\"change\":[\"delete\"")).count())
-                .isEqualTo(20_000 - 10);
-    }
+  @Test
+  void aLargeResultReachesAClientThatTakesItsTime() {
+    node.write(
+        "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) "
+            + "INSERT INTO tests SELECT i, 'a text of a certain length' FROM n");
+    node.subscribe(ALL).lines();
+    var slow = node.subscribe(ALL);
+    assertThat(slow.next()).isNotNull();
+    node.write("DELETE FROM tests WHERE id > 10");
+    List<String> rest = slow.lines();
+    assertThat(rest.stream().filter(line -> line.startsWith("{\"row\"")).count())
+        .isGreaterThan(10_000);
+    assertThat(rest.stream().filter(line -> line.startsWith("{\"change\":[\"delete\"")).count())
+        .isEqualTo(20_000 - 10);
+  }
 
-    @Test
-    void aColumnThatAQueryDoesNotNameChangesNothingForIt() {
-        var named = node.subscribe("SELECT id, text FROM tests");
-        var all = node.subscribe(ALL);
-        named.lines();
-        all.lines();
-        node.schema("CREATE TABLE tests(id INTEGER PRIMARY KEY NOT NULL, text TEXT, n)");
-        assertThat(named.lines()).isEmpty();
-        assertThat(all.lines()).containsExactly("{\"error\":\"the schema has changed, and with it "
+  @Test
+  void aColumnThatAQueryDoesNotNameChangesNothingForIt() {
+    var named = node.subscribe("SELECT id, text FROM tests");
+    var all = node.subscribe(ALL);
+    named.lines();
+    all.lines();
+    node.schema("CREATE TABLE tests(id INTEGER PRIMARY KEY NOT NULL, text TEXT, n)");
+    assertThat(named.lines()).isEmpty();
+    assertThat(all.lines())
+        .containsExactly(
+            "{\"error\":\"the schema has changed, and with it "
                 + "the columns of the result: subscribe again\"}");
-        node.write("INSERT INTO tests VALUES (2, 'b', 3)");
-        assertThat(named.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
-    }
+    node.write("INSERT INTO tests VALUES (2, 'b', 3)");
+    assertThat(named.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
+  }
 
-    @Test
-    void aViewThatIsMadeAnewIsAskedAnew() {
-        node.write("INSERT INTO tests VALUES (2, 'b')",
-                "CREATE VIEW seen AS SELECT text FROM tests WHERE id = 1");
-        var follower = node.subscribe("SELECT * FROM seen");
-        assertThat(follower.lines()).contains("{\"row\":[1,[\"a\"]]}");
-        node.write("DROP VIEW seen", "CREATE VIEW seen AS SELECT text FROM tests WHERE id = 2");
-        assertThat(follower.lines()).containsExactly("{\"change\":[\"insert\",2,[\"b\"],1]}",
-                "{\"change\":[\"delete\",1,[\"a\"],2]}");
-    }
+  @Test
+  void aViewThatIsMadeAnewIsAskedAnew() {
+    node.write(
+        "INSERT INTO tests VALUES (2, 'b')",
+        "CREATE VIEW seen AS SELECT text FROM tests WHERE id = 1");
+    var follower = node.subscribe("SELECT * FROM seen");
+    assertThat(follower.lines()).contains("{\"row\":[1,[\"a\"]]}");
+    node.write("DROP VIEW seen", "CREATE VIEW seen AS SELECT text FROM tests WHERE id = 2");
+    assertThat(follower.lines())
+        .containsExactly(
+            "{\"change\":[\"insert\",2,[\"b\"],1]}", "{\"change\":[\"delete\",1,[\"a\"],2]}");
+  }
 
-    @Test
-    void anIndexThatIsMadeLaterIsUsed() {
-        for (int i = 0; i < 10; i++) { // so that some come to the thread again that had them before
-            node.subscribe("SELECT name, count(*) + " + i + " FROM child GROUP BY name").lines();
-        }
-        assertThat(node.live().list()).extracting(LiveInfo::strategy)
-                .containsOnly(LiveInfo.Strategy.WHOLE);
-        node.schema("""
-                CREATE TABLE child(id INTEGER PRIMARY KEY NOT NULL, parent_id INTEGER, name TEXT);
-                CREATE INDEX child_name ON child(name);
-                """);
-        node.live().awaitTold();
-        assertThat(node.live().list()).extracting(LiveInfo::strategy)
-                .containsOnly(LiveInfo.Strategy.KEYED);
+  @Test
+  void anIndexThatIsMadeLaterIsUsed() {
+    for (int i = 0; i < 10; i++) { // so that some come to the thread again that had them before
+      node.subscribe("SELECT name, count(*) + " + i + " FROM child GROUP BY name").lines();
     }
+    assertThat(node.live().list())
+        .extracting(LiveInfo::strategy)
+        .containsOnly(LiveInfo.Strategy.WHOLE);
+    node.schema(
+        """
+        CREATE TABLE child(id INTEGER PRIMARY KEY NOT NULL, parent_id INTEGER, name TEXT);
+        CREATE INDEX child_name ON child(name);
+        """);
+    node.live().awaitTold();
+    assertThat(node.live().list())
+        .extracting(LiveInfo::strategy)
+        .containsOnly(LiveInfo.Strategy.KEYED);
+  }
 
-    @Test
-    void resultsThatCannotBeWrittenEndTheStreamsAndThenAllBeginsAnew() {
-        var follower = node.subscribe(ALL);
-        follower.lines();
-        try (Connection outside = ResultTables.writer(node.results())) {
-            outside.exec("DROP TABLE change");
-        }
-        node.write("INSERT INTO tests VALUES (2, 'b')");
-        LiveNode.await().until(() -> follower.next() != null);
-        assertThat(follower.events().isEnded()).isTrue();
-        LiveNode.await().ignoreExceptionsInstanceOf(LiveRefused.class).until(() ->
-                node.subscribe(ALL).timeless().size() == 4);
+  @Test
+  void resultsThatCannotBeWrittenEndTheStreamsAndThenAllBeginsAnew() {
+    var follower = node.subscribe(ALL);
+    follower.lines();
+    try (Connection outside = ResultTables.writer(node.results())) {
+      outside.exec("DROP TABLE change");
     }
+    node.write("INSERT INTO tests VALUES (2, 'b')");
+    LiveNode.await().until(() -> follower.next() != null);
+    assertThat(follower.events().isEnded()).isTrue();
+    LiveNode.await()
+        .ignoreExceptionsInstanceOf(LiveRefused.class)
+        .until(() -> node.subscribe(ALL).timeless().size() == 4);
+  }
 
-    @Test
-    void theWriteAheadLogBeginsAnewThoughSnapshotsAreHeld() {
-        var follower = node.subscribe(ALL);
-        follower.lines();
-        long before = node.store().stats().wal().restarts();
-        LiveNode.await().until(() -> {
-            node.write("INSERT OR REPLACE INTO wide VALUES (x'', '', randomblob(4000000))");
-            return node.store().stats().wal().restarts() > before;
-        });
-        node.write("INSERT INTO tests VALUES (3, 'c')");
-        assertThat(follower.lines()).singleElement().asString().contains("[3,\"c\"]");
-    }
+  @Test
+  void theWriteAheadLogBeginsAnewThoughSnapshotsAreHeld() {
+    var follower = node.subscribe(ALL);
+    follower.lines();
+    long before = node.store().stats().wal().restarts();
+    LiveNode.await()
+        .until(
+            () -> {
+              node.write("INSERT OR REPLACE INTO wide VALUES (x'', '', randomblob(4000000))");
+              return node.store().stats().wal().restarts() > before;
+            });
+    node.write("INSERT INTO tests VALUES (3, 'c')");
+    assertThat(follower.lines()).singleElement().asString().contains("[3,\"c\"]");
+  }
 
-    @Test
-    void queriesThatTakeForeverHoldUpNeitherOthersNorTheEnd() {
-        for (int i = 0; i < 2 * LiveQueries.RUNNERS; i++) {
-            node.subscribe("SELECT count(*) FROM tests, (WITH RECURSIVE n(i) AS (SELECT " + i
-                    + " UNION ALL SELECT i + 1 FROM n) SELECT i FROM n)");
-        }
-        var quick = node.subscribe(ALL);
-        LiveNode.await().until(() -> quick.next() != null);
+  @Test
+  void queriesThatTakeForeverHoldUpNeitherOthersNorTheEnd() {
+    for (int i = 0; i < 2 * LiveQueries.RUNNERS; i++) {
+      node.subscribe(
+          "SELECT count(*) FROM tests, (WITH RECURSIVE n(i) AS (SELECT "
+              + i
+              + " UNION ALL SELECT i + 1 FROM n) SELECT i FROM n)");
     }
+    var quick = node.subscribe(ALL);
+    LiveNode.await().until(() -> quick.next() != null);
+  }
 
-    /// More rows than are followed by their keys: the result is compared as a whole.
-    @Test
-    void whatChangesByTensOfThousandsOfRowsAtOnceIsToldToo() {
-        var follower = node.subscribe(ALL);
-        follower.lines();
-        int rows = TouchedRows.KEYS_MAX + 1_000;
-        node.write("WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < " + rows
-                + ") INSERT INTO tests SELECT i, 'x' FROM n");
-        assertThat(follower.lines()).hasSize(rows - 1);
-        node.write("DELETE FROM tests WHERE id = 5");
-        assertThat(follower.lines()).containsExactly(
-                "{\"change\":[\"delete\",5,[5,\"x\"]," + rows + "]}");
-    }
+  /// More rows than are followed by their keys: the result is compared as a whole.
+  @Test
+  void whatChangesByTensOfThousandsOfRowsAtOnceIsToldToo() {
+    var follower = node.subscribe(ALL);
+    follower.lines();
+    int rows = TouchedRows.KEYS_MAX + 1_000;
+    node.write(
+        "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < "
+            + rows
+            + ") INSERT INTO tests SELECT i, 'x' FROM n");
+    assertThat(follower.lines()).hasSize(rows - 1);
+    node.write("DELETE FROM tests WHERE id = 5");
+    assertThat(follower.lines())
+        .containsExactly("{\"change\":[\"delete\",5,[5,\"x\"]," + rows + "]}");
+  }
 
-    @Test
-    void aLargeTransactionKeepsOnlyThoseWaitingWhomItConcerns() {
-        int rows = 2 * LiveEngine.PIECES_AT_ONCE;
-        node.write("WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < " + rows
-                + ") INSERT INTO tests SELECT i, 'x' FROM n");
-        var large = node.subscribe(ALL);
-        var small = node.subscribe("SELECT id FROM parent");
-        large.lines();
-        small.lines();
-        UUID id = large.subscription().id();
-        var toldOfLarge = new CompletableFuture<Long>();
-        assertThat(small.events().next(() -> toldOfLarge.complete(
-                Objects.requireNonNull(node.live().info(id)).lastChange()))).isNull();
-        node.write("UPDATE tests SET text = 'y'", "INSERT INTO parent VALUES (1, 'p')");
-        assertThat(toldOfLarge.join()).isZero();
-        assertThat(large.lines()).hasSize(rows);
-        node.write("UPDATE tests SET text = 'z' WHERE id = 7");
-        assertThat(large.lines()).containsExactly(
-                "{\"change\":[\"update\",7,[7,\"z\"]," + (rows + 1) + "]}");
-    }
+  @Test
+  void aLargeTransactionKeepsOnlyThoseWaitingWhomItConcerns() {
+    int rows = 2 * LiveEngine.PIECES_AT_ONCE;
+    node.write(
+        "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < "
+            + rows
+            + ") INSERT INTO tests SELECT i, 'x' FROM n");
+    var large = node.subscribe(ALL);
+    var small = node.subscribe("SELECT id FROM parent");
+    large.lines();
+    small.lines();
+    UUID id = large.subscription().id();
+    var toldOfLarge = new CompletableFuture<Long>();
+    assertThat(
+            small
+                .events()
+                .next(
+                    () ->
+                        toldOfLarge.complete(
+                            Objects.requireNonNull(node.live().info(id)).lastChange())))
+        .isNull();
+    node.write("UPDATE tests SET text = 'y'", "INSERT INTO parent VALUES (1, 'p')");
+    assertThat(toldOfLarge.join()).isZero();
+    assertThat(large.lines()).hasSize(rows);
+    node.write("UPDATE tests SET text = 'z' WHERE id = 7");
+    assertThat(large.lines())
+        .containsExactly("{\"change\":[\"update\",7,[7,\"z\"]," + (rows + 1) + "]}");
+  }
 
-    @Test
-    void aTableThatAClientMakesForItselfIsInNobodysWay() {
-        node.subscribe(ALL).lines();
-        node.write("CREATE TABLE own(x)");
-        assertThat(node.subscribe("SELECT id FROM tests").lines()).hasSize(3);
-    }
+  @Test
+  void aTableThatAClientMakesForItselfIsInNobodysWay() {
+    node.subscribe(ALL).lines();
+    node.write("CREATE TABLE own(x)");
+    assertThat(node.subscribe("SELECT id FROM tests").lines()).hasSize(3);
+  }
 
-    @Test
-    void afterNobodyHasFollowedAnythingForLongANewQueryIsFollowedAsEver() {
-        node.subscribe(ALL).close();
-        node.live().awaitTold();
-        node.pass(Duration.ofMinutes(11));
-        LiveNode.await().until(() -> node.live().list().isEmpty());
-        node.pass(Duration.ofMinutes(1));
-        node.live().awaitTold();
-        node.write("INSERT INTO tests VALUES (2, 'b')");
-        var follower = node.subscribe(ALL);
-        assertThat(follower.lines()).hasSize(4);
-        node.write("INSERT INTO tests VALUES (3, 'c')");
-        assertThat(follower.lines()).hasSize(1);
-    }
+  @Test
+  void afterNobodyHasFollowedAnythingForLongANewQueryIsFollowedAsEver() {
+    node.subscribe(ALL).close();
+    node.live().awaitTold();
+    node.pass(Duration.ofMinutes(11));
+    LiveNode.await().until(() -> node.live().list().isEmpty());
+    node.pass(Duration.ofMinutes(1));
+    node.live().awaitTold();
+    node.write("INSERT INTO tests VALUES (2, 'b')");
+    var follower = node.subscribe(ALL);
+    assertThat(follower.lines()).hasSize(4);
+    node.write("INSERT INTO tests VALUES (3, 'c')");
+    assertThat(follower.lines()).hasSize(1);
+  }
 }

@@ -30,173 +30,188 @@ import org.jspecify.annotations.Nullable;
 
 /// A store with live queries over it, for tests. Time passes when it is told to.
 final class LiveNode implements AutoCloseable {
-    private static final String SCHEMA = """
-            CREATE TABLE tests(id INTEGER PRIMARY KEY NOT NULL, text TEXT);
-            CREATE TABLE parent(id INTEGER PRIMARY KEY NOT NULL, name TEXT);
-            CREATE TABLE child(id INTEGER PRIMARY KEY NOT NULL, parent_id INTEGER, name TEXT);
-            CREATE TABLE wide(a BLOB NOT NULL, b TEXT NOT NULL, n, PRIMARY KEY (a, b));
-            """;
+  private static final String SCHEMA =
+      """
+      CREATE TABLE tests(id INTEGER PRIMARY KEY NOT NULL, text TEXT);
+      CREATE TABLE parent(id INTEGER PRIMARY KEY NOT NULL, name TEXT);
+      CREATE TABLE child(id INTEGER PRIMARY KEY NOT NULL, parent_id INTEGER, name TEXT);
+      CREATE TABLE wide(a BLOB NOT NULL, b TEXT NOT NULL, n, PRIMARY KEY (a, b));
+      """;
 
-    private final Path results;
-    private final AtomicLong nanos = new AtomicLong();
-    private final Store store;
-    private final LiveQueries live;
+  private final Path results;
+  private final AtomicLong nanos = new AtomicLong();
+  private final Store store;
+  private final LiveQueries live;
 
-    LiveNode(Path directory, long actor) {
-        this(directory, actor, LiveConfig.QUERIES_MAX_DEFAULT);
-    }
+  LiveNode(Path directory, long actor) {
+    this(directory, actor, LiveConfig.QUERIES_MAX_DEFAULT);
+  }
 
-    LiveNode(Path directory, long actor, int queriesMax) {
-        this.results = directory.resolve("live-" + actor);
-        var clock = new HybridClock(() -> 1_000_000_000L);
-        store = Store.open(StoreConfig.of(ReplicaConfig.file(
-                directory.resolve(actor + ".db"), new ActorId(0, actor))), clock, _ -> { });
-        store.applySchema(Deadline.NONE, List.of(SCHEMA));
-        live = LiveQueries.open(store, new LiveConfig(results,
-                queriesMax, LiveConfig.IDLE_DEFAULT, LiveConfig.LOG_KEPT_DEFAULT, nanos::get));
-    }
+  LiveNode(Path directory, long actor, int queriesMax) {
+    this.results = directory.resolve("live-" + actor);
+    var clock = new HybridClock(() -> 1_000_000_000L);
+    store =
+        Store.open(
+            StoreConfig.of(
+                ReplicaConfig.file(directory.resolve(actor + ".db"), new ActorId(0, actor))),
+            clock,
+            _ -> {});
+    store.applySchema(Deadline.NONE, List.of(SCHEMA));
+    live =
+        LiveQueries.open(
+            store,
+            new LiveConfig(
+                results,
+                queriesMax,
+                LiveConfig.IDLE_DEFAULT,
+                LiveConfig.LOG_KEPT_DEFAULT,
+                nanos::get));
+  }
 
-    /// Waits as long as the busiest machine may need for what another thread does.
-    static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofSeconds(60));
-    }
+  /// Waits as long as the busiest machine may need for what another thread does.
+  static ConditionFactory await() {
+    return Awaitility.await().atMost(Duration.ofSeconds(60));
+  }
 
-    /// Where the results are.
-    Path results() {
-        return results;
-    }
+  /// Where the results are.
+  Path results() {
+    return results;
+  }
 
-    Store store() {
-        return store;
-    }
+  Store store() {
+    return store;
+  }
 
-    LiveQueries live() {
-        return live;
-    }
+  LiveQueries live() {
+    return live;
+  }
 
-    void pass(Duration time) {
-        nanos.addAndGet(time.toNanos());
-    }
+  void pass(Duration time) {
+    nanos.addAndGet(time.toNanos());
+  }
 
-    /// Runs statements in one transaction.
-    LocalResult<Boolean> write(String... statements) {
-        return store.transact(Deadline.NONE, session -> {
-            for (String sql : statements) {
-                session.execute(sql);
-            }
-            return true;
+  /// Runs statements in one transaction.
+  LocalResult<Boolean> write(String... statements) {
+    return store.transact(
+        Deadline.NONE,
+        session -> {
+          for (String sql : statements) {
+            session.execute(sql);
+          }
+          return true;
         });
+  }
+
+  Follower subscribe(String sql) {
+    return subscribe(sql, Statement::expandedSql, new Start.Rows());
+  }
+
+  Follower subscribe(String sql, Function<Statement, String> filling, Start start) {
+    return new Follower(live.subscribe(sql, filling, start));
+  }
+
+  Follower updates(String table) {
+    return new Follower(live.updates(table));
+  }
+
+  void schema(String text) {
+    store.applySchema(Deadline.NONE, List.of(text));
+  }
+
+  /// Replaces the schema, whatever it takes away.
+  void onlySchema(String text) {
+    store.applySchema(
+        Deadline.NONE, SchemaText.all("schema", List.of(text)), Permission.DESTRUCTIVE);
+  }
+
+  Follower follow(UUID id, Start start) {
+    return new Follower(Objects.requireNonNull(live.follow(id, start)));
+  }
+
+  /// Sends all versions of our own to another node.
+  void replicateTo(LiveNode other) {
+    other.apply(changes());
+  }
+
+  /// All versions of our own, in their pieces.
+  List<Changeset> changes() {
+    var changes = new ArrayList<Changeset>();
+    long head = Objects.requireNonNull(store.books().get(store.actor())).head().value();
+    for (long version = 1; version <= head; version++) {
+      store.readVersion(new DbVersion(version), changes::add);
+    }
+    return changes;
+  }
+
+  void apply(List<Changeset> changes) {
+    var done = new CountDownLatch(1);
+    store.apply(changes, _ -> done.countDown());
+    try {
+      done.await();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    live.close();
+    store.close();
+  }
+
+  /// A stream and the lines it has given.
+  final class Follower implements AutoCloseable {
+    private final Subscription subscription;
+    private final Semaphore woken = new Semaphore(1);
+
+    Follower(Subscription subscription) {
+      this.subscription = subscription;
     }
 
-    Follower subscribe(String sql) {
-        return subscribe(sql, Statement::expandedSql, new Start.Rows());
+    Subscription subscription() {
+      return subscription;
     }
 
-    Follower subscribe(String sql, Function<Statement, String> filling, Start start) {
-        return new Follower(live.subscribe(sql, filling, start));
+    EventStream events() {
+      return subscription.events();
     }
 
-    Follower updates(String table) {
-        return new Follower(live.updates(table));
+    /// The lines since the last call, once all is told that was committed before.
+    List<String> lines() {
+      live.awaitTold();
+      var lines = new ArrayList<String>();
+      for (byte[] next = next(); next != null; next = next()) {
+        lines.addAll(lines(next));
+      }
+      return lines;
     }
 
-    void schema(String text) {
-        store.applySchema(Deadline.NONE, List.of(text));
+    /// As [#lines], without the time that a query took.
+    List<String> timeless() {
+      return lines().stream()
+          .map(line -> line.replaceFirst("\"time\":[^,}]*", "\"time\":0"))
+          .toList();
     }
 
-    /// Replaces the schema, whatever it takes away.
-    void onlySchema(String text) {
-        store.applySchema(
-                Deadline.NONE, SchemaText.all("schema", List.of(text)), Permission.DESTRUCTIVE);
+    byte @Nullable [] next() {
+      return events().next(woken::release);
     }
 
-    Follower follow(UUID id, Start start) {
-        return new Follower(Objects.requireNonNull(live.follow(id, start)));
+    private static Stream<String> split(byte[] lines) {
+      String text = new String(lines, StandardCharsets.UTF_8);
+      if (!text.endsWith("\n")) {
+        throw new AssertionError("a line is cut: " + text);
+      }
+      return text.lines();
     }
 
-    /// Sends all versions of our own to another node.
-    void replicateTo(LiveNode other) {
-        other.apply(changes());
-    }
-
-    /// All versions of our own, in their pieces.
-    List<Changeset> changes() {
-        var changes = new ArrayList<Changeset>();
-        long head = Objects.requireNonNull(store.books().get(store.actor())).head().value();
-        for (long version = 1; version <= head; version++) {
-            store.readVersion(new DbVersion(version), changes::add);
-        }
-        return changes;
-    }
-
-    void apply(List<Changeset> changes) {
-        var done = new CountDownLatch(1);
-        store.apply(changes, _ -> done.countDown());
-        try {
-            done.await();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+    private static List<String> lines(byte[] lines) {
+      return split(lines).toList();
     }
 
     @Override
     public void close() {
-        live.close();
-        store.close();
+      events().close();
     }
-
-    /// A stream and the lines it has given.
-    final class Follower implements AutoCloseable {
-        private final Subscription subscription;
-        private final Semaphore woken = new Semaphore(1);
-
-        Follower(Subscription subscription) {
-            this.subscription = subscription;
-        }
-
-        Subscription subscription() {
-            return subscription;
-        }
-
-        EventStream events() {
-            return subscription.events();
-        }
-
-        /// The lines since the last call, once all is told that was committed before.
-        List<String> lines() {
-            live.awaitTold();
-            var lines = new ArrayList<String>();
-            for (byte[] next = next(); next != null; next = next()) {
-                lines.addAll(lines(next));
-            }
-            return lines;
-        }
-
-        /// As [#lines], without the time that a query took.
-        List<String> timeless() {
-            return lines().stream()
-                    .map(line -> line.replaceFirst("\"time\":[^,}]*", "\"time\":0")).toList();
-        }
-
-        byte @Nullable [] next() {
-            return events().next(woken::release);
-        }
-
-        private static Stream<String> split(byte[] lines) {
-            String text = new String(lines, StandardCharsets.UTF_8);
-            if (!text.endsWith("\n")) {
-                throw new AssertionError("a line is cut: " + text);
-            }
-            return text.lines();
-        }
-
-        private static List<String> lines(byte[] lines) {
-            return split(lines).toList();
-        }
-
-        @Override
-        public void close() {
-            events().close();
-        }
-    }
+  }
 }

@@ -8,12 +8,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SeaHashTest {
-    /// The first is of the algorithm's own description, the others are what Corrosion's nodes say.
-    @ParameterizedTest
-    @CsvSource({"to be or not to be,1b993a826f4ae575", "select * from tests,2ae3ae574c3252c6",
-        "SELECT * FROM tests,76a5c52ec86779ce", "'',c920ca43256fdcb9"})
-    void hashesAreThoseThatEverybodyComputes(String text, String hash) {
-        assertThat(HexFormat.of().toHexDigits(
-                SeaHash.of(text.getBytes(StandardCharsets.UTF_8)))).isEqualTo(hash);
-    }
+  /// The first is of the algorithm's own description, the others are what Corrosion's nodes say.
+  @ParameterizedTest
+  @CsvSource({
+    "to be or not to be,1b993a826f4ae575",
+    "select * from tests,2ae3ae574c3252c6",
+    "SELECT * FROM tests,76a5c52ec86779ce",
+    "'',c920ca43256fdcb9"
+  })
+  void hashesAreThoseThatEverybodyComputes(String text, String hash) {
+    assertThat(HexFormat.of().toHexDigits(SeaHash.of(text.getBytes(StandardCharsets.UTF_8))))
+        .isEqualTo(hash);
+  }
 }

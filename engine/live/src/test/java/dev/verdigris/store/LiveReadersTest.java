@@ -20,38 +20,41 @@ import org.junit.jupiter.api.io.TempDir;
 /// Live queries are readers like others: they may not hold the write-ahead log for ever. In the
 /// store's package, as only there its log can be told to be short.
 class LiveReadersTest {
-    private static final long RESTART_BYTES = 2L << 20;
-    private static final long THRESHOLD_BYTES = 3L << 20;
-    private static final String ENDLESS = "SELECT count(*) FROM ("
-            + "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n, t)";
+  private static final long RESTART_BYTES = 2L << 20;
+  private static final long THRESHOLD_BYTES = 3L << 20;
+  private static final String ENDLESS =
+      "SELECT count(*) FROM ("
+          + "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n, t)";
 
-    @Test
-    void aLiveQueryThatHoldsTheLogIsReportedAndInTheEndEnded(@TempDir Path directory) {
-        var config = StoreConfig.of(ReplicaConfig.file(
-                directory.resolve("state.db"), new ActorId(0, 1)));
-        var policy = new WalPolicy(THRESHOLD_BYTES, RESTART_BYTES, Duration.ofMillis(50));
-        try (Store store = Store.open(
-                        config, policy, new HybridClock(() -> 1_000_000_000L), _ -> { });
-                var live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")))) {
-            store.applySchema(Deadline.NONE, List.of(
-                    "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a)"));
-            write(store, "INSERT INTO t VALUES (1, '')");
-            EventStream events = live.subscribe(
-                    ENDLESS, Statement::expandedSql, new Start.Rows()).events();
-            Awaitility.await().atMost(Duration.ofSeconds(60))
-                    .until(() -> store.stats().wal().longReaders() == 1);
-            byte[] line = events.next(() -> { });
-            while (line == null) {
-                write(store, "UPDATE t SET a = randomblob(100000)");
-                line = events.next(() -> { });
-            }
-            assertThat(new String(line, StandardCharsets.UTF_8)).isEqualTo("{\"error\":\"the query "
-                    + "took so long that the write-ahead log grew too large\"}\n");
-            assertThat(store.stats().wal().readersEnded()).isOne();
-        }
+  @Test
+  void aLiveQueryThatHoldsTheLogIsReportedAndInTheEndEnded(@TempDir Path directory) {
+    var config =
+        StoreConfig.of(ReplicaConfig.file(directory.resolve("state.db"), new ActorId(0, 1)));
+    var policy = new WalPolicy(THRESHOLD_BYTES, RESTART_BYTES, Duration.ofMillis(50));
+    try (Store store = Store.open(config, policy, new HybridClock(() -> 1_000_000_000L), _ -> {});
+        var live = LiveQueries.open(store, LiveConfig.of(directory.resolve("live")))) {
+      store.applySchema(
+          Deadline.NONE, List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a)"));
+      write(store, "INSERT INTO t VALUES (1, '')");
+      EventStream events =
+          live.subscribe(ENDLESS, Statement::expandedSql, new Start.Rows()).events();
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> store.stats().wal().longReaders() == 1);
+      byte[] line = events.next(() -> {});
+      while (line == null) {
+        write(store, "UPDATE t SET a = randomblob(100000)");
+        line = events.next(() -> {});
+      }
+      assertThat(new String(line, StandardCharsets.UTF_8))
+          .isEqualTo(
+              "{\"error\":\"the query "
+                  + "took so long that the write-ahead log grew too large\"}\n");
+      assertThat(store.stats().wal().readersEnded()).isOne();
     }
+  }
 
-    private static void write(Store store, String sql) {
-        store.transact(Deadline.NONE, session -> session.execute(sql));
-    }
+  private static void write(Store store, String sql) {
+    store.transact(Deadline.NONE, session -> session.execute(sql));
+  }
 }

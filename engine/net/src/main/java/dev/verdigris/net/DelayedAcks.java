@@ -20,68 +20,73 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: RFC 9000, section 13.2; RFC 5681, section 4.2.
 final class DelayedAcks extends ChannelInboundHandlerAdapter {
-    /// Well within the 25 ms that peers allow for before they hold a packet for lost. Messages
-    /// that are further apart do not wait for the next.
-    static final Duration DELAY = Duration.ofMillis(10);
+  /// Well within the 25 ms that peers allow for before they hold a packet for lost. Messages
+  /// that are further apart do not wait for the next.
+  static final Duration DELAY = Duration.ofMillis(10);
 
-    /// Of packets that are not acknowledged yet: half of what the narrowest congestion window lets
-    /// a peer send, so that none has to wait.
-    static final int BYTES_MAX = 1_200;
+  /// Of packets that are not acknowledged yet: half of what the narrowest congestion window lets
+  /// a peer send, so that none has to wait.
+  static final int BYTES_MAX = 1_200;
 
-    private final BooleanSupplier hasConversations;
-    private final LongSupplier nanoClock;
-    private long messages;
-    private long lastNanos;
-    private int bytes;
-    private boolean isUrgent;
-    private @Nullable Future<?> alarm;
+  private final BooleanSupplier hasConversations;
+  private final LongSupplier nanoClock;
+  private long messages;
+  private long lastNanos;
+  private int bytes;
+  private boolean isUrgent;
+  private @Nullable Future<?> alarm;
 
-    /// @param nanoClock monotonic
-    DelayedAcks(BooleanSupplier hasConversations, LongSupplier nanoClock) {
-        this.hasConversations = hasConversations;
-        this.nanoClock = nanoClock;
-        this.lastNanos = nanoClock.getAsLong() - DELAY.toNanos();
+  /// @param nanoClock monotonic
+  DelayedAcks(BooleanSupplier hasConversations, LongSupplier nanoClock) {
+    this.hasConversations = hasConversations;
+    this.nanoClock = nanoClock;
+    this.lastNanos = nanoClock.getAsLong() - DELAY.toNanos();
+  }
+
+  /// The packet that is being read has brought a one-way message.
+  void broughtMessage() {
+    messages++;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object packet) {
+    bytes += ((DatagramPacket) packet).content().readableBytes();
+    long before = messages;
+    ctx.fireChannelRead(packet);
+    isUrgent |= messages == before;
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    if (isUrgent || hasConversations.getAsBoolean()) {
+      release(ctx);
+      return;
     }
-
-    /// The packet that is being read has brought a one-way message.
-    void broughtMessage() {
-        messages++;
+    long now = nanoClock.getAsLong();
+    boolean isOneOfMany = now - lastNanos < DELAY.toNanos();
+    lastNanos = now;
+    if (!isOneOfMany || bytes > BYTES_MAX) {
+      ctx.executor().execute(() -> release(ctx)); // behind whoever takes the messages
+    } else if (alarm == null) {
+      alarm =
+          ctx.executor()
+              .schedule(
+                  () -> {
+                    alarm = null;
+                    release(ctx);
+                  },
+                  DELAY.toNanos(),
+                  TimeUnit.NANOSECONDS);
     }
+  }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object packet) {
-        bytes += ((DatagramPacket) packet).content().readableBytes();
-        long before = messages;
-        ctx.fireChannelRead(packet);
-        isUrgent |= messages == before;
+  private void release(ChannelHandlerContext ctx) {
+    if (alarm != null) {
+      alarm.cancel(false);
+      alarm = null;
     }
-
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (isUrgent || hasConversations.getAsBoolean()) {
-            release(ctx);
-            return;
-        }
-        long now = nanoClock.getAsLong();
-        boolean isOneOfMany = now - lastNanos < DELAY.toNanos();
-        lastNanos = now;
-        if (!isOneOfMany || bytes > BYTES_MAX) {
-            ctx.executor().execute(() -> release(ctx)); // behind whoever takes the messages
-        } else if (alarm == null) {
-            alarm = ctx.executor().schedule(() -> {
-                alarm = null;
-                release(ctx);
-            }, DELAY.toNanos(), TimeUnit.NANOSECONDS);
-        }
-    }
-
-    private void release(ChannelHandlerContext ctx) {
-        if (alarm != null) {
-            alarm.cancel(false);
-            alarm = null;
-        }
-        bytes = 0;
-        isUrgent = false;
-        ctx.fireChannelReadComplete();
-    }
+    bytes = 0;
+    isUrgent = false;
+    ctx.fireChannelReadComplete();
+  }
 }

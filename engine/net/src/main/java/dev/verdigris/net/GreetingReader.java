@@ -10,32 +10,32 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 /// so it is not taken for a greeting. Owned by the connection's event loop.
 @SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
 final class GreetingReader extends ChannelInboundHandlerAdapter {
-    private final OutboundConnection connection;
+  private final OutboundConnection connection;
 
-    GreetingReader(OutboundConnection connection) {
-        this.connection = connection;
-    }
+  GreetingReader(OutboundConnection connection) {
+    this.connection = connection;
+  }
 
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object message) {
-        var bytes = (ByteBuf) message;
-        try {
-            if (bytes.isReadable() && bytes.readByte() == InboundConnection.GREETING) {
-                connection.greeted();
-            }
-        } finally {
-            bytes.release();
-        }
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    var bytes = (ByteBuf) message;
+    try {
+      if (bytes.isReadable() && bytes.readByte() == InboundConnection.GREETING) {
+        connection.greeted();
+      }
+    } finally {
+      bytes.release();
     }
+  }
 
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        ctx.close(); // without a greeting the dial times out
-    }
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    ctx.close(); // without a greeting the dial times out
+  }
 
-    /// A peer that opens a second stream finds it ignored, not an error.
-    @Override
-    public boolean isSharable() {
-        return true;
-    }
+  /// A peer that opens a second stream finds it ignored, not an error.
+  @Override
+  public boolean isSharable() {
+    return true;
+  }
 }

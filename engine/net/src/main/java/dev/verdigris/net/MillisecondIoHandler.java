@@ -13,84 +13,84 @@ import io.netty.channel.nio.NioIoHandler;
 /// for the rest, which takes the processor for up to half a millisecond for each timer; and each
 /// QUIC connection has one that goes off all the time.
 final class MillisecondIoHandler implements IoHandler {
-    private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final IoHandler nio;
+  private final IoHandler nio;
 
-    private MillisecondIoHandler(IoHandler nio) {
-        this.nio = nio;
-    }
+  private MillisecondIoHandler(IoHandler nio) {
+    this.nio = nio;
+  }
 
-    static IoHandlerFactory factory() {
-        IoHandlerFactory factory = NioIoHandler.newFactory();
-        return thread -> new MillisecondIoHandler(factory.newHandler(thread));
-    }
+  static IoHandlerFactory factory() {
+    IoHandlerFactory factory = NioIoHandler.newFactory();
+    return thread -> new MillisecondIoHandler(factory.newHandler(thread));
+  }
 
-    /// @param nanos until a timer is due; not positive if it is
-    static long roundedUp(long nanos) {
-        long missing = Math.floorMod(-nanos, NANOS_PER_MILLI);
-        return nanos <= 0 || nanos > Long.MAX_VALUE - missing ? nanos : nanos + missing;
-    }
+  /// @param nanos until a timer is due; not positive if it is
+  static long roundedUp(long nanos) {
+    long missing = Math.floorMod(-nanos, NANOS_PER_MILLI);
+    return nanos <= 0 || nanos > Long.MAX_VALUE - missing ? nanos : nanos + missing;
+  }
 
-    private record Context(IoHandlerContext loop) implements IoHandlerContext {
-        @Override
-        public boolean canBlock() {
-            return loop.canBlock();
-        }
-
-        @Override
-        public long delayNanos(long currentTimeNanos) {
-            return roundedUp(loop.delayNanos(currentTimeNanos));
-        }
-
-        @Override
-        public long deadlineNanos() {
-            return loop.deadlineNanos();
-        }
-
-        @Override
-        public void reportActiveIoTime(long activeNanos) {
-            loop.reportActiveIoTime(activeNanos);
-        }
-
-        @Override
-        public boolean shouldReportActiveIoTime() {
-            return loop.shouldReportActiveIoTime();
-        }
+  private record Context(IoHandlerContext loop) implements IoHandlerContext {
+    @Override
+    public boolean canBlock() {
+      return loop.canBlock();
     }
 
     @Override
-    public void initialize() {
-        nio.initialize();
+    public long delayNanos(long currentTimeNanos) {
+      return roundedUp(loop.delayNanos(currentTimeNanos));
     }
 
     @Override
-    public int run(IoHandlerContext context) {
-        return nio.run(new Context(context));
+    public long deadlineNanos() {
+      return loop.deadlineNanos();
     }
 
     @Override
-    public void prepareToDestroy() {
-        nio.prepareToDestroy();
+    public void reportActiveIoTime(long activeNanos) {
+      loop.reportActiveIoTime(activeNanos);
     }
 
     @Override
-    public void destroy() {
-        nio.destroy();
+    public boolean shouldReportActiveIoTime() {
+      return loop.shouldReportActiveIoTime();
     }
+  }
 
-    @Override
-    public IoRegistration register(IoHandle handle) throws Exception {
-        return nio.register(handle);
-    }
+  @Override
+  public void initialize() {
+    nio.initialize();
+  }
 
-    @Override
-    public void wakeup() {
-        nio.wakeup();
-    }
+  @Override
+  public int run(IoHandlerContext context) {
+    return nio.run(new Context(context));
+  }
 
-    @Override
-    public boolean isCompatible(Class<? extends IoHandle> handleType) {
-        return nio.isCompatible(handleType);
-    }
+  @Override
+  public void prepareToDestroy() {
+    nio.prepareToDestroy();
+  }
+
+  @Override
+  public void destroy() {
+    nio.destroy();
+  }
+
+  @Override
+  public IoRegistration register(IoHandle handle) throws Exception {
+    return nio.register(handle);
+  }
+
+  @Override
+  public void wakeup() {
+    nio.wakeup();
+  }
+
+  @Override
+  public boolean isCompatible(Class<? extends IoHandle> handleType) {
+    return nio.isCompatible(handleType);
+  }
 }

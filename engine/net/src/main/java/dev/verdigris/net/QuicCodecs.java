@@ -14,56 +14,58 @@ import java.util.concurrent.TimeUnit;
 /// No 0-RTT (replayable), no migration (a node's address is its identity), no segmentation offload
 /// (with default buffers it lost packets in bulk).
 final class QuicCodecs {
-    private static final int DATAGRAMS_QUEUED_MAX = 1_024;
-    private static final long STREAM_WINDOW_BYTES = 1 << 20;
-    private static final long CONNECTION_WINDOW_BYTES = 16 << 20;
+  private static final int DATAGRAMS_QUEUED_MAX = 1_024;
+  private static final long STREAM_WINDOW_BYTES = 1 << 20;
+  private static final long CONNECTION_WINDOW_BYTES = 16 << 20;
 
-    private QuicCodecs() {}
+  private QuicCodecs() {}
 
-    static ChannelHandler listening(TlsContexts tls, TransportContext shared, Inbound inbound) {
-        var limits = shared.limits();
-        return common(new QuicServerCodecBuilder(), shared.config())
-                .sslEngineProvider(tls::accepting)
-                .initialMaxStreamDataBidirectionalRemote(STREAM_WINDOW_BYTES)
-                .initialMaxStreamDataUnidirectional(STREAM_WINDOW_BYTES)
-                .initialMaxStreamsBidirectional(limits.biStreams())
-                .initialMaxStreamsUnidirectional(limits.uniStreams())
-                .handler(new ChannelInitializer<QuicChannel>() {
-                    @Override
-                    protected void initChannel(QuicChannel channel) {
-                        channel.pipeline().addLast(new InboundConnection(shared, inbound));
-                    }
-                })
-                .streamHandler(new ChannelInitializer<QuicStreamChannel>() {
-                    @Override
-                    protected void initChannel(QuicStreamChannel stream) {
-                        stream.parent().pipeline().get(InboundConnection.class).accept(stream);
-                    }
-                })
-                .build();
-    }
+  static ChannelHandler listening(TlsContexts tls, TransportContext shared, Inbound inbound) {
+    var limits = shared.limits();
+    return common(new QuicServerCodecBuilder(), shared.config())
+        .sslEngineProvider(tls::accepting)
+        .initialMaxStreamDataBidirectionalRemote(STREAM_WINDOW_BYTES)
+        .initialMaxStreamDataUnidirectional(STREAM_WINDOW_BYTES)
+        .initialMaxStreamsBidirectional(limits.biStreams())
+        .initialMaxStreamsUnidirectional(limits.uniStreams())
+        .handler(
+            new ChannelInitializer<QuicChannel>() {
+              @Override
+              protected void initChannel(QuicChannel channel) {
+                channel.pipeline().addLast(new InboundConnection(shared, inbound));
+              }
+            })
+        .streamHandler(
+            new ChannelInitializer<QuicStreamChannel>() {
+              @Override
+              protected void initChannel(QuicStreamChannel stream) {
+                stream.parent().pipeline().get(InboundConnection.class).accept(stream);
+              }
+            })
+        .build();
+  }
 
-    static ChannelHandler dialling(TlsContexts tls, TransportContext shared) {
-        return common(new QuicClientCodecBuilder(), shared.config())
-                .sslEngineProvider(tls::dialling)
-                .initialMaxStreamDataBidirectionalLocal(STREAM_WINDOW_BYTES)
-                .initialMaxStreamDataUnidirectional(1)
-                .initialMaxStreamsBidirectional(0)
-                .initialMaxStreamsUnidirectional(1) // the greeting
-                .build();
-    }
+  static ChannelHandler dialling(TlsContexts tls, TransportContext shared) {
+    return common(new QuicClientCodecBuilder(), shared.config())
+        .sslEngineProvider(tls::dialling)
+        .initialMaxStreamDataBidirectionalLocal(STREAM_WINDOW_BYTES)
+        .initialMaxStreamDataUnidirectional(1)
+        .initialMaxStreamsBidirectional(0)
+        .initialMaxStreamsUnidirectional(1) // the greeting
+        .build();
+  }
 
-    private static <B extends QuicCodecBuilder<B>> B common(B builder, TransportConfig config) {
-        boolean discover = config.maxMtuBytes() == 0;
-        return builder
-                .maxIdleTimeout(config.times().idle().toMillis(), TimeUnit.MILLISECONDS)
-                .maxSendUdpPayloadSize(
-                        discover ? TransportConfig.MTU_BYTES_DISCOVERED_MAX : config.maxMtuBytes())
-                .maxRecvUdpPayloadSize(config.receivedBytesMax())
-                .discoverPmtu(discover)
-                .initialMaxData(CONNECTION_WINDOW_BYTES)
-                .hystart(false) // left slow start at the first busy moment: 4-8 times slower
-                .activeMigration(false)
-                .datagram(DATAGRAMS_QUEUED_MAX, DATAGRAMS_QUEUED_MAX);
-    }
+  private static <B extends QuicCodecBuilder<B>> B common(B builder, TransportConfig config) {
+    boolean discover = config.maxMtuBytes() == 0;
+    return builder
+        .maxIdleTimeout(config.times().idle().toMillis(), TimeUnit.MILLISECONDS)
+        .maxSendUdpPayloadSize(
+            discover ? TransportConfig.MTU_BYTES_DISCOVERED_MAX : config.maxMtuBytes())
+        .maxRecvUdpPayloadSize(config.receivedBytesMax())
+        .discoverPmtu(discover)
+        .initialMaxData(CONNECTION_WINDOW_BYTES)
+        .hystart(false) // left slow start at the first busy moment: 4-8 times slower
+        .activeMigration(false)
+        .datagram(DATAGRAMS_QUEUED_MAX, DATAGRAMS_QUEUED_MAX);
+  }
 }

@@ -10,51 +10,52 @@ import java.util.function.LongSupplier;
 /// A log that peers cannot flood: at most one line a second, and the same one every ten minutes.
 /// Each says how many it stands for. Any thread.
 final class ThrottledLog {
-    static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
-    /// Lines that are known again. Of more, the one that was logged first is forgotten.
-    static final int LINES_MAX = 256;
+  static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private final LongSupplier nanoTime;
-    private final Consumer<String> out;
-    private final LinkedHashMap<String, Long> loggedAt = new LinkedHashMap<>();
-    private long nextNanos;
-    private long suppressed;
+  /// Lines that are known again. Of more, the one that was logged first is forgotten.
+  static final int LINES_MAX = 256;
 
-    ThrottledLog() {
-        this(System::nanoTime, logger());
+  private final LongSupplier nanoTime;
+  private final Consumer<String> out;
+  private final LinkedHashMap<String, Long> loggedAt = new LinkedHashMap<>();
+  private long nextNanos;
+  private long suppressed;
+
+  ThrottledLog() {
+    this(System::nanoTime, logger());
+  }
+
+  ThrottledLog(LongSupplier nanoTime, Consumer<String> out) {
+    this.nanoTime = nanoTime;
+    this.out = out;
+    this.nextNanos = nanoTime.getAsLong();
+  }
+
+  private static Consumer<String> logger() {
+    Logger logger = System.getLogger("dev.verdigris.net");
+    return line -> logger.log(Level.WARNING, line);
+  }
+
+  /// Logs `line`, or counts it.
+  void warn(String line) {
+    long others;
+    synchronized (this) {
+      long now = nanoTime.getAsLong();
+      Long before = loggedAt.get(line);
+      if (now - nextNanos < 0 || before != null && now - before < REPEAT_NANOS) {
+        suppressed++;
+        return;
+      }
+      nextNanos = now + INTERVAL_NANOS;
+      loggedAt.remove(line);
+      loggedAt.putLast(line, now);
+      if (loggedAt.size() > LINES_MAX) {
+        loggedAt.pollFirstEntry();
+      }
+      others = suppressed;
+      suppressed = 0;
     }
-
-    ThrottledLog(LongSupplier nanoTime, Consumer<String> out) {
-        this.nanoTime = nanoTime;
-        this.out = out;
-        this.nextNanos = nanoTime.getAsLong();
-    }
-
-    private static Consumer<String> logger() {
-        Logger logger = System.getLogger("dev.verdigris.net");
-        return line -> logger.log(Level.WARNING, line);
-    }
-
-    /// Logs `line`, or counts it.
-    void warn(String line) {
-        long others;
-        synchronized (this) {
-            long now = nanoTime.getAsLong();
-            Long before = loggedAt.get(line);
-            if (now - nextNanos < 0 || before != null && now - before < REPEAT_NANOS) {
-                suppressed++;
-                return;
-            }
-            nextNanos = now + INTERVAL_NANOS;
-            loggedAt.remove(line);
-            loggedAt.putLast(line, now);
-            if (loggedAt.size() > LINES_MAX) {
-                loggedAt.pollFirstEntry();
-            }
-            others = suppressed;
-            suppressed = 0;
-        }
-        out.accept(others == 0 ? line : line + " suppressed_lines=" + others);
-    }
+    out.accept(others == 0 ? line : line + " suppressed_lines=" + others);
+  }
 }

@@ -21,37 +21,50 @@ package dev.verdigris.net;
 /// @param streamsPerConnection streams that we open on one connection; at the limit another takes
 ///     over. QUIC's libraries keep some 12 bytes of each at both ends until the connection goes
 public record TransportLimits(
-        int peers,
-        int inboundConnections,
-        int uniStreams,
-        int biStreams,
-        int biStreamsTotal,
-        int uniFrameBytes,
-        int biFrameBytes,
-        int unfinishedBytes,
-        int queuedDatagrams,
-        int queuedUniBytes,
-        int uniBytesInFlight,
-        int biBufferedBytes,
-        int waitingOpens,
-        int streamsPerConnection) {
-    /// For clusters of up to some thousand nodes.
-    public static final TransportLimits DEFAULT = new TransportLimits(
-            8_192, 8_192, 256, 32, 512, 10 << 20, 16 << 20, 32 << 20, 512, 16 << 20, 1 << 20,
-            256 << 10, 64, 100_000);
+    int peers,
+    int inboundConnections,
+    int uniStreams,
+    int biStreams,
+    int biStreamsTotal,
+    int uniFrameBytes,
+    int biFrameBytes,
+    int unfinishedBytes,
+    int queuedDatagrams,
+    int queuedUniBytes,
+    int uniBytesInFlight,
+    int biBufferedBytes,
+    int waitingOpens,
+    int streamsPerConnection) {
+  /// For clusters of up to some thousand nodes.
+  public static final TransportLimits DEFAULT =
+      new TransportLimits(
+          8_192, 8_192, 256, 32, 512, 10 << 20, 16 << 20, 32 << 20, 512, 16 << 20, 1 << 20,
+          256 << 10, 64, 100_000);
 
-    public TransportLimits {
-        for (int each : new int[] {
-            peers, inboundConnections, uniStreams, biStreams, biStreamsTotal, uniFrameBytes,
-            biFrameBytes, unfinishedBytes, queuedDatagrams, queuedUniBytes, uniBytesInFlight,
-            biBufferedBytes, waitingOpens, streamsPerConnection
+  public TransportLimits {
+    for (int each :
+        new int[] {
+          peers,
+          inboundConnections,
+          uniStreams,
+          biStreams,
+          biStreamsTotal,
+          uniFrameBytes,
+          biFrameBytes,
+          unfinishedBytes,
+          queuedDatagrams,
+          queuedUniBytes,
+          uniBytesInFlight,
+          biBufferedBytes,
+          waitingOpens,
+          streamsPerConnection
         }) {
-            if (each < 1) {
-                throw new IllegalArgumentException("a limit below 1: " + each);
-            }
-        }
-        if (unfinishedBytes < Math.max(uniFrameBytes, biFrameBytes)) {
-            throw new IllegalArgumentException("unfinishedBytes cannot hold one frame");
-        }
+      if (each < 1) {
+        throw new IllegalArgumentException("a limit below 1: " + each);
+      }
     }
+    if (unfinishedBytes < Math.max(uniFrameBytes, biFrameBytes)) {
+      throw new IllegalArgumentException("unfinishedBytes cannot hold one frame");
+    }
+  }
 }

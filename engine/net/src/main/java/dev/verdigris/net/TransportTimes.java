@@ -17,42 +17,42 @@ import java.time.Duration;
 /// @param backoffMax where that doubling stops
 /// @param drain how long closing waits for what was sent before to arrive
 public record TransportTimes(
-        Duration connect,
-        Duration idle,
-        Duration silence,
-        Duration sample,
-        Duration unused,
-        Duration backoffMin,
-        Duration backoffMax,
-        Duration drain) {
-    /// Suits wide-area clusters.
-    public static final TransportTimes DEFAULT = new TransportTimes(
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(30),
-            Duration.ofSeconds(6),
-            Duration.ofSeconds(1),
-            Duration.ofMinutes(10),
-            Duration.ofMillis(250),
-            Duration.ofSeconds(8),
-            Duration.ofSeconds(2));
+    Duration connect,
+    Duration idle,
+    Duration silence,
+    Duration sample,
+    Duration unused,
+    Duration backoffMin,
+    Duration backoffMax,
+    Duration drain) {
+  /// Suits wide-area clusters.
+  public static final TransportTimes DEFAULT =
+      new TransportTimes(
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(30),
+          Duration.ofSeconds(6),
+          Duration.ofSeconds(1),
+          Duration.ofMinutes(10),
+          Duration.ofMillis(250),
+          Duration.ofSeconds(8),
+          Duration.ofSeconds(2));
 
-    public TransportTimes {
-        for (Duration each : new Duration[] {
-            connect, idle, silence, sample, unused, backoffMin, backoffMax, drain
-        }) {
-            if (!each.isPositive()) {
-                throw new IllegalArgumentException("not a positive duration: " + each);
-            }
-        }
-        if (backoffMin.compareTo(backoffMax) > 0) {
-            throw new IllegalArgumentException("backoffMin " + backoffMin + " above " + backoffMax);
-        }
+  public TransportTimes {
+    for (Duration each :
+        new Duration[] {connect, idle, silence, sample, unused, backoffMin, backoffMax, drain}) {
+      if (!each.isPositive()) {
+        throw new IllegalArgumentException("not a positive duration: " + each);
+      }
     }
+    if (backoffMin.compareTo(backoffMax) > 0) {
+      throw new IllegalArgumentException("backoffMin " + backoffMin + " above " + backoffMax);
+    }
+  }
 
-    /// With another idle timeout; `silence` shrinks to it if it must.
-    public TransportTimes withIdle(Duration newIdle) {
-        var newSilence = silence.compareTo(newIdle) < 0 ? silence : newIdle;
-        return new TransportTimes(
-                connect, newIdle, newSilence, sample, unused, backoffMin, backoffMax, drain);
-    }
+  /// With another idle timeout; `silence` shrinks to it if it must.
+  public TransportTimes withIdle(Duration newIdle) {
+    var newSilence = silence.compareTo(newIdle) < 0 ? silence : newIdle;
+    return new TransportTimes(
+        connect, newIdle, newSilence, sample, unused, backoffMin, backoffMax, drain);
+  }
 }

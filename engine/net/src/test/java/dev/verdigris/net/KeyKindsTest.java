@@ -28,44 +28,53 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyKindsTest {
-    @ParameterizedTest
-    @CsvSource({
-        "RSA, 2048, SHA256withRSA", "EC, secp256r1, SHA256withECDSA",
-        "EC, secp384r1, SHA384withECDSA", "EC, secp521r1, SHA512withECDSA",
-        "Ed25519, Ed25519, Ed25519"})
-    void nodesMeetWhicheverKindOfKeyTheirCertificatesHave(
-            String algorithm, String kind, String signature) throws Exception {
-        Credentials own = selfSigned(keys(algorithm, kind), signature);
-        var identity = new TlsIdentity(own, own.chain(), own);
-        var heard = new Recorder();
-        try (var nodes = new Nodes()) {
-            var receiver = nodes.start(identity, heard);
-            nodes.start(identity, new Recorder())
-                    .sendUni(receiver.localAddress(), bytes("hello"));
-            await().untilAsserted(() -> assertThat(heard.frames).containsExactly("hello"));
-        }
+  @ParameterizedTest
+  @CsvSource({
+    "RSA, 2048, SHA256withRSA", "EC, secp256r1, SHA256withECDSA",
+    "EC, secp384r1, SHA384withECDSA", "EC, secp521r1, SHA512withECDSA",
+    "Ed25519, Ed25519, Ed25519"
+  })
+  void nodesMeetWhicheverKindOfKeyTheirCertificatesHave(
+      String algorithm, String kind, String signature) throws Exception {
+    Credentials own = selfSigned(keys(algorithm, kind), signature);
+    var identity = new TlsIdentity(own, own.chain(), own);
+    var heard = new Recorder();
+    try (var nodes = new Nodes()) {
+      var receiver = nodes.start(identity, heard);
+      nodes.start(identity, new Recorder()).sendUni(receiver.localAddress(), bytes("hello"));
+      await().untilAsserted(() -> assertThat(heard.frames).containsExactly("hello"));
     }
+  }
 
-    private static KeyPair keys(String algorithm, String kind) throws Exception {
-        if (algorithm.equals("RSA")) {
-            return KnownRsaKey.pair();
-        }
-        var generator = KeyPairGenerator.getInstance(algorithm);
-        generator.initialize(algorithm.equals("EC")
-                ? new ECGenParameterSpec(kind) : new NamedParameterSpec(kind));
-        return generator.generateKeyPair();
+  private static KeyPair keys(String algorithm, String kind) throws Exception {
+    if (algorithm.equals("RSA")) {
+      return KnownRsaKey.pair();
     }
+    var generator = KeyPairGenerator.getInstance(algorithm);
+    generator.initialize(
+        algorithm.equals("EC") ? new ECGenParameterSpec(kind) : new NamedParameterSpec(kind));
+    return generator.generateKeyPair();
+  }
 
-    private static Credentials selfSigned(KeyPair keys, String signature) throws Exception {
-        var name = new X500Name("CN=test");
-        Instant now = Instant.now();
-        var builder = new JcaX509v3CertificateBuilder(name, BigInteger.TWO,
-                Date.from(now.minus(Duration.ofHours(1))), Date.from(now.plus(Duration.ofHours(1))),
-                name, keys.getPublic());
-        builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(
-                new GeneralName(GeneralName.iPAddress, "127.0.0.1")));
-        X509Certificate certificate = new JcaX509CertificateConverter().getCertificate(
+  private static Credentials selfSigned(KeyPair keys, String signature) throws Exception {
+    var name = new X500Name("CN=test");
+    Instant now = Instant.now();
+    var builder =
+        new JcaX509v3CertificateBuilder(
+            name,
+            BigInteger.TWO,
+            Date.from(now.minus(Duration.ofHours(1))),
+            Date.from(now.plus(Duration.ofHours(1))),
+            name,
+            keys.getPublic());
+    builder.addExtension(
+        Extension.subjectAlternativeName,
+        false,
+        new GeneralNames(new GeneralName(GeneralName.iPAddress, "127.0.0.1")));
+    X509Certificate certificate =
+        new JcaX509CertificateConverter()
+            .getCertificate(
                 builder.build(new JcaContentSignerBuilder(signature).build(keys.getPrivate())));
-        return new Credentials(keys.getPrivate(), List.of(certificate));
-    }
+    return new Credentials(keys.getPrivate(), List.of(certificate));
+  }
 }

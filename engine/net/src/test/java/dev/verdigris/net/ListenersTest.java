@@ -25,81 +25,97 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ListenersTest {
-    private static final InetAddress ONE = InetAddress.ofLiteral("127.0.0.1");
-    private static final InetAddress OTHER = InetAddress.ofLiteral("127.0.0.2");
+  private static final InetAddress ONE = InetAddress.ofLiteral("127.0.0.1");
+  private static final InetAddress OTHER = InetAddress.ofLiteral("127.0.0.2");
 
-    private final Nodes nodes = new Nodes();
-    private final EventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final Set<InetAddress> host = new HashSet<>(Set.of(ONE));
+  private final Nodes nodes = new Nodes();
+  private final EventLoopGroup loops =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final Set<InetAddress> host = new HashSet<>(Set.of(ONE));
 
-    @AfterEach
-    void close() {
-        nodes.close();
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  @AfterEach
+  void close() {
+    nodes.close();
+    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.0.0.0, 127.0.0.1", "0.0.0.0, 127.0.0.2", "::, 127.0.0.2", "::, ::1"})
+  void aNodeThatListensOnAllAddressesAnswersFromTheOneThatWasDialled(
+      String wildcard, String dialled) throws Exception {
+    InetAddress to = InetAddress.ofLiteral(dialled);
+    assumeTrue(HostAddresses.nowAnd(to).contains(to), "this host has no IPv6");
+    var all = TransportConfig.at(anyPortOf(InetAddress.ofLiteral(wildcard)));
+    var heard = new Recorder();
+    var receiver =
+        nodes.start(
+            new TransportConfig(
+                all.bindAddress(),
+                all.clientBindAddress(),
+                0,
+                Nodes.PATIENT,
+                all.limits(),
+                false,
+                to),
+            TlsIdentity.throwAway(),
+            heard);
+    var sender =
+        nodes.start(
+            TransportConfig.at(anyPortOf(to)).withTimes(Nodes.PATIENT),
+            TlsIdentity.throwAway(),
+            new Recorder());
+
+    int port = receiver.localAddress().getPort();
+    sender.sendUni(new InetSocketAddress(to, port), bytes("hello"));
+
+    await().untilAsserted(() -> assertThat(heard.frames).containsExactly("hello"));
+  }
+
+  @Test
+  void addressesThatComeAndGoAreFollowed() throws Exception {
+    var listeners = open(anyPortOf(InetAddress.ofLiteral("0.0.0.0")));
+    int port = listeners.address().getPort();
+    assertThat(isTaken(ONE, port)).isTrue();
+    assertThat(isTaken(OTHER, port)).isFalse();
+
+    host.add(OTHER);
+    host.remove(ONE);
+    listeners.look();
+
+    assertThat(isTaken(OTHER, port)).isTrue();
+    await().until(() -> !isTaken(ONE, port));
+    listeners.close(Nodes.SOON);
+    await().until(() -> !isTaken(OTHER, port));
+  }
+
+  @Test
+  void aPortThatIsTakenAtOneAddressIsRefusedForAll() throws Exception {
+    try (var taken = new DatagramSocket(anyPortOf(OTHER))) {
+      var all = new InetSocketAddress("0.0.0.0", taken.getLocalPort());
+      assertThatThrownBy(() -> open(all))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("cannot bind UDP")
+          .hasMessageContaining("in use");
     }
+  }
 
-    @ParameterizedTest
-    @CsvSource({"0.0.0.0, 127.0.0.1", "0.0.0.0, 127.0.0.2", "::, 127.0.0.2", "::, ::1"})
-    void aNodeThatListensOnAllAddressesAnswersFromTheOneThatWasDialled(
-            String wildcard, String dialled) throws Exception {
-        InetAddress to = InetAddress.ofLiteral(dialled);
-        assumeTrue(HostAddresses.nowAnd(to).contains(to), "this host has no IPv6");
-        var all = TransportConfig.at(anyPortOf(InetAddress.ofLiteral(wildcard)));
-        var heard = new Recorder();
-        var receiver = nodes.start(new TransportConfig(all.bindAddress(), all.clientBindAddress(),
-                0, Nodes.PATIENT, all.limits(), false, to), TlsIdentity.throwAway(), heard);
-        var sender = nodes.start(TransportConfig.at(anyPortOf(to)).withTimes(Nodes.PATIENT),
-                TlsIdentity.throwAway(), new Recorder());
+  private Listeners open(InetSocketAddress address) throws Exception {
+    return Listeners.open(
+        address,
+        each ->
+            Sockets.bind(loops, each, TransportConfig.at(each), new ChannelInboundHandlerAdapter()),
+        () -> host);
+  }
 
-        int port = receiver.localAddress().getPort();
-        sender.sendUni(new InetSocketAddress(to, port), bytes("hello"));
+  private static InetSocketAddress anyPortOf(InetAddress address) {
+    return new InetSocketAddress(address, 0);
+  }
 
-        await().untilAsserted(() -> assertThat(heard.frames).containsExactly("hello"));
+  private static boolean isTaken(InetAddress address, int port) {
+    try (var _ = new DatagramSocket(new InetSocketAddress(address, port))) {
+      return false;
+    } catch (SocketException _) {
+      return true;
     }
-
-    @Test
-    void addressesThatComeAndGoAreFollowed() throws Exception {
-        var listeners = open(anyPortOf(InetAddress.ofLiteral("0.0.0.0")));
-        int port = listeners.address().getPort();
-        assertThat(isTaken(ONE, port)).isTrue();
-        assertThat(isTaken(OTHER, port)).isFalse();
-
-        host.add(OTHER);
-        host.remove(ONE);
-        listeners.look();
-
-        assertThat(isTaken(OTHER, port)).isTrue();
-        await().until(() -> !isTaken(ONE, port));
-        listeners.close(Nodes.SOON);
-        await().until(() -> !isTaken(OTHER, port));
-    }
-
-    @Test
-    void aPortThatIsTakenAtOneAddressIsRefusedForAll() throws Exception {
-        try (var taken = new DatagramSocket(anyPortOf(OTHER))) {
-            var all = new InetSocketAddress("0.0.0.0", taken.getLocalPort());
-            assertThatThrownBy(() -> open(all)).isInstanceOf(IOException.class)
-                    .hasMessageContaining("cannot bind UDP")
-                    .hasMessageContaining("in use");
-        }
-    }
-
-    private Listeners open(InetSocketAddress address) throws Exception {
-        return Listeners.open(address, each -> Sockets.bind(
-                loops, each, TransportConfig.at(each), new ChannelInboundHandlerAdapter()),
-                () -> host);
-    }
-
-    private static InetSocketAddress anyPortOf(InetAddress address) {
-        return new InetSocketAddress(address, 0);
-    }
-
-    private static boolean isTaken(InetAddress address, int port) {
-        try (var _ = new DatagramSocket(new InetSocketAddress(address, port))) {
-            return false;
-        } catch (SocketException _) {
-            return true;
-        }
-    }
+  }
 }

@@ -1,6 +1,5 @@
 package dev.verdigris.net;
 
-
 import static dev.verdigris.net.Nodes.await;
 
 import dev.verdigris.net.tls.TlsIdentity;
@@ -21,54 +20,63 @@ import java.util.concurrent.TimeUnit;
 
 /// A peer with valid certificates that writes whatever bytes a test wants.
 final class RawPeer implements AutoCloseable {
-    private final EventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final QuicChannel connection;
+  private final EventLoopGroup loops =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final QuicChannel connection;
 
-    RawPeer(TlsIdentity identity, InetSocketAddress to) throws Exception {
-        var shared = new TransportContext(TransportConfig.at(Nodes.anyPort()).withTimes(Nodes.PATIENT),
-                new Recorder(), new Counters(), new ThrottledLog());
-        Channel socket = new Bootstrap()
-                .group(loops)
-                .channel(NioDatagramChannel.class)
-                .handler(QuicCodecs.dialling(new TlsContexts(identity, shared), shared))
-                .bind(Nodes.anyPort())
-                .sync()
-                .channel();
-        connection = QuicChannel.newBootstrap(socket)
-                .attr(OutboundConnection.REMOTE, to)
-                .handler(OutboundStreamHandler.INSTANCE)
-                .streamHandler(OutboundStreamHandler.INSTANCE)
-                .remoteAddress(to)
-                .connect()
-                .get(60, TimeUnit.SECONDS);
-    }
+  RawPeer(TlsIdentity identity, InetSocketAddress to) throws Exception {
+    var shared =
+        new TransportContext(
+            TransportConfig.at(Nodes.anyPort()).withTimes(Nodes.PATIENT),
+            new Recorder(),
+            new Counters(),
+            new ThrottledLog());
+    Channel socket =
+        new Bootstrap()
+            .group(loops)
+            .channel(NioDatagramChannel.class)
+            .handler(QuicCodecs.dialling(new TlsContexts(identity, shared), shared))
+            .bind(Nodes.anyPort())
+            .sync()
+            .channel();
+    connection =
+        QuicChannel.newBootstrap(socket)
+            .attr(OutboundConnection.REMOTE, to)
+            .handler(OutboundStreamHandler.INSTANCE)
+            .streamHandler(OutboundStreamHandler.INSTANCE)
+            .remoteAddress(to)
+            .connect()
+            .get(60, TimeUnit.SECONDS);
+  }
 
-    /// Opens a stream, writes `bytes`, and ends it if `fin`.
-    QuicStreamChannel write(QuicStreamType type, byte[] bytes, boolean fin) throws Exception {
-        var stream = connection.createStream(type, OutboundStreamHandler.INSTANCE)
-                .get(60, TimeUnit.SECONDS);
-        stream.writeAndFlush(new DefaultQuicStreamFrame(Unpooled.copiedBuffer(bytes), fin)).sync();
-        return stream;
-    }
+  /// Opens a stream, writes `bytes`, and ends it if `fin`.
+  QuicStreamChannel write(QuicStreamType type, byte[] bytes, boolean fin) throws Exception {
+    var stream =
+        connection.createStream(type, OutboundStreamHandler.INSTANCE).get(60, TimeUnit.SECONDS);
+    stream.writeAndFlush(new DefaultQuicStreamFrame(Unpooled.copiedBuffer(bytes), fin)).sync();
+    return stream;
+  }
 
-    /// Waits until the other side lets us open another stream.
-    void awaitRoom(QuicStreamType type) {
-        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1))
-                .until(() -> connection.eventLoop()
-                        .submit(() -> connection.peerAllowedStreams(type)).get() > 0);
-    }
+  /// Waits until the other side lets us open another stream.
+  void awaitRoom(QuicStreamType type) {
+    await()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(1))
+        .until(
+            () ->
+                connection.eventLoop().submit(() -> connection.peerAllowedStreams(type)).get() > 0);
+  }
 
-    void datagram(byte[] bytes) throws Exception {
-        connection.writeAndFlush(Unpooled.copiedBuffer(bytes)).sync();
-    }
+  void datagram(byte[] bytes) throws Exception {
+    connection.writeAndFlush(Unpooled.copiedBuffer(bytes)).sync();
+  }
 
-    boolean isConnected() {
-        return connection.isActive();
-    }
+  boolean isConnected() {
+    return connection.isActive();
+  }
 
-    @Override
-    public void close() {
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-    }
+  @Override
+  public void close() {
+    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
 }

@@ -25,93 +25,102 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SocketsTest {
-    /// More than one packet of IPv4 holds, so that any path refuses it.
-    private static final int TOO_LONG_BYTES = 65_510;
+  /// More than one packet of IPv4 holds, so that any path refuses it.
+  private static final int TOO_LONG_BYTES = 65_510;
 
-    private final EventLoopGroup loops =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final List<Integer> received = new CopyOnWriteArrayList<>();
-    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-    private final AtomicInteger looks = new AtomicInteger();
+  private final EventLoopGroup loops =
+      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final List<Integer> received = new CopyOnWriteArrayList<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+  private final AtomicInteger looks = new AtomicInteger();
 
-    @AfterEach
-    void close() {
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-    }
+  @AfterEach
+  void close() {
+    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
 
-    private Channel bind(TransportConfig config) throws Exception {
-        return Sockets.bind(loops, config.bindAddress(), config,
-                new ChannelInboundHandlerAdapter() {
-                    @Override
-                    public void channelRead(ChannelHandlerContext ctx, Object message) {
-                        try (var packet = new Released((DatagramPacket) message)) {
-                            received.add(packet.bytes());
-                        }
-                    }
-
-                    @Override
-                    public void channelReadComplete(ChannelHandlerContext ctx) {
-                        looks.incrementAndGet();
-                    }
-
-                    @Override
-                    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-                        failures.add(cause);
-                    }
-                });
-    }
-
-    private record Released(DatagramPacket packet) implements AutoCloseable {
-        int bytes() {
-            return packet.content().readableBytes();
-        }
-
-        @Override
-        public void close() {
-            packet.release();
-        }
-    }
-
-    @Test
-    void packetsAreNotCutUpOnTheirWayWhileTheSizeOfThePathIsLookedFor() throws Exception {
-        var option = NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT);
-        var discovering = TransportConfig.at(Nodes.anyPort());
-        assertThat(bind(discovering).config().getOption(option)).isTrue();
-
-        var pinned = new TransportConfig(discovering.bindAddress(),
-                discovering.clientBindAddress(), 1_400, discovering.times(),
-                discovering.limits(), false);
-        assertThat(bind(pinned).config().getOption(option)).isFalse();
-    }
-
-    @Test
-    void packetsThatWaitAreTakenTogether() throws Exception {
-        Channel socket = bind(TransportConfig.at(Nodes.anyPort()));
-        var sent = new CountDownLatch(1);
-        Future<Boolean> busy = socket.eventLoop().submit(() -> sent.await(1, TimeUnit.MINUTES));
-        try (var sender = new DatagramSocket()) {
-            for (int i = 0; i < Sockets.PACKETS_AT_A_LOOK_MAX; i++) {
-                sender.send(new java.net.DatagramPacket(new byte[] {1}, 1, socket.localAddress()));
+  private Channel bind(TransportConfig config) throws Exception {
+    return Sockets.bind(
+        loops,
+        config.bindAddress(),
+        config,
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void channelRead(ChannelHandlerContext ctx, Object message) {
+            try (var packet = new Released((DatagramPacket) message)) {
+              received.add(packet.bytes());
             }
-        }
-        sent.countDown();
-        assertThat(busy.get()).isTrue();
-        await().untilAsserted(
-                () -> assertThat(received).hasSize(Sockets.PACKETS_AT_A_LOOK_MAX));
-        assertThat(looks).hasValueLessThanOrEqualTo(2);
+          }
+
+          @Override
+          public void channelReadComplete(ChannelHandlerContext ctx) {
+            looks.incrementAndGet();
+          }
+
+          @Override
+          public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            failures.add(cause);
+          }
+        });
+  }
+
+  private record Released(DatagramPacket packet) implements AutoCloseable {
+    int bytes() {
+      return packet.content().readableBytes();
     }
 
-    @Test
-    void aPacketThatIsTooLongForThePathIsLostAndNothingElse() throws Exception {
-        Channel socket = bind(TransportConfig.at(Nodes.anyPort()));
-        var to = (InetSocketAddress) socket.localAddress();
-        var tooLong = socket.writeAndFlush(
-                new DatagramPacket(Unpooled.wrappedBuffer(new byte[TOO_LONG_BYTES]), to)).await();
-        assertThat(tooLong.cause()).hasMessageContaining("too long");
-
-        socket.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(new byte[1_200]), to));
-
-        await().untilAsserted(() -> assertThat(received).containsExactly(1_200));
-        assertThat(failures).isEmpty();
+    @Override
+    public void close() {
+      packet.release();
     }
+  }
+
+  @Test
+  void packetsAreNotCutUpOnTheirWayWhileTheSizeOfThePathIsLookedFor() throws Exception {
+    var option = NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT);
+    var discovering = TransportConfig.at(Nodes.anyPort());
+    assertThat(bind(discovering).config().getOption(option)).isTrue();
+
+    var pinned =
+        new TransportConfig(
+            discovering.bindAddress(),
+            discovering.clientBindAddress(),
+            1_400,
+            discovering.times(),
+            discovering.limits(),
+            false);
+    assertThat(bind(pinned).config().getOption(option)).isFalse();
+  }
+
+  @Test
+  void packetsThatWaitAreTakenTogether() throws Exception {
+    Channel socket = bind(TransportConfig.at(Nodes.anyPort()));
+    var sent = new CountDownLatch(1);
+    Future<Boolean> busy = socket.eventLoop().submit(() -> sent.await(1, TimeUnit.MINUTES));
+    try (var sender = new DatagramSocket()) {
+      for (int i = 0; i < Sockets.PACKETS_AT_A_LOOK_MAX; i++) {
+        sender.send(new java.net.DatagramPacket(new byte[] {1}, 1, socket.localAddress()));
+      }
+    }
+    sent.countDown();
+    assertThat(busy.get()).isTrue();
+    await().untilAsserted(() -> assertThat(received).hasSize(Sockets.PACKETS_AT_A_LOOK_MAX));
+    assertThat(looks).hasValueLessThanOrEqualTo(2);
+  }
+
+  @Test
+  void aPacketThatIsTooLongForThePathIsLostAndNothingElse() throws Exception {
+    Channel socket = bind(TransportConfig.at(Nodes.anyPort()));
+    var to = (InetSocketAddress) socket.localAddress();
+    var tooLong =
+        socket
+            .writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(new byte[TOO_LONG_BYTES]), to))
+            .await();
+    assertThat(tooLong.cause()).hasMessageContaining("too long");
+
+    socket.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(new byte[1_200]), to));
+
+    await().untilAsserted(() -> assertThat(received).containsExactly(1_200));
+    assertThat(failures).isEmpty();
+  }
 }

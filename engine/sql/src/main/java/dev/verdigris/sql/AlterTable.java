@@ -7,74 +7,75 @@ import org.jspecify.annotations.Nullable;
 /// references of columns that are there: those only clients of PostgreSQL write.
 ///
 /// @param ifExists whether it is no failure if there is no such table
-public record AlterTable(boolean ifExists, @Nullable Name schema, Name table, List<Change> changes,
-        Span span) implements Command {
-    public AlterTable {
-        changes = List.copyOf(changes);
+public record AlterTable(
+    boolean ifExists, @Nullable Name schema, Name table, List<Change> changes, Span span)
+    implements Command {
+  public AlterTable {
+    changes = List.copyOf(changes);
+  }
+
+  @Override
+  public List<Node> children() {
+    return Children.of(changes);
+  }
+
+  /// What becomes of the table.
+  public sealed interface Change extends Node {}
+
+  public record RenameTo(Name name, Span span) implements Change {}
+
+  public record RenameColumn(Name column, Name name, Span span) implements Change {}
+
+  public record AddColumn(boolean ifNotExists, ColumnDefinition column, Span span)
+      implements Change {
+    @Override
+    public List<Node> children() {
+      return Children.of(column);
+    }
+  }
+
+  public record DropColumn(boolean ifExists, Name column, Span span) implements Change {}
+
+  /// `ADD CONSTRAINT name CHECK (...)`
+  ///
+  /// @param constraints one, and beside it what it is called and whether it is deferred
+  public record AddConstraint(List<Constraint> constraints, Span span) implements Change {
+    public AddConstraint {
+      constraints = List.copyOf(constraints);
     }
 
     @Override
     public List<Node> children() {
-        return Children.of(changes);
+      return Children.of(constraints);
     }
+  }
 
-    /// What becomes of the table.
-    public sealed interface Change extends Node {}
+  public record DropConstraint(boolean ifExists, Name name, Span span) implements Change {}
 
-    public record RenameTo(Name name, Span span) implements Change {}
+  public record RenameConstraint(Name constraint, Name name, Span span) implements Change {}
 
-    public record RenameColumn(Name column, Name name, Span span) implements Change {}
-
-    public record AddColumn(boolean ifNotExists, ColumnDefinition column, Span span)
-            implements Change {
-        @Override
-        public List<Node> children() {
-            return Children.of(column);
-        }
+  /// `ALTER COLUMN column SET NOT NULL` or `DROP NOT NULL`
+  ///
+  /// @param notNull null to drop it
+  public record SetNotNull(Name column, Constraint.@Nullable NotNull notNull, Span span)
+      implements Change {
+    @Override
+    public List<Node> children() {
+      return Children.of(notNull);
     }
+  }
 
-    public record DropColumn(boolean ifExists, Name column, Span span) implements Change {}
-
-    /// `ADD CONSTRAINT name CHECK (...)`
-    ///
-    /// @param constraints one, and beside it what it is called and whether it is deferred
-    public record AddConstraint(List<Constraint> constraints, Span span) implements Change {
-        public AddConstraint {
-            constraints = List.copyOf(constraints);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(constraints);
-        }
+  /// `ALTER COLUMN column SET DEFAULT value` or `DROP DEFAULT`
+  ///
+  /// @param value null to drop it
+  public record SetDefault(Name column, Constraint.@Nullable Default value, Span span)
+      implements Change {
+    @Override
+    public List<Node> children() {
+      return Children.of(value);
     }
+  }
 
-    public record DropConstraint(boolean ifExists, Name name, Span span) implements Change {}
-
-    public record RenameConstraint(Name constraint, Name name, Span span) implements Change {}
-
-    /// `ALTER COLUMN column SET NOT NULL` or `DROP NOT NULL`
-    ///
-    /// @param notNull null to drop it
-    public record SetNotNull(Name column, Constraint.@Nullable NotNull notNull, Span span)
-            implements Change {
-        @Override
-        public List<Node> children() {
-            return Children.of(notNull);
-        }
-    }
-
-    /// `ALTER COLUMN column SET DEFAULT value` or `DROP DEFAULT`
-    ///
-    /// @param value null to drop it
-    public record SetDefault(Name column, Constraint.@Nullable Default value, Span span)
-            implements Change {
-        @Override
-        public List<Node> children() {
-            return Children.of(value);
-        }
-    }
-
-    /// `ALTER COLUMN column TYPE type`
-    public record SetType(Name column, String type, Span span) implements Change {}
+  /// `ALTER COLUMN column TYPE type`
+  public record SetType(Name column, String type, Span span) implements Change {}
 }

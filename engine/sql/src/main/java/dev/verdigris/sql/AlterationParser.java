@@ -5,131 +5,134 @@ import java.util.List;
 
 /// Reads what `ALTER TABLE` does to a table: in SQLite one thing, in PostgreSQL several and more.
 final class AlterationParser {
-    private final Tokens tokens;
-    private final SelectParser selects;
-    private final ConstraintParser constraints;
-    private final DefinitionParser definitions;
-    private final boolean postgres;
+  private final Tokens tokens;
+  private final SelectParser selects;
+  private final ConstraintParser constraints;
+  private final DefinitionParser definitions;
+  private final boolean postgres;
 
-    AlterationParser(Tokens tokens, SelectParser selects, ConstraintParser constraints,
-            DefinitionParser definitions) {
-        this.tokens = tokens;
-        this.selects = selects;
-        this.constraints = constraints;
-        this.definitions = definitions;
-        this.postgres = tokens.isPostgres();
-    }
+  AlterationParser(
+      Tokens tokens,
+      SelectParser selects,
+      ConstraintParser constraints,
+      DefinitionParser definitions) {
+    this.tokens = tokens;
+    this.selects = selects;
+    this.constraints = constraints;
+    this.definitions = definitions;
+    this.postgres = tokens.isPostgres();
+  }
 
-    List<AlterTable.Change> changes() {
-        if (tokens.is(Kind.RENAME)) {
-            return List.of(rename(tokens.start())); // which PostgreSQL takes alone, too
-        }
-        var changes = new ArrayList<AlterTable.Change>();
-        do {
-            int start = tokens.start();
-            changes.add(switch (tokens.kind()) {
-                case ADD -> add(start);
-                case DROP -> drop(start);
-                case ALTER -> alterColumn(start);
-                default -> throw tokens.unexpected();
-            });
-        } while (postgres && tokens.accept(Kind.COMMA));
-        return changes;
+  List<AlterTable.Change> changes() {
+    if (tokens.is(Kind.RENAME)) {
+      return List.of(rename(tokens.start())); // which PostgreSQL takes alone, too
     }
+    var changes = new ArrayList<AlterTable.Change>();
+    do {
+      int start = tokens.start();
+      changes.add(
+          switch (tokens.kind()) {
+            case ADD -> add(start);
+            case DROP -> drop(start);
+            case ALTER -> alterColumn(start);
+            default -> throw tokens.unexpected();
+          });
+    } while (postgres && tokens.accept(Kind.COMMA));
+    return changes;
+  }
 
-    private AlterTable.Change rename(int start) {
-        tokens.take();
-        if (tokens.accept(Kind.TO)) {
-            return new AlterTable.RenameTo(tokens.name(), tokens.since(start));
-        }
-        boolean isConstraint = postgres && tokens.accept(Kind.CONSTRAINT);
-        if (!isConstraint) {
-            tokens.accept(Kind.COLUMN);
-        }
-        Name former = tokens.name();
-        tokens.expect(Kind.TO);
-        Name name = tokens.name();
-        return isConstraint ? new AlterTable.RenameConstraint(former, name, tokens.since(start))
-                : new AlterTable.RenameColumn(former, name, tokens.since(start));
+  private AlterTable.Change rename(int start) {
+    tokens.take();
+    if (tokens.accept(Kind.TO)) {
+      return new AlterTable.RenameTo(tokens.name(), tokens.since(start));
     }
+    boolean isConstraint = postgres && tokens.accept(Kind.CONSTRAINT);
+    if (!isConstraint) {
+      tokens.accept(Kind.COLUMN);
+    }
+    Name former = tokens.name();
+    tokens.expect(Kind.TO);
+    Name name = tokens.name();
+    return isConstraint
+        ? new AlterTable.RenameConstraint(former, name, tokens.since(start))
+        : new AlterTable.RenameColumn(former, name, tokens.since(start));
+  }
 
-    private AlterTable.Change add(int start) {
-        tokens.take();
-        if (tokens.is(Kind.CONSTRAINT) || tokens.is(Kind.CHECK)
-                || postgres && constraints.isOfTable()) {
-            List<Constraint> added = constraints.added(postgres);
-            if (postgres) {
-                tokens.accept("NOT", "VALID"); // what is there is looked at all the same
-            }
-            return new AlterTable.AddConstraint(added, tokens.since(start));
-        }
-        tokens.accept(Kind.COLUMN);
-        boolean ifNotExists = postgres && tokens.accept("IF", "NOT", "EXISTS");
-        return new AlterTable.AddColumn(
-                ifNotExists, definitions.column(), tokens.since(start));
+  private AlterTable.Change add(int start) {
+    tokens.take();
+    if (tokens.is(Kind.CONSTRAINT)
+        || tokens.is(Kind.CHECK)
+        || postgres && constraints.isOfTable()) {
+      List<Constraint> added = constraints.added(postgres);
+      if (postgres) {
+        tokens.accept("NOT", "VALID"); // what is there is looked at all the same
+      }
+      return new AlterTable.AddConstraint(added, tokens.since(start));
     }
+    tokens.accept(Kind.COLUMN);
+    boolean ifNotExists = postgres && tokens.accept("IF", "NOT", "EXISTS");
+    return new AlterTable.AddColumn(ifNotExists, definitions.column(), tokens.since(start));
+  }
 
-    private AlterTable.Change drop(int start) {
-        tokens.take();
-        boolean isConstraint = tokens.accept(Kind.CONSTRAINT);
-        if (!isConstraint) {
-            tokens.accept(Kind.COLUMN);
-        }
-        boolean ifExists = postgres && tokens.accept("IF", "EXISTS");
-        Name name = tokens.name();
-        if (postgres) {
-            boolean _ = tokens.accept("CASCADE") || tokens.accept("RESTRICT");
-        }
-        return isConstraint
-                ? new AlterTable.DropConstraint(ifExists, name, tokens.since(start))
-                : new AlterTable.DropColumn(ifExists, name, tokens.since(start));
+  private AlterTable.Change drop(int start) {
+    tokens.take();
+    boolean isConstraint = tokens.accept(Kind.CONSTRAINT);
+    if (!isConstraint) {
+      tokens.accept(Kind.COLUMN);
     }
+    boolean ifExists = postgres && tokens.accept("IF", "EXISTS");
+    Name name = tokens.name();
+    if (postgres) {
+      boolean _ = tokens.accept("CASCADE") || tokens.accept("RESTRICT");
+    }
+    return isConstraint
+        ? new AlterTable.DropConstraint(ifExists, name, tokens.since(start))
+        : new AlterTable.DropColumn(ifExists, name, tokens.since(start));
+  }
 
-    private AlterTable.Change alterColumn(int start) {
-        tokens.take();
-        tokens.accept(Kind.COLUMN);
-        Name column = tokens.name();
-        if (postgres && (tokens.accept("DROP", "DEFAULT") || dropIdentity())) {
-            return new AlterTable.SetDefault(column, null, tokens.since(start));
-        }
-        if (postgres && tokens.accept(Kind.ADD)) {
-            return new AlterTable.SetDefault(
-                    column, constraints.identity(), tokens.since(start));
-        }
-        if (tokens.accept(Kind.DROP)) {
-            tokens.expect(Kind.NOT);
-            tokens.expect(Kind.NULL);
-            return new AlterTable.SetNotNull(column, null, tokens.since(start));
-        }
-        if (postgres && (tokens.accept("TYPE") || tokens.accept("SET", "DATA", "TYPE"))) {
-            return setType(column, start);
-        }
-        tokens.expect(Kind.SET);
-        if (postgres && tokens.is(Kind.DEFAULT)) {
-            return new AlterTable.SetDefault(
-                    column, constraints.defaultValue(), tokens.since(start));
-        }
-        return new AlterTable.SetNotNull(column, constraints.notNull(), tokens.since(start));
+  private AlterTable.Change alterColumn(int start) {
+    tokens.take();
+    tokens.accept(Kind.COLUMN);
+    Name column = tokens.name();
+    if (postgres && (tokens.accept("DROP", "DEFAULT") || dropIdentity())) {
+      return new AlterTable.SetDefault(column, null, tokens.since(start));
     }
+    if (postgres && tokens.accept(Kind.ADD)) {
+      return new AlterTable.SetDefault(column, constraints.identity(), tokens.since(start));
+    }
+    if (tokens.accept(Kind.DROP)) {
+      tokens.expect(Kind.NOT);
+      tokens.expect(Kind.NULL);
+      return new AlterTable.SetNotNull(column, null, tokens.since(start));
+    }
+    if (postgres && (tokens.accept("TYPE") || tokens.accept("SET", "DATA", "TYPE"))) {
+      return setType(column, start);
+    }
+    tokens.expect(Kind.SET);
+    if (postgres && tokens.is(Kind.DEFAULT)) {
+      return new AlterTable.SetDefault(column, constraints.defaultValue(), tokens.since(start));
+    }
+    return new AlterTable.SetNotNull(column, constraints.notNull(), tokens.since(start));
+  }
 
-    private boolean dropIdentity() {
-        boolean drops = tokens.accept("DROP", "IDENTITY");
-        if (drops) {
-            tokens.accept("IF", "EXISTS");
-        }
-        return drops;
+  private boolean dropIdentity() {
+    boolean drops = tokens.accept("DROP", "IDENTITY");
+    if (drops) {
+      tokens.accept("IF", "EXISTS");
     }
+    return drops;
+  }
 
-    /// `USING` with a mere cast says what is done anyway.
-    private AlterTable.Change setType(Name column, int start) {
-        String type = PostgresTypes.read(tokens, false);
-        if (tokens.accept(Kind.USING)) {
-            int using = tokens.start();
-            Expression cast = selects.expressions().expression().operandOfCast();
-            if (!(cast instanceof Expression.Column same && same.name().is(column))) {
-                tokens.refuse("USING can only cast the column: UPDATE it before or after", using);
-            }
-        }
-        return new AlterTable.SetType(column, type, tokens.since(start));
+  /// `USING` with a mere cast says what is done anyway.
+  private AlterTable.Change setType(Name column, int start) {
+    String type = PostgresTypes.read(tokens, false);
+    if (tokens.accept(Kind.USING)) {
+      int using = tokens.start();
+      Expression cast = selects.expressions().expression().operandOfCast();
+      if (!(cast instanceof Expression.Column same && same.name().is(column))) {
+        tokens.refuse("USING can only cast the column: UPDATE it before or after", using);
+      }
     }
+    return new AlterTable.SetType(column, type, tokens.since(start));
+  }
 }

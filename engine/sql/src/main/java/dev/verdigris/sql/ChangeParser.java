@@ -7,157 +7,172 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads statements that change rows, and queries with a `WITH` in front.
 final class ChangeParser {
-    private final Tokens tokens;
-    private final SelectParser selects;
+  private final Tokens tokens;
+  private final SelectParser selects;
 
-    ChangeParser(Tokens tokens, SelectParser selects) {
-        this.tokens = tokens;
-        this.selects = selects;
+  ChangeParser(Tokens tokens, SelectParser selects) {
+    this.tokens = tokens;
+    this.selects = selects;
+  }
+
+  Command change() {
+    int start = tokens.start();
+    With with = tokens.is(Kind.WITH) ? selects.with() : null;
+    return switch (tokens.kind()) {
+      case SELECT, VALUES -> selects.select(with);
+      case INSERT, REPLACE -> insert(with, start);
+      case UPDATE -> update(with, start);
+      case DELETE -> delete(with, start);
+      default -> throw tokens.unexpected();
+    };
+  }
+
+  private Insert insert(@Nullable With with, int start) {
+    Conflict conflict = Conflict.REPLACE;
+    if (!tokens.accept(Kind.REPLACE)) {
+      tokens.expect(Kind.INSERT);
+      conflict = orConflict();
     }
+    tokens.expect(Kind.INTO);
+    Source.Table table = target(false);
+    List<Name> columns =
+        tokens.is(Kind.LEFT_PAREN) && !tokens.isSelect(0) ? selects.names() : List.of();
+    if (selects.postgres() != null
+        && (tokens.accept("overriding", "system", "value")
+            || tokens.accept("overriding", "user", "value"))) {
+      tokens.noteForeign();
+    }
+    Select rows = null;
+    var upserts = new ArrayList<Insert.Upsert>();
+    if (tokens.accept(Kind.DEFAULT)) {
+      tokens.expect(Kind.VALUES);
+    } else {
+      rows = selects.select();
+      // Only the last one may go without columns.
+      while (tokens.is(Kind.ON) && (upserts.isEmpty() || !upserts.getLast().target().isEmpty())) {
+        upserts.add(upsert());
+      }
+    }
+    return new Insert(
+        with, conflict, table, columns, rows, upserts, returning(), tokens.since(start));
+  }
 
-    Command change() {
-        int start = tokens.start();
-        With with = tokens.is(Kind.WITH) ? selects.with() : null;
-        return switch (tokens.kind()) {
-            case SELECT, VALUES -> selects.select(with);
-            case INSERT, REPLACE -> insert(with, start);
-            case UPDATE -> update(with, start);
-            case DELETE -> delete(with, start);
-            default -> throw tokens.unexpected();
+  /// Reads `OR IGNORE` or nothing.
+  private @Nullable Conflict orConflict() {
+    return tokens.accept(Kind.OR) ? resolution() : null;
+  }
+
+  /// Reads `ON CONFLICT IGNORE` or nothing.
+  @Nullable Conflict onConflict() {
+    if (!tokens.accept(Kind.ON)) {
+      return null;
+    }
+    tokens.expect(Kind.CONFLICT);
+    return resolution();
+  }
+
+  private Conflict resolution() {
+    Conflict conflict =
+        switch (tokens.kind()) {
+          case ROLLBACK -> Conflict.ROLLBACK;
+          case ABORT -> Conflict.ABORT;
+          case FAIL -> Conflict.FAIL;
+          case IGNORE -> Conflict.IGNORE;
+          case REPLACE -> Conflict.REPLACE;
+          default -> throw tokens.unexpected();
         };
-    }
+    tokens.take();
+    return conflict;
+  }
 
-    private Insert insert(@Nullable With with, int start) {
-        Conflict conflict = Conflict.REPLACE;
-        if (!tokens.accept(Kind.REPLACE)) {
-            tokens.expect(Kind.INSERT);
-            conflict = orConflict();
-        }
-        tokens.expect(Kind.INTO);
-        Source.Table table = target(false);
-        List<Name> columns = tokens.is(Kind.LEFT_PAREN) && !tokens.isSelect(0)
-                ? selects.names() : List.of();
-        if (selects.postgres() != null && (tokens.accept("overriding", "system", "value")
-                || tokens.accept("overriding", "user", "value"))) {
-            tokens.noteForeign();
-        }
-        Select rows = null;
-        var upserts = new ArrayList<Insert.Upsert>();
-        if (tokens.accept(Kind.DEFAULT)) {
-            tokens.expect(Kind.VALUES);
-        } else {
-            rows = selects.select();
-            // Only the last one may go without columns.
-            while (tokens.is(Kind.ON)
-                    && (upserts.isEmpty() || !upserts.getLast().target().isEmpty())) {
-                upserts.add(upsert());
-            }
-        }
-        return new Insert(
-                with, conflict, table, columns, rows, upserts, returning(), tokens.since(start));
-    }
+  private Source.Table target(boolean withIndex) {
+    int start = tokens.start();
+    Name first = tokens.name();
+    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
+    Name alias =
+        tokens.accept(Kind.AS)
+            ? tokens.name()
+            : withIndex && selects.postgres() != null ? selects.postgres().targetAlias() : null;
+    Source.Indexing indexing = withIndex ? selects.sources().indexing() : Source.Indexing.ANY;
+    return new Source.Table(
+        second == null ? null : first,
+        second == null ? first : second,
+        alias,
+        indexing,
+        tokens.since(start));
+  }
 
-    /// Reads `OR IGNORE` or nothing.
-    private @Nullable Conflict orConflict() {
-        return tokens.accept(Kind.OR) ? resolution() : null;
+  private Insert.Upsert upsert() {
+    int start = tokens.start();
+    tokens.expect(Kind.ON);
+    tokens.expect(Kind.CONFLICT);
+    List<OrderTerm> target =
+        selects.postgres() == null ? List.of() : selects.postgres().constraint();
+    Expression targetWhere = null;
+    if (tokens.accept(Kind.LEFT_PAREN)) {
+      target = selects.orderTerms();
+      tokens.expect(Kind.RIGHT_PAREN);
+      targetWhere = where();
     }
+    tokens.expect(Kind.DO);
+    List<Assignment> assignments = List.of();
+    Expression where = null;
+    if (!tokens.accept(Kind.NOTHING)) {
+      tokens.expect(Kind.UPDATE);
+      assignments = assignments();
+      where = where();
+    }
+    return new Insert.Upsert(target, targetWhere, assignments, where, tokens.since(start));
+  }
 
-    /// Reads `ON CONFLICT IGNORE` or nothing.
-    @Nullable Conflict onConflict() {
-        if (!tokens.accept(Kind.ON)) {
-            return null;
-        }
-        tokens.expect(Kind.CONFLICT);
-        return resolution();
-    }
+  private @Nullable Expression where() {
+    return tokens.accept(Kind.WHERE) ? selects.expressions().expression() : null;
+  }
 
-    private Conflict resolution() {
-        Conflict conflict = switch (tokens.kind()) {
-            case ROLLBACK -> Conflict.ROLLBACK;
-            case ABORT -> Conflict.ABORT;
-            case FAIL -> Conflict.FAIL;
-            case IGNORE -> Conflict.IGNORE;
-            case REPLACE -> Conflict.REPLACE;
-            default -> throw tokens.unexpected();
-        };
-        tokens.take();
-        return conflict;
-    }
+  private List<ResultColumn> returning() {
+    return tokens.accept(Kind.RETURNING) ? selects.resultColumns() : List.of();
+  }
 
-    private Source.Table target(boolean withIndex) {
-        int start = tokens.start();
-        Name first = tokens.name();
-        Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
-        Name alias = tokens.accept(Kind.AS) ? tokens.name()
-                : withIndex && selects.postgres() != null ? selects.postgres().targetAlias() : null;
-        Source.Indexing indexing = withIndex ? selects.sources().indexing() : Source.Indexing.ANY;
-        return new Source.Table(second == null ? null : first, second == null ? first : second,
-                alias, indexing, tokens.since(start));
-    }
+  private Update update(@Nullable With with, int start) {
+    tokens.expect(Kind.UPDATE);
+    Conflict conflict = orConflict();
+    Source.Table table = target(true);
+    List<Assignment> assignments = assignments();
+    From from = tokens.accept(Kind.FROM) ? selects.sources().from() : null;
+    Expression where = where();
+    return new Update(
+        with,
+        conflict,
+        table,
+        assignments,
+        from,
+        where,
+        returning(),
+        selects.orderBy(),
+        selects.limit(),
+        tokens.since(start));
+  }
 
-    private Insert.Upsert upsert() {
-        int start = tokens.start();
-        tokens.expect(Kind.ON);
-        tokens.expect(Kind.CONFLICT);
-        List<OrderTerm> target =
-                selects.postgres() == null ? List.of() : selects.postgres().constraint();
-        Expression targetWhere = null;
-        if (tokens.accept(Kind.LEFT_PAREN)) {
-            target = selects.orderTerms();
-            tokens.expect(Kind.RIGHT_PAREN);
-            targetWhere = where();
-        }
-        tokens.expect(Kind.DO);
-        List<Assignment> assignments = List.of();
-        Expression where = null;
-        if (!tokens.accept(Kind.NOTHING)) {
-            tokens.expect(Kind.UPDATE);
-            assignments = assignments();
-            where = where();
-        }
-        return new Insert.Upsert(target, targetWhere, assignments, where, tokens.since(start));
-    }
+  private List<Assignment> assignments() {
+    tokens.expect(Kind.SET);
+    var assignments = new ArrayList<Assignment>();
+    do {
+      int start = tokens.start();
+      List<Name> columns = tokens.is(Kind.LEFT_PAREN) ? selects.names() : List.of(tokens.name());
+      tokens.expect(Kind.EQUAL);
+      Expression value = selects.expressions().expression();
+      assignments.add(new Assignment(columns, value, tokens.since(start)));
+    } while (tokens.accept(Kind.COMMA));
+    return assignments;
+  }
 
-    private @Nullable Expression where() {
-        return tokens.accept(Kind.WHERE) ? selects.expressions().expression() : null;
-    }
-
-    private List<ResultColumn> returning() {
-        return tokens.accept(Kind.RETURNING) ? selects.resultColumns() : List.of();
-    }
-
-    private Update update(@Nullable With with, int start) {
-        tokens.expect(Kind.UPDATE);
-        Conflict conflict = orConflict();
-        Source.Table table = target(true);
-        List<Assignment> assignments = assignments();
-        From from = tokens.accept(Kind.FROM) ? selects.sources().from() : null;
-        Expression where = where();
-        return new Update(with, conflict, table, assignments, from, where, returning(),
-                selects.orderBy(), selects.limit(), tokens.since(start));
-    }
-
-    private List<Assignment> assignments() {
-        tokens.expect(Kind.SET);
-        var assignments = new ArrayList<Assignment>();
-        do {
-            int start = tokens.start();
-            List<Name> columns =
-                    tokens.is(Kind.LEFT_PAREN) ? selects.names() : List.of(tokens.name());
-            tokens.expect(Kind.EQUAL);
-            Expression value = selects.expressions().expression();
-            assignments.add(new Assignment(columns, value, tokens.since(start)));
-        } while (tokens.accept(Kind.COMMA));
-        return assignments;
-    }
-
-    private Delete delete(@Nullable With with, int start) {
-        tokens.expect(Kind.DELETE);
-        tokens.expect(Kind.FROM);
-        Source.Table table = target(true);
-        Expression using = selects.postgres() == null ? null : selects.postgres().using();
-        Expression where = using == null ? where() : using;
-        return new Delete(with, table, where, returning(), selects.orderBy(), selects.limit(),
-                tokens.since(start));
-    }
+  private Delete delete(@Nullable With with, int start) {
+    tokens.expect(Kind.DELETE);
+    tokens.expect(Kind.FROM);
+    Source.Table table = target(true);
+    Expression using = selects.postgres() == null ? null : selects.postgres().using();
+    Expression where = using == null ? where() : using;
+    return new Delete(
+        with, table, where, returning(), selects.orderBy(), selects.limit(), tokens.since(start));
+  }
 }

@@ -6,13 +6,13 @@ import java.util.List;
 ///
 /// @param type as written; may be empty
 public record ColumnDefinition(Name name, String type, List<Constraint> constraints, Span span)
-        implements Node {
-    public ColumnDefinition {
-        constraints = List.copyOf(constraints);
-    }
+    implements Node {
+  public ColumnDefinition {
+    constraints = List.copyOf(constraints);
+  }
 
-    @Override
-    public List<Node> children() {
-        return Children.of(constraints);
-    }
+  @Override
+  public List<Node> children() {
+    return Children.of(constraints);
+  }
 }

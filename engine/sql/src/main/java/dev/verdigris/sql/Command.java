@@ -5,131 +5,171 @@ import org.jspecify.annotations.Nullable;
 
 /// A whole statement.
 public sealed interface Command extends Node
-        permits AlterTable, Command.Analyze, Command.Attach, Command.Begin, Command.Commit,
-                Command.CreateIndex, Command.CreateView, Command.CreateVirtualTable, Command.Detach,
-                Command.Drop, Command.DropTables, Command.Explain, Command.Pragma, Command.Reindex,
-                Command.Release, Command.RenameIndex, Command.Rollback, Command.Savepoint,
-                Command.Vacuum, CreateTable, CreateTrigger, Delete, Insert, Select, Update {
-    /// `EXPLAIN` or `EXPLAIN QUERY PLAN`
-    record Explain(boolean queryPlan, Command command, Span span) implements Command {
-        @Override
-        public List<Node> children() {
-            return Children.of(command);
-        }
+    permits AlterTable,
+        Command.Analyze,
+        Command.Attach,
+        Command.Begin,
+        Command.Commit,
+        Command.CreateIndex,
+        Command.CreateView,
+        Command.CreateVirtualTable,
+        Command.Detach,
+        Command.Drop,
+        Command.DropTables,
+        Command.Explain,
+        Command.Pragma,
+        Command.Reindex,
+        Command.Release,
+        Command.RenameIndex,
+        Command.Rollback,
+        Command.Savepoint,
+        Command.Vacuum,
+        CreateTable,
+        CreateTrigger,
+        Delete,
+        Insert,
+        Select,
+        Update {
+  /// `EXPLAIN` or `EXPLAIN QUERY PLAN`
+  record Explain(boolean queryPlan, Command command, Span span) implements Command {
+    @Override
+    public List<Node> children() {
+      return Children.of(command);
+    }
+  }
+
+  record Begin(Mode mode, Span span) implements Command {
+    /// When locks are taken.
+    public enum Mode {
+      DEFERRED,
+      IMMEDIATE,
+      EXCLUSIVE
+    }
+  }
+
+  /// `COMMIT` or `END`
+  record Commit(Span span) implements Command {}
+
+  /// @param savepoint where to go back to; null for the beginning
+  record Rollback(@Nullable Name savepoint, Span span) implements Command {}
+
+  record Savepoint(Name name, Span span) implements Command {}
+
+  record Release(Name savepoint, Span span) implements Command {}
+
+  record CreateIndex(
+      boolean unique,
+      boolean ifNotExists,
+      @Nullable Name schema,
+      Name name,
+      Name table,
+      List<OrderTerm> columns,
+      @Nullable Expression where,
+      Span span)
+      implements Command {
+    public CreateIndex {
+      columns = List.copyOf(columns);
     }
 
-    record Begin(Mode mode, Span span) implements Command {
-        /// When locks are taken.
-        public enum Mode {
-            DEFERRED,
-            IMMEDIATE,
-            EXCLUSIVE
-        }
+    @Override
+    public List<Node> children() {
+      return new Children().and(columns).and(where).list();
+    }
+  }
+
+  /// @param columns empty if the query names them
+  record CreateView(
+      boolean temporary,
+      boolean ifNotExists,
+      @Nullable Name schema,
+      Name name,
+      List<Name> columns,
+      Select select,
+      Span span)
+      implements Command {
+    public CreateView {
+      columns = List.copyOf(columns);
     }
 
-    /// `COMMIT` or `END`
-    record Commit(Span span) implements Command {}
+    @Override
+    public List<Node> children() {
+      return Children.of(select);
+    }
+  }
 
-    /// @param savepoint where to go back to; null for the beginning
-    record Rollback(@Nullable Name savepoint, Span span) implements Command {}
+  /// @param arguments of the module, as written
+  record CreateVirtualTable(
+      boolean ifNotExists,
+      @Nullable Name schema,
+      Name name,
+      Name module,
+      List<String> arguments,
+      Span span)
+      implements Command {
+    public CreateVirtualTable {
+      arguments = List.copyOf(arguments);
+    }
+  }
 
-    record Savepoint(Name name, Span span) implements Command {}
+  record Drop(What what, boolean ifExists, @Nullable Name schema, Name name, Span span)
+      implements Command {
+    public enum What {
+      TABLE,
+      INDEX,
+      VIEW,
+      TRIGGER
+    }
+  }
 
-    record Release(Name savepoint, Span span) implements Command {}
-
-    record CreateIndex(boolean unique, boolean ifNotExists, @Nullable Name schema, Name name,
-            Name table, List<OrderTerm> columns, @Nullable Expression where, Span span)
-            implements Command {
-        public CreateIndex {
-            columns = List.copyOf(columns);
-        }
-
-        @Override
-        public List<Node> children() {
-            return new Children().and(columns).and(where).list();
-        }
+  /// `DROP TABLE a, b CASCADE`, as PostgreSQL's clients write it.
+  ///
+  /// @param drops one or more
+  /// @param cascade whether rows that refer to a table stay, and no longer refer to it
+  record DropTables(List<Drop> drops, boolean cascade, Span span) implements Command {
+    public DropTables {
+      drops = List.copyOf(drops);
     }
 
-    /// @param columns empty if the query names them
-    record CreateView(boolean temporary, boolean ifNotExists, @Nullable Name schema, Name name,
-            List<Name> columns, Select select, Span span) implements Command {
-        public CreateView {
-            columns = List.copyOf(columns);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(select);
-        }
+    @Override
+    public List<Node> children() {
+      return Children.of(drops);
     }
+  }
 
-    /// @param arguments of the module, as written
-    record CreateVirtualTable(boolean ifNotExists, @Nullable Name schema, Name name, Name module,
-            List<String> arguments, Span span) implements Command {
-        public CreateVirtualTable {
-            arguments = List.copyOf(arguments);
-        }
+  /// `ALTER INDEX index RENAME TO name`, as PostgreSQL's clients write it.
+  record RenameIndex(boolean ifExists, @Nullable Name schema, Name index, Name name, Span span)
+      implements Command {}
+
+  /// @param value as written; null to ask
+  record Pragma(@Nullable Name schema, Name name, @Nullable String value, Span span)
+      implements Command {}
+
+  record Attach(Expression file, Expression schema, @Nullable Expression key, Span span)
+      implements Command {
+    @Override
+    public List<Node> children() {
+      return Children.of(file, schema, key);
     }
+  }
 
-    record Drop(What what, boolean ifExists, @Nullable Name schema, Name name, Span span)
-            implements Command {
-        public enum What {
-            TABLE,
-            INDEX,
-            VIEW,
-            TRIGGER
-        }
+  record Detach(Expression schema, Span span) implements Command {
+    @Override
+    public List<Node> children() {
+      return Children.of(schema);
     }
+  }
 
-    /// `DROP TABLE a, b CASCADE`, as PostgreSQL's clients write it.
-    ///
-    /// @param drops one or more
-    /// @param cascade whether rows that refer to a table stay, and no longer refer to it
-    record DropTables(List<Drop> drops, boolean cascade, Span span) implements Command {
-        public DropTables {
-            drops = List.copyOf(drops);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(drops);
-        }
+  /// @param into the file to write to; null to write the database anew
+  record Vacuum(@Nullable Name schema, @Nullable Expression into, Span span) implements Command {
+    @Override
+    public List<Node> children() {
+      return Children.of(into);
     }
+  }
 
-    /// `ALTER INDEX index RENAME TO name`, as PostgreSQL's clients write it.
-    record RenameIndex(boolean ifExists, @Nullable Name schema, Name index, Name name, Span span)
-            implements Command {}
+  /// @param name a schema, table or index; null for everything
+  record Analyze(@Nullable Name schema, @Nullable Name name, Span span) implements Command {}
 
-    /// @param value as written; null to ask
-    record Pragma(@Nullable Name schema, Name name, @Nullable String value, Span span)
-            implements Command {}
-
-    record Attach(Expression file, Expression schema, @Nullable Expression key, Span span)
-            implements Command {
-        @Override
-        public List<Node> children() {
-            return Children.of(file, schema, key);
-        }
-    }
-
-    record Detach(Expression schema, Span span) implements Command {
-        @Override
-        public List<Node> children() {
-            return Children.of(schema);
-        }
-    }
-
-    /// @param into the file to write to; null to write the database anew
-    record Vacuum(@Nullable Name schema, @Nullable Expression into, Span span) implements Command {
-        @Override
-        public List<Node> children() {
-            return Children.of(into);
-        }
-    }
-
-    /// @param name a schema, table or index; null for everything
-    record Analyze(@Nullable Name schema, @Nullable Name name, Span span) implements Command {}
-
-    /// @param name a collation, table or index; null for everything
-    record Reindex(@Nullable Name schema, @Nullable Name name, Span span) implements Command {}
+  /// @param name a collation, table or index; null for everything
+  record Reindex(@Nullable Name schema, @Nullable Name name, Span span) implements Command {}
 }

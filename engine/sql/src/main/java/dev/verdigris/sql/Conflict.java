@@ -2,9 +2,9 @@ package dev.verdigris.sql;
 
 /// What happens to a change that breaks a constraint.
 public enum Conflict {
-    ROLLBACK,
-    ABORT,
-    FAIL,
-    IGNORE,
-    REPLACE
+  ROLLBACK,
+  ABORT,
+  FAIL,
+  IGNORE,
+  REPLACE
 }

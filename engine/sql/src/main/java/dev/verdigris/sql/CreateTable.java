@@ -8,16 +8,25 @@ import org.jspecify.annotations.Nullable;
 /// @param columns empty if there is a query
 /// @param constraints those that stand behind the columns
 /// @param select what to fill it with; null if there are definitions
-public record CreateTable(boolean temporary, boolean ifNotExists, @Nullable Name schema, Name name,
-        List<ColumnDefinition> columns, List<Constraint> constraints, boolean withoutRowid,
-        boolean strict, @Nullable Select select, Span span) implements Command {
-    public CreateTable {
-        columns = List.copyOf(columns);
-        constraints = List.copyOf(constraints);
-    }
+public record CreateTable(
+    boolean temporary,
+    boolean ifNotExists,
+    @Nullable Name schema,
+    Name name,
+    List<ColumnDefinition> columns,
+    List<Constraint> constraints,
+    boolean withoutRowid,
+    boolean strict,
+    @Nullable Select select,
+    Span span)
+    implements Command {
+  public CreateTable {
+    columns = List.copyOf(columns);
+    constraints = List.copyOf(constraints);
+  }
 
-    @Override
-    public List<Node> children() {
-        return new Children().and(columns).and(constraints).and(select).list();
-    }
+  @Override
+  public List<Node> children() {
+    return new Children().and(columns).and(constraints).and(select).list();
+  }
 }

@@ -7,17 +7,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param returning empty if there is none
 /// @param orderBy which rows come first, if there is a limit
-public record Delete(@Nullable With with, Source.Table table, @Nullable Expression where,
-        List<ResultColumn> returning, List<OrderTerm> orderBy, Select.@Nullable Limit limit,
-        Span span) implements Command {
-    public Delete {
-        returning = List.copyOf(returning);
-        orderBy = List.copyOf(orderBy);
-    }
+public record Delete(
+    @Nullable With with,
+    Source.Table table,
+    @Nullable Expression where,
+    List<ResultColumn> returning,
+    List<OrderTerm> orderBy,
+    Select.@Nullable Limit limit,
+    Span span)
+    implements Command {
+  public Delete {
+    returning = List.copyOf(returning);
+    orderBy = List.copyOf(orderBy);
+  }
 
-    @Override
-    public List<Node> children() {
-        return new Children().and(with).and(table).and(where).and(returning).and(orderBy).and(limit)
-                .list();
-    }
+  @Override
+  public List<Node> children() {
+    return new Children()
+        .and(with)
+        .and(table)
+        .and(where)
+        .and(returning)
+        .and(orderBy)
+        .and(limit)
+        .list();
+  }
 }

@@ -6,350 +6,368 @@ import org.jspecify.annotations.Nullable;
 /// What has a value, or is a row of values. Parentheses are not kept: the tree has the order, and
 /// the printer writes those that are needed.
 public sealed interface Expression extends Node {
-    /// Both are true; an absent one is left out.
-    static Expression and(@Nullable Expression left, Expression right) {
-        return left == null ? right : new Binary(left, BinaryOperator.AND, right);
+  /// Both are true; an absent one is left out.
+  static Expression and(@Nullable Expression left, Expression right) {
+    return left == null ? right : new Binary(left, BinaryOperator.AND, right);
+  }
+
+  /// Whether it is the word `NULL`.
+  default boolean isNull() {
+    return this instanceof Literal literal && literal.kind() == Literal.Kind.NULL;
+  }
+
+  /// `x` of `CAST(x AS type)` and of PostgreSQL's `x::type`; null if this is neither.
+  default @Nullable Expression operandOfCast() {
+    return switch (this) {
+      case Cast cast -> cast.operand();
+      case Call call when call.function().text().equals("::") -> call.arguments().getFirst();
+      default -> null;
+    };
+  }
+
+  /// `table.column`
+  static Column column(Name table, Name column) {
+    return new Column(null, table, column);
+  }
+
+  /// A constant.
+  ///
+  /// @param text as SQL: `'it''s'`, `0x1F`, `NULL`
+  record Literal(Kind kind, String text, Span span) implements Expression {
+    public enum Kind {
+      NULL,
+      INTEGER,
+      REAL,
+      TEXT,
+      BLOB
     }
 
-    /// Whether it is the word `NULL`.
-    default boolean isNull() {
-        return this instanceof Literal literal && literal.kind() == Literal.Kind.NULL;
+    public static final Literal NULL = new Literal(Kind.NULL, "NULL", Span.MADE);
+
+    public static Literal integer(long value) {
+      return new Literal(Kind.INTEGER, Long.toString(value), Span.MADE);
     }
 
-    /// `x` of `CAST(x AS type)` and of PostgreSQL's `x::type`; null if this is neither.
-    default @Nullable Expression operandOfCast() {
-        return switch (this) {
-            case Cast cast -> cast.operand();
-            case Call call when call.function().text().equals("::") -> call.arguments().getFirst();
-            default -> null;
-        };
+    public static Literal text(String value) {
+      return new Literal(Kind.TEXT, '\'' + value.replace("'", "''") + '\'', Span.MADE);
+    }
+  }
+
+  /// `CURRENT_DATE`, `CURRENT_TIME` or `CURRENT_TIMESTAMP`.
+  record CurrentTime(Part part, Span span) implements Expression {
+    public enum Part {
+      DATE,
+      TIME,
+      TIMESTAMP
+    }
+  }
+
+  /// A place for a value that is bound later.
+  ///
+  /// @param number as SQLite counts them, from 1; it stays when the tree is edited
+  /// @param name with its first letter, as `:name`, `@name`, `$name`; null for `?` and `?1`
+  record Parameter(int number, @Nullable String name, Span span) implements Expression {
+    public Parameter(int number) {
+      this(number, null, Span.MADE);
+    }
+  }
+
+  /// A column, or what SQLite takes for one: `true`, `"text"`, `rowid`, a result's alias.
+  record Column(@Nullable Name schema, @Nullable Name table, Name name, Span span)
+      implements Expression {
+    public Column(@Nullable Name schema, @Nullable Name table, Name name) {
+      this(schema, table, name, Span.MADE);
+    }
+  }
+
+  record Unary(UnaryOperator operator, Expression operand, Span span) implements Expression {
+    public Unary(UnaryOperator operator, Expression operand) {
+      this(operator, operand, Span.MADE);
     }
 
-    /// `table.column`
-    static Column column(Name table, Name column) {
-        return new Column(null, table, column);
+    @Override
+    public List<Node> children() {
+      return Children.of(operand);
+    }
+  }
+
+  enum UnaryOperator {
+    NOT("NOT "),
+    MINUS("-"),
+    PLUS("+"),
+    BIT_NOT("~");
+
+    final String sql;
+
+    UnaryOperator(String sql) {
+      this.sql = sql;
+    }
+  }
+
+  /// Begins with an operand: `x + 1`, `x IN (1)`, `x COLLATE nocase`. Chains of these lean to the
+  /// left, and may be a thousand long.
+  sealed interface Infix extends Expression {
+    Expression left();
+  }
+
+  /// Two operands. `x ISNULL` and `x IS NULL` are both an `IS` with [Literal#NULL].
+  record Binary(Expression left, BinaryOperator operator, Expression right, Span span)
+      implements Infix {
+    public Binary(Expression left, BinaryOperator operator, Expression right) {
+      this(left, operator, right, Span.MADE);
     }
 
-    /// A constant.
-    ///
-    /// @param text as SQL: `'it''s'`, `0x1F`, `NULL`
-    record Literal(Kind kind, String text, Span span) implements Expression {
-        public enum Kind {
-            NULL,
-            INTEGER,
-            REAL,
-            TEXT,
-            BLOB
-        }
+    // As a record has them, but with a tenth of the stack: conditions of a thousand terms are
+    // real.
 
-        public static final Literal NULL = new Literal(Kind.NULL, "NULL", Span.MADE);
-
-        public static Literal integer(long value) {
-            return new Literal(Kind.INTEGER, Long.toString(value), Span.MADE);
-        }
-
-        public static Literal text(String value) {
-            return new Literal(Kind.TEXT, '\'' + value.replace("'", "''") + '\'', Span.MADE);
-        }
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Binary binary
+          && operator == binary.operator
+          && right.equals(binary.right)
+          && left.equals(binary.left);
     }
 
-    /// `CURRENT_DATE`, `CURRENT_TIME` or `CURRENT_TIMESTAMP`.
-    record CurrentTime(Part part, Span span) implements Expression {
-        public enum Part {
-            DATE,
-            TIME,
-            TIMESTAMP
-        }
+    @Override
+    public int hashCode() {
+      return 31 * (31 * left.hashCode() + operator.hashCode()) + right.hashCode();
     }
 
-    /// A place for a value that is bound later.
-    ///
-    /// @param number as SQLite counts them, from 1; it stays when the tree is edited
-    /// @param name with its first letter, as `:name`, `@name`, `$name`; null for `?` and `?1`
-    record Parameter(int number, @Nullable String name, Span span) implements Expression {
-        public Parameter(int number) {
-            this(number, null, Span.MADE);
-        }
+    @Override
+    public List<Node> children() {
+      return Children.of(left, right);
+    }
+  }
+
+  /// In the order of how strongly they bind, the weakest first.
+  enum BinaryOperator {
+    OR("OR", Precedence.OR),
+    AND("AND", Precedence.AND),
+    EQUAL("=", Precedence.EQUALITY),
+    NOT_EQUAL("<>", Precedence.EQUALITY),
+    /// Also `IS NOT DISTINCT FROM`.
+    IS("IS", Precedence.EQUALITY),
+    /// Also `IS DISTINCT FROM`.
+    IS_NOT("IS NOT", Precedence.EQUALITY),
+    LESS("<", Precedence.ORDER),
+    LESS_OR_EQUAL("<=", Precedence.ORDER),
+    GREATER(">", Precedence.ORDER),
+    GREATER_OR_EQUAL(">=", Precedence.ORDER),
+    BIT_AND("&", Precedence.BITS),
+    BIT_OR("|", Precedence.BITS),
+    SHIFT_LEFT("<<", Precedence.BITS),
+    SHIFT_RIGHT(">>", Precedence.BITS),
+    PLUS("+", Precedence.SUM),
+    MINUS("-", Precedence.SUM),
+    TIMES("*", Precedence.PRODUCT),
+    DIVIDE("/", Precedence.PRODUCT),
+    REMAINDER("%", Precedence.PRODUCT),
+    CONCAT("||", Precedence.CONCAT),
+    /// A part of a JSON text, as JSON.
+    JSON("->", Precedence.CONCAT),
+    /// A part of a JSON text, as a value.
+    JSON_VALUE("->>", Precedence.CONCAT);
+
+    final String sql;
+    final int strength;
+
+    BinaryOperator(String sql, int strength) {
+      this.sql = sql;
+      this.strength = strength;
+    }
+  }
+
+  /// `x NOT LIKE y ESCAPE z`
+  record Like(
+      Expression left,
+      boolean not,
+      Matcher matcher,
+      Expression pattern,
+      @Nullable Expression escape,
+      Span span)
+      implements Infix {
+    public enum Matcher {
+      LIKE,
+      GLOB,
+      REGEXP,
+      MATCH
     }
 
-    /// A column, or what SQLite takes for one: `true`, `"text"`, `rowid`, a result's alias.
-    record Column(@Nullable Name schema, @Nullable Name table, Name name, Span span)
-            implements Expression {
-        public Column(@Nullable Name schema, @Nullable Name table, Name name) {
-            this(schema, table, name, Span.MADE);
-        }
+    @Override
+    public List<Node> children() {
+      return Children.of(left, pattern, escape);
+    }
+  }
+
+  record Between(Expression left, boolean not, Expression low, Expression high, Span span)
+      implements Infix {
+    @Override
+    public List<Node> children() {
+      return Children.of(left, low, high);
+    }
+  }
+
+  /// `x IN (1, 2)`
+  record InList(Expression left, boolean not, List<Expression> items, Span span) implements Infix {
+    public InList {
+      items = List.copyOf(items);
     }
 
-    record Unary(UnaryOperator operator, Expression operand, Span span) implements Expression {
-        public Unary(UnaryOperator operator, Expression operand) {
-            this(operator, operand, Span.MADE);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(operand);
-        }
+    public InList(Expression left, List<Expression> items) {
+      this(left, false, items, Span.MADE);
     }
 
-    enum UnaryOperator {
-        NOT("NOT "),
-        MINUS("-"),
-        PLUS("+"),
-        BIT_NOT("~");
+    @Override
+    public List<Node> children() {
+      return new Children().and(left).and(items).list();
+    }
+  }
 
-        final String sql;
-
-        UnaryOperator(String sql) {
-            this.sql = sql;
-        }
+  /// `x IN (SELECT ...)`
+  record InSelect(Expression left, boolean not, Select select, Span span) implements Infix {
+    public InSelect(Expression left, Select select) {
+      this(left, false, select, Span.MADE);
     }
 
-    /// Begins with an operand: `x + 1`, `x IN (1)`, `x COLLATE nocase`. Chains of these lean to the
-    /// left, and may be a thousand long.
-    sealed interface Infix extends Expression {
-        Expression left();
+    @Override
+    public List<Node> children() {
+      return Children.of(left, select);
+    }
+  }
+
+  /// `x IN table` or `x IN function(1, 2)`
+  ///
+  /// @param arguments null for a table
+  record InTable(
+      Expression left,
+      boolean not,
+      @Nullable Name schema,
+      Name table,
+      @Nullable List<Expression> arguments,
+      Span span)
+      implements Infix {
+    public InTable {
+      arguments = arguments == null ? null : List.copyOf(arguments);
     }
 
-    /// Two operands. `x ISNULL` and `x IS NULL` are both an `IS` with [Literal#NULL].
-    record Binary(Expression left, BinaryOperator operator, Expression right, Span span)
-            implements Infix {
-        public Binary(Expression left, BinaryOperator operator, Expression right) {
-            this(left, operator, right, Span.MADE);
-        }
+    @Override
+    public List<Node> children() {
+      return new Children().and(left).and(arguments == null ? List.of() : arguments).list();
+    }
+  }
 
-        // As a record has them, but with a tenth of the stack: conditions of a thousand terms are
-        // real.
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Binary binary && operator == binary.operator
-                    && right.equals(binary.right) && left.equals(binary.left);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * (31 * left.hashCode() + operator.hashCode()) + right.hashCode();
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(left, right);
-        }
+  record Exists(Select select, Span span) implements Expression {
+    public Exists(Select select) {
+      this(select, Span.MADE);
     }
 
-    /// In the order of how strongly they bind, the weakest first.
-    enum BinaryOperator {
-        OR("OR", Precedence.OR),
-        AND("AND", Precedence.AND),
-        EQUAL("=", Precedence.EQUALITY),
-        NOT_EQUAL("<>", Precedence.EQUALITY),
-        /// Also `IS NOT DISTINCT FROM`.
-        IS("IS", Precedence.EQUALITY),
-        /// Also `IS DISTINCT FROM`.
-        IS_NOT("IS NOT", Precedence.EQUALITY),
-        LESS("<", Precedence.ORDER),
-        LESS_OR_EQUAL("<=", Precedence.ORDER),
-        GREATER(">", Precedence.ORDER),
-        GREATER_OR_EQUAL(">=", Precedence.ORDER),
-        BIT_AND("&", Precedence.BITS),
-        BIT_OR("|", Precedence.BITS),
-        SHIFT_LEFT("<<", Precedence.BITS),
-        SHIFT_RIGHT(">>", Precedence.BITS),
-        PLUS("+", Precedence.SUM),
-        MINUS("-", Precedence.SUM),
-        TIMES("*", Precedence.PRODUCT),
-        DIVIDE("/", Precedence.PRODUCT),
-        REMAINDER("%", Precedence.PRODUCT),
-        CONCAT("||", Precedence.CONCAT),
-        /// A part of a JSON text, as JSON.
-        JSON("->", Precedence.CONCAT),
-        /// A part of a JSON text, as a value.
-        JSON_VALUE("->>", Precedence.CONCAT);
+    @Override
+    public List<Node> children() {
+      return Children.of(select);
+    }
+  }
 
-        final String sql;
-        final int strength;
-
-        BinaryOperator(String sql, int strength) {
-            this.sql = sql;
-            this.strength = strength;
-        }
+  /// The first row of a `SELECT` as a value.
+  record Subquery(Select select, Span span) implements Expression {
+    public Subquery(Select select) {
+      this(select, Span.MADE);
     }
 
-    /// `x NOT LIKE y ESCAPE z`
-    record Like(Expression left, boolean not, Matcher matcher, Expression pattern,
-            @Nullable Expression escape, Span span) implements Infix {
-        public enum Matcher {
-            LIKE,
-            GLOB,
-            REGEXP,
-            MATCH
-        }
+    @Override
+    public List<Node> children() {
+      return Children.of(select);
+    }
+  }
 
-        @Override
-        public List<Node> children() {
-            return Children.of(left, pattern, escape);
-        }
+  /// `(1, 'a')`, two values or more.
+  record Row(List<Expression> values, Span span) implements Expression {
+    public Row {
+      values = List.copyOf(values);
     }
 
-    record Between(Expression left, boolean not, Expression low, Expression high, Span span)
-            implements Infix {
-        @Override
-        public List<Node> children() {
-            return Children.of(left, low, high);
-        }
+    public Row(List<Expression> values) {
+      this(values, Span.MADE);
     }
 
-    /// `x IN (1, 2)`
-    record InList(Expression left, boolean not, List<Expression> items, Span span)
-            implements Infix {
-        public InList {
-            items = List.copyOf(items);
-        }
+    @Override
+    public List<Node> children() {
+      return Children.of(values);
+    }
+  }
 
-        public InList(Expression left, List<Expression> items) {
-            this(left, false, items, Span.MADE);
-        }
-
-        @Override
-        public List<Node> children() {
-            return new Children().and(left).and(items).list();
-        }
+  /// `CASE operand WHEN ... THEN ... ELSE otherwise END`
+  record Case(
+      @Nullable Expression operand, List<When> whens, @Nullable Expression otherwise, Span span)
+      implements Expression {
+    public Case {
+      whens = List.copyOf(whens);
     }
 
-    /// `x IN (SELECT ...)`
-    record InSelect(Expression left, boolean not, Select select, Span span)
-            implements Infix {
-        public InSelect(Expression left, Select select) {
-            this(left, false, select, Span.MADE);
-        }
+    @Override
+    public List<Node> children() {
+      return new Children().and(operand).and(whens).and(otherwise).list();
+    }
+  }
 
-        @Override
-        public List<Node> children() {
-            return Children.of(left, select);
-        }
+  /// @param condition or the value to compare with
+  record When(Expression condition, Expression result, Span span) implements Node {
+    @Override
+    public List<Node> children() {
+      return Children.of(condition, result);
+    }
+  }
+
+  /// @param type as written, with single spaces; may be empty
+  record Cast(Expression operand, String type, Span span) implements Expression {
+    @Override
+    public List<Node> children() {
+      return Children.of(operand);
+    }
+  }
+
+  record Collate(Expression left, Name collation, Span span) implements Infix {
+    @Override
+    public List<Node> children() {
+      return Children.of(left);
+    }
+  }
+
+  /// A function: scalar, aggregate or, with `OVER`, of a window.
+  ///
+  /// @param star `count(*)`: no arguments
+  /// @param orderBy of an aggregate, in its parentheses
+  record Call(
+      Name function,
+      boolean star,
+      boolean distinct,
+      List<Expression> arguments,
+      List<OrderTerm> orderBy,
+      @Nullable Expression filter,
+      @Nullable Over over,
+      Span span)
+      implements Expression {
+    public Call {
+      arguments = List.copyOf(arguments);
+      orderBy = List.copyOf(orderBy);
     }
 
-    /// `x IN table` or `x IN function(1, 2)`
-    ///
-    /// @param arguments null for a table
-    record InTable(Expression left, boolean not, @Nullable Name schema, Name table,
-            @Nullable List<Expression> arguments, Span span) implements Infix {
-        public InTable {
-            arguments = arguments == null ? null : List.copyOf(arguments);
-        }
-
-        @Override
-        public List<Node> children() {
-            return new Children().and(left)
-                    .and(arguments == null ? List.of() : arguments).list();
-        }
+    public Call(Name function, List<Expression> arguments) {
+      this(function, false, false, arguments, List.of(), null, null, Span.MADE);
     }
 
-    record Exists(Select select, Span span) implements Expression {
-        public Exists(Select select) {
-            this(select, Span.MADE);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(select);
-        }
+    @Override
+    public List<Node> children() {
+      return new Children().and(arguments).and(orderBy).and(filter).and(over).list();
     }
+  }
 
-    /// The first row of a `SELECT` as a value.
-    record Subquery(Select select, Span span) implements Expression {
-        public Subquery(Select select) {
-            this(select, Span.MADE);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(select);
-        }
+  /// `RAISE(...)` in a trigger.
+  ///
+  /// @param message null for `IGNORE`
+  record Raise(Conflict resolution, @Nullable Expression message, Span span) implements Expression {
+    @Override
+    public List<Node> children() {
+      return Children.of(message);
     }
-
-    /// `(1, 'a')`, two values or more.
-    record Row(List<Expression> values, Span span) implements Expression {
-        public Row {
-            values = List.copyOf(values);
-        }
-
-        public Row(List<Expression> values) {
-            this(values, Span.MADE);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(values);
-        }
-    }
-
-    /// `CASE operand WHEN ... THEN ... ELSE otherwise END`
-    record Case(@Nullable Expression operand, List<When> whens, @Nullable Expression otherwise,
-            Span span) implements Expression {
-        public Case {
-            whens = List.copyOf(whens);
-        }
-
-        @Override
-        public List<Node> children() {
-            return new Children().and(operand).and(whens).and(otherwise).list();
-        }
-    }
-
-    /// @param condition or the value to compare with
-    record When(Expression condition, Expression result, Span span) implements Node {
-        @Override
-        public List<Node> children() {
-            return Children.of(condition, result);
-        }
-    }
-
-    /// @param type as written, with single spaces; may be empty
-    record Cast(Expression operand, String type, Span span) implements Expression {
-        @Override
-        public List<Node> children() {
-            return Children.of(operand);
-        }
-    }
-
-    record Collate(Expression left, Name collation, Span span) implements Infix {
-        @Override
-        public List<Node> children() {
-            return Children.of(left);
-        }
-    }
-
-    /// A function: scalar, aggregate or, with `OVER`, of a window.
-    ///
-    /// @param star `count(*)`: no arguments
-    /// @param orderBy of an aggregate, in its parentheses
-    record Call(Name function, boolean star, boolean distinct, List<Expression> arguments,
-            List<OrderTerm> orderBy, @Nullable Expression filter, @Nullable Over over, Span span)
-            implements Expression {
-        public Call {
-            arguments = List.copyOf(arguments);
-            orderBy = List.copyOf(orderBy);
-        }
-
-        public Call(Name function, List<Expression> arguments) {
-            this(function, false, false, arguments, List.of(), null, null, Span.MADE);
-        }
-
-        @Override
-        public List<Node> children() {
-            return new Children().and(arguments).and(orderBy).and(filter).and(over).list();
-        }
-    }
-
-    /// `RAISE(...)` in a trigger.
-    ///
-    /// @param message null for `IGNORE`
-    record Raise(Conflict resolution, @Nullable Expression message, Span span)
-            implements Expression {
-        @Override
-        public List<Node> children() {
-            return Children.of(message);
-        }
-    }
+  }
 }

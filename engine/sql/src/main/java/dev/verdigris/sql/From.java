@@ -5,32 +5,32 @@ import java.util.List;
 
 /// What a query reads. Joins work from left to right.
 public record From(Source first, List<Join> joins, Span span) implements Node {
-    public From {
-        joins = List.copyOf(joins);
-    }
+  public From {
+    joins = List.copyOf(joins);
+  }
 
-    public From(Source first) {
-        this(first, List.of(), Span.MADE);
-    }
+  public From(Source first) {
+    this(first, List.of(), Span.MADE);
+  }
 
-    /// The first source and those of the joins.
-    public List<Source> sources() {
-        var sources = new ArrayList<Source>();
-        sources.add(first);
-        joins.forEach(join -> sources.add(join.source()));
-        return sources;
-    }
+  /// The first source and those of the joins.
+  public List<Source> sources() {
+    var sources = new ArrayList<Source>();
+    sources.add(first);
+    joins.forEach(join -> sources.add(join.source()));
+    return sources;
+  }
 
-    public From withFirst(Source changed) {
-        return new From(changed, joins, span);
-    }
+  public From withFirst(Source changed) {
+    return new From(changed, joins, span);
+  }
 
-    public From withJoins(List<Join> changed) {
-        return new From(first, changed, span);
-    }
+  public From withJoins(List<Join> changed) {
+    return new From(first, changed, span);
+  }
 
-    @Override
-    public List<Node> children() {
-        return new Children().and(first).and(joins).list();
-    }
+  @Override
+  public List<Node> children() {
+    return new Children().and(first).and(joins).list();
+  }
 }

@@ -8,146 +8,147 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads what stands behind `FROM`.
 final class FromParser {
-    private final Tokens tokens;
-    private final SelectParser selects;
+  private final Tokens tokens;
+  private final SelectParser selects;
 
-    FromParser(Tokens tokens, SelectParser selects) {
-        this.tokens = tokens;
-        this.selects = selects;
-    }
+  FromParser(Tokens tokens, SelectParser selects) {
+    this.tokens = tokens;
+    this.selects = selects;
+  }
 
-    From from() {
-        int outer = tokens.enter();
-        int start = tokens.start();
-        Source first = source();
-        int conditionStart = tokens.start();
-        Join.Condition orphan = condition();
-        if (orphan != null) {
-            tokens.refuse("a JOIN clause is required before "
-                    + (orphan instanceof Join.On ? "ON" : "USING"), conditionStart);
-        }
-        var joins = new ArrayList<Join>();
-        while (isJoin()) {
-            joins.add(join());
-        }
-        tokens.grow();
-        tokens.leave(outer);
-        return new From(first, joins, tokens.since(start));
+  From from() {
+    int outer = tokens.enter();
+    int start = tokens.start();
+    Source first = source();
+    int conditionStart = tokens.start();
+    Join.Condition orphan = condition();
+    if (orphan != null) {
+      tokens.refuse(
+          "a JOIN clause is required before " + (orphan instanceof Join.On ? "ON" : "USING"),
+          conditionStart);
     }
+    var joins = new ArrayList<Join>();
+    while (isJoin()) {
+      joins.add(join());
+    }
+    tokens.grow();
+    tokens.leave(outer);
+    return new From(first, joins, tokens.since(start));
+  }
 
-    private boolean isJoin() {
-        return switch (tokens.kind()) {
-            case COMMA, JOIN, CROSS, FULL, INNER, LEFT, NATURAL, OUTER, RIGHT -> true;
-            default -> false;
-        };
-    }
+  private boolean isJoin() {
+    return switch (tokens.kind()) {
+      case COMMA, JOIN, CROSS, FULL, INNER, LEFT, NATURAL, OUTER, RIGHT -> true;
+      default -> false;
+    };
+  }
 
-    private Join join() {
-        int start = tokens.start();
-        if (tokens.accept(Kind.COMMA) || tokens.accept(Kind.JOIN)) {
-            return join(Join.Kind.INNER, false, start);
-        }
-        Set<Kind> words = EnumSet.noneOf(Kind.class);
-        var written = new StringBuilder();
-        for (int i = 0; i < 3 && !tokens.is(Kind.JOIN); i++) {
-            if (!tokens.kind().isName()) {
-                throw tokens.unexpected();
-            }
-            words.add(tokens.kind());
-            written.append(' ').append(tokens.take());
-        }
-        tokens.expect(Kind.JOIN);
-        Join.Kind kind = joinKind(words);
-        if (kind == null) {
-            tokens.refuse("unknown join type:" + written, start);
-            kind = Join.Kind.INNER;
-        }
-        return join(kind, words.contains(Kind.NATURAL), start);
+  private Join join() {
+    int start = tokens.start();
+    if (tokens.accept(Kind.COMMA) || tokens.accept(Kind.JOIN)) {
+      return join(Join.Kind.INNER, false, start);
     }
+    Set<Kind> words = EnumSet.noneOf(Kind.class);
+    var written = new StringBuilder();
+    for (int i = 0; i < 3 && !tokens.is(Kind.JOIN); i++) {
+      if (!tokens.kind().isName()) {
+        throw tokens.unexpected();
+      }
+      words.add(tokens.kind());
+      written.append(' ').append(tokens.take());
+    }
+    tokens.expect(Kind.JOIN);
+    Join.Kind kind = joinKind(words);
+    if (kind == null) {
+      tokens.refuse("unknown join type:" + written, start);
+      kind = Join.Kind.INNER;
+    }
+    return join(kind, words.contains(Kind.NATURAL), start);
+  }
 
-    /// SQLite takes the words in any order, and leaves out what others imply.
-    private static Join.@Nullable Kind joinKind(Set<Kind> words) {
-        boolean left = words.contains(Kind.LEFT) || words.contains(Kind.FULL);
-        boolean right = words.contains(Kind.RIGHT) || words.contains(Kind.FULL);
-        boolean outer = left || right || words.contains(Kind.OUTER);
-        boolean inner = words.contains(Kind.INNER) || words.contains(Kind.CROSS);
-        boolean known = EnumSet.of(Kind.CROSS, Kind.FULL, Kind.INNER, Kind.LEFT, Kind.NATURAL,
-                Kind.OUTER, Kind.RIGHT).containsAll(words);
-        if (!known || inner && outer || outer && !left && !right) {
-            return null;
-        }
-        if (left && right) {
-            return Join.Kind.FULL;
-        }
-        return left ? Join.Kind.LEFT
-                : right ? Join.Kind.RIGHT
-                : words.contains(Kind.CROSS) ? Join.Kind.CROSS : Join.Kind.INNER;
+  /// SQLite takes the words in any order, and leaves out what others imply.
+  private static Join.@Nullable Kind joinKind(Set<Kind> words) {
+    boolean left = words.contains(Kind.LEFT) || words.contains(Kind.FULL);
+    boolean right = words.contains(Kind.RIGHT) || words.contains(Kind.FULL);
+    boolean outer = left || right || words.contains(Kind.OUTER);
+    boolean inner = words.contains(Kind.INNER) || words.contains(Kind.CROSS);
+    boolean known =
+        EnumSet.of(
+                Kind.CROSS, Kind.FULL, Kind.INNER, Kind.LEFT, Kind.NATURAL, Kind.OUTER, Kind.RIGHT)
+            .containsAll(words);
+    if (!known || inner && outer || outer && !left && !right) {
+      return null;
     }
+    if (left && right) {
+      return Join.Kind.FULL;
+    }
+    return left
+        ? Join.Kind.LEFT
+        : right ? Join.Kind.RIGHT : words.contains(Kind.CROSS) ? Join.Kind.CROSS : Join.Kind.INNER;
+  }
 
-    private Join join(Join.Kind kind, boolean natural, int start) {
-        Source source = source();
-        int conditionStart = tokens.start();
-        Join.Condition condition = condition();
-        if (natural && condition != null) {
-            tokens.refuse("a NATURAL join may not have an ON or USING clause",
-                    conditionStart);
-        }
-        return new Join(kind, natural, source, condition, tokens.since(start));
+  private Join join(Join.Kind kind, boolean natural, int start) {
+    Source source = source();
+    int conditionStart = tokens.start();
+    Join.Condition condition = condition();
+    if (natural && condition != null) {
+      tokens.refuse("a NATURAL join may not have an ON or USING clause", conditionStart);
     }
+    return new Join(kind, natural, source, condition, tokens.since(start));
+  }
 
-    private Join.@Nullable Condition condition() {
-        int start = tokens.start();
-        if (selects.postgres() != null && selects.postgres().isUpsert()) {
-            return null;
-        }
-        if (tokens.accept(Kind.ON)) {
-            Expression expression = selects.expressions().expression();
-            return new Join.On(expression, tokens.since(start));
-        }
-        if (tokens.accept(Kind.USING)) {
-            List<Name> columns = selects.names();
-            return new Join.Using(columns, tokens.since(start));
-        }
-        return null;
+  private Join.@Nullable Condition condition() {
+    int start = tokens.start();
+    if (selects.postgres() != null && selects.postgres().isUpsert()) {
+      return null;
     }
+    if (tokens.accept(Kind.ON)) {
+      Expression expression = selects.expressions().expression();
+      return new Join.On(expression, tokens.since(start));
+    }
+    if (tokens.accept(Kind.USING)) {
+      List<Name> columns = selects.names();
+      return new Join.Using(columns, tokens.since(start));
+    }
+    return null;
+  }
 
-    private Source source() {
-        if (selects.postgres() != null) {
-            return selects.postgres().source();
-        }
-        int start = tokens.start();
-        if (tokens.is(Kind.LEFT_PAREN)) {
-            if (tokens.isSelect(1)) {
-                Select select = selects.inParentheses();
-                return new Source.Subselect(select, selects.alias(), tokens.since(start));
-            }
-            tokens.take();
-            From from = from();
-            tokens.expect(Kind.RIGHT_PAREN);
-            return new Source.Group(from, selects.alias(), tokens.since(start));
-        }
-        Name first = tokens.name();
-        Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
-        Name schema = second == null ? null : first;
-        Name name = second == null ? first : second;
-        if (tokens.is(Kind.LEFT_PAREN)) {
-            List<Expression> arguments = selects.expressions().arguments();
-            return new Source.Function(
-                    schema, name, arguments, selects.alias(), tokens.since(start));
-        }
-        Name alias = selects.alias();
-        return new Source.Table(schema, name, alias, indexing(), tokens.since(start));
+  private Source source() {
+    if (selects.postgres() != null) {
+      return selects.postgres().source();
     }
+    int start = tokens.start();
+    if (tokens.is(Kind.LEFT_PAREN)) {
+      if (tokens.isSelect(1)) {
+        Select select = selects.inParentheses();
+        return new Source.Subselect(select, selects.alias(), tokens.since(start));
+      }
+      tokens.take();
+      From from = from();
+      tokens.expect(Kind.RIGHT_PAREN);
+      return new Source.Group(from, selects.alias(), tokens.since(start));
+    }
+    Name first = tokens.name();
+    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
+    Name schema = second == null ? null : first;
+    Name name = second == null ? first : second;
+    if (tokens.is(Kind.LEFT_PAREN)) {
+      List<Expression> arguments = selects.expressions().arguments();
+      return new Source.Function(schema, name, arguments, selects.alias(), tokens.since(start));
+    }
+    Name alias = selects.alias();
+    return new Source.Table(schema, name, alias, indexing(), tokens.since(start));
+  }
 
-    Source.Indexing indexing() {
-        if (tokens.accept(Kind.INDEXED)) {
-            tokens.expect(Kind.BY);
-            return new Source.Indexing(tokens.name(), false);
-        }
-        if (tokens.accept(Kind.NOT)) {
-            tokens.expect(Kind.INDEXED);
-            return new Source.Indexing(null, true);
-        }
-        return Source.Indexing.ANY;
+  Source.Indexing indexing() {
+    if (tokens.accept(Kind.INDEXED)) {
+      tokens.expect(Kind.BY);
+      return new Source.Indexing(tokens.name(), false);
     }
+    if (tokens.accept(Kind.NOT)) {
+      tokens.expect(Kind.INDEXED);
+      return new Source.Indexing(null, true);
+    }
+    return Source.Indexing.ANY;
+  }
 }

@@ -9,35 +9,46 @@ import org.jspecify.annotations.Nullable;
 /// @param columns empty if none are named
 /// @param rows null for `DEFAULT VALUES`
 /// @param returning empty if there is none
-public record Insert(@Nullable With with, @Nullable Conflict conflict, Source.Table table,
-        List<Name> columns, @Nullable Select rows, List<Upsert> upserts,
-        List<ResultColumn> returning, Span span) implements Command {
-    public Insert {
-        columns = List.copyOf(columns);
-        upserts = List.copyOf(upserts);
-        returning = List.copyOf(returning);
+public record Insert(
+    @Nullable With with,
+    @Nullable Conflict conflict,
+    Source.Table table,
+    List<Name> columns,
+    @Nullable Select rows,
+    List<Upsert> upserts,
+    List<ResultColumn> returning,
+    Span span)
+    implements Command {
+  public Insert {
+    columns = List.copyOf(columns);
+    upserts = List.copyOf(upserts);
+    returning = List.copyOf(returning);
+  }
+
+  @Override
+  public List<Node> children() {
+    return new Children().and(with).and(table).and(rows).and(upserts).and(returning).list();
+  }
+
+  /// `ON CONFLICT (target) WHERE ... DO ...`
+  ///
+  /// @param target the columns of a unique index; empty for any
+  /// @param assignments empty for `DO NOTHING`
+  public record Upsert(
+      List<OrderTerm> target,
+      @Nullable Expression targetWhere,
+      List<Update.Assignment> assignments,
+      @Nullable Expression where,
+      Span span)
+      implements Node {
+    public Upsert {
+      target = List.copyOf(target);
+      assignments = List.copyOf(assignments);
     }
 
     @Override
     public List<Node> children() {
-        return new Children().and(with).and(table).and(rows).and(upserts).and(returning).list();
+      return new Children().and(target).and(targetWhere).and(assignments).and(where).list();
     }
-
-    /// `ON CONFLICT (target) WHERE ... DO ...`
-    ///
-    /// @param target the columns of a unique index; empty for any
-    /// @param assignments empty for `DO NOTHING`
-    public record Upsert(List<OrderTerm> target, @Nullable Expression targetWhere,
-            List<Update.Assignment> assignments, @Nullable Expression where, Span span)
-            implements Node {
-        public Upsert {
-            target = List.copyOf(target);
-            assignments = List.copyOf(assignments);
-        }
-
-        @Override
-        public List<Node> children() {
-            return new Children().and(target).and(targetWhere).and(assignments).and(where).list();
-        }
-    }
+  }
 }

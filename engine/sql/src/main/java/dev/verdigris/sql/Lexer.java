@@ -7,271 +7,280 @@ import java.util.List;
 ///
 /// Sources: SQLite's `tokenize.c`.
 class Lexer {
-    final String sql;
-    private int start;
-    int at;
+  final String sql;
+  private int start;
+  int at;
 
-    /// To be read token by token with [#read], which keeps none: for texts of any length.
-    Lexer(String sql) {
-        this.sql = sql;
+  /// To be read token by token with [#read], which keeps none: for texts of any length.
+  Lexer(String sql) {
+    this.sql = sql;
+  }
+
+  /// The next token; [Kind#EOF] for ever behind the last. `WINDOW`, `OVER` and `FILTER` are
+  /// keywords here wherever they stand.
+  Kind read() {
+    skipSpace();
+    start = at;
+    return at < sql.length() ? next() : Kind.EOF;
+  }
+
+  /// Where the token that was read last begins.
+  int start() {
+    return start;
+  }
+
+  /// The index behind its last char.
+  int end() {
+    return at;
+  }
+
+  /// All tokens, then one [Kind#EOF]. What no token begins with is [Kind#UNKNOWN].
+  List<Token> tokens() {
+    var tokens = new ArrayList<Token>();
+    skipSpace();
+    while (at < sql.length()) {
+      int from = at;
+      Kind kind = next();
+      tokens.add(new Token(kind, from, at));
+      skipSpace();
     }
+    tokens.add(new Token(Kind.EOF, sql.length(), sql.length()));
+    nameWindowWords(tokens);
+    return tokens;
+  }
 
-    /// The next token; [Kind#EOF] for ever behind the last. `WINDOW`, `OVER` and `FILTER` are
-    /// keywords here wherever they stand.
-    Kind read() {
-        skipSpace();
-        start = at;
-        return at < sql.length() ? next() : Kind.EOF;
+  /// `WINDOW`, `OVER` and `FILTER` are keywords only where what stands around them says so.
+  private static void nameWindowWords(List<Token> tokens) {
+    for (int i = 0; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
+      Kind before = i == 0 ? Kind.EOF : tokens.get(i - 1).kind();
+      boolean keyword =
+          switch (token.kind()) {
+            case WINDOW -> isName(tokens.get(i + 1)) && tokens.get(i + 2).kind() == Kind.AS;
+            case OVER ->
+                before == Kind.RIGHT_PAREN
+                    && (tokens.get(i + 1).kind() == Kind.LEFT_PAREN || isName(tokens.get(i + 1)));
+            case FILTER ->
+                before == Kind.RIGHT_PAREN && tokens.get(i + 1).kind() == Kind.LEFT_PAREN;
+            default -> true;
+          };
+      if (!keyword) {
+        tokens.set(i, new Token(Kind.WORD, token.start(), token.end()));
+      }
     }
+  }
 
-    /// Where the token that was read last begins.
-    int start() {
-        return start;
-    }
+  private static boolean isName(Token token) {
+    Kind kind = token.kind();
+    return kind.isName() && kind != Kind.INDEXED || kind == Kind.WINDOW || kind == Kind.OVER;
+  }
 
-    /// The index behind its last char.
-    int end() {
-        return at;
-    }
-
-    /// All tokens, then one [Kind#EOF]. What no token begins with is [Kind#UNKNOWN].
-    List<Token> tokens() {
-        var tokens = new ArrayList<Token>();
-        skipSpace();
-        while (at < sql.length()) {
-            int from = at;
-            Kind kind = next();
-            tokens.add(new Token(kind, from, at));
-            skipSpace();
-        }
-        tokens.add(new Token(Kind.EOF, sql.length(), sql.length()));
-        nameWindowWords(tokens);
-        return tokens;
-    }
-
-    /// `WINDOW`, `OVER` and `FILTER` are keywords only where what stands around them says so.
-    private static void nameWindowWords(List<Token> tokens) {
-        for (int i = 0; i < tokens.size(); i++) {
-            Token token = tokens.get(i);
-            Kind before = i == 0 ? Kind.EOF : tokens.get(i - 1).kind();
-            boolean keyword = switch (token.kind()) {
-                case WINDOW -> isName(tokens.get(i + 1)) && tokens.get(i + 2).kind() == Kind.AS;
-                case OVER -> before == Kind.RIGHT_PAREN
-                        && (tokens.get(i + 1).kind() == Kind.LEFT_PAREN
-                                || isName(tokens.get(i + 1)));
-                case FILTER -> before == Kind.RIGHT_PAREN
-                        && tokens.get(i + 1).kind() == Kind.LEFT_PAREN;
-                default -> true;
-            };
-            if (!keyword) {
-                tokens.set(i, new Token(Kind.WORD, token.start(), token.end()));
-            }
-        }
-    }
-
-    private static boolean isName(Token token) {
-        Kind kind = token.kind();
-        return kind.isName() && kind != Kind.INDEXED || kind == Kind.WINDOW || kind == Kind.OVER;
-    }
-
-    private void skipSpace() {
-        while (at < sql.length()) {
-            char c = sql.charAt(at);
-            if (isSpace(c) || c == '\uFEFF') {
-                at++;
-            } else if (c == '-' && peek(1) == '-') {
-                int end = sql.indexOf('\n', at);
-                at = end < 0 ? sql.length() : end;
-            } else if (c == '/' && peek(1) == '*' && at + 2 < sql.length()) {
-                int end = sql.indexOf("*/", at + 2);
-                at = end < 0 ? sql.length() : end + 2;
-            } else {
-                return;
-            }
-        }
-    }
-
-    /// Reads the token that begins here.
-    Kind next() {
-        char c = sql.charAt(at);
-        return switch (c) {
-            case '(' -> take(1, Kind.LEFT_PAREN);
-            case ')' -> take(1, Kind.RIGHT_PAREN);
-            case ',' -> take(1, Kind.COMMA);
-            case ';' -> take(1, Kind.SEMICOLON);
-            case '*' -> take(1, Kind.STAR);
-            case '/' -> take(1, Kind.SLASH);
-            case '%' -> take(1, Kind.PERCENT);
-            case '+' -> take(1, Kind.PLUS);
-            case '~' -> take(1, Kind.TILDE);
-            case '&' -> take(1, Kind.AMPERSAND);
-            case '-' -> peek(1) != '>' ? take(1, Kind.MINUS)
-                    : peek(2) == '>' ? take(3, Kind.LONG_ARROW) : take(2, Kind.ARROW);
-            case '|' -> peek(1) == '|' ? take(2, Kind.CONCAT) : take(1, Kind.PIPE);
-            case '=' -> take(peek(1) == '=' ? 2 : 1, Kind.EQUAL);
-            case '!' -> peek(1) == '=' ? take(2, Kind.NOT_EQUAL) : take(1, Kind.UNKNOWN);
-            case '<' -> switch (peek(1)) {
-                case '=' -> take(2, Kind.LESS_OR_EQUAL);
-                case '>' -> take(2, Kind.NOT_EQUAL);
-                case '<' -> take(2, Kind.SHIFT_LEFT);
-                default -> take(1, Kind.LESS);
-            };
-            case '>' -> switch (peek(1)) {
-                case '=' -> take(2, Kind.GREATER_OR_EQUAL);
-                case '>' -> take(2, Kind.SHIFT_RIGHT);
-                default -> take(1, Kind.GREATER);
-            };
-            case '\'' -> quoted(c, Kind.TEXT);
-            case '"', '`' -> quoted(c, Kind.QUOTED);
-            case '[' -> bracketed();
-            case '.' -> isDigit(peek(1)) ? number() : take(1, Kind.DOT);
-            case '?' -> question();
-            case '$', '@', ':', '#' -> namedParameter();
-            default -> isDigit(c) ? number() : word(c);
-        };
-    }
-
-    final Kind take(int chars, Kind kind) {
-        at += chars;
-        return kind;
-    }
-
-    /// The char so many places on, or 0 behind the end.
-    final char peek(int chars) {
-        return at + chars < sql.length() ? sql.charAt(at + chars) : 0;
-    }
-
-    /// A doubled quote stands for one.
-    final Kind quoted(char quote, Kind kind) {
+  private void skipSpace() {
+    while (at < sql.length()) {
+      char c = sql.charAt(at);
+      if (isSpace(c) || c == '\uFEFF') {
         at++;
-        while (at < sql.length()) {
-            if (sql.charAt(at++) == quote) {
-                if (peek(0) != quote) {
-                    return kind;
-                }
-                at++;
-            }
+      } else if (c == '-' && peek(1) == '-') {
+        int end = sql.indexOf('\n', at);
+        at = end < 0 ? sql.length() : end;
+      } else if (c == '/' && peek(1) == '*' && at + 2 < sql.length()) {
+        int end = sql.indexOf("*/", at + 2);
+        at = end < 0 ? sql.length() : end + 2;
+      } else {
+        return;
+      }
+    }
+  }
+
+  /// Reads the token that begins here.
+  Kind next() {
+    char c = sql.charAt(at);
+    return switch (c) {
+      case '(' -> take(1, Kind.LEFT_PAREN);
+      case ')' -> take(1, Kind.RIGHT_PAREN);
+      case ',' -> take(1, Kind.COMMA);
+      case ';' -> take(1, Kind.SEMICOLON);
+      case '*' -> take(1, Kind.STAR);
+      case '/' -> take(1, Kind.SLASH);
+      case '%' -> take(1, Kind.PERCENT);
+      case '+' -> take(1, Kind.PLUS);
+      case '~' -> take(1, Kind.TILDE);
+      case '&' -> take(1, Kind.AMPERSAND);
+      case '-' ->
+          peek(1) != '>'
+              ? take(1, Kind.MINUS)
+              : peek(2) == '>' ? take(3, Kind.LONG_ARROW) : take(2, Kind.ARROW);
+      case '|' -> peek(1) == '|' ? take(2, Kind.CONCAT) : take(1, Kind.PIPE);
+      case '=' -> take(peek(1) == '=' ? 2 : 1, Kind.EQUAL);
+      case '!' -> peek(1) == '=' ? take(2, Kind.NOT_EQUAL) : take(1, Kind.UNKNOWN);
+      case '<' ->
+          switch (peek(1)) {
+            case '=' -> take(2, Kind.LESS_OR_EQUAL);
+            case '>' -> take(2, Kind.NOT_EQUAL);
+            case '<' -> take(2, Kind.SHIFT_LEFT);
+            default -> take(1, Kind.LESS);
+          };
+      case '>' ->
+          switch (peek(1)) {
+            case '=' -> take(2, Kind.GREATER_OR_EQUAL);
+            case '>' -> take(2, Kind.SHIFT_RIGHT);
+            default -> take(1, Kind.GREATER);
+          };
+      case '\'' -> quoted(c, Kind.TEXT);
+      case '"', '`' -> quoted(c, Kind.QUOTED);
+      case '[' -> bracketed();
+      case '.' -> isDigit(peek(1)) ? number() : take(1, Kind.DOT);
+      case '?' -> question();
+      case '$', '@', ':', '#' -> namedParameter();
+      default -> isDigit(c) ? number() : word(c);
+    };
+  }
+
+  final Kind take(int chars, Kind kind) {
+    at += chars;
+    return kind;
+  }
+
+  /// The char so many places on, or 0 behind the end.
+  final char peek(int chars) {
+    return at + chars < sql.length() ? sql.charAt(at + chars) : 0;
+  }
+
+  /// A doubled quote stands for one.
+  final Kind quoted(char quote, Kind kind) {
+    at++;
+    while (at < sql.length()) {
+      if (sql.charAt(at++) == quote) {
+        if (peek(0) != quote) {
+          return kind;
         }
-        return Kind.UNKNOWN;
-    }
-
-    private Kind bracketed() {
-        int end = sql.indexOf(']', at);
-        at = end < 0 ? sql.length() : end + 1;
-        return end < 0 ? Kind.UNKNOWN : Kind.QUOTED;
-    }
-
-    private Kind question() {
         at++;
-        while (isDigit(peek(0))) {
-            at++;
-        }
-        return Kind.PARAMETER;
+      }
     }
+    return Kind.UNKNOWN;
+  }
 
-    /// `:name`, `@name`, `$name`, and `$name::more(anything)`.
-    private Kind namedParameter() {
-        int letters = 0;
+  private Kind bracketed() {
+    int end = sql.indexOf(']', at);
+    at = end < 0 ? sql.length() : end + 1;
+    return end < 0 ? Kind.UNKNOWN : Kind.QUOTED;
+  }
+
+  private Kind question() {
+    at++;
+    while (isDigit(peek(0))) {
+      at++;
+    }
+    return Kind.PARAMETER;
+  }
+
+  /// `:name`, `@name`, `$name`, and `$name::more(anything)`.
+  private Kind namedParameter() {
+    int letters = 0;
+    at++;
+    while (at < sql.length()) {
+      char c = sql.charAt(at);
+      if (isWordPart(c)) {
+        letters++;
         at++;
-        while (at < sql.length()) {
-            char c = sql.charAt(at);
-            if (isWordPart(c)) {
-                letters++;
-                at++;
-            } else if (c == '(' && letters > 0) {
-                do {
-                    at++;
-                } while (at < sql.length() && !isSpace(peek(0)) && peek(0) != ')');
-                return peek(0) == ')' ? take(1, Kind.PARAMETER) : Kind.UNKNOWN;
-            } else if (c == ':' && peek(1) == ':') {
-                at += 2;
-            } else {
-                break;
-            }
-        }
-        return letters == 0 ? Kind.UNKNOWN : Kind.PARAMETER;
-    }
-
-    private Kind number() {
-        Kind kind = Kind.INTEGER;
-        if (peek(0) == '0' && (peek(1) == 'x' || peek(1) == 'X') && isHexDigit(peek(2))) {
-            at += 2;
-            digits(true);
-        } else {
-            digits(false);
-            if (peek(0) == '.') {
-                at++;
-                digits(false);
-                kind = Kind.REAL;
-            }
-            if (peek(0) == 'e' || peek(0) == 'E') {
-                int sign = peek(1) == '+' || peek(1) == '-' ? 1 : 0;
-                if (isDigit(peek(1 + sign))) {
-                    at += 1 + sign;
-                    digits(false);
-                    kind = Kind.REAL;
-                }
-            }
-        }
-        while (isWordPart(peek(0))) {
-            at++;
-            kind = Kind.UNKNOWN;
-        }
-        return kind;
-    }
-
-    /// Digits, and any `_` among them: whether these are in place, the parser asks.
-    private void digits(boolean hex) {
-        while (isDigit(peek(0)) || hex && isHexDigit(peek(0)) || peek(0) == '_') {
-            at++;
-        }
-    }
-
-    private Kind word(char first) {
-        if ((first == 'x' || first == 'X') && peek(1) == '\'') {
-            return blob();
-        }
-        if (!isWordPart(first)) {
-            return take(Character.isSurrogate(first) ? 2 : 1, Kind.UNKNOWN);
-        }
-        int start = at;
-        while (isWordPart(peek(0))) {
-            at++;
-        }
-        return Kind.ofWord(sql.substring(start, at));
-    }
-
-    private Kind blob() {
+      } else if (c == '(' && letters > 0) {
+        do {
+          at++;
+        } while (at < sql.length() && !isSpace(peek(0)) && peek(0) != ')');
+        return peek(0) == ')' ? take(1, Kind.PARAMETER) : Kind.UNKNOWN;
+      } else if (c == ':' && peek(1) == ':') {
         at += 2;
-        int start = at;
-        while (isHexDigit(peek(0))) {
-            at++;
+      } else {
+        break;
+      }
+    }
+    return letters == 0 ? Kind.UNKNOWN : Kind.PARAMETER;
+  }
+
+  private Kind number() {
+    Kind kind = Kind.INTEGER;
+    if (peek(0) == '0' && (peek(1) == 'x' || peek(1) == 'X') && isHexDigit(peek(2))) {
+      at += 2;
+      digits(true);
+    } else {
+      digits(false);
+      if (peek(0) == '.') {
+        at++;
+        digits(false);
+        kind = Kind.REAL;
+      }
+      if (peek(0) == 'e' || peek(0) == 'E') {
+        int sign = peek(1) == '+' || peek(1) == '-' ? 1 : 0;
+        if (isDigit(peek(1 + sign))) {
+          at += 1 + sign;
+          digits(false);
+          kind = Kind.REAL;
         }
-        if (peek(0) == '\'' && (at - start) % 2 == 0) {
-            return take(1, Kind.BLOB);
-        }
-        while (at < sql.length() && sql.charAt(at) != '\'') {
-            at++;
-        }
-        at = Math.min(at + 1, sql.length());
-        return Kind.UNKNOWN;
+      }
     }
+    while (isWordPart(peek(0))) {
+      at++;
+      kind = Kind.UNKNOWN;
+    }
+    return kind;
+  }
 
-    static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
+  /// Digits, and any `_` among them: whether these are in place, the parser asks.
+  private void digits(boolean hex) {
+    while (isDigit(peek(0)) || hex && isHexDigit(peek(0)) || peek(0) == '_') {
+      at++;
     }
+  }
 
-    private static boolean isHexDigit(char c) {
-        return isDigit(c) || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F';
+  private Kind word(char first) {
+    if ((first == 'x' || first == 'X') && peek(1) == '\'') {
+      return blob();
     }
+    if (!isWordPart(first)) {
+      return take(Character.isSurrogate(first) ? 2 : 1, Kind.UNKNOWN);
+    }
+    int start = at;
+    while (isWordPart(peek(0))) {
+      at++;
+    }
+    return Kind.ofWord(sql.substring(start, at));
+  }
 
-    /// Letters of other scripts are parts of words without exception.
-    static boolean isWordPart(char c) {
-        return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || isDigit(c) || c == '_' || c == '$'
-                || c >= 0x80;
+  private Kind blob() {
+    at += 2;
+    int start = at;
+    while (isHexDigit(peek(0))) {
+      at++;
     }
+    if (peek(0) == '\'' && (at - start) % 2 == 0) {
+      return take(1, Kind.BLOB);
+    }
+    while (at < sql.length() && sql.charAt(at) != '\'') {
+      at++;
+    }
+    at = Math.min(at + 1, sql.length());
+    return Kind.UNKNOWN;
+  }
 
-    static boolean isSpace(char c) {
-        return c == ' ' || c == '\t' || c == '\n' || c == '\f' || c == '\r';
-    }
+  static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  private static boolean isHexDigit(char c) {
+    return isDigit(c) || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F';
+  }
+
+  /// Letters of other scripts are parts of words without exception.
+  static boolean isWordPart(char c) {
+    return c >= 'a' && c <= 'z'
+        || c >= 'A' && c <= 'Z'
+        || isDigit(c)
+        || c == '_'
+        || c == '$'
+        || c >= 0x80;
+  }
+
+  static boolean isSpace(char c) {
+    return c == ' ' || c == '\t' || c == '\n' || c == '\f' || c == '\r';
+  }
 }

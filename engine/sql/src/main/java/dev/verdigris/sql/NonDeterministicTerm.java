@@ -10,60 +10,77 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param text what it is called in SQL, as `random()`
 public record NonDeterministicTerm(Cause cause, String text) {
-    /// What the value depends on.
-    public enum Cause {
-        CHANCE,
-        TIME,
-        /// What the connection did last.
-        CONNECTION,
-        /// What the node has written last.
-        WRITES,
-        /// Which node it is: always the same on one.
-        NODE
-    }
+  /// What the value depends on.
+  public enum Cause {
+    CHANCE,
+    TIME,
+    /// What the connection did last.
+    CONNECTION,
+    /// What the node has written last.
+    WRITES,
+    /// Which node it is: always the same on one.
+    NODE
+  }
 
-    private static final Map<String, Cause> FUNCTIONS = Map.of(
-            "random", Cause.CHANCE, "randomblob", Cause.CHANCE, "vg_key", Cause.CHANCE,
-            "changes", Cause.CONNECTION, "total_changes", Cause.CONNECTION,
-            "last_insert_rowid", Cause.CONNECTION,
-            "crsql_db_version", Cause.WRITES, "crsql_site_id", Cause.NODE);
-    private static final List<String> OF_TIME = List.of("date", "time", "datetime", "julianday",
-            "unixepoch", "strftime", "timediff");
+  private static final Map<String, Cause> FUNCTIONS =
+      Map.of(
+          "random",
+          Cause.CHANCE,
+          "randomblob",
+          Cause.CHANCE,
+          "vg_key",
+          Cause.CHANCE,
+          "changes",
+          Cause.CONNECTION,
+          "total_changes",
+          Cause.CONNECTION,
+          "last_insert_rowid",
+          Cause.CONNECTION,
+          "crsql_db_version",
+          Cause.WRITES,
+          "crsql_site_id",
+          Cause.NODE);
+  private static final List<String> OF_TIME =
+      List.of("date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff");
 
-    /// All in `node` and below it, in the order of the text.
-    public static List<NonDeterministicTerm> in(Node node) {
-        var found = new ArrayList<NonDeterministicTerm>();
-        node.walk(part -> {
-            NonDeterministicTerm unsteady = of(part);
-            if (unsteady != null) {
-                found.add(unsteady);
-            }
-            return true;
+  /// All in `node` and below it, in the order of the text.
+  public static List<NonDeterministicTerm> in(Node node) {
+    var found = new ArrayList<NonDeterministicTerm>();
+    node.walk(
+        part -> {
+          NonDeterministicTerm unsteady = of(part);
+          if (unsteady != null) {
+            found.add(unsteady);
+          }
+          return true;
         });
-        return found;
-    }
+    return found;
+  }
 
-    private static @Nullable NonDeterministicTerm of(Node node) {
-        if (node instanceof Expression.CurrentTime now) {
-            return new NonDeterministicTerm(Cause.TIME, "CURRENT_" + now.part());
-        }
-        if (node instanceof Expression.Call call) {
-            String name = call.function().folded();
-            Cause cause = OF_TIME.contains(name) && isNow(name, call.arguments())
-                    ? Cause.TIME : FUNCTIONS.get(name);
-            return cause == null ? null : new NonDeterministicTerm(cause, name + "()");
-        }
-        return null;
+  private static @Nullable NonDeterministicTerm of(Node node) {
+    if (node instanceof Expression.CurrentTime now) {
+      return new NonDeterministicTerm(Cause.TIME, "CURRENT_" + now.part());
     }
+    if (node instanceof Expression.Call call) {
+      String name = call.function().folded();
+      Cause cause =
+          OF_TIME.contains(name) && isNow(name, call.arguments())
+              ? Cause.TIME
+              : FUNCTIONS.get(name);
+      return cause == null ? null : new NonDeterministicTerm(cause, name + "()");
+    }
+    return null;
+  }
 
-    private static boolean isNow(String name, List<Expression> arguments) {
-        int first = name.equals("strftime") ? 1 : 0;
-        return arguments.size() <= first || is(arguments.get(first), "'subsec'", "'subsecond'")
-                || arguments.stream().anyMatch(argument -> is(argument, "'now'"));
-    }
+  private static boolean isNow(String name, List<Expression> arguments) {
+    int first = name.equals("strftime") ? 1 : 0;
+    return arguments.size() <= first
+        || is(arguments.get(first), "'subsec'", "'subsecond'")
+        || arguments.stream().anyMatch(argument -> is(argument, "'now'"));
+  }
 
-    private static boolean is(Expression argument, String... texts) {
-        return argument instanceof Expression.Literal literal
-                && Stream.of(texts).anyMatch(literal.text()::equalsIgnoreCase);
-    }
+  private static boolean is(Expression argument, String... texts) {
+    return argument instanceof Expression.Literal literal
+        && Stream.of(texts).anyMatch(literal.text()::equalsIgnoreCase);
+  }
 }

@@ -4,20 +4,20 @@ import java.util.List;
 
 /// A term of `ORDER BY`.
 public record OrderTerm(Expression expression, boolean descending, Nulls nulls, Span span)
-        implements Node {
-    /// Where NULL stands; by default it is the least value.
-    public enum Nulls {
-        DEFAULT,
-        FIRST,
-        LAST
-    }
+    implements Node {
+  /// Where NULL stands; by default it is the least value.
+  public enum Nulls {
+    DEFAULT,
+    FIRST,
+    LAST
+  }
 
-    public OrderTerm(Expression expression) {
-        this(expression, false, Nulls.DEFAULT, Span.MADE);
-    }
+  public OrderTerm(Expression expression) {
+    this(expression, false, Nulls.DEFAULT, Span.MADE);
+  }
 
-    @Override
-    public List<Node> children() {
-        return Children.of(expression);
-    }
+  @Override
+  public List<Node> children() {
+    return Children.of(expression);
+  }
 }

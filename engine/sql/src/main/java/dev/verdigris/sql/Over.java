@@ -5,77 +5,82 @@ import org.jspecify.annotations.Nullable;
 
 /// Which rows a window function sees.
 public sealed interface Over extends Node {
-    /// `OVER name`
-    record Named(Name window, Span span) implements Over {}
+  /// `OVER name`
+  record Named(Name window, Span span) implements Over {}
 
-    /// `(base PARTITION BY ... ORDER BY ... ROWS ...)`
-    ///
-    /// @param base a window of the `WINDOW` clause that this one refines
-    record Window(@Nullable Name base, List<Expression> partitionBy, List<OrderTerm> orderBy,
-            @Nullable Frame frame, Span span) implements Over {
-        public Window {
-            partitionBy = List.copyOf(partitionBy);
-            orderBy = List.copyOf(orderBy);
-        }
-
-        @Override
-        public List<Node> children() {
-            return new Children().and(partitionBy).and(orderBy).and(frame).list();
-        }
+  /// `(base PARTITION BY ... ORDER BY ... ROWS ...)`
+  ///
+  /// @param base a window of the `WINDOW` clause that this one refines
+  record Window(
+      @Nullable Name base,
+      List<Expression> partitionBy,
+      List<OrderTerm> orderBy,
+      @Nullable Frame frame,
+      Span span)
+      implements Over {
+    public Window {
+      partitionBy = List.copyOf(partitionBy);
+      orderBy = List.copyOf(orderBy);
     }
 
-    /// `ROWS BETWEEN start AND end EXCLUDE ...`
-    ///
-    /// @param end null for the current row, left out
-    record Frame(Unit unit, Bound start, @Nullable Bound end, Exclude exclude, Span span)
-            implements Node {
-        public enum Unit {
-            ROWS,
-            RANGE,
-            GROUPS
-        }
+    @Override
+    public List<Node> children() {
+      return new Children().and(partitionBy).and(orderBy).and(frame).list();
+    }
+  }
 
-        /// What the frame leaves out. `NO OTHERS` says what holds anyway, but SQLite computes it in
-        /// another way.
-        public enum Exclude {
-            DEFAULT(""),
-            NO_OTHERS("NO OTHERS"),
-            CURRENT_ROW("CURRENT ROW"),
-            GROUP("GROUP"),
-            TIES("TIES");
-
-            final String sql;
-
-            Exclude(String sql) {
-                this.sql = sql;
-            }
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(start, end);
-        }
+  /// `ROWS BETWEEN start AND end EXCLUDE ...`
+  ///
+  /// @param end null for the current row, left out
+  record Frame(Unit unit, Bound start, @Nullable Bound end, Exclude exclude, Span span)
+      implements Node {
+    public enum Unit {
+      ROWS,
+      RANGE,
+      GROUPS
     }
 
-    /// @param distance for `PRECEDING` and `FOLLOWING`; null for the others
-    record Bound(Kind kind, @Nullable Expression distance, Span span) implements Node {
-        public enum Kind {
-            UNBOUNDED_PRECEDING("UNBOUNDED PRECEDING"),
-            PRECEDING("PRECEDING"),
-            CURRENT_ROW("CURRENT ROW"),
-            FOLLOWING("FOLLOWING"),
-            UNBOUNDED_FOLLOWING("UNBOUNDED FOLLOWING");
+    /// What the frame leaves out. `NO OTHERS` says what holds anyway, but SQLite computes it in
+    /// another way.
+    public enum Exclude {
+      DEFAULT(""),
+      NO_OTHERS("NO OTHERS"),
+      CURRENT_ROW("CURRENT ROW"),
+      GROUP("GROUP"),
+      TIES("TIES");
 
-            final String sql;
+      final String sql;
 
-            Kind(String sql) {
-                this.sql = sql;
-            }
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(distance);
-        }
+      Exclude(String sql) {
+        this.sql = sql;
+      }
     }
+
+    @Override
+    public List<Node> children() {
+      return Children.of(start, end);
+    }
+  }
+
+  /// @param distance for `PRECEDING` and `FOLLOWING`; null for the others
+  record Bound(Kind kind, @Nullable Expression distance, Span span) implements Node {
+    public enum Kind {
+      UNBOUNDED_PRECEDING("UNBOUNDED PRECEDING"),
+      PRECEDING("PRECEDING"),
+      CURRENT_ROW("CURRENT ROW"),
+      FOLLOWING("FOLLOWING"),
+      UNBOUNDED_FOLLOWING("UNBOUNDED FOLLOWING");
+
+      final String sql;
+
+      Kind(String sql) {
+        this.sql = sql;
+      }
+    }
+
+    @Override
+    public List<Node> children() {
+      return Children.of(distance);
+    }
+  }
 }

@@ -15,415 +15,425 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: `gram.y` of PostgreSQL.
 final class PostgresExpressions {
-    /// How strongly operators bind that SQLite does not have: less than `+`, more than `<`.
-    private static final int OTHER = Precedence.BITS;
+  /// How strongly operators bind that SQLite does not have: less than `+`, more than `<`.
+  private static final int OTHER = Precedence.BITS;
 
-    /// What a call counts for where others have an operator: it takes as much more of the stack of
-    /// those who walk the tree, and nobody has hundreds of `::` in a row.
-    private static final int LEVELS_OF_CALL = 4;
+  /// What a call counts for where others have an operator: it takes as much more of the stack of
+  /// those who walk the tree, and nobody has hundreds of `::` in a row.
+  private static final int LEVELS_OF_CALL = 4;
 
-    private final Tokens tokens;
-    private final SelectParser selects;
-    private final ExpressionParser expressions;
+  private final Tokens tokens;
+  private final SelectParser selects;
+  private final ExpressionParser expressions;
 
-    PostgresExpressions(Tokens tokens, SelectParser selects, ExpressionParser expressions) {
-        this.tokens = tokens;
-        this.selects = selects;
-        this.expressions = expressions;
+  PostgresExpressions(Tokens tokens, SelectParser selects, ExpressionParser expressions) {
+    this.tokens = tokens;
+    this.selects = selects;
+    this.expressions = expressions;
+  }
+
+  private Expression call(String name, int start, @Nullable Expression... arguments) {
+    var given = new ArrayList<Expression>();
+    for (Expression argument : arguments) {
+      if (argument != null) {
+        given.add(argument);
+      }
     }
+    return call(name, start, given);
+  }
 
-    private Expression call(String name, int start, @Nullable Expression... arguments) {
-        var given = new ArrayList<Expression>();
-        for (Expression argument : arguments) {
-            if (argument != null) {
-                given.add(argument);
-            }
-        }
-        return call(name, start, given);
+  private Expression call(String name, int start, List<Expression> arguments) {
+    return new Expression.Call(
+        Name.of(name), false, false, arguments, List.of(), null, null, tokens.since(start));
+  }
+
+  // Operands.
+
+  /// @return null for what SQLite has as well
+  @Nullable Expression operand() {
+    Expression operand = own();
+    if (operand != null) {
+      tokens.noteForeign();
     }
+    return operand;
+  }
 
-    private Expression call(String name, int start, List<Expression> arguments) {
-        return new Expression.Call(Name.of(name), false, false, arguments, List.of(), null, null,
-                tokens.since(start));
+  private @Nullable Expression own() {
+    if (tokens.is(Kind.DEFAULT)) {
+      int start = tokens.start();
+      tokens.take();
+      return call("default", start);
     }
-
-    // Operands.
-
-    /// @return null for what SQLite has as well
-    @Nullable Expression operand() {
-        Expression operand = own();
-        if (operand != null) {
-            tokens.noteForeign();
-        }
-        return operand;
+    if (!tokens.kind().isWord()) {
+      return null;
     }
-
-    private @Nullable Expression own() {
-        if (tokens.is(Kind.DEFAULT)) {
-            int start = tokens.start();
-            tokens.take();
-            return call("default", start);
-        }
-        if (!tokens.kind().isWord()) {
-            return null;
-        }
-        int start = tokens.start();
-        if (tokens.kind(1) == Kind.DOT && tokens.kind(3) == Kind.LEFT_PAREN) {
-            tokens.take(); // Functions have no schemas here.
-            tokens.take();
-            Expression special = special(start);
-            return special == null ? expressions.call() : special;
-        }
-        return special(start);
+    int start = tokens.start();
+    if (tokens.kind(1) == Kind.DOT && tokens.kind(3) == Kind.LEFT_PAREN) {
+      tokens.take(); // Functions have no schemas here.
+      tokens.take();
+      Expression special = special(start);
+      return special == null ? expressions.call() : special;
     }
+    return special(start);
+  }
 
-    private @Nullable Expression special(int start) {
-        if (tokens.kind(1) == Kind.LEFT_PAREN) {
-            return switch (tokens.text(0).toLowerCase(Locale.ROOT)) {
-                case "array" -> tokens.isSelect(2) ? arrayOfRows(start) : null;
-                case "extract" -> extract(start);
-                case "position" -> position(start);
-                case "substring" -> substring(start);
-                case "overlay" -> overlay(start);
-                case "trim" -> trim(start);
-                case "row" -> row(start);
-                default -> null;
+  private @Nullable Expression special(int start) {
+    if (tokens.kind(1) == Kind.LEFT_PAREN) {
+      return switch (tokens.text(0).toLowerCase(Locale.ROOT)) {
+        case "array" -> tokens.isSelect(2) ? arrayOfRows(start) : null;
+        case "extract" -> extract(start);
+        case "position" -> position(start);
+        case "substring" -> substring(start);
+        case "overlay" -> overlay(start);
+        case "trim" -> trim(start);
+        case "row" -> row(start);
+        default -> null;
+      };
+    }
+    if (tokens.kind(1) == Kind.LEFT_BRACKET && tokens.accept("array")) {
+      return array(start);
+    }
+    return typed(start);
+  }
+
+  /// `ARRAY(SELECT ...)`
+  private Expression arrayOfRows(int start) {
+    tokens.take();
+    Select select = selects.inParentheses();
+    tokens.grow();
+    return call("array()", start, new Expression.Subquery(select, tokens.since(start)));
+  }
+
+  /// `[1, 2]`, also within another one.
+  private Expression array(int start) {
+    int outer = tokens.enter();
+    tokens.expect(Kind.LEFT_BRACKET);
+    var elements = new ArrayList<Expression>();
+    while (!tokens.is(Kind.RIGHT_BRACKET)) {
+      elements.add(tokens.is(Kind.LEFT_BRACKET) ? array(tokens.start()) : expressions.expression());
+      if (!tokens.accept(Kind.COMMA)) {
+        break;
+      }
+    }
+    tokens.expect(Kind.RIGHT_BRACKET);
+    tokens.grow();
+    tokens.leave(outer);
+    return call("array[]", start, elements);
+  }
+
+  /// `extract(year FROM x)`
+  private Expression extract(int start) {
+    open();
+    String field = tokens.is(Kind.TEXT) ? PostgresText.of(tokens.take()) : tokens.label().folded();
+    if (!tokens.accept(Kind.FROM)) {
+      tokens.expect(Kind.COMMA);
+    }
+    return close("extract", start, Literal.text(field), expressions.expression());
+  }
+
+  /// `position(x IN y)`
+  private Expression position(int start) {
+    open();
+    Expression part = expressions.expression(Precedence.ORDER);
+    tokens.expect(Kind.IN);
+    return close("position", start, part, expressions.expression());
+  }
+
+  /// `substring(x FROM 1 FOR 2)`, `substring(x FROM 'pattern')` or `substring(x, 1, 2)`
+  private Expression substring(int start) {
+    open();
+    Expression text = expressions.expression();
+    Expression from = null;
+    Expression length = null;
+    if (tokens.accept(Kind.COMMA)) {
+      from = expressions.expression();
+      length = tokens.accept(Kind.COMMA) ? expressions.expression() : null;
+      return close("substring", start, text, from, length);
+    }
+    if (tokens.accept(Kind.FOR)) {
+      length = expressions.expression();
+    }
+    if (tokens.accept(Kind.FROM)) {
+      from = expressions.expression();
+    }
+    if (length == null && tokens.accept(Kind.FOR)) {
+      length = expressions.expression();
+    }
+    return close("substring", start, text, from == null ? Literal.integer(1) : from, length);
+  }
+
+  /// `overlay(x PLACING y FROM 1 FOR 2)`
+  private Expression overlay(int start) {
+    open();
+    Expression text = expressions.expression();
+    if (!tokens.accept("placing")) {
+      tokens.expect(Kind.COMMA);
+    }
+    Expression placed = expressions.expression();
+    if (!tokens.accept(Kind.FROM)) {
+      tokens.expect(Kind.COMMA);
+    }
+    Expression from = expressions.expression();
+    Expression length =
+        tokens.accept(Kind.FOR) || tokens.accept(Kind.COMMA) ? expressions.expression() : null;
+    return close("overlay", start, text, placed, from, length);
+  }
+
+  /// `trim(BOTH x FROM y)`; any of the three but `y` may be left out.
+  private @Nullable Expression trim(int start) {
+    boolean words = tokens.is(2, "both") || tokens.is(2, "leading") || tokens.is(2, "trailing");
+    open();
+    String function =
+        !words
+            ? "trim"
+            : switch (tokens.take().toLowerCase(Locale.ROOT)) {
+              case "leading" -> "ltrim";
+              case "trailing" -> "rtrim";
+              default -> "trim";
             };
-        }
-        if (tokens.kind(1) == Kind.LEFT_BRACKET && tokens.accept("array")) {
-            return array(start);
-        }
-        return typed(start);
+    Expression characters = tokens.is(Kind.FROM) ? null : expressions.expression();
+    if (tokens.accept(Kind.FROM)) {
+      return close(function, start, expressions.expression(), characters);
     }
+    Expression second = tokens.accept(Kind.COMMA) ? expressions.expression() : null;
+    return close(function, start, characters, second);
+  }
 
-    /// `ARRAY(SELECT ...)`
-    private Expression arrayOfRows(int start) {
-        tokens.take();
-        Select select = selects.inParentheses();
+  /// `ROW(1, 2)`
+  private Expression row(int start) {
+    tokens.take();
+    List<Expression> values = expressions.arguments();
+    tokens.grow();
+    return values.size() == 1 ? values.getFirst() : new Expression.Row(values, tokens.since(start));
+  }
+
+  private void open() {
+    tokens.take();
+    tokens.expect(Kind.LEFT_PAREN);
+  }
+
+  private Expression close(String name, int start, @Nullable Expression... arguments) {
+    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.grow();
+    return call(name, start, arguments);
+  }
+
+  /// `INTERVAL '1 day'`: a type in front of a text.
+  private @Nullable Expression typed(int start) {
+    int words = PostgresTypes.wordsBeforeText(tokens);
+    if (words == 0) {
+      return null;
+    }
+    String type = PostgresTypes.read(tokens, false);
+    Expression text = Literal.text(PostgresText.of(tokens.take()));
+    if (type.equalsIgnoreCase("interval")) {
+      PostgresTypes.skipIntervalFields(tokens);
+    }
+    tokens.grow();
+    return call("::", start, text, Literal.text(type));
+  }
+
+  // What follows an operand.
+
+  /// @param weakest the [Precedence] an operator needs to belong to this expression
+  /// @return null if nothing follows, or what SQLite has as well
+  @Nullable Expression extended(Expression left, int start, int weakest) {
+    Expression longer = longer(left, start, weakest);
+    if (longer != null) {
+      tokens.noteForeign();
+      for (int i = 1; i < LEVELS_OF_CALL; i++) {
         tokens.grow();
-        return call("array()", start,
-                new Expression.Subquery(select, tokens.since(start)));
+      }
     }
+    return longer;
+  }
 
-    /// `[1, 2]`, also within another one.
-    private Expression array(int start) {
-        int outer = tokens.enter();
-        tokens.expect(Kind.LEFT_BRACKET);
-        var elements = new ArrayList<Expression>();
-        while (!tokens.is(Kind.RIGHT_BRACKET)) {
-            elements.add(tokens.is(Kind.LEFT_BRACKET)
-                    ? array(tokens.start()) : expressions.expression());
-            if (!tokens.accept(Kind.COMMA)) {
-                break;
-            }
-        }
-        tokens.expect(Kind.RIGHT_BRACKET);
-        tokens.grow();
-        tokens.leave(outer);
-        return call("array[]", start, elements);
-    }
-
-    /// `extract(year FROM x)`
-    private Expression extract(int start) {
-        open();
-        String field = tokens.is(Kind.TEXT)
-                ? PostgresText.of(tokens.take()) : tokens.label().folded();
-        if (!tokens.accept(Kind.FROM)) {
-            tokens.expect(Kind.COMMA);
-        }
-        return close("extract", start, Literal.text(field), expressions.expression());
-    }
-
-    /// `position(x IN y)`
-    private Expression position(int start) {
-        open();
-        Expression part = expressions.expression(Precedence.ORDER);
-        tokens.expect(Kind.IN);
-        return close("position", start, part, expressions.expression());
-    }
-
-    /// `substring(x FROM 1 FOR 2)`, `substring(x FROM 'pattern')` or `substring(x, 1, 2)`
-    private Expression substring(int start) {
-        open();
-        Expression text = expressions.expression();
-        Expression from = null;
-        Expression length = null;
-        if (tokens.accept(Kind.COMMA)) {
-            from = expressions.expression();
-            length = tokens.accept(Kind.COMMA) ? expressions.expression() : null;
-            return close("substring", start, text, from, length);
-        }
-        if (tokens.accept(Kind.FOR)) {
-            length = expressions.expression();
-        }
-        if (tokens.accept(Kind.FROM)) {
-            from = expressions.expression();
-        }
-        if (length == null && tokens.accept(Kind.FOR)) {
-            length = expressions.expression();
-        }
-        return close("substring", start, text, from == null ? Literal.integer(1) : from, length);
-    }
-
-    /// `overlay(x PLACING y FROM 1 FOR 2)`
-    private Expression overlay(int start) {
-        open();
-        Expression text = expressions.expression();
-        if (!tokens.accept("placing")) {
-            tokens.expect(Kind.COMMA);
-        }
-        Expression placed = expressions.expression();
-        if (!tokens.accept(Kind.FROM)) {
-            tokens.expect(Kind.COMMA);
-        }
-        Expression from = expressions.expression();
-        Expression length = tokens.accept(Kind.FOR) || tokens.accept(Kind.COMMA)
-                ? expressions.expression() : null;
-        return close("overlay", start, text, placed, from, length);
-    }
-
-    /// `trim(BOTH x FROM y)`; any of the three but `y` may be left out.
-    private @Nullable Expression trim(int start) {
-        boolean words = tokens.is(2, "both") || tokens.is(2, "leading") || tokens.is(2, "trailing");
-        open();
-        String function = !words ? "trim" : switch (tokens.take().toLowerCase(Locale.ROOT)) {
-            case "leading" -> "ltrim";
-            case "trailing" -> "rtrim";
-            default -> "trim";
-        };
-        Expression characters = tokens.is(Kind.FROM) ? null : expressions.expression();
-        if (tokens.accept(Kind.FROM)) {
-            return close(function, start, expressions.expression(), characters);
-        }
-        Expression second = tokens.accept(Kind.COMMA) ? expressions.expression() : null;
-        return close(function, start, characters, second);
-    }
-
-    /// `ROW(1, 2)`
-    private Expression row(int start) {
+  private @Nullable Expression longer(Expression left, int start, int weakest) {
+    return switch (tokens.kind()) {
+      case DOUBLE_COLON -> {
         tokens.take();
-        List<Expression> values = expressions.arguments();
-        tokens.grow();
-        return values.size() == 1
-                ? values.getFirst() : new Expression.Row(values, tokens.since(start));
-    }
-
-    private void open() {
+        yield call("::", start, left, Literal.text(PostgresTypes.read(tokens, false)));
+      }
+      case LEFT_BRACKET -> element(left, start);
+      case DOT -> {
         tokens.take();
-        tokens.expect(Kind.LEFT_PAREN);
+        yield call(".", start, left, Literal.text(tokens.label().folded()));
+      }
+      case PARAMETER -> tokens.is(0, "?") ? operator("?", left, start, weakest) : null;
+      case OPERATOR ->
+          tokens.is(0, "^") && weakest <= Precedence.CONCAT
+              ? power(left, start)
+              : operator(tokens.text(0), left, start, weakest);
+      case TILDE ->
+          operator(
+              tokens.kind(1) == Kind.TILDE
+                  ? tokens.kind(2) == Kind.STAR ? "~~*" : "~~"
+                  : tokens.kind(1) == Kind.STAR ? "~*" : "~",
+              left,
+              start,
+              weakest);
+      case AMPERSAND ->
+          tokens.kind(1) == Kind.AMPERSAND ? operator("&&", left, start, weakest) : null;
+      case COLLATE -> collation(left, weakest);
+      case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
+          isQuantifier(1) ? quantified(left, start, weakest) : null;
+      default -> worded(left, start, weakest);
+    };
+  }
+
+  private Expression power(Expression left, int start) {
+    tokens.take();
+    return call("^", start, left, expressions.expression(Precedence.CONCAT + 1));
+  }
+
+  /// @param operator one or more tokens
+  private @Nullable Expression operator(String operator, Expression left, int start, int weakest) {
+    if (weakest > OTHER) {
+      return null;
     }
-
-    private Expression close(String name, int start, @Nullable Expression... arguments) {
-        tokens.expect(Kind.RIGHT_PAREN);
-        tokens.grow();
-        return call(name, start, arguments);
+    for (int chars = 0; chars < operator.length(); ) {
+      chars += tokens.take().length();
     }
-
-    /// `INTERVAL '1 day'`: a type in front of a text.
-    private @Nullable Expression typed(int start) {
-        int words = PostgresTypes.wordsBeforeText(tokens);
-        if (words == 0) {
-            return null;
-        }
-        String type = PostgresTypes.read(tokens, false);
-        Expression text = Literal.text(PostgresText.of(tokens.take()));
-        if (type.equalsIgnoreCase("interval")) {
-            PostgresTypes.skipIntervalFields(tokens);
-        }
-        tokens.grow();
-        return call("::", start, text, Literal.text(type));
+    if (isQuantifier(0)) {
+      return quantified(operator, left, start);
     }
+    return call(operator, start, left, expressions.expression(OTHER + 1));
+  }
 
-    // What follows an operand.
+  /// `a[1]` or `a[1:2]`
+  private Expression element(Expression array, int start) {
+    tokens.take();
+    Expression first = expressions.expression();
+    tokens.expect(Kind.RIGHT_BRACKET);
+    return call("[]", start, array, first);
+  }
 
-    /// @param weakest the [Precedence] an operator needs to belong to this expression
-    /// @return null if nothing follows, or what SQLite has as well
-    @Nullable Expression extended(Expression left, int start, int weakest) {
-        Expression longer = longer(left, start, weakest);
-        if (longer != null) {
-            tokens.noteForeign();
-            for (int i = 1; i < LEVELS_OF_CALL; i++) {
-                tokens.grow();
-            }
-        }
-        return longer;
+  /// Takes `COLLATE "default"`, which says nothing.
+  private @Nullable Expression collation(Expression left, int weakest) {
+    int name = tokens.kind(2) == Kind.DOT ? 3 : 1;
+    if (weakest > Precedence.COLLATE) {
+      return null;
     }
-
-    private @Nullable Expression longer(Expression left, int start, int weakest) {
-        return switch (tokens.kind()) {
-            case DOUBLE_COLON -> {
-                tokens.take();
-                yield call("::", start, left, Literal.text(PostgresTypes.read(tokens, false)));
-            }
-            case LEFT_BRACKET -> element(left, start);
-            case DOT -> {
-                tokens.take();
-                yield call(".", start, left, Literal.text(tokens.label().folded()));
-            }
-            case PARAMETER -> tokens.is(0, "?") ? operator("?", left, start, weakest) : null;
-            case OPERATOR -> tokens.is(0, "^") && weakest <= Precedence.CONCAT
-                    ? power(left, start)
-                    : operator(tokens.text(0), left, start, weakest);
-            case TILDE -> operator(
-                    tokens.kind(1) == Kind.TILDE ? tokens.kind(2) == Kind.STAR ? "~~*" : "~~"
-                            : tokens.kind(1) == Kind.STAR ? "~*" : "~", left, start, weakest);
-            case AMPERSAND -> tokens.kind(1) == Kind.AMPERSAND
-                    ? operator("&&", left, start, weakest) : null;
-            case COLLATE -> collation(left, weakest);
-            case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
-                    isQuantifier(1) ? quantified(left, start, weakest) : null;
-            default -> worded(left, start, weakest);
-        };
-    }
-
-    private Expression power(Expression left, int start) {
+    boolean ofDatabase = tokens.is(name, "default") || tokens.is(name, "\"default\"");
+    if (ofDatabase) {
+      for (int i = 0; i <= name; i++) {
         tokens.take();
-        return call("^", start, left, expressions.expression(Precedence.CONCAT + 1));
+      }
+      return left;
     }
+    return null;
+  }
 
-    /// @param operator one or more tokens
-    private @Nullable Expression operator(
-            String operator, Expression left, int start, int weakest) {
-        if (weakest > OTHER) {
-            return null;
-        }
-        for (int chars = 0; chars < operator.length();) {
-            chars += tokens.take().length();
-        }
-        if (isQuantifier(0)) {
-            return quantified(operator, left, start);
-        }
-        return call(operator, start, left, expressions.expression(OTHER + 1));
-    }
+  private boolean isQuantifier(int ahead) {
+    return tokens.kind(ahead + 1) == Kind.LEFT_PAREN
+        && (tokens.is(ahead, "any") || tokens.is(ahead, "some") || tokens.is(ahead, "all"));
+  }
 
-    /// `a[1]` or `a[1:2]`
-    private Expression element(Expression array, int start) {
-        tokens.take();
-        Expression first = expressions.expression();
-        tokens.expect(Kind.RIGHT_BRACKET);
-        return call("[]", start, array, first);
+  private @Nullable Expression quantified(Expression left, int start, int weakest) {
+    boolean equality = tokens.is(Kind.EQUAL) || tokens.is(Kind.NOT_EQUAL);
+    if (weakest > (equality ? Precedence.EQUALITY : Precedence.ORDER)) {
+      return null;
     }
+    String operator = tokens.take();
+    return quantified(operator.equals("!=") ? "<>" : operator, left, start);
+  }
 
-    /// Takes `COLLATE "default"`, which says nothing.
-    private @Nullable Expression collation(Expression left, int weakest) {
-        int name = tokens.kind(2) == Kind.DOT ? 3 : 1;
-        if (weakest > Precedence.COLLATE) {
-            return null;
-        }
-        boolean ofDatabase = tokens.is(name, "default") || tokens.is(name, "\"default\"");
-        if (ofDatabase) {
-            for (int i = 0; i <= name; i++) {
-                tokens.take();
-            }
-            return left;
-        }
-        return null;
+  /// Reads `ANY (array)` or `ALL (SELECT ...)`.
+  private Expression quantified(String operator, Expression left, int start) {
+    boolean all = tokens.is(Kind.ALL);
+    tokens.take();
+    if (tokens.isSelect(1)) {
+      Select select = selects.inParentheses();
+      if (!all && operator.equals("=") || all && operator.equals("<>")) {
+        return new Expression.InSelect(left, all, select, tokens.since(start));
+      }
+      Expression rows = new Expression.Subquery(select, tokens.since(start));
+      tokens.grow();
+      return call(operator + (all ? " all" : " any"), start, left, call("array()", start, rows));
     }
+    tokens.expect(Kind.LEFT_PAREN);
+    Expression array = expressions.expression();
+    tokens.expect(Kind.RIGHT_PAREN);
+    return call(operator + (all ? " all" : " any"), start, left, array);
+  }
 
-    private boolean isQuantifier(int ahead) {
-        return tokens.kind(ahead + 1) == Kind.LEFT_PAREN && (tokens.is(ahead, "any")
-                || tokens.is(ahead, "some") || tokens.is(ahead, "all"));
+  /// Operators that are words.
+  private @Nullable Expression worded(Expression left, int start, int weakest) {
+    if (tokens.is(0, "at")
+        && tokens.is(1, "time")
+        && tokens.is(2, "zone")
+        && weakest <= Precedence.COLLATE) {
+      tokens.accept("at", "time", "zone");
+      Expression zone = expressions.expression(Precedence.COLLATE + 1);
+      return call("timezone", start, zone, left);
     }
+    if (tokens.is(0, "operator") && tokens.kind(1) == Kind.LEFT_PAREN && weakest <= OTHER) {
+      return named(left, start);
+    }
+    if (weakest > Precedence.EQUALITY) {
+      return null;
+    }
+    int not = tokens.is(Kind.NOT) ? 1 : 0;
+    String operator =
+        tokens.is(not, "ilike")
+            ? "~~*"
+            : tokens.is(not, "like") && isQuantifier(not + 1)
+                ? "~~"
+                : tokens.is(not, "similar") && tokens.is(not + 1, "to") ? "similar to" : "";
+    if (!operator.isEmpty()) {
+      return like(left, start, not == 1, operator);
+    }
+    if (tokens.is(0, "is") && (tokens.is(1, "unknown") || tokens.is(2, "unknown"))) {
+      tokens.take();
+      boolean known = tokens.accept(Kind.NOT);
+      tokens.take();
+      return new Expression.Binary(
+          left,
+          known ? Expression.BinaryOperator.IS_NOT : Expression.BinaryOperator.IS,
+          Literal.NULL,
+          tokens.since(start));
+    }
+    return null;
+  }
 
-    private @Nullable Expression quantified(Expression left, int start, int weakest) {
-        boolean equality = tokens.is(Kind.EQUAL) || tokens.is(Kind.NOT_EQUAL);
-        if (weakest > (equality ? Precedence.EQUALITY : Precedence.ORDER)) {
-            return null;
-        }
-        String operator = tokens.take();
-        return quantified(operator.equals("!=") ? "<>" : operator, left, start);
+  /// `x OPERATOR(pg_catalog.~) y`
+  private Expression named(Expression left, int start) {
+    tokens.take();
+    tokens.expect(Kind.LEFT_PAREN);
+    if (tokens.kind(1) == Kind.DOT) {
+      tokens.take();
+      tokens.take();
     }
+    var sign = new StringBuilder();
+    while (!tokens.is(Kind.RIGHT_PAREN)) {
+      sign.append(tokens.take());
+    }
+    tokens.take();
+    if (isQuantifier(0)) {
+      return quantified(sign.toString(), left, start);
+    }
+    return call(sign.toString(), start, left, expressions.expression(OTHER + 1));
+  }
 
-    /// Reads `ANY (array)` or `ALL (SELECT ...)`.
-    private Expression quantified(String operator, Expression left, int start) {
-        boolean all = tokens.is(Kind.ALL);
-        tokens.take();
-        if (tokens.isSelect(1)) {
-            Select select = selects.inParentheses();
-            if (!all && operator.equals("=") || all && operator.equals("<>")) {
-                return new Expression.InSelect(left, all, select, tokens.since(start));
-            }
-            Expression rows = new Expression.Subquery(select, tokens.since(start));
-            tokens.grow();
-            return call(operator + (all ? " all" : " any"), start, left,
-                    call("array()", start, rows));
-        }
-        tokens.expect(Kind.LEFT_PAREN);
-        Expression array = expressions.expression();
-        tokens.expect(Kind.RIGHT_PAREN);
-        return call(operator + (all ? " all" : " any"), start, left, array);
+  private Expression like(Expression left, int start, boolean not, String operator) {
+    if (not) {
+      tokens.take();
     }
-
-    /// Operators that are words.
-    private @Nullable Expression worded(Expression left, int start, int weakest) {
-        if (tokens.is(0, "at") && tokens.is(1, "time") && tokens.is(2, "zone")
-                && weakest <= Precedence.COLLATE) {
-            tokens.accept("at", "time", "zone");
-            Expression zone = expressions.expression(Precedence.COLLATE + 1);
-            return call("timezone", start, zone, left);
-        }
-        if (tokens.is(0, "operator") && tokens.kind(1) == Kind.LEFT_PAREN && weakest <= OTHER) {
-            return named(left, start);
-        }
-        if (weakest > Precedence.EQUALITY) {
-            return null;
-        }
-        int not = tokens.is(Kind.NOT) ? 1 : 0;
-        String operator = tokens.is(not, "ilike") ? "~~*"
-                : tokens.is(not, "like") && isQuantifier(not + 1) ? "~~"
-                : tokens.is(not, "similar") && tokens.is(not + 1, "to") ? "similar to"
-                : "";
-        if (!operator.isEmpty()) {
-            return like(left, start, not == 1, operator);
-        }
-        if (tokens.is(0, "is") && (tokens.is(1, "unknown") || tokens.is(2, "unknown"))) {
-            tokens.take();
-            boolean known = tokens.accept(Kind.NOT);
-            tokens.take();
-            return new Expression.Binary(left, known ? Expression.BinaryOperator.IS_NOT
-                    : Expression.BinaryOperator.IS, Literal.NULL, tokens.since(start));
-        }
-        return null;
+    tokens.take();
+    tokens.accept(Kind.TO);
+    Expression like;
+    if (isQuantifier(0)) {
+      like = quantified(operator, left, start);
+    } else {
+      Expression pattern = expressions.expression(Precedence.ORDER);
+      Expression escape =
+          tokens.accept(Kind.ESCAPE) ? expressions.expression(Precedence.ORDER) : null;
+      like = call(operator, start, left, pattern, escape);
     }
-
-    /// `x OPERATOR(pg_catalog.~) y`
-    private Expression named(Expression left, int start) {
-        tokens.take();
-        tokens.expect(Kind.LEFT_PAREN);
-        if (tokens.kind(1) == Kind.DOT) {
-            tokens.take();
-            tokens.take();
-        }
-        var sign = new StringBuilder();
-        while (!tokens.is(Kind.RIGHT_PAREN)) {
-            sign.append(tokens.take());
-        }
-        tokens.take();
-        if (isQuantifier(0)) {
-            return quantified(sign.toString(), left, start);
-        }
-        return call(sign.toString(), start, left, expressions.expression(OTHER + 1));
+    if (!not) {
+      return like;
     }
-
-    private Expression like(Expression left, int start, boolean not, String operator) {
-        if (not) {
-            tokens.take();
-        }
-        tokens.take();
-        tokens.accept(Kind.TO);
-        Expression like;
-        if (isQuantifier(0)) {
-            like = quantified(operator, left, start);
-        } else {
-            Expression pattern = expressions.expression(Precedence.ORDER);
-            Expression escape = tokens.accept(Kind.ESCAPE)
-                    ? expressions.expression(Precedence.ORDER) : null;
-            like = call(operator, start, left, pattern, escape);
-        }
-        if (!not) {
-            return like;
-        }
-        tokens.grow();
-        return new Expression.Unary(UnaryOperator.NOT, like, tokens.since(start));
-    }
+    tokens.grow();
+    return new Expression.Unary(UnaryOperator.NOT, like, tokens.since(start));
+  }
 }

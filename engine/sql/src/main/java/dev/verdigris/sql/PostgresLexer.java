@@ -7,123 +7,127 @@ import java.util.regex.Pattern;
 ///
 /// Sources: postgresql.org/docs/current/sql-syntax-lexical.html.
 final class PostgresLexer extends Lexer {
-    private static final Pattern DOLLAR_QUOTE =
-            Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\p{N}_]*)?\\$");
+  private static final Pattern DOLLAR_QUOTE =
+      Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\p{N}_]*)?\\$");
 
-    private Kind before = Kind.EOF;
-    private int beforeStart;
-    private int beforeEnd;
-    private int brackets;
-    private int count;
+  private Kind before = Kind.EOF;
+  private int beforeStart;
+  private int beforeEnd;
+  private int brackets;
+  private int count;
 
-    PostgresLexer(String sql) {
-        super(sql);
+  PostgresLexer(String sql) {
+    super(sql);
+  }
+
+  @Override
+  Kind next() {
+    int start = at;
+    if (++count > PostgresScript.TOKENS_MAX) {
+      throw new MalformedSql(
+          MalformedSql.Code.TOO_LARGE,
+          "SQL has too many words and values" + " (maximum " + PostgresScript.TOKENS_MAX + ")",
+          start);
     }
-
-    @Override
-    Kind next() {
-        int start = at;
-        if (++count > PostgresScript.TOKENS_MAX) {
-            throw new MalformedSql(MalformedSql.Code.TOO_LARGE, "SQL has too many words and values"
-                    + " (maximum " + PostgresScript.TOKENS_MAX + ")", start);
-        }
-        Kind kind = own(sql.charAt(at));
-        if (kind == Kind.EOF) {
-            kind = super.next();
-        }
-        before = kind;
-        beforeStart = start;
-        beforeEnd = at;
-        return kind;
+    Kind kind = own(sql.charAt(at));
+    if (kind == Kind.EOF) {
+      kind = super.next();
     }
+    before = kind;
+    beforeStart = start;
+    beforeEnd = at;
+    return kind;
+  }
 
-    /// @return [Kind#EOF] for what SQLite reads as well
-    private Kind own(char c) {
-        return switch (c) {
-            case '$' -> dollar();
-            case ':' -> peek(1) == ':' ? take(2, Kind.DOUBLE_COLON) : Kind.EOF;
-            case '[' -> {
-                boolean quote = !opensArray();
-                brackets += quote ? 0 : 1;
-                yield quote ? Kind.EOF : take(1, Kind.LEFT_BRACKET);
-            }
-            case ']' -> {
-                brackets = Math.max(0, brackets - 1);
-                yield take(1, Kind.RIGHT_BRACKET);
-            }
-            case 'e', 'E' -> peek(1) == '\'' ? escaped() : Kind.EOF;
-            case 'n', 'N' -> peek(1) == '\'' ? prefixed(1) : Kind.EOF;
-            case 'u', 'U' -> peek(1) == '&' && peek(2) == '\'' ? prefixed(2) : Kind.EOF;
-            case '!' -> peek(1) != '~' ? Kind.EOF
-                    : take(peek(2) == '*' ? 3 : peek(2) != '~' ? 2 : peek(3) == '*' ? 4 : 3,
-                            Kind.OPERATOR);
-            case '@' -> peek(1) == '>' ? take(2, Kind.OPERATOR) : Kind.EOF;
-            case '<' -> peek(1) == '@' && !isWordPart(peek(2))
-                    ? take(2, Kind.OPERATOR) : Kind.EOF;
-            case '#' -> peek(1) == '>' ? take(peek(2) == '>' ? 3 : 2, Kind.OPERATOR) : Kind.EOF;
-            case '^' -> take(1, Kind.OPERATOR);
-            default -> Kind.EOF;
+  /// @return [Kind#EOF] for what SQLite reads as well
+  private Kind own(char c) {
+    return switch (c) {
+      case '$' -> dollar();
+      case ':' -> peek(1) == ':' ? take(2, Kind.DOUBLE_COLON) : Kind.EOF;
+      case '[' -> {
+        boolean quote = !opensArray();
+        brackets += quote ? 0 : 1;
+        yield quote ? Kind.EOF : take(1, Kind.LEFT_BRACKET);
+      }
+      case ']' -> {
+        brackets = Math.max(0, brackets - 1);
+        yield take(1, Kind.RIGHT_BRACKET);
+      }
+      case 'e', 'E' -> peek(1) == '\'' ? escaped() : Kind.EOF;
+      case 'n', 'N' -> peek(1) == '\'' ? prefixed(1) : Kind.EOF;
+      case 'u', 'U' -> peek(1) == '&' && peek(2) == '\'' ? prefixed(2) : Kind.EOF;
+      case '!' ->
+          peek(1) != '~'
+              ? Kind.EOF
+              : take(
+                  peek(2) == '*' ? 3 : peek(2) != '~' ? 2 : peek(3) == '*' ? 4 : 3, Kind.OPERATOR);
+      case '@' -> peek(1) == '>' ? take(2, Kind.OPERATOR) : Kind.EOF;
+      case '<' -> peek(1) == '@' && !isWordPart(peek(2)) ? take(2, Kind.OPERATOR) : Kind.EOF;
+      case '#' -> peek(1) == '>' ? take(peek(2) == '>' ? 3 : 2, Kind.OPERATOR) : Kind.EOF;
+      case '^' -> take(1, Kind.OPERATOR);
+      default -> Kind.EOF;
+    };
+  }
+
+  /// Whether a `[` is no quote: it follows at once on what has elements, or on `ARRAY`, or stands
+  /// in another one.
+  private boolean opensArray() {
+    if (before == Kind.LEFT_BRACKET || brackets > 0 && before == Kind.COMMA) {
+      return true;
+    }
+    String word = before == Kind.WORD ? sql.substring(beforeStart, beforeEnd) : "";
+    if (word.equalsIgnoreCase("array")) {
+      return true;
+    }
+    return beforeEnd == at
+        && switch (before) {
+          case RIGHT_PAREN, RIGHT_BRACKET, PARAMETER, TEXT -> true;
+          default -> before.isWord();
         };
-    }
+  }
 
-    /// Whether a `[` is no quote: it follows at once on what has elements, or on `ARRAY`, or stands
-    /// in another one.
-    private boolean opensArray() {
-        if (before == Kind.LEFT_BRACKET || brackets > 0 && before == Kind.COMMA) {
-            return true;
-        }
-        String word = before == Kind.WORD ? sql.substring(beforeStart, beforeEnd) : "";
-        if (word.equalsIgnoreCase("array")) {
-            return true;
-        }
-        return beforeEnd == at && switch (before) {
-            case RIGHT_PAREN, RIGHT_BRACKET, PARAMETER, TEXT -> true;
-            default -> before.isWord();
-        };
-    }
-
-    /// `$1`, `$$text$$`, `$tag$text$tag$`, or a parameter with a name.
-    private Kind dollar() {
-        if (isDigit(peek(1))) {
-            at++;
-            while (isDigit(peek(0))) {
-                at++;
-            }
-            return Kind.PARAMETER;
-        }
-        Matcher quote = DOLLAR_QUOTE.matcher(sql).region(at, sql.length());
-        if (quote.lookingAt()) {
-            int end = sql.indexOf(quote.group(), quote.end());
-            at = end < 0 ? sql.length() : end + quote.group().length();
-            return end < 0 ? Kind.UNKNOWN : Kind.TEXT;
-        }
-        int start = at;
+  /// `$1`, `$$text$$`, `$tag$text$tag$`, or a parameter with a name.
+  private Kind dollar() {
+    if (isDigit(peek(1))) {
+      at++;
+      while (isDigit(peek(0))) {
         at++;
-        while (isWordPart(peek(0))) {
-            at++;
-        }
-        return at == start + 1 ? Kind.UNKNOWN : Kind.PARAMETER;
+      }
+      return Kind.PARAMETER;
     }
+    Matcher quote = DOLLAR_QUOTE.matcher(sql).region(at, sql.length());
+    if (quote.lookingAt()) {
+      int end = sql.indexOf(quote.group(), quote.end());
+      at = end < 0 ? sql.length() : end + quote.group().length();
+      return end < 0 ? Kind.UNKNOWN : Kind.TEXT;
+    }
+    int start = at;
+    at++;
+    while (isWordPart(peek(0))) {
+      at++;
+    }
+    return at == start + 1 ? Kind.UNKNOWN : Kind.PARAMETER;
+  }
 
-    private Kind prefixed(int prefix) {
-        at += prefix;
-        return quoted('\'', Kind.TEXT);
-    }
+  private Kind prefixed(int prefix) {
+    at += prefix;
+    return quoted('\'', Kind.TEXT);
+  }
 
-    /// `E'it\'s'`
-    private Kind escaped() {
-        at += 2;
-        while (at < sql.length()) {
-            char c = sql.charAt(at++);
-            if (c == '\\') {
-                at = Math.min(at + 1, sql.length());
-            } else if (c == '\'') {
-                if (peek(0) != '\'') {
-                    return Kind.TEXT;
-                }
-                at++;
-            }
+  /// `E'it\'s'`
+  private Kind escaped() {
+    at += 2;
+    while (at < sql.length()) {
+      char c = sql.charAt(at++);
+      if (c == '\\') {
+        at = Math.min(at + 1, sql.length());
+      } else if (c == '\'') {
+        if (peek(0) != '\'') {
+          return Kind.TEXT;
         }
-        return Kind.UNKNOWN;
+        at++;
+      }
     }
+    return Kind.UNKNOWN;
+  }
 }

@@ -15,278 +15,308 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: `gram.y` of PostgreSQL.
 final class PostgresSources {
-    private final Tokens tokens;
-    private final SelectParser selects;
+  private final Tokens tokens;
+  private final SelectParser selects;
 
-    PostgresSources(Tokens tokens, SelectParser selects) {
-        this.tokens = tokens;
-        this.selects = selects;
+  PostgresSources(Tokens tokens, SelectParser selects) {
+    this.tokens = tokens;
+    this.selects = selects;
+  }
+
+  private Expression.Call call(String name, int start, List<Expression> arguments) {
+    tokens.noteForeign();
+    return new Expression.Call(
+        Name.of(name), false, false, arguments, List.of(), null, null, tokens.since(start));
+  }
+
+  /// Reads `ON (a, b)` behind `DISTINCT`, or nothing.
+  @Nullable ResultColumn distinctOn() {
+    int start = tokens.start();
+    if (!tokens.accept(Kind.ON)) {
+      return null;
     }
+    List<Expression> terms = selects.expressions().arguments();
+    return new ResultColumn.Single(call("distinct on", start, terms), null);
+  }
 
-    private Expression.Call call(String name, int start, List<Expression> arguments) {
+  /// Reads `(SELECT ...)` or `TABLE name` where a `SELECT` without parentheses may stand.
+  Select.@Nullable Core core() {
+    int start = tokens.start();
+    Source source;
+    if (tokens.is(Kind.LEFT_PAREN)) {
+      source = new Source.Subselect(selects.inParentheses(), null, tokens.since(start));
+    } else if (tokens.accept(Kind.TABLE)) {
+      source = table(start);
+    } else {
+      return null;
+    }
+    tokens.grow();
+    tokens.noteForeign();
+    Span span = tokens.since(start);
+    return new Select.Plain(
+        false,
+        List.of(new ResultColumn.All(span)),
+        new From(source, List.of(), span),
+        null,
+        List.of(),
+        null,
+        List.of(),
+        span);
+  }
+
+  private Source.Table table(int start) {
+    Name first = tokens.name();
+    Name second = tokens.accept(Kind.DOT) ? tokens.label() : null;
+    return new Source.Table(
+        second == null ? null : first,
+        second == null ? first : second,
+        null,
+        Source.Indexing.ANY,
+        tokens.since(start));
+  }
+
+  /// Reads `LIMIT`, `OFFSET` and `FETCH` in any order, then `FOR UPDATE` and its like, which say
+  /// nothing here.
+  Select.@Nullable Limit limit() {
+    int start = tokens.start();
+    Expression count = null;
+    Expression offset = null;
+    while (true) {
+      if (tokens.accept(Kind.LIMIT)) {
+        if (tokens.is(Kind.ALL) || offset != null) {
+          tokens.noteForeign();
+        }
+        count = tokens.accept(Kind.ALL) ? Literal.integer(-1) : expression();
+        if (tokens.accept(Kind.COMMA)) {
+          return new Select.Limit(expression(), count, true, tokens.since(start));
+        }
+      } else if (tokens.accept(Kind.OFFSET)) {
+        offset = expression();
+        if (tokens.accept("rows") || tokens.accept("row") || count == null) {
+          tokens.noteForeign();
+        }
+      } else if (tokens.accept("fetch")) {
         tokens.noteForeign();
-        return new Expression.Call(Name.of(name), false, false, arguments, List.of(), null, null,
-                tokens.since(start));
+        count = fetched();
+      } else {
+        break;
+      }
     }
-
-    /// Reads `ON (a, b)` behind `DISTINCT`, or nothing.
-    @Nullable ResultColumn distinctOn() {
-        int start = tokens.start();
-        if (!tokens.accept(Kind.ON)) {
-            return null;
-        }
-        List<Expression> terms = selects.expressions().arguments();
-        return new ResultColumn.Single(call("distinct on", start, terms), null);
+    Span span = tokens.since(start);
+    locks();
+    if (count == null && offset == null) {
+      return null;
     }
+    return new Select.Limit(count == null ? Literal.integer(-1) : count, offset, false, span);
+  }
 
-    /// Reads `(SELECT ...)` or `TABLE name` where a `SELECT` without parentheses may stand.
-    Select.@Nullable Core core() {
-        int start = tokens.start();
-        Source source;
-        if (tokens.is(Kind.LEFT_PAREN)) {
-            source = new Source.Subselect(selects.inParentheses(), null, tokens.since(start));
-        } else if (tokens.accept(Kind.TABLE)) {
-            source = table(start);
-        } else {
-            return null;
-        }
-        tokens.grow();
-        tokens.noteForeign();
-        Span span = tokens.since(start);
-        return new Select.Plain(false, List.of(new ResultColumn.All(span)),
-                new From(source, List.of(), span), null, List.of(), null, List.of(), span);
+  private Expression expression() {
+    return selects.expressions().expression();
+  }
+
+  /// Reads `FIRST 5 ROWS ONLY`.
+  private Expression fetched() {
+    if (!tokens.accept("next")) {
+      tokens.expect("first");
     }
-
-    private Source.Table table(int start) {
-        Name first = tokens.name();
-        Name second = tokens.accept(Kind.DOT) ? tokens.label() : null;
-        return new Source.Table(second == null ? null : first, second == null ? first : second,
-                null, Source.Indexing.ANY, tokens.since(start));
+    boolean one = tokens.is(0, "row") || tokens.is(0, "rows");
+    Expression count = one ? Literal.integer(1) : expression();
+    if (!tokens.accept("rows")) {
+      tokens.expect("row");
     }
+    tokens.expect("only");
+    return count;
+  }
 
-    /// Reads `LIMIT`, `OFFSET` and `FETCH` in any order, then `FOR UPDATE` and its like, which say
-    /// nothing here.
-    Select.@Nullable Limit limit() {
-        int start = tokens.start();
-        Expression count = null;
-        Expression offset = null;
-        while (true) {
-            if (tokens.accept(Kind.LIMIT)) {
-                if (tokens.is(Kind.ALL) || offset != null) {
-                    tokens.noteForeign();
-                }
-                count = tokens.accept(Kind.ALL) ? Literal.integer(-1) : expression();
-                if (tokens.accept(Kind.COMMA)) {
-                    return new Select.Limit(expression(), count, true, tokens.since(start));
-                }
-            } else if (tokens.accept(Kind.OFFSET)) {
-                offset = expression();
-                if (tokens.accept("rows") || tokens.accept("row") || count == null) {
-                    tokens.noteForeign();
-                }
-            } else if (tokens.accept("fetch")) {
-                tokens.noteForeign();
-                count = fetched();
-            } else {
-                break;
-            }
-        }
-        Span span = tokens.since(start);
-        locks();
-        if (count == null && offset == null) {
-            return null;
-        }
-        return new Select.Limit(count == null ? Literal.integer(-1) : count, offset, false, span);
+  private void locks() {
+    while (isLock()) {
+      tokens.noteForeign();
+      tokens.take();
+      while (!isLock()
+          && switch (tokens.kind()) {
+            case EOF, SEMICOLON, RIGHT_PAREN, LIMIT -> false;
+            default -> true;
+          }) {
+        tokens.take();
+      }
     }
+  }
 
-    private Expression expression() {
-        return selects.expressions().expression();
-    }
+  private boolean isLock() {
+    return tokens.is(Kind.FOR)
+        && (tokens.is(1, "update")
+            || tokens.is(1, "share")
+            || tokens.is(1, "no")
+            || tokens.is(1, "key"));
+  }
 
-    /// Reads `FIRST 5 ROWS ONLY`.
-    private Expression fetched() {
-        if (!tokens.accept("next")) {
-            tokens.expect("first");
-        }
-        boolean one = tokens.is(0, "row") || tokens.is(0, "rows");
-        Expression count = one ? Literal.integer(1) : expression();
-        if (!tokens.accept("rows")) {
-            tokens.expect("row");
-        }
-        tokens.expect("only");
-        return count;
-    }
+  /// Whether the next word begins a clause, though SQLite could take it for an alias.
+  boolean isClause() {
+    return isLock()
+        || tokens.is(0, "fetch") && (tokens.is(1, "first") || tokens.is(1, "next"))
+        || tokens.is(Kind.OFFSET)
+            && !tokens.kind(1).isKeyword()
+            && tokens.kind(1) != Kind.COMMA
+            && tokens.kind(1) != Kind.EOF
+        || tokens.is(Kind.WITH);
+  }
 
-    private void locks() {
-        while (isLock()) {
-            tokens.noteForeign();
-            tokens.take();
-            while (!isLock() && switch (tokens.kind()) {
-                case EOF, SEMICOLON, RIGHT_PAREN, LIMIT -> false;
-                default -> true;
-            }) {
-                tokens.take();
-            }
-        }
-    }
+  // Changes.
 
-    private boolean isLock() {
-        return tokens.is(Kind.FOR) && (tokens.is(1, "update") || tokens.is(1, "share")
-                || tokens.is(1, "no") || tokens.is(1, "key"));
-    }
-
-    /// Whether the next word begins a clause, though SQLite could take it for an alias.
-    boolean isClause() {
-        return isLock()
-                || tokens.is(0, "fetch") && (tokens.is(1, "first") || tokens.is(1, "next"))
-                || tokens.is(Kind.OFFSET) && !tokens.kind(1).isKeyword()
-                        && tokens.kind(1) != Kind.COMMA && tokens.kind(1) != Kind.EOF
-                || tokens.is(Kind.WITH);
-    }
-
-    // Changes.
-
-    /// Whether `ON CONFLICT` follows, and not the condition of a join.
-    boolean isUpsert() {
-        return tokens.is(Kind.ON) && tokens.kind(1) == Kind.CONFLICT && switch (tokens.kind(2)) {
-            case DO, ON, LEFT_PAREN -> true;
-            default -> false;
+  /// Whether `ON CONFLICT` follows, and not the condition of a join.
+  boolean isUpsert() {
+    return tokens.is(Kind.ON)
+        && tokens.kind(1) == Kind.CONFLICT
+        && switch (tokens.kind(2)) {
+          case DO, ON, LEFT_PAREN -> true;
+          default -> false;
         };
-    }
+  }
 
-    /// Reads `ON CONSTRAINT name` behind `ON CONFLICT`, or nothing.
-    List<OrderTerm> constraint() {
-        int start = tokens.start();
-        if (!tokens.accept(Kind.ON)) {
-            return List.of();
-        }
-        tokens.expect(Kind.CONSTRAINT);
-        var name = new Column(null, null, tokens.name());
-        return List.of(new OrderTerm(call("on constraint", start, List.of(name))));
+  /// Reads `ON CONSTRAINT name` behind `ON CONFLICT`, or nothing.
+  List<OrderTerm> constraint() {
+    int start = tokens.start();
+    if (!tokens.accept(Kind.ON)) {
+      return List.of();
     }
+    tokens.expect(Kind.CONSTRAINT);
+    var name = new Column(null, null, tokens.name());
+    return List.of(new OrderTerm(call("on constraint", start, List.of(name))));
+  }
 
-    /// Reads `USING a, b WHERE ...` of a `DELETE`: for SQLite, that there is such a row.
-    @Nullable Expression using() {
-        int start = tokens.start();
-        if (!tokens.accept(Kind.USING)) {
-            return null;
-        }
-        tokens.noteForeign();
-        From from = selects.sources().from();
-        Expression where = tokens.accept(Kind.WHERE) ? expression() : null;
-        tokens.grow();
-        return new Expression.Exists(new Select(new Select.Plain(
+  /// Reads `USING a, b WHERE ...` of a `DELETE`: for SQLite, that there is such a row.
+  @Nullable Expression using() {
+    int start = tokens.start();
+    if (!tokens.accept(Kind.USING)) {
+      return null;
+    }
+    tokens.noteForeign();
+    From from = selects.sources().from();
+    Expression where = tokens.accept(Kind.WHERE) ? expression() : null;
+    tokens.grow();
+    return new Expression.Exists(
+        new Select(
+            new Select.Plain(
                 List.of(new ResultColumn.Single(Literal.integer(1), null)), from, where)),
-                tokens.since(start));
-    }
+        tokens.since(start));
+  }
 
-    /// Reads `alias` without `AS` behind the table of `UPDATE` and `DELETE`, or nothing.
-    @Nullable Name targetAlias() {
-        if (!tokens.kind().isAlias()) {
-            return null;
-        }
-        tokens.noteForeign();
-        return tokens.name();
+  /// Reads `alias` without `AS` behind the table of `UPDATE` and `DELETE`, or nothing.
+  @Nullable Name targetAlias() {
+    if (!tokens.kind().isAlias()) {
+      return null;
     }
+    tokens.noteForeign();
+    return tokens.name();
+  }
 
-    // Sources.
+  // Sources.
 
-    Source source() {
-        int start = tokens.start();
-        boolean lateral = tokens.accept("lateral");
-        if (lateral) {
-            tokens.noteForeign();
-        }
-        if (tokens.is(Kind.LEFT_PAREN) && !tokens.isSelect(1)) {
-            tokens.take();
-            From from = selects.sources().from();
-            tokens.expect(Kind.RIGHT_PAREN);
-            return new Source.Group(from, selects.alias(), tokens.since(start));
-        }
-        if (tokens.is(Kind.LEFT_PAREN)) {
-            return subselect(start, lateral);
-        }
-        if (tokens.is(0, "only") && tokens.kind(1).isName()) {
-            tokens.take();
-            tokens.noteForeign();
-        }
-        Source.Table table = table(start);
-        if (tokens.is(Kind.LEFT_PAREN)) {
-            return function(start, table);
-        }
-        Name alias = selects.alias();
-        if (alias != null && tokens.is(Kind.LEFT_PAREN)) {
-            List<Name> columns = selects.names();
-            var all = new Select(new Select.Plain(
-                    List.of(new ResultColumn.All(Span.MADE)), new From(table), null));
-            return renamed(all, alias, columns, start);
-        }
-        return new Source.Table(table.schema(), table.name(), alias,
-                selects.sources().indexing(), tokens.since(start));
+  Source source() {
+    int start = tokens.start();
+    boolean lateral = tokens.accept("lateral");
+    if (lateral) {
+      tokens.noteForeign();
     }
-
-    private Source subselect(int start, boolean lateral) {
-        Select select = selects.inParentheses();
-        Name alias = selects.alias();
-        List<Name> columns =
-                alias != null && tokens.is(Kind.LEFT_PAREN) ? selects.names() : List.of();
-        if (!lateral) {
-            return columns.isEmpty() ? new Source.Subselect(select, alias, tokens.since(start))
-                    : renamed(select, alias, columns, start);
-        }
-        var arguments = new ArrayList<Expression>();
-        arguments.add(new Expression.Subquery(select, select.span()));
-        if (!columns.isEmpty()) {
-            arguments.add(call("as", start, columns.stream()
-                    .<Expression>map(name -> new Column(null, null, name)).toList()));
-        }
-        return new Source.Function(
-                null, Name.of("lateral"), arguments, alias, tokens.since(start));
+    if (tokens.is(Kind.LEFT_PAREN) && !tokens.isSelect(1)) {
+      tokens.take();
+      From from = selects.sources().from();
+      tokens.expect(Kind.RIGHT_PAREN);
+      return new Source.Group(from, selects.alias(), tokens.since(start));
     }
-
-    /// `(SELECT ...) AS t (a, b)`, for which SQLite needs a `WITH`.
-    private Source renamed(Select select, @Nullable Name alias, List<Name> columns, int start) {
-        tokens.noteForeign();
-        Name name = alias == null ? Name.of("t") : alias;
-        Span span = tokens.since(start);
-        var table = new With.Table(name, columns, With.Materialized.DEFAULT, select, span);
-        var all = new Select.Plain(List.of(new ResultColumn.All(Span.MADE)),
-                new From(new Source.Table(null, name, null)), null);
-        tokens.grow();
-        return new Source.Subselect(
-                new Select(all).withWith(new With(false, List.of(table), span)), name, span);
+    if (tokens.is(Kind.LEFT_PAREN)) {
+      return subselect(start, lateral);
     }
-
-    /// `name(1, 2) WITH ORDINALITY AS t (a, b int)`
-    private Source function(int start, Source.Table called) {
-        var arguments = new ArrayList<>(selects.expressions().arguments());
-        if (tokens.accept("with", "ordinality")) {
-            arguments.add(call("with ordinality", start, List.of()));
-        }
-        boolean unnamed = tokens.is(Kind.AS) && tokens.kind(1) == Kind.LEFT_PAREN;
-        Name alias = unnamed ? null : selects.alias();
-        if (unnamed) {
-            tokens.take();
-        }
-        if ((unnamed || alias != null) && tokens.is(Kind.LEFT_PAREN)) {
-            arguments.add(columns());
-        }
-        return new Source.Function(
-                called.schema(), called.name(), arguments, alias, tokens.since(start));
+    if (tokens.is(0, "only") && tokens.kind(1).isName()) {
+      tokens.take();
+      tokens.noteForeign();
     }
-
-    /// Reads `(a, b)` or `(a int, b text)`.
-    private Expression columns() {
-        int start = tokens.start();
-        tokens.expect(Kind.LEFT_PAREN);
-        var columns = new ArrayList<Expression>();
-        do {
-            Expression column = new Column(null, null, tokens.label());
-            boolean typed = !tokens.is(Kind.COMMA) && !tokens.is(Kind.RIGHT_PAREN);
-            columns.add(!typed ? column : new Expression.Cast(
-                    column, PostgresTypes.read(tokens, false), tokens.since(start)));
-        } while (tokens.accept(Kind.COMMA));
-        tokens.expect(Kind.RIGHT_PAREN);
-        return call("as", start, columns);
+    Source.Table table = table(start);
+    if (tokens.is(Kind.LEFT_PAREN)) {
+      return function(start, table);
     }
+    Name alias = selects.alias();
+    if (alias != null && tokens.is(Kind.LEFT_PAREN)) {
+      List<Name> columns = selects.names();
+      var all =
+          new Select(
+              new Select.Plain(List.of(new ResultColumn.All(Span.MADE)), new From(table), null));
+      return renamed(all, alias, columns, start);
+    }
+    return new Source.Table(
+        table.schema(), table.name(), alias, selects.sources().indexing(), tokens.since(start));
+  }
+
+  private Source subselect(int start, boolean lateral) {
+    Select select = selects.inParentheses();
+    Name alias = selects.alias();
+    List<Name> columns = alias != null && tokens.is(Kind.LEFT_PAREN) ? selects.names() : List.of();
+    if (!lateral) {
+      return columns.isEmpty()
+          ? new Source.Subselect(select, alias, tokens.since(start))
+          : renamed(select, alias, columns, start);
+    }
+    var arguments = new ArrayList<Expression>();
+    arguments.add(new Expression.Subquery(select, select.span()));
+    if (!columns.isEmpty()) {
+      arguments.add(
+          call(
+              "as",
+              start,
+              columns.stream().<Expression>map(name -> new Column(null, null, name)).toList()));
+    }
+    return new Source.Function(null, Name.of("lateral"), arguments, alias, tokens.since(start));
+  }
+
+  /// `(SELECT ...) AS t (a, b)`, for which SQLite needs a `WITH`.
+  private Source renamed(Select select, @Nullable Name alias, List<Name> columns, int start) {
+    tokens.noteForeign();
+    Name name = alias == null ? Name.of("t") : alias;
+    Span span = tokens.since(start);
+    var table = new With.Table(name, columns, With.Materialized.DEFAULT, select, span);
+    var all =
+        new Select.Plain(
+            List.of(new ResultColumn.All(Span.MADE)),
+            new From(new Source.Table(null, name, null)),
+            null);
+    tokens.grow();
+    return new Source.Subselect(
+        new Select(all).withWith(new With(false, List.of(table), span)), name, span);
+  }
+
+  /// `name(1, 2) WITH ORDINALITY AS t (a, b int)`
+  private Source function(int start, Source.Table called) {
+    var arguments = new ArrayList<>(selects.expressions().arguments());
+    if (tokens.accept("with", "ordinality")) {
+      arguments.add(call("with ordinality", start, List.of()));
+    }
+    boolean unnamed = tokens.is(Kind.AS) && tokens.kind(1) == Kind.LEFT_PAREN;
+    Name alias = unnamed ? null : selects.alias();
+    if (unnamed) {
+      tokens.take();
+    }
+    if ((unnamed || alias != null) && tokens.is(Kind.LEFT_PAREN)) {
+      arguments.add(columns());
+    }
+    return new Source.Function(
+        called.schema(), called.name(), arguments, alias, tokens.since(start));
+  }
+
+  /// Reads `(a, b)` or `(a int, b text)`.
+  private Expression columns() {
+    int start = tokens.start();
+    tokens.expect(Kind.LEFT_PAREN);
+    var columns = new ArrayList<Expression>();
+    do {
+      Expression column = new Column(null, null, tokens.label());
+      boolean typed = !tokens.is(Kind.COMMA) && !tokens.is(Kind.RIGHT_PAREN);
+      columns.add(
+          !typed
+              ? column
+              : new Expression.Cast(
+                  column, PostgresTypes.read(tokens, false), tokens.since(start)));
+    } while (tokens.accept(Kind.COMMA));
+    tokens.expect(Kind.RIGHT_PAREN);
+    return call("as", start, columns);
+  }
 }

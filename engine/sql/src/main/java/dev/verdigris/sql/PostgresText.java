@@ -4,94 +4,95 @@ package dev.verdigris.sql;
 ///
 /// Sources: postgresql.org/docs/current/sql-syntax-lexical.html.
 final class PostgresText {
-    private final String token;
-    private final StringBuilder out = new StringBuilder();
-    private int at;
+  private final String token;
+  private final StringBuilder out = new StringBuilder();
+  private int at;
 
-    private PostgresText(String token) {
-        this.token = token;
-    }
+  private PostgresText(String token) {
+    this.token = token;
+  }
 
-    /// What stands in `'x'`, `E'x'`, `U&'x'`, `N'x'` or `$$x$$`.
-    static String of(String token) {
-        int quote = token.indexOf('\'');
-        return switch (token.charAt(0)) {
-            case '$' -> {
-                int tag = token.indexOf('$', 1) + 1;
-                yield token.substring(tag, token.length() - tag);
-            }
-            case 'e', 'E' -> new PostgresText(token).escaped();
-            case 'u', 'U' -> new PostgresText(token).unicode();
-            default -> token.substring(quote + 1, token.length() - 1).replace("''", "'");
-        };
-    }
+  /// What stands in `'x'`, `E'x'`, `U&'x'`, `N'x'` or `$$x$$`.
+  static String of(String token) {
+    int quote = token.indexOf('\'');
+    return switch (token.charAt(0)) {
+      case '$' -> {
+        int tag = token.indexOf('$', 1) + 1;
+        yield token.substring(tag, token.length() - tag);
+      }
+      case 'e', 'E' -> new PostgresText(token).escaped();
+      case 'u', 'U' -> new PostgresText(token).unicode();
+      default -> token.substring(quote + 1, token.length() - 1).replace("''", "'");
+    };
+  }
 
-    /// `E'\n'`
-    private String escaped() {
-        at = 2;
-        while (at < token.length() - 1) {
-            char c = token.charAt(at++);
-            if (c == '\'') {
-                at++;
-            }
-            if (c != '\\') {
-                out.append(c);
-                continue;
-            }
-            char escape = token.charAt(at++);
-            switch (escape) {
-                case 'b' -> out.append('\b');
-                case 'f' -> out.append('\f');
-                case 'n' -> out.append('\n');
-                case 'r' -> out.append('\r');
-                case 't' -> out.append('\t');
-                case 'x' -> code(2, 16, escape);
-                case 'u' -> code(4, 16, escape);
-                case 'U' -> code(8, 16, escape);
-                case '0', '1', '2', '3', '4', '5', '6', '7' -> {
-                    at--;
-                    code(3, 8, escape);
-                }
-                default -> out.append(escape);
-            }
+  /// `E'\n'`
+  private String escaped() {
+    at = 2;
+    while (at < token.length() - 1) {
+      char c = token.charAt(at++);
+      if (c == '\'') {
+        at++;
+      }
+      if (c != '\\') {
+        out.append(c);
+        continue;
+      }
+      char escape = token.charAt(at++);
+      switch (escape) {
+        case 'b' -> out.append('\b');
+        case 'f' -> out.append('\f');
+        case 'n' -> out.append('\n');
+        case 'r' -> out.append('\r');
+        case 't' -> out.append('\t');
+        case 'x' -> code(2, 16, escape);
+        case 'u' -> code(4, 16, escape);
+        case 'U' -> code(8, 16, escape);
+        case '0', '1', '2', '3', '4', '5', '6', '7' -> {
+          at--;
+          code(3, 8, escape);
         }
-        return out.toString();
+        default -> out.append(escape);
+      }
     }
+    return out.toString();
+  }
 
-    /// `U&'d\0061t\+000061'`
-    private String unicode() {
-        at = 3;
-        while (at < token.length() - 1) {
-            char c = token.charAt(at++);
-            if (c == '\'') {
-                at++;
-            }
-            if (c != '\\') {
-                out.append(c);
-            } else if (token.charAt(at) == '\\') {
-                out.append(token.charAt(at++));
-            } else if (token.charAt(at) == '+') {
-                at++;
-                code(6, 16, '+');
-            } else {
-                code(4, 16, '\\');
-            }
-        }
-        return out.toString();
+  /// `U&'d\0061t\+000061'`
+  private String unicode() {
+    at = 3;
+    while (at < token.length() - 1) {
+      char c = token.charAt(at++);
+      if (c == '\'') {
+        at++;
+      }
+      if (c != '\\') {
+        out.append(c);
+      } else if (token.charAt(at) == '\\') {
+        out.append(token.charAt(at++));
+      } else if (token.charAt(at) == '+') {
+        at++;
+        code(6, 16, '+');
+      } else {
+        code(4, 16, '\\');
+      }
     }
+    return out.toString();
+  }
 
-    /// A char by its number; the letter itself if no digit follows.
-    private void code(int digitsMax, int radix, char letter) {
-        int start = at;
-        int code = 0;
-        while (at < token.length() - 1 && at - start < digitsMax
-                && Character.digit(token.charAt(at), radix) >= 0) {
-            code = code * radix + Character.digit(token.charAt(at++), radix);
-        }
-        if (at == start) {
-            out.append(letter);
-        } else {
-            out.appendCodePoint(Character.isValidCodePoint(code) ? code : 0xFFFD);
-        }
+  /// A char by its number; the letter itself if no digit follows.
+  private void code(int digitsMax, int radix, char letter) {
+    int start = at;
+    int code = 0;
+    while (at < token.length() - 1
+        && at - start < digitsMax
+        && Character.digit(token.charAt(at), radix) >= 0) {
+      code = code * radix + Character.digit(token.charAt(at++), radix);
     }
+    if (at == start) {
+      out.append(letter);
+    } else {
+      out.appendCodePoint(Character.isValidCodePoint(code) ? code : 0xFFFD);
+    }
+  }
 }

@@ -5,87 +5,115 @@ import java.util.Set;
 
 /// Reads names of types as PostgreSQL writes them.
 final class PostgresTypes {
-    /// Those that may stand in front of a text, as in `DATE '2024-01-01'`.
-    private static final Set<String> BEFORE_TEXT = Set.of("interval", "date", "time", "timetz",
-            "timestamp", "timestamptz", "bool", "boolean", "json", "jsonb", "uuid", "numeric",
-            "decimal", "int", "int2", "int4", "int8", "integer", "bigint", "smallint", "float4",
-            "float8", "real", "bytea", "regclass", "regtype");
+  /// Those that may stand in front of a text, as in `DATE '2024-01-01'`.
+  private static final Set<String> BEFORE_TEXT =
+      Set.of(
+          "interval",
+          "date",
+          "time",
+          "timetz",
+          "timestamp",
+          "timestamptz",
+          "bool",
+          "boolean",
+          "json",
+          "jsonb",
+          "uuid",
+          "numeric",
+          "decimal",
+          "int",
+          "int2",
+          "int4",
+          "int8",
+          "integer",
+          "bigint",
+          "smallint",
+          "float4",
+          "float8",
+          "real",
+          "bytea",
+          "regclass",
+          "regtype");
 
-    private static final Set<String> INTERVAL_FIELDS =
-            Set.of("year", "month", "day", "hour", "minute", "second");
+  private static final Set<String> INTERVAL_FIELDS =
+      Set.of("year", "month", "day", "hour", "minute", "second");
 
-    private PostgresTypes() {}
+  private PostgresTypes() {}
 
-    /// How many tokens a type takes that has a text behind it; 0 if none does.
-    static int wordsBeforeText(Tokens tokens) {
-        if (tokens.is(Kind.QUOTED)
-                || !BEFORE_TEXT.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
-            return 0;
-        }
-        int words = 1;
-        if (tokens.kind(words) == Kind.LEFT_PAREN && tokens.kind(words + 2) == Kind.RIGHT_PAREN) {
-            words += 3;
-        }
-        if (tokens.is(words, "with") || tokens.is(words, "without")) {
-            words += 3;
-        }
-        return tokens.kind(words) == Kind.TEXT ? words : 0;
+  /// How many tokens a type takes that has a text behind it; 0 if none does.
+  static int wordsBeforeText(Tokens tokens) {
+    if (tokens.is(Kind.QUOTED) || !BEFORE_TEXT.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
+      return 0;
     }
-
-    /// Takes `HOUR TO MINUTE`, which says what the text has to be.
-    static void skipIntervalFields(Tokens tokens) {
-        if (INTERVAL_FIELDS.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
-            tokens.take();
-            if (tokens.is(Kind.TO)) {
-                tokens.take();
-                tokens.take();
-            }
-        }
+    int words = 1;
+    if (tokens.kind(words) == Kind.LEFT_PAREN && tokens.kind(words + 2) == Kind.RIGHT_PAREN) {
+      words += 3;
     }
-
-    /// Reads a type, with single spaces, without its schema, and with `[]` at the end if it is an
-    /// array.
-    ///
-    /// @param greedy whether all words belong to it, as in `CAST(x AS any words)`
-    static String read(Tokens tokens, boolean greedy) {
-        if (tokens.kind(1) == Kind.DOT) {
-            tokens.noteForeign();
-            tokens.take();
-            tokens.take();
-        }
-        var type = new StringBuilder(tokens.label().sql());
-        if (greedy) {
-            while (tokens.kind().isAlias() && !tokens.is(0, "array")) {
-                type.append(' ').append(tokens.take());
-            }
-        } else if (tokens.is(0, "precision") || tokens.is(0, "varying")) {
-            type.append(' ').append(tokens.take());
-        }
-        if (tokens.is(Kind.LEFT_PAREN)) {
-            type.append(modifier(tokens));
-        }
-        if ((tokens.is(0, "with") || tokens.is(0, "without")) && tokens.is(1, "time")
-                && tokens.is(2, "zone")) {
-            type.append(' ').append(tokens.take()).append(' ').append(tokens.take())
-                    .append(' ').append(tokens.take());
-        }
-        boolean array = tokens.accept("array");
-        while (tokens.accept(Kind.LEFT_BRACKET)) {
-            tokens.accept(Kind.INTEGER);
-            tokens.expect(Kind.RIGHT_BRACKET);
-            array = true;
-        }
-        return type + (array ? "[]" : "");
+    if (tokens.is(words, "with") || tokens.is(words, "without")) {
+      words += 3;
     }
+    return tokens.kind(words) == Kind.TEXT ? words : 0;
+  }
 
-    private static String modifier(Tokens tokens) {
-        var modifier = new StringBuilder();
-        tokens.expect(Kind.LEFT_PAREN);
-        modifier.append('(').append(tokens.signedNumber());
-        if (tokens.accept(Kind.COMMA)) {
-            modifier.append(", ").append(tokens.signedNumber());
-        }
-        tokens.expect(Kind.RIGHT_PAREN);
-        return modifier.append(')').toString();
+  /// Takes `HOUR TO MINUTE`, which says what the text has to be.
+  static void skipIntervalFields(Tokens tokens) {
+    if (INTERVAL_FIELDS.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
+      tokens.take();
+      if (tokens.is(Kind.TO)) {
+        tokens.take();
+        tokens.take();
+      }
     }
+  }
+
+  /// Reads a type, with single spaces, without its schema, and with `[]` at the end if it is an
+  /// array.
+  ///
+  /// @param greedy whether all words belong to it, as in `CAST(x AS any words)`
+  static String read(Tokens tokens, boolean greedy) {
+    if (tokens.kind(1) == Kind.DOT) {
+      tokens.noteForeign();
+      tokens.take();
+      tokens.take();
+    }
+    var type = new StringBuilder(tokens.label().sql());
+    if (greedy) {
+      while (tokens.kind().isAlias() && !tokens.is(0, "array")) {
+        type.append(' ').append(tokens.take());
+      }
+    } else if (tokens.is(0, "precision") || tokens.is(0, "varying")) {
+      type.append(' ').append(tokens.take());
+    }
+    if (tokens.is(Kind.LEFT_PAREN)) {
+      type.append(modifier(tokens));
+    }
+    if ((tokens.is(0, "with") || tokens.is(0, "without"))
+        && tokens.is(1, "time")
+        && tokens.is(2, "zone")) {
+      type.append(' ')
+          .append(tokens.take())
+          .append(' ')
+          .append(tokens.take())
+          .append(' ')
+          .append(tokens.take());
+    }
+    boolean array = tokens.accept("array");
+    while (tokens.accept(Kind.LEFT_BRACKET)) {
+      tokens.accept(Kind.INTEGER);
+      tokens.expect(Kind.RIGHT_BRACKET);
+      array = true;
+    }
+    return type + (array ? "[]" : "");
+  }
+
+  private static String modifier(Tokens tokens) {
+    var modifier = new StringBuilder();
+    tokens.expect(Kind.LEFT_PAREN);
+    modifier.append('(').append(tokens.signedNumber());
+    if (tokens.accept(Kind.COMMA)) {
+      modifier.append(", ").append(tokens.signedNumber());
+    }
+    tokens.expect(Kind.RIGHT_PAREN);
+    return modifier.append(')').toString();
+  }
 }

@@ -4,21 +4,25 @@ package dev.verdigris.sql;
 ///
 /// Sources: the `%left` and `%right` lines of SQLite's `parse.y`.
 final class Precedence {
-    static final int OR = 1;
-    static final int AND = 2;
-    static final int NOT = 3;
-    /// Also `IN`, `LIKE`, `BETWEEN`.
-    static final int EQUALITY = 4;
-    static final int ORDER = 5;
-    static final int BITS = 7;
-    static final int SUM = 8;
-    static final int PRODUCT = 9;
-    static final int CONCAT = 10;
-    static final int COLLATE = 11;
-    /// `-`, `+` and `~` in front.
-    static final int SIGN = 12;
-    /// What needs no parentheses anywhere.
-    static final int WHOLE = 13;
+  static final int OR = 1;
+  static final int AND = 2;
+  static final int NOT = 3;
 
-    private Precedence() {}
+  /// Also `IN`, `LIKE`, `BETWEEN`.
+  static final int EQUALITY = 4;
+
+  static final int ORDER = 5;
+  static final int BITS = 7;
+  static final int SUM = 8;
+  static final int PRODUCT = 9;
+  static final int CONCAT = 10;
+  static final int COLLATE = 11;
+
+  /// `-`, `+` and `~` in front.
+  static final int SIGN = 12;
+
+  /// What needs no parentheses anywhere.
+  static final int WHOLE = 13;
+
+  private Precedence() {}
 }

@@ -8,483 +8,482 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes trees as SQL that reads as an equal tree, with no more parentheses than that needs.
 final class Printer {
-    private final StringBuilder out = new StringBuilder();
-    private final CommandPrinter commands = new CommandPrinter(this, out);
+  private final StringBuilder out = new StringBuilder();
+  private final CommandPrinter commands = new CommandPrinter(this, out);
 
-    private Printer() {}
+  private Printer() {}
 
-    static String print(Node node) {
-        var printer = new Printer();
-        printer.node(node);
-        return printer.out.toString();
+  static String print(Node node) {
+    var printer = new Printer();
+    printer.node(node);
+    return printer.out.toString();
+  }
+
+  void node(Node node) {
+    switch (node) {
+      case Expression expression -> expression(expression);
+      case Expression.When when -> when(when);
+      case Select select -> select(select);
+      case Command command -> commands.command(command);
+      case Insert.Upsert upsert -> commands.upsert(upsert);
+      case Update.Assignment assignment -> commands.assignment(assignment);
+      case ColumnDefinition column -> commands.column(column);
+      case Constraint constraint -> commands.constraint(constraint);
+      case AlterTable.Change change -> commands.change(change);
+      case Select.Core core -> core(core);
+      case Select.Arm arm -> arm(arm);
+      case Select.Tuple tuple -> tuple(tuple.values());
+      case Select.NamedWindow window -> namedWindow(window);
+      case Select.Limit limit -> limit(limit);
+      case With with -> with(with);
+      case With.Table table -> commonTable(table);
+      case ResultColumn column -> resultColumn(column);
+      case From from -> from(from);
+      case Join join -> join(join);
+      case Join.Condition condition -> condition(condition);
+      case Source source -> source(source);
+      case OrderTerm term -> orderTerm(term);
+      case Over over -> over(over);
+      case Over.Frame frame -> frame(frame);
+      case Over.Bound bound -> bound(bound);
     }
+  }
 
-    void node(Node node) {
-        switch (node) {
-            case Expression expression -> expression(expression);
-            case Expression.When when -> when(when);
-            case Select select -> select(select);
-            case Command command -> commands.command(command);
-            case Insert.Upsert upsert -> commands.upsert(upsert);
-            case Update.Assignment assignment -> commands.assignment(assignment);
-            case ColumnDefinition column -> commands.column(column);
-            case Constraint constraint -> commands.constraint(constraint);
-            case AlterTable.Change change -> commands.change(change);
-            case Select.Core core -> core(core);
-            case Select.Arm arm -> arm(arm);
-            case Select.Tuple tuple -> tuple(tuple.values());
-            case Select.NamedWindow window -> namedWindow(window);
-            case Select.Limit limit -> limit(limit);
-            case With with -> with(with);
-            case With.Table table -> commonTable(table);
-            case ResultColumn column -> resultColumn(column);
-            case From from -> from(from);
-            case Join join -> join(join);
-            case Join.Condition condition -> condition(condition);
-            case Source source -> source(source);
-            case OrderTerm term -> orderTerm(term);
-            case Over over -> over(over);
-            case Over.Frame frame -> frame(frame);
-            case Over.Bound bound -> bound(bound);
-        }
+  private void select(Select select) {
+    if (select.with() != null) {
+      with(select.with());
+      out.append(' ');
     }
+    core(select.core());
+    select.arms().forEach(this::arm);
+    orderBy(select.orderBy());
+    limit(select.limit());
+  }
 
-    private void select(Select select) {
-        if (select.with() != null) {
-            with(select.with());
-            out.append(' ');
-        }
-        core(select.core());
-        select.arms().forEach(this::arm);
-        orderBy(select.orderBy());
-        limit(select.limit());
+  private void arm(Select.Arm arm) {
+    out.append(' ').append(arm.combination().sql).append(' ');
+    core(arm.core());
+  }
+
+  private void core(Select.Core core) {
+    switch (core) {
+      case Select.Plain plain -> plain(plain);
+      case Select.Values values -> {
+        out.append("VALUES ");
+        list(values.tuples());
+      }
     }
+  }
 
-    private void arm(Select.Arm arm) {
-        out.append(' ').append(arm.combination().sql).append(' ');
-        core(arm.core());
+  private void plain(Select.Plain plain) {
+    out.append(plain.distinct() ? "SELECT DISTINCT " : "SELECT ");
+    list(plain.columns());
+    clause(" FROM ", plain.from());
+    clause(" WHERE ", plain.where());
+    if (!plain.groupBy().isEmpty()) {
+      out.append(" GROUP BY ");
+      list(plain.groupBy());
     }
-
-    private void core(Select.Core core) {
-        switch (core) {
-            case Select.Plain plain -> plain(plain);
-            case Select.Values values -> {
-                out.append("VALUES ");
-                list(values.tuples());
-            }
-        }
+    clause(" HAVING ", plain.having());
+    if (!plain.windows().isEmpty()) {
+      out.append(" WINDOW ");
+      list(plain.windows());
     }
+  }
 
-    private void plain(Select.Plain plain) {
-        out.append(plain.distinct() ? "SELECT DISTINCT " : "SELECT ");
-        list(plain.columns());
-        clause(" FROM ", plain.from());
-        clause(" WHERE ", plain.where());
-        if (!plain.groupBy().isEmpty()) {
-            out.append(" GROUP BY ");
-            list(plain.groupBy());
-        }
-        clause(" HAVING ", plain.having());
-        if (!plain.windows().isEmpty()) {
-            out.append(" WINDOW ");
-            list(plain.windows());
-        }
+  /// The words and the node, if there is one.
+  void clause(String words, @Nullable Node node) {
+    if (node != null) {
+      out.append(words);
+      node(node);
     }
+  }
 
-    /// The words and the node, if there is one.
-    void clause(String words, @Nullable Node node) {
-        if (node != null) {
-            out.append(words);
-            node(node);
-        }
+  void list(List<? extends Node> nodes) {
+    for (int i = 0; i < nodes.size(); i++) {
+      out.append(i == 0 ? "" : ", ");
+      node(nodes.get(i));
     }
+  }
 
-    void list(List<? extends Node> nodes) {
-        for (int i = 0; i < nodes.size(); i++) {
-            out.append(i == 0 ? "" : ", ");
-            node(nodes.get(i));
-        }
+  void tuple(List<? extends Node> nodes) {
+    out.append('(');
+    list(nodes);
+    out.append(')');
+  }
+
+  void names(List<Name> names) {
+    out.append('(');
+    for (int i = 0; i < names.size(); i++) {
+      out.append(i == 0 ? "" : ", ").append(names.get(i).sql());
     }
+    out.append(')');
+  }
 
-    void tuple(List<? extends Node> nodes) {
-        out.append('(');
-        list(nodes);
-        out.append(')');
+  private void with(With with) {
+    out.append(with.recursive() ? "WITH RECURSIVE " : "WITH ");
+    list(with.tables());
+  }
+
+  private void commonTable(With.Table table) {
+    out.append(table.name().sql());
+    if (!table.columns().isEmpty()) {
+      names(table.columns());
     }
+    out.append(" AS ").append(table.materialized().sql);
+    inParentheses(table.select());
+  }
 
-    void names(List<Name> names) {
-        out.append('(');
-        for (int i = 0; i < names.size(); i++) {
-            out.append(i == 0 ? "" : ", ").append(names.get(i).sql());
-        }
-        out.append(')');
-    }
+  private void inParentheses(Node node) {
+    out.append('(');
+    node(node);
+    out.append(')');
+  }
 
-    private void with(With with) {
-        out.append(with.recursive() ? "WITH RECURSIVE " : "WITH ");
-        list(with.tables());
-    }
-
-    private void commonTable(With.Table table) {
-        out.append(table.name().sql());
-        if (!table.columns().isEmpty()) {
-            names(table.columns());
-        }
-        out.append(" AS ").append(table.materialized().sql);
-        inParentheses(table.select());
-    }
-
-    private void inParentheses(Node node) {
-        out.append('(');
-        node(node);
-        out.append(')');
-    }
-
-    private void resultColumn(ResultColumn column) {
-        switch (column) {
-            case ResultColumn.All _ -> out.append('*');
-            case ResultColumn.AllOf all -> out.append(all.table().sql()).append(".*");
-            case ResultColumn.Single single -> {
-                int start = out.length();
-                expression(single.expression());
-                alias(single, start);
-            }
-        }
-    }
-
-    /// @param start where its expression was written
-    private void alias(ResultColumn.Single single, int start) {
-        String called = single.span().text();
-        if (single.alias() != null) {
-            out.append(" AS ").append(single.alias().sql());
-        } else if (!(single.expression() instanceof Expression.Column)
-                && !called.isEmpty()
-                && !called.contentEquals(out.subSequence(start, out.length()))) {
-            out.append(" AS \"").append(called.replace("\"", "\"\"")).append('"');
-        }
-    }
-
-    private void from(From from) {
-        source(from.first());
-        from.joins().forEach(this::join);
-    }
-
-    private void join(Join join) {
-        out.append(join.natural() ? " NATURAL " : " ").append(join.kind().sql).append(' ');
-        source(join.source());
-        if (join.condition() != null) {
-            condition(join.condition());
-        }
-    }
-
-    private void condition(Join.Condition condition) {
-        switch (condition) {
-            case Join.On on -> clause(" ON ", on.expression());
-            case Join.Using using -> {
-                out.append(" USING ");
-                names(using.columns());
-            }
-        }
-    }
-
-    private void source(Source source) {
-        switch (source) {
-            case Source.Table table -> qualified(table.schema(), table.name());
-            case Source.Function function -> {
-                qualified(function.schema(), function.name());
-                tuple(function.arguments());
-            }
-            case Source.Subselect subselect -> inParentheses(subselect.select());
-            case Source.Group group -> inParentheses(group.from());
-        }
-        if (source.alias() != null) {
-            out.append(" AS ").append(source.alias().sql());
-        }
-        if (source instanceof Source.Table table) {
-            indexing(table.indexing());
-        }
-    }
-
-    private void indexing(Source.Indexing indexing) {
-        if (indexing.index() != null) {
-            out.append(" INDEXED BY ").append(indexing.index().sql());
-        }
-        if (indexing.forbidden()) {
-            out.append(" NOT INDEXED");
-        }
-    }
-
-    void qualified(@Nullable Name qualifier, Name name) {
-        if (qualifier != null) {
-            out.append(qualifier.sql()).append('.');
-        }
-        out.append(name.sql());
-    }
-
-    void orderBy(List<OrderTerm> terms) {
-        if (!terms.isEmpty()) {
-            out.append(" ORDER BY ");
-            list(terms);
-        }
-    }
-
-    private void orderTerm(OrderTerm term) {
-        expression(term.expression());
-        out.append(term.descending() ? " DESC" : "");
-        if (term.nulls() != Nulls.DEFAULT) {
-            out.append(" NULLS ").append(term.nulls());
-        }
-    }
-
-    void limit(Select.@Nullable Limit limit) {
-        if (limit == null) {
-            return;
-        }
-        if (limit.offsetFirst()) {
-            clause(" LIMIT ", limit.offset());
-            clause(limit.offset() == null ? " LIMIT " : ", ", limit.count());
-        } else {
-            clause(" LIMIT ", limit.count());
-            clause(" OFFSET ", limit.offset());
-        }
-    }
-
-    private void namedWindow(Select.NamedWindow named) {
-        out.append(named.name().sql()).append(" AS ");
-        over(named.window());
-    }
-
-    private void over(Over over) {
-        switch (over) {
-            case Over.Named named -> out.append(named.window().sql());
-            case Over.Window window -> {
-                out.append('(');
-                int start = out.length();
-                out.append(window.base() == null ? "" : " " + window.base().sql());
-                if (!window.partitionBy().isEmpty()) {
-                    out.append(" PARTITION BY ");
-                    list(window.partitionBy());
-                }
-                orderBy(window.orderBy());
-                clause(" ", window.frame());
-                out.append(')').delete(start, start + (out.charAt(start) == ' ' ? 1 : 0));
-            }
-        }
-    }
-
-    private void frame(Over.Frame frame) {
-        out.append(frame.unit()).append(frame.end() == null ? " " : " BETWEEN ");
-        bound(frame.start());
-        clause(" AND ", frame.end());
-        if (frame.exclude() != Over.Frame.Exclude.DEFAULT) {
-            out.append(" EXCLUDE ").append(frame.exclude().sql);
-        }
-    }
-
-    private void bound(Over.Bound bound) {
-        if (bound.distance() != null) {
-            expression(bound.distance());
-            out.append(' ');
-        }
-        out.append(bound.kind().sql);
-    }
-
-    /// With parentheses if its operator is weaker than what is around it.
-    private void operand(Expression expression, int strength) {
-        if (strengthOf(expression) < strength) {
-            inParentheses(expression);
-        } else {
-            expression(expression);
-        }
-    }
-
-    private static int strengthOf(Expression expression) {
-        return switch (expression) {
-            case Expression.Binary binary -> binary.operator().strength;
-            case Expression.Unary unary ->
-                    unary.operator() == UnaryOperator.NOT ? Precedence.NOT : Precedence.SIGN;
-            case Expression.Like _,
-                    Expression.Between _,
-                    Expression.InList _,
-                    Expression.InSelect _,
-                    Expression.InTable _ ->
-                    Precedence.EQUALITY;
-            case Expression.Collate _ -> Precedence.COLLATE;
-            case Expression.Literal _,
-                    Expression.CurrentTime _,
-                    Expression.Parameter _,
-                    Expression.Column _,
-                    Expression.Exists _,
-                    Expression.Subquery _,
-                    Expression.Row _,
-                    Expression.Case _,
-                    Expression.Cast _,
-                    Expression.Call _,
-                    Expression.Raise _ ->
-                    Precedence.WHOLE;
-        };
-    }
-
-    /// Not the stack but a loop goes down to the first operand of a chain.
-    private void expression(Expression expression) {
-        var chain = new ArrayDeque<Expression.Infix>();
-        Expression at = expression;
-        while (at instanceof Expression.Infix infix) {
-            out.append(strengthOf(infix.left()) < strengthOf(infix) ? "(" : "");
-            chain.push(infix);
-            at = infix.left();
-        }
-        whole(at);
-        while (!chain.isEmpty()) {
-            Expression.Infix above = chain.pop();
-            out.append(strengthOf(at) < strengthOf(above) ? ")" : "");
-            afterLeft(above);
-            at = above;
-        }
-    }
-
-    private void afterLeft(Expression.Infix infix) {
-        switch (infix) {
-            case Expression.Binary binary -> binary(binary);
-            case Expression.Like like -> like(like);
-            case Expression.Between between -> between(between);
-            case Expression.InList in -> in(in);
-            case Expression.InSelect in -> in(in);
-            case Expression.InTable in -> in(in);
-            case Expression.Collate collate ->
-                    out.append(" COLLATE ").append(collate.collation().sql());
-        }
-    }
-
-    /// Only tells kinds apart: it stands on the stack once for each level of the tree, and compiled
-    /// code takes more of the stack the more a method does.
-    private void whole(Expression expression) {
-        switch (expression) {
-            case Expression.Infix infix -> expression(infix);
-            case Expression.Literal literal -> out.append(literal.text());
-            case Expression.CurrentTime now -> out.append("CURRENT_").append(now.part());
-            case Expression.Parameter parameter -> parameter(parameter);
-            case Expression.Column column -> column(column);
-            case Expression.Unary unary -> unary(unary);
-            case Expression.Exists exists -> exists(exists);
-            case Expression.Subquery subquery -> inParentheses(subquery.select());
-            case Expression.Row row -> tuple(row.values());
-            case Expression.Case choice -> choice(choice);
-            case Expression.Cast cast -> cast(cast);
-            case Expression.Call call -> call(call);
-            case Expression.Raise raise -> raise(raise);
-        }
-    }
-
-    private void parameter(Expression.Parameter parameter) {
-        if (parameter.name() == null) {
-            out.append('?').append(parameter.number());
-        } else {
-            out.append(parameter.name());
-        }
-    }
-
-    private void column(Expression.Column column) {
-        if (column.schema() != null) {
-            out.append(column.schema().sql()).append('.');
-        }
-        qualified(column.table(), column.name());
-    }
-
-    private void binary(Expression.Binary binary) {
-        out.append(' ').append(binary.operator().sql).append(' ');
-        operand(binary.right(), binary.operator().strength + 1);
-    }
-
-    private void between(Expression.Between between) {
-        tested(between.not(), "BETWEEN ");
-        operand(between.low(), Precedence.ORDER);
-        out.append(" AND ");
-        operand(between.high(), Precedence.ORDER);
-    }
-
-    private void in(Expression.InList in) {
-        tested(in.not(), "IN ");
-        tuple(in.items());
-    }
-
-    private void in(Expression.InSelect in) {
-        tested(in.not(), "IN ");
-        inParentheses(in.select());
-    }
-
-    private void in(Expression.InTable in) {
-        tested(in.not(), "IN ");
-        qualified(in.schema(), in.table());
-        if (in.arguments() != null) {
-            tuple(in.arguments());
-        }
-    }
-
-    private void exists(Expression.Exists exists) {
-        out.append("EXISTS ");
-        inParentheses(exists.select());
-    }
-
-    private void cast(Expression.Cast cast) {
-        clause("CAST(", cast.operand());
-        out.append(" AS ").append(cast.type()).append(')');
-    }
-
-    private void raise(Expression.Raise raise) {
-        out.append("RAISE(").append(raise.resolution());
-        clause(", ", raise.message());
-        out.append(')');
-    }
-
-    private void unary(Expression.Unary unary) {
-        out.append(unary.operator().sql);
+  private void resultColumn(ResultColumn column) {
+    switch (column) {
+      case ResultColumn.All _ -> out.append('*');
+      case ResultColumn.AllOf all -> out.append(all.table().sql()).append(".*");
+      case ResultColumn.Single single -> {
         int start = out.length();
-        operand(unary.operand(), strengthOf(unary));
-        if (unary.operator() == UnaryOperator.MINUS && out.charAt(start) == '-') {
-            out.insert(start, ' '); // two would begin a comment
+        expression(single.expression());
+        alias(single, start);
+      }
+    }
+  }
+
+  /// @param start where its expression was written
+  private void alias(ResultColumn.Single single, int start) {
+    String called = single.span().text();
+    if (single.alias() != null) {
+      out.append(" AS ").append(single.alias().sql());
+    } else if (!(single.expression() instanceof Expression.Column)
+        && !called.isEmpty()
+        && !called.contentEquals(out.subSequence(start, out.length()))) {
+      out.append(" AS \"").append(called.replace("\"", "\"\"")).append('"');
+    }
+  }
+
+  private void from(From from) {
+    source(from.first());
+    from.joins().forEach(this::join);
+  }
+
+  private void join(Join join) {
+    out.append(join.natural() ? " NATURAL " : " ").append(join.kind().sql).append(' ');
+    source(join.source());
+    if (join.condition() != null) {
+      condition(join.condition());
+    }
+  }
+
+  private void condition(Join.Condition condition) {
+    switch (condition) {
+      case Join.On on -> clause(" ON ", on.expression());
+      case Join.Using using -> {
+        out.append(" USING ");
+        names(using.columns());
+      }
+    }
+  }
+
+  private void source(Source source) {
+    switch (source) {
+      case Source.Table table -> qualified(table.schema(), table.name());
+      case Source.Function function -> {
+        qualified(function.schema(), function.name());
+        tuple(function.arguments());
+      }
+      case Source.Subselect subselect -> inParentheses(subselect.select());
+      case Source.Group group -> inParentheses(group.from());
+    }
+    if (source.alias() != null) {
+      out.append(" AS ").append(source.alias().sql());
+    }
+    if (source instanceof Source.Table table) {
+      indexing(table.indexing());
+    }
+  }
+
+  private void indexing(Source.Indexing indexing) {
+    if (indexing.index() != null) {
+      out.append(" INDEXED BY ").append(indexing.index().sql());
+    }
+    if (indexing.forbidden()) {
+      out.append(" NOT INDEXED");
+    }
+  }
+
+  void qualified(@Nullable Name qualifier, Name name) {
+    if (qualifier != null) {
+      out.append(qualifier.sql()).append('.');
+    }
+    out.append(name.sql());
+  }
+
+  void orderBy(List<OrderTerm> terms) {
+    if (!terms.isEmpty()) {
+      out.append(" ORDER BY ");
+      list(terms);
+    }
+  }
+
+  private void orderTerm(OrderTerm term) {
+    expression(term.expression());
+    out.append(term.descending() ? " DESC" : "");
+    if (term.nulls() != Nulls.DEFAULT) {
+      out.append(" NULLS ").append(term.nulls());
+    }
+  }
+
+  void limit(Select.@Nullable Limit limit) {
+    if (limit == null) {
+      return;
+    }
+    if (limit.offsetFirst()) {
+      clause(" LIMIT ", limit.offset());
+      clause(limit.offset() == null ? " LIMIT " : ", ", limit.count());
+    } else {
+      clause(" LIMIT ", limit.count());
+      clause(" OFFSET ", limit.offset());
+    }
+  }
+
+  private void namedWindow(Select.NamedWindow named) {
+    out.append(named.name().sql()).append(" AS ");
+    over(named.window());
+  }
+
+  private void over(Over over) {
+    switch (over) {
+      case Over.Named named -> out.append(named.window().sql());
+      case Over.Window window -> {
+        out.append('(');
+        int start = out.length();
+        out.append(window.base() == null ? "" : " " + window.base().sql());
+        if (!window.partitionBy().isEmpty()) {
+          out.append(" PARTITION BY ");
+          list(window.partitionBy());
         }
+        orderBy(window.orderBy());
+        clause(" ", window.frame());
+        out.append(')').delete(start, start + (out.charAt(start) == ' ' ? 1 : 0));
+      }
     }
+  }
 
-    /// The word for a test.
-    private void tested(boolean not, String word) {
-        out.append(not ? " NOT " : " ").append(word);
+  private void frame(Over.Frame frame) {
+    out.append(frame.unit()).append(frame.end() == null ? " " : " BETWEEN ");
+    bound(frame.start());
+    clause(" AND ", frame.end());
+    if (frame.exclude() != Over.Frame.Exclude.DEFAULT) {
+      out.append(" EXCLUDE ").append(frame.exclude().sql);
     }
+  }
 
-    private void like(Expression.Like like) {
-        tested(like.not(), like.matcher() + " ");
-        operand(like.pattern(), Precedence.ORDER);
-        if (like.escape() != null) {
-            out.append(" ESCAPE ");
-            operand(like.escape(), Precedence.ORDER);
-        }
+  private void bound(Over.Bound bound) {
+    if (bound.distance() != null) {
+      expression(bound.distance());
+      out.append(' ');
     }
+    out.append(bound.kind().sql);
+  }
 
-    private void choice(Expression.Case choice) {
-        out.append("CASE");
-        clause(" ", choice.operand());
-        for (Expression.When when : choice.whens()) {
-            when(when);
-        }
-        clause(" ELSE ", choice.otherwise());
-        out.append(" END");
+  /// With parentheses if its operator is weaker than what is around it.
+  private void operand(Expression expression, int strength) {
+    if (strengthOf(expression) < strength) {
+      inParentheses(expression);
+    } else {
+      expression(expression);
     }
+  }
 
-    private void when(Expression.When when) {
-        clause(" WHEN ", when.condition());
-        clause(" THEN ", when.result());
-    }
+  private static int strengthOf(Expression expression) {
+    return switch (expression) {
+      case Expression.Binary binary -> binary.operator().strength;
+      case Expression.Unary unary ->
+          unary.operator() == UnaryOperator.NOT ? Precedence.NOT : Precedence.SIGN;
+      case Expression.Like _,
+          Expression.Between _,
+          Expression.InList _,
+          Expression.InSelect _,
+          Expression.InTable _ ->
+          Precedence.EQUALITY;
+      case Expression.Collate _ -> Precedence.COLLATE;
+      case Expression.Literal _,
+          Expression.CurrentTime _,
+          Expression.Parameter _,
+          Expression.Column _,
+          Expression.Exists _,
+          Expression.Subquery _,
+          Expression.Row _,
+          Expression.Case _,
+          Expression.Cast _,
+          Expression.Call _,
+          Expression.Raise _ ->
+          Precedence.WHOLE;
+    };
+  }
 
-    private void call(Expression.Call call) {
-        out.append(call.function().sql()).append('(');
-        out.append(call.star() ? "*" : call.distinct() ? "DISTINCT " : "");
-        list(call.arguments());
-        orderBy(call.orderBy());
-        out.append(')');
-        if (call.filter() != null) {
-            clause(" FILTER (WHERE ", call.filter());
-            out.append(')');
-        }
-        clause(" OVER ", call.over());
+  /// Not the stack but a loop goes down to the first operand of a chain.
+  private void expression(Expression expression) {
+    var chain = new ArrayDeque<Expression.Infix>();
+    Expression at = expression;
+    while (at instanceof Expression.Infix infix) {
+      out.append(strengthOf(infix.left()) < strengthOf(infix) ? "(" : "");
+      chain.push(infix);
+      at = infix.left();
     }
+    whole(at);
+    while (!chain.isEmpty()) {
+      Expression.Infix above = chain.pop();
+      out.append(strengthOf(at) < strengthOf(above) ? ")" : "");
+      afterLeft(above);
+      at = above;
+    }
+  }
+
+  private void afterLeft(Expression.Infix infix) {
+    switch (infix) {
+      case Expression.Binary binary -> binary(binary);
+      case Expression.Like like -> like(like);
+      case Expression.Between between -> between(between);
+      case Expression.InList in -> in(in);
+      case Expression.InSelect in -> in(in);
+      case Expression.InTable in -> in(in);
+      case Expression.Collate collate -> out.append(" COLLATE ").append(collate.collation().sql());
+    }
+  }
+
+  /// Only tells kinds apart: it stands on the stack once for each level of the tree, and compiled
+  /// code takes more of the stack the more a method does.
+  private void whole(Expression expression) {
+    switch (expression) {
+      case Expression.Infix infix -> expression(infix);
+      case Expression.Literal literal -> out.append(literal.text());
+      case Expression.CurrentTime now -> out.append("CURRENT_").append(now.part());
+      case Expression.Parameter parameter -> parameter(parameter);
+      case Expression.Column column -> column(column);
+      case Expression.Unary unary -> unary(unary);
+      case Expression.Exists exists -> exists(exists);
+      case Expression.Subquery subquery -> inParentheses(subquery.select());
+      case Expression.Row row -> tuple(row.values());
+      case Expression.Case choice -> choice(choice);
+      case Expression.Cast cast -> cast(cast);
+      case Expression.Call call -> call(call);
+      case Expression.Raise raise -> raise(raise);
+    }
+  }
+
+  private void parameter(Expression.Parameter parameter) {
+    if (parameter.name() == null) {
+      out.append('?').append(parameter.number());
+    } else {
+      out.append(parameter.name());
+    }
+  }
+
+  private void column(Expression.Column column) {
+    if (column.schema() != null) {
+      out.append(column.schema().sql()).append('.');
+    }
+    qualified(column.table(), column.name());
+  }
+
+  private void binary(Expression.Binary binary) {
+    out.append(' ').append(binary.operator().sql).append(' ');
+    operand(binary.right(), binary.operator().strength + 1);
+  }
+
+  private void between(Expression.Between between) {
+    tested(between.not(), "BETWEEN ");
+    operand(between.low(), Precedence.ORDER);
+    out.append(" AND ");
+    operand(between.high(), Precedence.ORDER);
+  }
+
+  private void in(Expression.InList in) {
+    tested(in.not(), "IN ");
+    tuple(in.items());
+  }
+
+  private void in(Expression.InSelect in) {
+    tested(in.not(), "IN ");
+    inParentheses(in.select());
+  }
+
+  private void in(Expression.InTable in) {
+    tested(in.not(), "IN ");
+    qualified(in.schema(), in.table());
+    if (in.arguments() != null) {
+      tuple(in.arguments());
+    }
+  }
+
+  private void exists(Expression.Exists exists) {
+    out.append("EXISTS ");
+    inParentheses(exists.select());
+  }
+
+  private void cast(Expression.Cast cast) {
+    clause("CAST(", cast.operand());
+    out.append(" AS ").append(cast.type()).append(')');
+  }
+
+  private void raise(Expression.Raise raise) {
+    out.append("RAISE(").append(raise.resolution());
+    clause(", ", raise.message());
+    out.append(')');
+  }
+
+  private void unary(Expression.Unary unary) {
+    out.append(unary.operator().sql);
+    int start = out.length();
+    operand(unary.operand(), strengthOf(unary));
+    if (unary.operator() == UnaryOperator.MINUS && out.charAt(start) == '-') {
+      out.insert(start, ' '); // two would begin a comment
+    }
+  }
+
+  /// The word for a test.
+  private void tested(boolean not, String word) {
+    out.append(not ? " NOT " : " ").append(word);
+  }
+
+  private void like(Expression.Like like) {
+    tested(like.not(), like.matcher() + " ");
+    operand(like.pattern(), Precedence.ORDER);
+    if (like.escape() != null) {
+      out.append(" ESCAPE ");
+      operand(like.escape(), Precedence.ORDER);
+    }
+  }
+
+  private void choice(Expression.Case choice) {
+    out.append("CASE");
+    clause(" ", choice.operand());
+    for (Expression.When when : choice.whens()) {
+      when(when);
+    }
+    clause(" ELSE ", choice.otherwise());
+    out.append(" END");
+  }
+
+  private void when(Expression.When when) {
+    clause(" WHEN ", when.condition());
+    clause(" THEN ", when.result());
+  }
+
+  private void call(Expression.Call call) {
+    out.append(call.function().sql()).append('(');
+    out.append(call.star() ? "*" : call.distinct() ? "DISTINCT " : "");
+    list(call.arguments());
+    orderBy(call.orderBy());
+    out.append(')');
+    if (call.filter() != null) {
+      clause(" FILTER (WHERE ", call.filter());
+      out.append(')');
+    }
+    clause(" OVER ", call.over());
+  }
 }

@@ -20,489 +20,537 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: `resolve.c` and `select.c` of SQLite.
 public final class Resolver {
-    /// Places where tables and views are read, with those in views: a view may use views, each of
-    /// them twice.
-    public static final int TABLES_MAX = 10_000;
-    /// Columns of a result: a query may double those of another one with `*`. As in SQLite.
-    public static final int COLUMNS_MAX = 32_767;
+  /// Places where tables and views are read, with those in views: a view may use views, each of
+  /// them twice.
+  public static final int TABLES_MAX = 10_000;
 
-    private final Catalog catalog;
-    private final List<Use> tables = new ArrayList<>();
-    private final Set<String> functions = new HashSet<>();
-    private final IdentityHashMap<Expression.Column, ColumnUse> columns = new IdentityHashMap<>();
-    private final IdentityHashMap<ResultColumn, List<ResultColumn.Single>> stars =
-            new IdentityHashMap<>();
-    private int depth;
-    private int found;
+  /// Columns of a result: a query may double those of another one with `*`. As in SQLite.
+  public static final int COLUMNS_MAX = 32_767;
 
-    private Resolver(Catalog catalog) {
-        this.catalog = catalog;
+  private final Catalog catalog;
+  private final List<Use> tables = new ArrayList<>();
+  private final Set<String> functions = new HashSet<>();
+  private final IdentityHashMap<Expression.Column, ColumnUse> columns = new IdentityHashMap<>();
+  private final IdentityHashMap<ResultColumn, List<ResultColumn.Single>> stars =
+      new IdentityHashMap<>();
+  private int depth;
+  private int found;
+
+  private Resolver(Catalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /// @throws UnknownName if there is no such table or column, or more than one
+  /// @throws MalformedSql if a view cannot be read, or if with its views the query is too large
+  public static Resolution resolve(Select select, Catalog catalog) {
+    var resolver = new Resolver(catalog);
+    resolver.select(select, new Context(null, null, null, null), null);
+    return new Resolution(
+        resolver.tables.stream().map(Use::toTableUse).toList(),
+        resolver.functions,
+        resolver.columns,
+        resolver.stars);
+  }
+
+  /// Where a node stands.
+  ///
+  /// @param scope the columns it can name
+  /// @param commonTables the queries of `WITH` it can name
+  /// @param view the outermost view it is in
+  /// @param schema of that view: its names stand for nothing outside
+  private record Context(
+      @Nullable Scope scope,
+      @Nullable CommonTables commonTables,
+      @Nullable String view,
+      @Nullable String schema) {
+    Context in(@Nullable Scope inner) {
+      return new Context(inner, commonTables, view, schema);
     }
 
-    /// @throws UnknownName if there is no such table or column, or more than one
-    /// @throws MalformedSql if a view cannot be read, or if with its views the query is too large
-    public static Resolution resolve(Select select, Catalog catalog) {
-        var resolver = new Resolver(catalog);
-        resolver.select(select, new Context(null, null, null, null), null);
-        return new Resolution(resolver.tables.stream().map(Use::toTableUse).toList(),
-                resolver.functions, resolver.columns, resolver.stars);
+    Context with(CommonTables inner) {
+      return new Context(scope, inner, view, schema);
     }
+  }
 
-    /// Where a node stands.
-    ///
-    /// @param scope the columns it can name
-    /// @param commonTables the queries of `WITH` it can name
-    /// @param view the outermost view it is in
-    /// @param schema of that view: its names stand for nothing outside
-    private record Context(@Nullable Scope scope, @Nullable CommonTables commonTables,
-            @Nullable String view, @Nullable String schema) {
-        Context in(@Nullable Scope inner) {
-            return new Context(inner, commonTables, view, schema);
-        }
+  /// The queries of one `WITH`, by folded name.
+  private record CommonTables(Map<String, CommonTable> tables, @Nullable CommonTables outer) {}
 
-        Context with(CommonTables inner) {
-            return new Context(scope, inner, view, schema);
-        }
+  private static final class CommonTable {
+    final With.Table table;
+    boolean begun;
+
+    /// Known when the first core has been resolved: a recursive one needs them then.
+    @Nullable List<String> columns;
+
+    CommonTable(With.Table table) {
+      this.table = table;
+      this.columns =
+          table.columns().isEmpty() ? null : table.columns().stream().map(Name::text).toList();
     }
+  }
 
-    /// The queries of one `WITH`, by folded name.
-    private record CommonTables(Map<String, CommonTable> tables, @Nullable CommonTables outer) {}
-
-    private static final class CommonTable {
-        final With.Table table;
-        boolean begun;
-        /// Known when the first core has been resolved: a recursive one needs them then.
-        @Nullable List<String> columns;
-
-        CommonTable(With.Table table) {
-            this.table = table;
-            this.columns = table.columns().isEmpty()
-                    ? null : table.columns().stream().map(Name::text).toList();
-        }
+  /// A table that is read; `columns` are still being collected.
+  private record Use(
+      Catalog.Table table,
+      Node place,
+      Select.@Nullable Plain query,
+      @Nullable String view,
+      Set<String> columns) {
+    TableUse toTableUse() {
+      return new TableUse(table, place, query, view, columns);
     }
+  }
 
-    /// A table that is read; `columns` are still being collected.
-    private record Use(Catalog.Table table, Node place, Select.@Nullable Plain query,
-            @Nullable String view, Set<String> columns) {
-        TableUse toTableUse() {
-            return new TableUse(table, place, query, view, columns);
-        }
+  private void enter(Node node) {
+    if (++depth > 2 * Sql.DEPTH_MAX) {
+      throw new MalformedSql(
+          MalformedSql.Code.TOO_LARGE,
+          "query and its views are nested too deeply",
+          node.span().start());
     }
+  }
 
-    private void enter(Node node) {
-        if (++depth > 2 * Sql.DEPTH_MAX) {
-            throw new MalformedSql(MalformedSql.Code.TOO_LARGE,
-                    "query and its views are nested too deeply", node.span().start());
-        }
+  /// @param common the query of `WITH` that it is
+  /// @return the names of its columns
+  private List<String> select(Select select, Context around, @Nullable CommonTable common) {
+    enter(select);
+    Context context =
+        select.with() == null ? around : around.with(commonTables(select.with(), around));
+    Scope scope = new Scope(context.scope);
+    List<String> names = core(select.core(), context, scope);
+    if (common != null && common.columns == null) {
+      common.columns = names;
     }
-
-    /// @param common the query of `WITH` that it is
-    /// @return the names of its columns
-    private List<String> select(Select select, Context around, @Nullable CommonTable common) {
-        enter(select);
-        Context context =
-                select.with() == null ? around : around.with(commonTables(select.with(), around));
-        Scope scope = new Scope(context.scope);
-        List<String> names = core(select.core(), context, scope);
-        if (common != null && common.columns == null) {
-            common.columns = names;
-        }
-        for (Select.Arm arm : select.arms()) {
-            core(arm.core(), context, new Scope(context.scope));
-        }
-        // With several cores, terms are the numbers, aliases or texts of columns resolved above.
-        if (select.arms().isEmpty()) {
-            for (OrderTerm term : select.orderBy()) {
-                if (!scope.hasAlias(term.expression())) {
-                    node(term.expression(), context.in(scope));
-                }
-            }
-        }
-        if (select.limit() != null) {
-            node(select.limit(), context.in(null));
-        }
-        depth--;
-        return names;
+    for (Select.Arm arm : select.arms()) {
+      core(arm.core(), context, new Scope(context.scope));
     }
-
-    private CommonTables commonTables(With with, Context around) {
-        var tables = new HashMap<String, CommonTable>();
-        with.tables().forEach(
-                table -> tables.put(table.name().folded(), new CommonTable(table)));
-        return new CommonTables(tables, around.commonTables);
-    }
-
-    private List<String> core(Select.Core core, Context around, Scope scope) {
-        Context context = around.in(scope);
-        return switch (core) {
-            case Select.Plain plain -> plain(plain, around, context, scope);
-            case Select.Values values -> {
-                values.children().forEach(tuple -> node(tuple, context));
-                int width = values.tuples().getFirst().values().size();
-                var names = new ArrayList<String>();
-                for (int i = 1; i <= width; i++) {
-                    names.add("column" + i);
-                }
-                yield names;
-            }
-        };
-    }
-
-    private List<String> plain(
-            Select.Plain plain, Context around, Context context, Scope scope) {
-        if (plain.from() != null) {
-            from(plain.from(), plain, around, scope);
+    // With several cores, terms are the numbers, aliases or texts of columns resolved above.
+    if (select.arms().isEmpty()) {
+      for (OrderTerm term : select.orderBy()) {
+        if (!scope.hasAlias(term.expression())) {
+          node(term.expression(), context.in(scope));
         }
+      }
+    }
+    if (select.limit() != null) {
+      node(select.limit(), context.in(null));
+    }
+    depth--;
+    return names;
+  }
+
+  private CommonTables commonTables(With with, Context around) {
+    var tables = new HashMap<String, CommonTable>();
+    with.tables().forEach(table -> tables.put(table.name().folded(), new CommonTable(table)));
+    return new CommonTables(tables, around.commonTables);
+  }
+
+  private List<String> core(Select.Core core, Context around, Scope scope) {
+    Context context = around.in(scope);
+    return switch (core) {
+      case Select.Plain plain -> plain(plain, around, context, scope);
+      case Select.Values values -> {
+        values.children().forEach(tuple -> node(tuple, context));
+        int width = values.tuples().getFirst().values().size();
         var names = new ArrayList<String>();
-        for (ResultColumn column : plain.columns()) {
-            resultColumn(column, context, scope, names);
+        for (int i = 1; i <= width; i++) {
+          names.add("column" + i);
         }
-        plain.columns().forEach(column -> showAliases(column, scope));
-        if (plain.from() != null) {
-            conditions(plain.from(), context);
-        }
-        for (Node child : plain.children()) {
-            if (!(child instanceof ResultColumn) && !(child instanceof From)) {
-                node(child, context);
-            }
-        }
-        return unique(names);
-    }
+        yield names;
+      }
+    };
+  }
 
-    /// To SQLite the names of what `*` stands for are aliases too.
-    private void showAliases(ResultColumn column, Scope scope) {
-        if (column instanceof ResultColumn.Single single) {
-            if (single.alias() != null) {
-                scope.show(single.alias());
-            }
-        } else {
-            for (ResultColumn.Single single : Objects.requireNonNull(stars.get(column))) {
-                scope.show(((Expression.Column) single.expression()).name());
-            }
-        }
+  private List<String> plain(Select.Plain plain, Context around, Context context, Scope scope) {
+    if (plain.from() != null) {
+      from(plain.from(), plain, around, scope);
     }
-
-    /// Of names that are equal, SQLite makes the later ones `name:1`, `name:2`.
-    private static List<String> unique(List<String> names) {
-        var nextNumbers = new HashMap<String, Integer>();
-        var unique = new ArrayList<String>();
-        for (String name : names) {
-            String free = name;
-            while (nextNumbers.putIfAbsent(Name.folded(free), 1) != null) {
-                int number = nextNumbers.merge(Name.folded(name), 1, Integer::sum) - 1;
-                free = name + ":" + number;
-            }
-            unique.add(free);
-        }
-        return unique;
+    var names = new ArrayList<String>();
+    for (ResultColumn column : plain.columns()) {
+      resultColumn(column, context, scope, names);
     }
-
-    private void from(From from, Select.Plain query, Context around, Scope scope) {
-        if (isPartOfList(from.first())) {
-            from(((Source.Group) from.first()).from(), query, around, scope);
-        } else {
-            source(from.first(), query, around, scope);
-        }
-        for (Join join : from.joins()) {
-            int left = scope.sources().size();
-            source(join.source(), query, around, scope);
-            merge(join, scope.sources().subList(0, left),
-                    scope.sources().subList(left, scope.sources().size()));
-        }
+    plain.columns().forEach(column -> showAliases(column, scope));
+    if (plain.from() != null) {
+      conditions(plain.from(), context);
     }
-
-    /// Parentheses around the first sources say nothing, unless they have an alias.
-    private static boolean isPartOfList(Source first) {
-        return first instanceof Source.Group group && group.alias() == null;
+    for (Node child : plain.children()) {
+      if (!(child instanceof ResultColumn) && !(child instanceof From)) {
+        node(child, context);
+      }
     }
+    return unique(names);
+  }
 
-    /// Makes one column of those that `USING` or `NATURAL` sets equal.
-    private static void merge(Join join, List<Visible> left, List<Visible> right) {
-        for (String column : shared(join, left, right)) {
-            List<Visible> partners = having(column, left);
-            List<Visible> added = having(column, right);
-            if (partners.isEmpty() || added.isEmpty()) {
-                throw new UnknownName("cannot join using column " + column
-                        + " - column not present in both tables", join.span());
-            }
-            partners.forEach(visible -> visible.use(column));
-            added.forEach(visible -> {
-                visible.use(column);
-                visible.merged().add(column);
-            });
-        }
+  /// To SQLite the names of what `*` stands for are aliases too.
+  private void showAliases(ResultColumn column, Scope scope) {
+    if (column instanceof ResultColumn.Single single) {
+      if (single.alias() != null) {
+        scope.show(single.alias());
+      }
+    } else {
+      for (ResultColumn.Single single : Objects.requireNonNull(stars.get(column))) {
+        scope.show(((Expression.Column) single.expression()).name());
+      }
     }
+  }
 
-    private static List<String> shared(Join join, List<Visible> left, List<Visible> right) {
-        if (join.condition() instanceof Join.Using using) {
-            return using.columns().stream().map(Name::folded).toList();
-        }
-        return !join.natural() ? List.of() : right.stream()
-                .flatMap(visible -> visible.columns().keySet().stream())
-                .distinct()
-                .filter(column -> left.stream()
-                        .anyMatch(visible -> visible.columns().containsKey(column)))
-                .toList();
+  /// Of names that are equal, SQLite makes the later ones `name:1`, `name:2`.
+  private static List<String> unique(List<String> names) {
+    var nextNumbers = new HashMap<String, Integer>();
+    var unique = new ArrayList<String>();
+    for (String name : names) {
+      String free = name;
+      while (nextNumbers.putIfAbsent(Name.folded(free), 1) != null) {
+        int number = nextNumbers.merge(Name.folded(name), 1, Integer::sum) - 1;
+        free = name + ":" + number;
+      }
+      unique.add(free);
     }
+    return unique;
+  }
 
-    private static List<Visible> having(String column, List<Visible> sources) {
-        return sources.stream().filter(visible -> visible.column(column) != null).toList();
+  private void from(From from, Select.Plain query, Context around, Scope scope) {
+    if (isPartOfList(from.first())) {
+      from(((Source.Group) from.first()).from(), query, around, scope);
+    } else {
+      source(from.first(), query, around, scope);
     }
-
-    /// Resolves what can name any of the sources.
-    private void conditions(From from, Context context) {
-        if (isPartOfList(from.first())) {
-            conditions(((Source.Group) from.first()).from(), context);
-        }
-        for (Source source : from.sources()) {
-            if (source instanceof Source.Function function) {
-                function.arguments().forEach(argument -> node(argument, context));
-            }
-        }
-        for (Join join : from.joins()) {
-            if (join.condition() != null) {
-                node(join.condition(), context);
-            }
-        }
+    for (Join join : from.joins()) {
+      int left = scope.sources().size();
+      source(join.source(), query, around, scope);
+      merge(
+          join,
+          scope.sources().subList(0, left),
+          scope.sources().subList(left, scope.sources().size()));
     }
+  }
 
-    private void source(Source source, Select.Plain query, Context around, Scope scope) {
-        switch (source) {
-            case Source.Table table -> {
-                CommonTables found = table.schema() == null
-                        ? tablesWith(table.name(), around.commonTables) : null;
-                if (found == null) {
-                    relation(source, table.schema(), table.name(), query, around, scope);
-                } else {
-                    see(source, table.calledAs(), commonTable(table.name(), found, around), scope);
-                }
-            }
-            case Source.Function function -> relation(
-                    source, function.schema(), function.name(), query, around, scope);
-            case Source.Subselect subselect -> see(source, subselect.alias(),
-                    select(subselect.select(), around, null), scope);
-            case Source.Group group -> group(group, query, around, scope);
-        }
+  /// Parentheses around the first sources say nothing, unless they have an alias.
+  private static boolean isPartOfList(Source first) {
+    return first instanceof Source.Group group && group.alias() == null;
+  }
+
+  /// Makes one column of those that `USING` or `NATURAL` sets equal.
+  private static void merge(Join join, List<Visible> left, List<Visible> right) {
+    for (String column : shared(join, left, right)) {
+      List<Visible> partners = having(column, left);
+      List<Visible> added = having(column, right);
+      if (partners.isEmpty() || added.isEmpty()) {
+        throw new UnknownName(
+            "cannot join using column " + column + " - column not present in both tables",
+            join.span());
+      }
+      partners.forEach(visible -> visible.use(column));
+      added.forEach(
+          visible -> {
+            visible.use(column);
+            visible.merged().add(column);
+          });
     }
+  }
 
-    /// What is in parentheses can only name what is there too. From outside, each source goes by
-    /// its own name and by that of the group.
-    private void group(Source.Group group, Select.Plain query, Context around, Scope scope) {
-        var inner = new Scope(around.scope);
-        from(group.from(), query, around, inner);
-        conditions(group.from(), around.in(inner));
-        if (group.alias() != null) {
-            inner.sources().forEach(
-                    visible -> visible.groups().add(group.alias().folded()));
-        }
-        scope.sources().addAll(inner.sources());
+  private static List<String> shared(Join join, List<Visible> left, List<Visible> right) {
+    if (join.condition() instanceof Join.Using using) {
+      return using.columns().stream().map(Name::folded).toList();
     }
+    return !join.natural()
+        ? List.of()
+        : right.stream()
+            .flatMap(visible -> visible.columns().keySet().stream())
+            .distinct()
+            .filter(
+                column -> left.stream().anyMatch(visible -> visible.columns().containsKey(column)))
+            .toList();
+  }
 
-    /// The innermost `WITH` that has a query of that name.
-    private static @Nullable CommonTables tablesWith(Name name, @Nullable CommonTables innermost) {
-        CommonTables tables = innermost;
-        while (tables != null && !tables.tables.containsKey(name.folded())) {
-            tables = tables.outer;
-        }
-        return tables;
+  private static List<Visible> having(String column, List<Visible> sources) {
+    return sources.stream().filter(visible -> visible.column(column) != null).toList();
+  }
+
+  /// Resolves what can name any of the sources.
+  private void conditions(From from, Context context) {
+    if (isPartOfList(from.first())) {
+      conditions(((Source.Group) from.first()).from(), context);
     }
-
-    /// Resolves a query of `WITH` where it is used first: SQLite does not look at others.
-    ///
-    /// @return the names of its columns
-    private List<String> commonTable(Name name, CommonTables tables, Context around) {
-        CommonTable common = Objects.requireNonNull(tables.tables.get(name.folded()));
-        if (!common.begun) {
-            common.begun = true;
-            select(common.table.select(), around.with(tables), common);
-        }
-        if (common.columns == null) {
-            throw new UnknownName("circular reference: " + name.text(), name.span());
-        }
-        return common.columns;
+    for (Source source : from.sources()) {
+      if (source instanceof Source.Function function) {
+        function.arguments().forEach(argument -> node(argument, context));
+      }
     }
-
-    /// Adds a query to what can be named.
-    private static void see(
-            Source source, @Nullable Name calledAs, List<String> columns, Scope scope) {
-        scope.sources().add(new Visible(source, calledAs == null ? null : calledAs.folded(),
-                new HashSet<>(), null, Scope.byFoldedName(columns), Map.of(), null,
-                new HashSet<>(), new HashSet<>()));
+    for (Join join : from.joins()) {
+      if (join.condition() != null) {
+        node(join.condition(), context);
+      }
     }
+  }
 
-    private void relation(Source source, @Nullable Name schema, Name name, Select.Plain query,
-            Context around, Scope scope) {
-        Name calledAs = source.alias() == null ? name : source.alias();
-        switch (find(schema, name, around)) {
-            case Catalog.Table table -> {
-                var read = new LinkedHashSet<String>();
-                tables.add(new Use(table, source, query, around.view, read));
-                scope.sources().add(new Visible(source, calledAs.folded(), new HashSet<>(),
-                        table.schema(), Scope.byFoldedName(table.columns()),
-                        Scope.byFoldedName(table.hidden()), table.rowid(), new HashSet<>(), read));
-            }
-            case Catalog.View view -> {
-                view(view, around);
-                see(source, calledAs, view.columns(), scope);
-            }
-        }
-    }
-
-    private Relation find(@Nullable Name schema, Name name, Context around) {
-        if (++found > TABLES_MAX) {
-            throw tooLarge("query and its views read more than " + TABLES_MAX + " tables", name);
-        }
-        Relation relation =
-                catalog.relation(schema == null ? around.schema : schema.text(), name.text());
-        if (relation == null) {
-            throw new UnknownName("no such table: "
-                    + (schema == null ? "" : schema.text() + ".") + name.text(), name.span());
-        }
-        return relation;
-    }
-
-    private static MalformedSql tooLarge(String message, Name name) {
-        return new MalformedSql(MalformedSql.Code.TOO_LARGE, message, name.span().start());
-    }
-
-    private void view(Catalog.View view, Context around) {
-        if (!(Sql.parse(view.sql()) instanceof Command.CreateView create)) {
-            throw new IllegalArgumentException("no view: " + view.sql());
-        }
-        // What a view of a file names is in that file; one of temp may name anything.
-        String schema = view.schema().equals("temp") ? null : view.schema();
-        select(create.select(), new Context(null, null,
-                around.view == null ? view.name() : around.view, schema), null);
-    }
-
-    private void resultColumn(
-            ResultColumn column, Context context, Scope scope, List<String> names) {
-        switch (column) {
-            case ResultColumn.Single single -> {
-                node(single.expression(), context);
-                names.add(nameOf(single));
-            }
-            case ResultColumn.All all -> star(all, null, scope, names);
-            case ResultColumn.AllOf all -> star(all, all.table(), scope, names);
-        }
-    }
-
-    /// What a query around this one calls the column; it is the name as written, even for `rowid`.
-    private static String nameOf(ResultColumn.Single single) {
-        if (single.alias() != null) {
-            return single.alias().text();
-        }
-        Expression expression = single.expression();
-        while (expression instanceof Expression.Collate collate) {
-            expression = collate.left();
-        }
-        if (expression instanceof Expression.Column column) {
-            return column.name().text();
-        }
-        return single.span().isMade() ? single.expression().sql() : single.span().text();
-    }
-
-    private void star(
-            ResultColumn star, @Nullable Name table, Scope scope, List<String> names) {
-        var expanded = new ArrayList<ResultColumn.Single>();
-        for (Visible visible : scope.called(table, _ -> true)) {
-            visible.columns().forEach((folded, name) -> {
-                if (table != null || !visible.merged().contains(folded)) {
-                    var column = new Expression.Column(
-                            null, qualifier(visible, folded, table, scope), Name.of(name));
-                    visible.use(folded);
-                    columns.put(column, new ColumnUse(List.of(visible.source()), name, false));
-                    expanded.add(new ResultColumn.Single(column, null));
-                    names.add(name);
-                }
-            });
-        }
-        if (names.size() > COLUMNS_MAX) {
-            throw new MalformedSql(MalformedSql.Code.TOO_LARGE,
-                    "too many columns in result set", star.span().start());
-        }
-        if (expanded.isEmpty()) {
-            throw new UnknownName(table == null
-                    ? "no tables specified" : "no such table: " + table.text(), star.span());
-        }
-        stars.put(star, expanded);
-    }
-
-    /// What has to stand in front of a column of `*`. One that `USING` made of several goes
-    /// without: only so it is the first that is not NULL.
-    private static @Nullable Name qualifier(
-            Visible visible, String column, @Nullable Name table, Scope scope) {
-        boolean merged = table == null && scope.sources().stream()
-                .anyMatch(other -> other.merged().contains(column));
-        if (merged) {
-            return null;
-        }
-        return switch (visible.source()) {
-            case Source.Table source -> source.calledAs();
-            case Source.Function source -> source.alias() == null ? source.name() : source.alias();
-            case Source.Subselect source -> source.alias();
-            case Source.Group group -> group.alias();
-        };
-    }
-
-    /// Resolves an expression, or what holds expressions.
-    private void node(Node node, Context context) {
-        enter(node);
-        String function = functionOf(node);
-        if (function != null) {
-            functions.add(function);
-        }
-        if (node instanceof Select select) {
-            select(select, context, null);
-        } else if (node instanceof Expression.Column column) {
-            column(column, context.scope);
-        } else {
-            if (node instanceof Expression.InTable in) {
-                inTable(in, context);
-            }
-            for (Node child : node.children()) {
-                node(child, context);
-            }
-        }
-        depth--;
-    }
-
-    private void column(Expression.Column column, @Nullable Scope scope) {
-        ColumnUse use = (scope == null ? new Scope(null) : scope).find(column);
-        if (use != null) {
-            columns.put(column, use);
-        }
-    }
-
-    /// `x IN table` reads the table as `x IN (SELECT * FROM table)` does.
-    private void inTable(Expression.InTable in, Context context) {
+  private void source(Source source, Select.Plain query, Context around, Scope scope) {
+    switch (source) {
+      case Source.Table table -> {
         CommonTables found =
-                in.schema() == null ? tablesWith(in.table(), context.commonTables) : null;
-        if (found != null) {
-            commonTable(in.table(), found, context);
-            return;
+            table.schema() == null ? tablesWith(table.name(), around.commonTables) : null;
+        if (found == null) {
+          relation(source, table.schema(), table.name(), query, around, scope);
+        } else {
+          see(source, table.calledAs(), commonTable(table.name(), found, around), scope);
         }
-        switch (find(in.schema(), in.table(), context)) {
-            case Catalog.Table table -> tables.add(
-                    new Use(table, in, null, context.view, new HashSet<>(table.columns())));
-            case Catalog.View view -> view(view, context);
-        }
+      }
+      case Source.Function function ->
+          relation(source, function.schema(), function.name(), query, around, scope);
+      case Source.Subselect subselect ->
+          see(source, subselect.alias(), select(subselect.select(), around, null), scope);
+      case Source.Group group -> group(group, query, around, scope);
     }
+  }
 
-    /// The function that a node calls, as SQLite names it.
-    private static @Nullable String functionOf(Node node) {
-        if (node instanceof Expression.Call call) {
-            return call.function().folded();
-        }
-        if (node instanceof Expression.Like like) {
-            return like.matcher().name().toLowerCase(Locale.ROOT);
-        }
-        if (node instanceof Expression.CurrentTime now) {
-            return "current_" + now.part().name().toLowerCase(Locale.ROOT);
-        }
-        return node instanceof Expression.Binary binary
-                && (binary.operator() == Expression.BinaryOperator.JSON
-                        || binary.operator() == Expression.BinaryOperator.JSON_VALUE)
-                ? binary.operator().sql : null;
+  /// What is in parentheses can only name what is there too. From outside, each source goes by
+  /// its own name and by that of the group.
+  private void group(Source.Group group, Select.Plain query, Context around, Scope scope) {
+    var inner = new Scope(around.scope);
+    from(group.from(), query, around, inner);
+    conditions(group.from(), around.in(inner));
+    if (group.alias() != null) {
+      inner.sources().forEach(visible -> visible.groups().add(group.alias().folded()));
     }
+    scope.sources().addAll(inner.sources());
+  }
+
+  /// The innermost `WITH` that has a query of that name.
+  private static @Nullable CommonTables tablesWith(Name name, @Nullable CommonTables innermost) {
+    CommonTables tables = innermost;
+    while (tables != null && !tables.tables.containsKey(name.folded())) {
+      tables = tables.outer;
+    }
+    return tables;
+  }
+
+  /// Resolves a query of `WITH` where it is used first: SQLite does not look at others.
+  ///
+  /// @return the names of its columns
+  private List<String> commonTable(Name name, CommonTables tables, Context around) {
+    CommonTable common = Objects.requireNonNull(tables.tables.get(name.folded()));
+    if (!common.begun) {
+      common.begun = true;
+      select(common.table.select(), around.with(tables), common);
+    }
+    if (common.columns == null) {
+      throw new UnknownName("circular reference: " + name.text(), name.span());
+    }
+    return common.columns;
+  }
+
+  /// Adds a query to what can be named.
+  private static void see(
+      Source source, @Nullable Name calledAs, List<String> columns, Scope scope) {
+    scope
+        .sources()
+        .add(
+            new Visible(
+                source,
+                calledAs == null ? null : calledAs.folded(),
+                new HashSet<>(),
+                null,
+                Scope.byFoldedName(columns),
+                Map.of(),
+                null,
+                new HashSet<>(),
+                new HashSet<>()));
+  }
+
+  private void relation(
+      Source source,
+      @Nullable Name schema,
+      Name name,
+      Select.Plain query,
+      Context around,
+      Scope scope) {
+    Name calledAs = source.alias() == null ? name : source.alias();
+    switch (find(schema, name, around)) {
+      case Catalog.Table table -> {
+        var read = new LinkedHashSet<String>();
+        tables.add(new Use(table, source, query, around.view, read));
+        scope
+            .sources()
+            .add(
+                new Visible(
+                    source,
+                    calledAs.folded(),
+                    new HashSet<>(),
+                    table.schema(),
+                    Scope.byFoldedName(table.columns()),
+                    Scope.byFoldedName(table.hidden()),
+                    table.rowid(),
+                    new HashSet<>(),
+                    read));
+      }
+      case Catalog.View view -> {
+        view(view, around);
+        see(source, calledAs, view.columns(), scope);
+      }
+    }
+  }
+
+  private Relation find(@Nullable Name schema, Name name, Context around) {
+    if (++found > TABLES_MAX) {
+      throw tooLarge("query and its views read more than " + TABLES_MAX + " tables", name);
+    }
+    Relation relation =
+        catalog.relation(schema == null ? around.schema : schema.text(), name.text());
+    if (relation == null) {
+      throw new UnknownName(
+          "no such table: " + (schema == null ? "" : schema.text() + ".") + name.text(),
+          name.span());
+    }
+    return relation;
+  }
+
+  private static MalformedSql tooLarge(String message, Name name) {
+    return new MalformedSql(MalformedSql.Code.TOO_LARGE, message, name.span().start());
+  }
+
+  private void view(Catalog.View view, Context around) {
+    if (!(Sql.parse(view.sql()) instanceof Command.CreateView create)) {
+      throw new IllegalArgumentException("no view: " + view.sql());
+    }
+    // What a view of a file names is in that file; one of temp may name anything.
+    String schema = view.schema().equals("temp") ? null : view.schema();
+    select(
+        create.select(),
+        new Context(null, null, around.view == null ? view.name() : around.view, schema),
+        null);
+  }
+
+  private void resultColumn(ResultColumn column, Context context, Scope scope, List<String> names) {
+    switch (column) {
+      case ResultColumn.Single single -> {
+        node(single.expression(), context);
+        names.add(nameOf(single));
+      }
+      case ResultColumn.All all -> star(all, null, scope, names);
+      case ResultColumn.AllOf all -> star(all, all.table(), scope, names);
+    }
+  }
+
+  /// What a query around this one calls the column; it is the name as written, even for `rowid`.
+  private static String nameOf(ResultColumn.Single single) {
+    if (single.alias() != null) {
+      return single.alias().text();
+    }
+    Expression expression = single.expression();
+    while (expression instanceof Expression.Collate collate) {
+      expression = collate.left();
+    }
+    if (expression instanceof Expression.Column column) {
+      return column.name().text();
+    }
+    return single.span().isMade() ? single.expression().sql() : single.span().text();
+  }
+
+  private void star(ResultColumn star, @Nullable Name table, Scope scope, List<String> names) {
+    var expanded = new ArrayList<ResultColumn.Single>();
+    for (Visible visible : scope.called(table, _ -> true)) {
+      visible
+          .columns()
+          .forEach(
+              (folded, name) -> {
+                if (table != null || !visible.merged().contains(folded)) {
+                  var column =
+                      new Expression.Column(
+                          null, qualifier(visible, folded, table, scope), Name.of(name));
+                  visible.use(folded);
+                  columns.put(column, new ColumnUse(List.of(visible.source()), name, false));
+                  expanded.add(new ResultColumn.Single(column, null));
+                  names.add(name);
+                }
+              });
+    }
+    if (names.size() > COLUMNS_MAX) {
+      throw new MalformedSql(
+          MalformedSql.Code.TOO_LARGE, "too many columns in result set", star.span().start());
+    }
+    if (expanded.isEmpty()) {
+      throw new UnknownName(
+          table == null ? "no tables specified" : "no such table: " + table.text(), star.span());
+    }
+    stars.put(star, expanded);
+  }
+
+  /// What has to stand in front of a column of `*`. One that `USING` made of several goes
+  /// without: only so it is the first that is not NULL.
+  private static @Nullable Name qualifier(
+      Visible visible, String column, @Nullable Name table, Scope scope) {
+    boolean merged =
+        table == null
+            && scope.sources().stream().anyMatch(other -> other.merged().contains(column));
+    if (merged) {
+      return null;
+    }
+    return switch (visible.source()) {
+      case Source.Table source -> source.calledAs();
+      case Source.Function source -> source.alias() == null ? source.name() : source.alias();
+      case Source.Subselect source -> source.alias();
+      case Source.Group group -> group.alias();
+    };
+  }
+
+  /// Resolves an expression, or what holds expressions.
+  private void node(Node node, Context context) {
+    enter(node);
+    String function = functionOf(node);
+    if (function != null) {
+      functions.add(function);
+    }
+    if (node instanceof Select select) {
+      select(select, context, null);
+    } else if (node instanceof Expression.Column column) {
+      column(column, context.scope);
+    } else {
+      if (node instanceof Expression.InTable in) {
+        inTable(in, context);
+      }
+      for (Node child : node.children()) {
+        node(child, context);
+      }
+    }
+    depth--;
+  }
+
+  private void column(Expression.Column column, @Nullable Scope scope) {
+    ColumnUse use = (scope == null ? new Scope(null) : scope).find(column);
+    if (use != null) {
+      columns.put(column, use);
+    }
+  }
+
+  /// `x IN table` reads the table as `x IN (SELECT * FROM table)` does.
+  private void inTable(Expression.InTable in, Context context) {
+    CommonTables found = in.schema() == null ? tablesWith(in.table(), context.commonTables) : null;
+    if (found != null) {
+      commonTable(in.table(), found, context);
+      return;
+    }
+    switch (find(in.schema(), in.table(), context)) {
+      case Catalog.Table table ->
+          tables.add(new Use(table, in, null, context.view, new HashSet<>(table.columns())));
+      case Catalog.View view -> view(view, context);
+    }
+  }
+
+  /// The function that a node calls, as SQLite names it.
+  private static @Nullable String functionOf(Node node) {
+    if (node instanceof Expression.Call call) {
+      return call.function().folded();
+    }
+    if (node instanceof Expression.Like like) {
+      return like.matcher().name().toLowerCase(Locale.ROOT);
+    }
+    if (node instanceof Expression.CurrentTime now) {
+      return "current_" + now.part().name().toLowerCase(Locale.ROOT);
+    }
+    return node instanceof Expression.Binary binary
+            && (binary.operator() == Expression.BinaryOperator.JSON
+                || binary.operator() == Expression.BinaryOperator.JSON_VALUE)
+        ? binary.operator().sql
+        : null;
+  }
 }

@@ -7,170 +7,189 @@ import org.jspecify.annotations.Nullable;
 /// A query: one core, or several joined by `UNION` and its like, which work from left to right.
 ///
 /// @param arms what follows the first core; empty for most queries
-public record Select(@Nullable With with, Core core, List<Arm> arms, List<OrderTerm> orderBy,
-        @Nullable Limit limit, Span span) implements Command {
-    public Select {
-        arms = List.copyOf(arms);
-        orderBy = List.copyOf(orderBy);
+public record Select(
+    @Nullable With with,
+    Core core,
+    List<Arm> arms,
+    List<OrderTerm> orderBy,
+    @Nullable Limit limit,
+    Span span)
+    implements Command {
+  public Select {
+    arms = List.copyOf(arms);
+    orderBy = List.copyOf(orderBy);
+  }
+
+  public Select(Core core) {
+    this(null, core, List.of(), List.of(), null, Span.MADE);
+  }
+
+  public Select withWith(@Nullable With changed) {
+    return new Select(changed, core, arms, orderBy, limit, span);
+  }
+
+  public Select withCore(Core changed) {
+    return new Select(with, changed, arms, orderBy, limit, span);
+  }
+
+  public Select withArms(List<Arm> changed) {
+    return new Select(with, core, changed, orderBy, limit, span);
+  }
+
+  public Select withOrderBy(List<OrderTerm> changed) {
+    return new Select(with, core, arms, changed, limit, span);
+  }
+
+  public Select withLimit(@Nullable Limit changed) {
+    return new Select(with, core, arms, orderBy, changed, span);
+  }
+
+  @Override
+  public List<Node> children() {
+    return new Children().and(with).and(core).and(arms).and(orderBy).and(limit).list();
+  }
+
+  /// What stands between `UNION` and its like.
+  public sealed interface Core extends Node {}
+
+  /// `SELECT ... FROM ... WHERE ...`
+  ///
+  /// @param distinct without doubles
+  /// @param from null if it reads no table
+  /// @param groupBy empty if there is none
+  public record Plain(
+      boolean distinct,
+      List<ResultColumn> columns,
+      @Nullable From from,
+      @Nullable Expression where,
+      List<Expression> groupBy,
+      @Nullable Expression having,
+      List<NamedWindow> windows,
+      Span span)
+      implements Core {
+    public Plain {
+      columns = List.copyOf(columns);
+      groupBy = List.copyOf(groupBy);
+      windows = List.copyOf(windows);
     }
 
-    public Select(Core core) {
-        this(null, core, List.of(), List.of(), null, Span.MADE);
+    public Plain(List<ResultColumn> columns, @Nullable From from, @Nullable Expression where) {
+      this(false, columns, from, where, List.of(), null, List.of(), Span.MADE);
     }
 
-    public Select withWith(@Nullable With changed) {
-        return new Select(changed, core, arms, orderBy, limit, span);
+    public Plain withDistinct(boolean changed) {
+      return new Plain(changed, columns, from, where, groupBy, having, windows, span);
     }
 
-    public Select withCore(Core changed) {
-        return new Select(with, changed, arms, orderBy, limit, span);
+    public Plain withColumns(List<ResultColumn> changed) {
+      return new Plain(distinct, changed, from, where, groupBy, having, windows, span);
     }
 
-    public Select withArms(List<Arm> changed) {
-        return new Select(with, core, changed, orderBy, limit, span);
+    /// With more columns in front of those that are there.
+    public Plain withFirstColumns(List<ResultColumn> added) {
+      var all = new ArrayList<ResultColumn>(added);
+      all.addAll(columns);
+      return withColumns(all);
     }
 
-    public Select withOrderBy(List<OrderTerm> changed) {
-        return new Select(with, core, arms, changed, limit, span);
+    public Plain withFrom(@Nullable From changed) {
+      return new Plain(distinct, columns, changed, where, groupBy, having, windows, span);
     }
 
-    public Select withLimit(@Nullable Limit changed) {
-        return new Select(with, core, arms, orderBy, changed, span);
+    public Plain withWhere(@Nullable Expression changed) {
+      return new Plain(distinct, columns, from, changed, groupBy, having, windows, span);
+    }
+
+    /// Only those rows for which `condition` is true as well.
+    public Plain andWhere(Expression condition) {
+      return withWhere(Expression.and(where, condition));
+    }
+
+    public Plain withGroupBy(List<Expression> changed) {
+      return new Plain(distinct, columns, from, where, changed, having, windows, span);
+    }
+
+    public Plain withHaving(@Nullable Expression changed) {
+      return new Plain(distinct, columns, from, where, groupBy, changed, windows, span);
     }
 
     @Override
     public List<Node> children() {
-        return new Children().and(with).and(core).and(arms).and(orderBy).and(limit).list();
+      return new Children()
+          .and(columns)
+          .and(from)
+          .and(where)
+          .and(groupBy)
+          .and(having)
+          .and(windows)
+          .list();
+    }
+  }
+
+  /// `VALUES (1, 'a'), (2, 'b')`
+  public record Values(List<Tuple> tuples, Span span) implements Core {
+    public Values {
+      tuples = List.copyOf(tuples);
     }
 
-    /// What stands between `UNION` and its like.
-    public sealed interface Core extends Node {}
+    @Override
+    public List<Node> children() {
+      return Children.of(tuples);
+    }
+  }
 
-    /// `SELECT ... FROM ... WHERE ...`
-    ///
-    /// @param distinct without doubles
-    /// @param from null if it reads no table
-    /// @param groupBy empty if there is none
-    public record Plain(boolean distinct, List<ResultColumn> columns, @Nullable From from,
-            @Nullable Expression where, List<Expression> groupBy, @Nullable Expression having,
-            List<NamedWindow> windows, Span span) implements Core {
-        public Plain {
-            columns = List.copyOf(columns);
-            groupBy = List.copyOf(groupBy);
-            windows = List.copyOf(windows);
-        }
-
-        public Plain(List<ResultColumn> columns, @Nullable From from, @Nullable Expression where) {
-            this(false, columns, from, where, List.of(), null, List.of(), Span.MADE);
-        }
-
-        public Plain withDistinct(boolean changed) {
-            return new Plain(changed, columns, from, where, groupBy, having, windows, span);
-        }
-
-        public Plain withColumns(List<ResultColumn> changed) {
-            return new Plain(distinct, changed, from, where, groupBy, having, windows, span);
-        }
-
-        /// With more columns in front of those that are there.
-        public Plain withFirstColumns(List<ResultColumn> added) {
-            var all = new ArrayList<ResultColumn>(added);
-            all.addAll(columns);
-            return withColumns(all);
-        }
-
-        public Plain withFrom(@Nullable From changed) {
-            return new Plain(distinct, columns, changed, where, groupBy, having, windows, span);
-        }
-
-        public Plain withWhere(@Nullable Expression changed) {
-            return new Plain(distinct, columns, from, changed, groupBy, having, windows, span);
-        }
-
-        /// Only those rows for which `condition` is true as well.
-        public Plain andWhere(Expression condition) {
-            return withWhere(Expression.and(where, condition));
-        }
-
-        public Plain withGroupBy(List<Expression> changed) {
-            return new Plain(distinct, columns, from, where, changed, having, windows, span);
-        }
-
-        public Plain withHaving(@Nullable Expression changed) {
-            return new Plain(distinct, columns, from, where, groupBy, changed, windows, span);
-        }
-
-        @Override
-        public List<Node> children() {
-            return new Children().and(columns).and(from).and(where).and(groupBy).and(having)
-                    .and(windows).list();
-        }
+  /// One row of `VALUES`.
+  public record Tuple(List<Expression> values, Span span) implements Node {
+    public Tuple {
+      values = List.copyOf(values);
     }
 
-    /// `VALUES (1, 'a'), (2, 'b')`
-    public record Values(List<Tuple> tuples, Span span) implements Core {
-        public Values {
-            tuples = List.copyOf(tuples);
-        }
+    @Override
+    public List<Node> children() {
+      return Children.of(values);
+    }
+  }
 
-        @Override
-        public List<Node> children() {
-            return Children.of(tuples);
-        }
+  /// `UNION` and the core behind it.
+  public record Arm(Combination combination, Core core, Span span) implements Node {
+    @Override
+    public List<Node> children() {
+      return Children.of(core);
+    }
+  }
+
+  /// How the rows of two cores become one result.
+  public enum Combination {
+    UNION("UNION"),
+    UNION_ALL("UNION ALL"),
+    EXCEPT("EXCEPT"),
+    INTERSECT("INTERSECT");
+
+    final String sql;
+
+    Combination(String sql) {
+      this.sql = sql;
+    }
+  }
+
+  /// `name AS (PARTITION BY ...)` of the `WINDOW` clause.
+  public record NamedWindow(Name name, Over.Window window, Span span) implements Node {
+    @Override
+    public List<Node> children() {
+      return Children.of(window);
+    }
+  }
+
+  /// @param offsetFirst written as `LIMIT offset, count`, which the numbers of `?` depend on
+  public record Limit(Expression count, @Nullable Expression offset, boolean offsetFirst, Span span)
+      implements Node {
+    public Limit(Expression count, @Nullable Expression offset) {
+      this(count, offset, false, Span.MADE);
     }
 
-    /// One row of `VALUES`.
-    public record Tuple(List<Expression> values, Span span) implements Node {
-        public Tuple {
-            values = List.copyOf(values);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(values);
-        }
+    @Override
+    public List<Node> children() {
+      return offsetFirst ? Children.of(offset, count) : Children.of(count, offset);
     }
-
-    /// `UNION` and the core behind it.
-    public record Arm(Combination combination, Core core, Span span) implements Node {
-        @Override
-        public List<Node> children() {
-            return Children.of(core);
-        }
-    }
-
-    /// How the rows of two cores become one result.
-    public enum Combination {
-        UNION("UNION"),
-        UNION_ALL("UNION ALL"),
-        EXCEPT("EXCEPT"),
-        INTERSECT("INTERSECT");
-
-        final String sql;
-
-        Combination(String sql) {
-            this.sql = sql;
-        }
-    }
-
-    /// `name AS (PARTITION BY ...)` of the `WINDOW` clause.
-    public record NamedWindow(Name name, Over.Window window, Span span) implements Node {
-        @Override
-        public List<Node> children() {
-            return Children.of(window);
-        }
-    }
-
-    /// @param offsetFirst written as `LIMIT offset, count`, which the numbers of `?` depend on
-    public record Limit(Expression count, @Nullable Expression offset, boolean offsetFirst,
-            Span span) implements Node {
-        public Limit(Expression count, @Nullable Expression offset) {
-            this(count, offset, false, Span.MADE);
-        }
-
-        @Override
-        public List<Node> children() {
-            return offsetFirst ? Children.of(offset, count) : Children.of(count, offset);
-        }
-    }
+  }
 }

@@ -8,31 +8,47 @@ import org.jspecify.annotations.Nullable;
 /// @param conflict null if nothing is said
 /// @param returning empty if there is none
 /// @param orderBy which rows come first, if there is a limit
-public record Update(@Nullable With with, @Nullable Conflict conflict, Source.Table table,
-        List<Assignment> assignments, @Nullable From from, @Nullable Expression where,
-        List<ResultColumn> returning, List<OrderTerm> orderBy, Select.@Nullable Limit limit,
-        Span span) implements Command {
-    public Update {
-        assignments = List.copyOf(assignments);
-        returning = List.copyOf(returning);
-        orderBy = List.copyOf(orderBy);
+public record Update(
+    @Nullable With with,
+    @Nullable Conflict conflict,
+    Source.Table table,
+    List<Assignment> assignments,
+    @Nullable From from,
+    @Nullable Expression where,
+    List<ResultColumn> returning,
+    List<OrderTerm> orderBy,
+    Select.@Nullable Limit limit,
+    Span span)
+    implements Command {
+  public Update {
+    assignments = List.copyOf(assignments);
+    returning = List.copyOf(returning);
+    orderBy = List.copyOf(orderBy);
+  }
+
+  @Override
+  public List<Node> children() {
+    return new Children()
+        .and(with)
+        .and(table)
+        .and(assignments)
+        .and(from)
+        .and(where)
+        .and(returning)
+        .and(orderBy)
+        .and(limit)
+        .list();
+  }
+
+  /// `column = value` or `(column, column) = row`
+  public record Assignment(List<Name> columns, Expression value, Span span) implements Node {
+    public Assignment {
+      columns = List.copyOf(columns);
     }
 
     @Override
     public List<Node> children() {
-        return new Children().and(with).and(table).and(assignments).and(from).and(where)
-                .and(returning).and(orderBy).and(limit).list();
+      return Children.of(value);
     }
-
-    /// `column = value` or `(column, column) = row`
-    public record Assignment(List<Name> columns, Expression value, Span span) implements Node {
-        public Assignment {
-            columns = List.copyOf(columns);
-        }
-
-        @Override
-        public List<Node> children() {
-            return Children.of(value);
-        }
-    }
+  }
 }

@@ -7,123 +7,127 @@ import java.util.List;
 
 /// Reads which rows window functions see.
 final class WindowParser {
-    private final Tokens tokens;
-    private final SelectParser selects;
+  private final Tokens tokens;
+  private final SelectParser selects;
 
-    WindowParser(Tokens tokens, SelectParser selects) {
-        this.tokens = tokens;
-        this.selects = selects;
+  WindowParser(Tokens tokens, SelectParser selects) {
+    this.tokens = tokens;
+    this.selects = selects;
+  }
+
+  /// Reads `OVER ...`.
+  Over over() {
+    int start = tokens.start();
+    tokens.expect(Kind.OVER);
+    if (tokens.is(Kind.LEFT_PAREN)) {
+      return window();
     }
+    return new Over.Named(tokens.name(), tokens.since(start));
+  }
 
-    /// Reads `OVER ...`.
-    Over over() {
-        int start = tokens.start();
-        tokens.expect(Kind.OVER);
-        if (tokens.is(Kind.LEFT_PAREN)) {
-            return window();
-        }
-        return new Over.Named(tokens.name(), tokens.since(start));
+  /// Reads `WINDOW name AS (...), ...`.
+  List<Select.NamedWindow> clause() {
+    tokens.expect(Kind.WINDOW);
+    var windows = new ArrayList<Select.NamedWindow>();
+    do {
+      int start = tokens.start();
+      Name name = tokens.name();
+      tokens.expect(Kind.AS);
+      windows.add(new Select.NamedWindow(name, window(), tokens.since(start)));
+    } while (tokens.accept(Kind.COMMA));
+    return windows;
+  }
+
+  private Over.Window window() {
+    int outer = tokens.enter();
+    int start = tokens.start();
+    tokens.expect(Kind.LEFT_PAREN);
+    Name base = null;
+    if (tokens.kind().isName() && !isFrame() && !tokens.is(Kind.PARTITION)) {
+      base = tokens.name();
     }
-
-    /// Reads `WINDOW name AS (...), ...`.
-    List<Select.NamedWindow> clause() {
-        tokens.expect(Kind.WINDOW);
-        var windows = new ArrayList<Select.NamedWindow>();
-        do {
-            int start = tokens.start();
-            Name name = tokens.name();
-            tokens.expect(Kind.AS);
-            windows.add(new Select.NamedWindow(name, window(), tokens.since(start)));
-        } while (tokens.accept(Kind.COMMA));
-        return windows;
+    List<Expression> partitionBy = List.of();
+    if (tokens.accept(Kind.PARTITION)) {
+      tokens.expect(Kind.BY);
+      partitionBy = selects.expressions().list();
     }
+    List<OrderTerm> orderBy = selects.orderBy();
+    Frame frame = isFrame() ? frame() : null;
+    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.grow();
+    tokens.leave(outer);
+    return new Over.Window(base, partitionBy, orderBy, frame, tokens.since(start));
+  }
 
-    private Over.Window window() {
-        int outer = tokens.enter();
-        int start = tokens.start();
-        tokens.expect(Kind.LEFT_PAREN);
-        Name base = null;
-        if (tokens.kind().isName() && !isFrame() && !tokens.is(Kind.PARTITION)) {
-            base = tokens.name();
-        }
-        List<Expression> partitionBy = List.of();
-        if (tokens.accept(Kind.PARTITION)) {
-            tokens.expect(Kind.BY);
-            partitionBy = selects.expressions().list();
-        }
-        List<OrderTerm> orderBy = selects.orderBy();
-        Frame frame = isFrame() ? frame() : null;
-        tokens.expect(Kind.RIGHT_PAREN);
-        tokens.grow();
-        tokens.leave(outer);
-        return new Over.Window(base, partitionBy, orderBy, frame, tokens.since(start));
-    }
+  private boolean isFrame() {
+    return switch (tokens.kind()) {
+      case ROWS, RANGE, GROUPS -> true;
+      default -> false;
+    };
+  }
 
-    private boolean isFrame() {
-        return switch (tokens.kind()) {
-            case ROWS, RANGE, GROUPS -> true;
-            default -> false;
+  private Frame frame() {
+    int start = tokens.start();
+    Frame.Unit unit =
+        switch (tokens.kind()) {
+          case ROWS -> Frame.Unit.ROWS;
+          case RANGE -> Frame.Unit.RANGE;
+          default -> Frame.Unit.GROUPS;
         };
+    tokens.take();
+    Bound first;
+    Bound last = null;
+    if (tokens.accept(Kind.BETWEEN)) {
+      first = bound(Kind.PRECEDING);
+      tokens.expect(Kind.AND);
+      last = bound(Kind.FOLLOWING);
+    } else {
+      first = bound(Kind.PRECEDING);
     }
+    return new Frame(unit, first, last, exclude(), tokens.since(start));
+  }
 
-    private Frame frame() {
-        int start = tokens.start();
-        Frame.Unit unit = switch (tokens.kind()) {
-            case ROWS -> Frame.Unit.ROWS;
-            case RANGE -> Frame.Unit.RANGE;
-            default -> Frame.Unit.GROUPS;
-        };
-        tokens.take();
-        Bound first;
-        Bound last = null;
-        if (tokens.accept(Kind.BETWEEN)) {
-            first = bound(Kind.PRECEDING);
-            tokens.expect(Kind.AND);
-            last = bound(Kind.FOLLOWING);
-        } else {
-            first = bound(Kind.PRECEDING);
-        }
-        return new Frame(unit, first, last, exclude(), tokens.since(start));
+  /// @param unbounded on which side of the frame it is: only there it can be unbounded
+  private Bound bound(Kind unbounded) {
+    int start = tokens.start();
+    if (tokens.accept(Kind.CURRENT)) {
+      tokens.expect(Kind.ROW);
+      return new Bound(Bound.Kind.CURRENT_ROW, null, tokens.since(start));
     }
+    if (tokens.accept(Kind.UNBOUNDED)) {
+      tokens.expect(unbounded);
+      return new Bound(
+          unbounded == Kind.PRECEDING
+              ? Bound.Kind.UNBOUNDED_PRECEDING
+              : Bound.Kind.UNBOUNDED_FOLLOWING,
+          null,
+          tokens.since(start));
+    }
+    Expression distance = selects.expressions().expression();
+    boolean preceding = tokens.accept(Kind.PRECEDING);
+    if (!preceding) {
+      tokens.expect(Kind.FOLLOWING);
+    }
+    return new Bound(
+        preceding ? Bound.Kind.PRECEDING : Bound.Kind.FOLLOWING, distance, tokens.since(start));
+  }
 
-    /// @param unbounded on which side of the frame it is: only there it can be unbounded
-    private Bound bound(Kind unbounded) {
-        int start = tokens.start();
-        if (tokens.accept(Kind.CURRENT)) {
-            tokens.expect(Kind.ROW);
-            return new Bound(Bound.Kind.CURRENT_ROW, null, tokens.since(start));
-        }
-        if (tokens.accept(Kind.UNBOUNDED)) {
-            tokens.expect(unbounded);
-            return new Bound(unbounded == Kind.PRECEDING
-                    ? Bound.Kind.UNBOUNDED_PRECEDING : Bound.Kind.UNBOUNDED_FOLLOWING, null,
-                    tokens.since(start));
-        }
-        Expression distance = selects.expressions().expression();
-        boolean preceding = tokens.accept(Kind.PRECEDING);
-        if (!preceding) {
-            tokens.expect(Kind.FOLLOWING);
-        }
-        return new Bound(preceding ? Bound.Kind.PRECEDING : Bound.Kind.FOLLOWING, distance,
-                tokens.since(start));
+  private Frame.Exclude exclude() {
+    if (!tokens.accept(Kind.EXCLUDE)) {
+      return Frame.Exclude.DEFAULT;
     }
-
-    private Frame.Exclude exclude() {
-        if (!tokens.accept(Kind.EXCLUDE)) {
-            return Frame.Exclude.DEFAULT;
-        }
-        if (tokens.accept(Kind.NO)) {
-            tokens.expect(Kind.OTHERS);
-            return Frame.Exclude.NO_OTHERS;
-        }
-        if (tokens.accept(Kind.CURRENT)) {
-            tokens.expect(Kind.ROW);
-            return Frame.Exclude.CURRENT_ROW;
-        }
-        if (tokens.accept(Kind.GROUP)) {
-            return Frame.Exclude.GROUP;
-        }
-        tokens.expect(Kind.TIES);
-        return Frame.Exclude.TIES;
+    if (tokens.accept(Kind.NO)) {
+      tokens.expect(Kind.OTHERS);
+      return Frame.Exclude.NO_OTHERS;
     }
+    if (tokens.accept(Kind.CURRENT)) {
+      tokens.expect(Kind.ROW);
+      return Frame.Exclude.CURRENT_ROW;
+    }
+    if (tokens.accept(Kind.GROUP)) {
+      return Frame.Exclude.GROUP;
+    }
+    tokens.expect(Kind.TIES);
+    return Frame.Exclude.TIES;
+  }
 }

@@ -13,49 +13,49 @@ import java.util.Objects;
 
 /// What SQLite makes of a statement: two that give the same program mean the same.
 final class Bytecode {
-    private Bytecode() {}
+  private Bytecode() {}
 
-    /// A database with the tables that the statements under `sql/` speak of.
-    static Connection openWithTables() {
-        Connection connection = Connection.openMemory();
-        connection.createTableFunction("generate_series", new GenerateSeries());
-        connection.exec(text("schema.sql"));
-        return connection;
+  /// A database with the tables that the statements under `sql/` speak of.
+  static Connection openWithTables() {
+    Connection connection = Connection.openMemory();
+    connection.createTableFunction("generate_series", new GenerateSeries());
+    connection.exec(text("schema.sql"));
+    return connection;
+  }
+
+  /// The statements of a file, one a line.
+  static List<String> statements(String file) {
+    return text(file).lines().filter(line -> !line.startsWith("-- ")).toList();
+  }
+
+  private static String text(String file) {
+    try (InputStream in = Bytecode.class.getResourceAsStream("/sql/" + file)) {
+      return new String(Objects.requireNonNull(in, file).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    /// The statements of a file, one a line.
-    static List<String> statements(String file) {
-        return text(file).lines().filter(line -> !line.startsWith("-- ")).toList();
+  /// The names of the result's columns, then one line for each instruction.
+  static List<String> of(Connection connection, String sql) {
+    var program = new ArrayList<String>();
+    try (Statement statement = connection.prepare(sql)) {
+      for (int i = 0; i < statement.columnCount(); i++) {
+        program.add(statement.columnName(i));
+      }
     }
-
-    private static String text(String file) {
-        try (InputStream in = Bytecode.class.getResourceAsStream("/sql/" + file)) {
-            return new String(Objects.requireNonNull(in, file).readAllBytes(),
-                    StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    try (Statement rows = connection.prepare("EXPLAIN " + sql)) {
+      while (rows.step()) {
+        var line = new StringBuilder();
+        for (int i = 0; i < 7; i++) { // the eighth column is a comment
+          line.append(rows.columnText(i)).append(' ');
         }
+        program.add(
+            line.toString()
+                .replaceAll("vtab:\\w+", "vtab")
+                .replaceAll("(?s) Trace .*", " Trace")); // tells the text of a trigger
+      }
     }
-
-    /// The names of the result's columns, then one line for each instruction.
-    static List<String> of(Connection connection, String sql) {
-        var program = new ArrayList<String>();
-        try (Statement statement = connection.prepare(sql)) {
-            for (int i = 0; i < statement.columnCount(); i++) {
-                program.add(statement.columnName(i));
-            }
-        }
-        try (Statement rows = connection.prepare("EXPLAIN " + sql)) {
-            while (rows.step()) {
-                var line = new StringBuilder();
-                for (int i = 0; i < 7; i++) { // the eighth column is a comment
-                    line.append(rows.columnText(i)).append(' ');
-                }
-                program.add(line.toString()
-                        .replaceAll("vtab:\\w+", "vtab")
-                        .replaceAll("(?s) Trace .*", " Trace")); // tells the text of a trigger
-            }
-        }
-        return program;
-    }
+    return program;
+  }
 }

@@ -10,39 +10,46 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class KindTest {
-    private static final Connection CONNECTION = Connection.openMemory();
+  private static final Connection CONNECTION = Connection.openMemory();
 
-    @AfterAll
-    static void close() {
-        CONNECTION.close();
-    }
+  @AfterAll
+  static void close() {
+    CONNECTION.close();
+  }
 
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "EOF|UNKNOWN|QUOTED")
-    void wordsAreNamesWhereSqliteTakesThemForNames(Kind kind) {
-        for (String sql : List.of("CREATE TABLE x (%s)", "SELECT 1 %s", "SELECT 1 AS %s",
-                "SELECT (%s) FROM (SELECT 1 AS %1$s)", "SELECT %s(1)", "SELECT 1 COLLATE %s",
-                "SELECT * FROM (SELECT 1) %s", "SELECT x.%s FROM (SELECT 1 AS %1$s) x")) {
-            String text = sql.formatted(kind.name());
-            assertThat(isRead(text)).as(text).isEqualTo(hasNoSyntaxError(text));
-        }
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "EOF|UNKNOWN|QUOTED")
+  void wordsAreNamesWhereSqliteTakesThemForNames(Kind kind) {
+    for (String sql :
+        List.of(
+            "CREATE TABLE x (%s)",
+            "SELECT 1 %s",
+            "SELECT 1 AS %s",
+            "SELECT (%s) FROM (SELECT 1 AS %1$s)",
+            "SELECT %s(1)",
+            "SELECT 1 COLLATE %s",
+            "SELECT * FROM (SELECT 1) %s",
+            "SELECT x.%s FROM (SELECT 1 AS %1$s) x")) {
+      String text = sql.formatted(kind.name());
+      assertThat(isRead(text)).as(text).isEqualTo(hasNoSyntaxError(text));
     }
+  }
 
-    private static boolean isRead(String sql) {
-        try {
-            Sql.parse(sql);
-            return true;
-        } catch (MalformedSql e) {
-            return false;
-        }
+  private static boolean isRead(String sql) {
+    try {
+      Sql.parse(sql);
+      return true;
+    } catch (MalformedSql e) {
+      return false;
     }
+  }
 
-    private static boolean hasNoSyntaxError(String sql) {
-        try {
-            CONNECTION.prepare(sql).close();
-            return true;
-        } catch (SqliteException e) {
-            return !e.message().endsWith("syntax error") && !e.message().equals("incomplete input");
-        }
+  private static boolean hasNoSyntaxError(String sql) {
+    try {
+      CONNECTION.prepare(sql).close();
+      return true;
+    } catch (SqliteException e) {
+      return !e.message().endsWith("syntax error") && !e.message().equals("incomplete input");
     }
+  }
 }

@@ -1,7 +1,6 @@
 package dev.verdigris.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
@@ -9,84 +8,113 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class MalformedSqlTest {
-    private static final Pattern SYNTAX = Pattern.compile(
-            "(?s)near \".*\": syntax error|unrecognized token: \".*\"");
-    private static final List<String> PIECES = List.of("(", ")", ",", ";", "'", "\"", "[", "]",
-            "*", ".", "=", "-", "/*", "--", "?", "x'", "0x", " NOT ", " SELECT ", " FROM ", " AS ",
-            " ON ", " NULL ", " IN ", " BY ", " END ", " x ", "\u00e9", "!", "\\", "1", "e");
+  private static final Pattern SYNTAX =
+      Pattern.compile("(?s)near \".*\": syntax error|unrecognized token: \".*\"");
+  private static final List<String> PIECES =
+      List.of(
+          "(",
+          ")",
+          ",",
+          ";",
+          "'",
+          "\"",
+          "[",
+          "]",
+          "*",
+          ".",
+          "=",
+          "-",
+          "/*",
+          "--",
+          "?",
+          "x'",
+          "0x",
+          " NOT ",
+          " SELECT ",
+          " FROM ",
+          " AS ",
+          " ON ",
+          " NULL ",
+          " IN ",
+          " BY ",
+          " END ",
+          " x ",
+          "\u00e9",
+          "!",
+          "\\",
+          "1",
+          "e");
 
-    /// What SQLite says of a text as a single statement; null if it has no syntax error.
-    private static @Nullable String refusal(Connection connection, String sql) {
-        try {
-            connection.prepare(sql).close();
-            return null;
-        } catch (SqliteException e) {
-            if (e.message().equals("incomplete input")) {
-                return e.message();
-            }
-            // What has no place was found behind the grammar, as a "_" in a number.
-            return SYNTAX.matcher(e.message()).matches() && e.offset() != SqliteException.NO_OFFSET
-                    ? e.message() + " at " + e.offset() : "";
-        }
+  /// What SQLite says of a text as a single statement; null if it has no syntax error.
+  private static @Nullable String refusal(Connection connection, String sql) {
+    try {
+      connection.prepare(sql).close();
+      return null;
+    } catch (SqliteException e) {
+      if (e.message().equals("incomplete input")) {
+        return e.message();
+      }
+      // What has no place was found behind the grammar, as a "_" in a number.
+      return SYNTAX.matcher(e.message()).matches() && e.offset() != SqliteException.NO_OFFSET
+          ? e.message() + " at " + e.offset()
+          : "";
     }
+  }
 
-    private static @Nullable String ours(String sql) {
-        try {
-            Sql.parse(sql);
-            return null;
-        } catch (MalformedSql e) {
-            int bytes = sql.substring(0, e.offset()).getBytes(StandardCharsets.UTF_8).length;
-            return e.getMessage() + " at " + bytes;
-        }
+  private static @Nullable String ours(String sql) {
+    try {
+      Sql.parse(sql);
+      return null;
+    } catch (MalformedSql e) {
+      int bytes = sql.substring(0, e.offset()).getBytes(StandardCharsets.UTF_8).length;
+      return e.getMessage() + " at " + bytes;
     }
+  }
 
-    private static String mutated(String sql, Random random) {
-        var text = new StringBuilder(sql);
-        for (int i = random.nextInt(3); i >= 0; i--) {
-            int at = random.nextInt(text.length() + 1);
-            int end = Math.min(text.length(), at + random.nextInt(8));
-            switch (random.nextInt(4)) {
-                case 0 -> text.setLength(at);
-                case 1 -> text.delete(at, end);
-                case 2 -> text.insert(at, PIECES.get(random.nextInt(PIECES.size())));
-                default -> text.insert(random.nextInt(text.length() + 1), text.substring(at, end));
-            }
-        }
-        return text.toString();
+  private static String mutated(String sql, Random random) {
+    var text = new StringBuilder(sql);
+    for (int i = random.nextInt(3); i >= 0; i--) {
+      int at = random.nextInt(text.length() + 1);
+      int end = Math.min(text.length(), at + random.nextInt(8));
+      switch (random.nextInt(4)) {
+        case 0 -> text.setLength(at);
+        case 1 -> text.delete(at, end);
+        case 2 -> text.insert(at, PIECES.get(random.nextInt(PIECES.size())));
+        default -> text.insert(random.nextInt(text.length() + 1), text.substring(at, end));
+      }
     }
+    return text.toString();
+  }
 
-    @Test
-    void brokenStatementsAreRefusedWhereAndAsSqliteRefusesThem() {
-        var statements = new ArrayList<>(Bytecode.statements("selects.txt"));
-        statements.addAll(Bytecode.statements("commands.txt"));
-        statements.addAll(Bytecode.statements("definitions.txt"));
-        var differences = new ArrayList<String>();
-        int refusals = 0;
-        try (Connection connection = Bytecode.openWithTables()) {
-            for (long seed = 0; seed < 3_000; seed++) {
-                var random = new Random(seed);
-                String sql = mutated(statements.get(random.nextInt(statements.size())), random);
-                String expected = refusal(connection, sql);
-                String actual = ours(sql);
-                refusals += expected != null && !expected.isEmpty() ? 1 : 0;
-                // An empty one is an error of another kind: the grammar may or may not be kept.
-                if (expected == null ? actual != null
-                        : !expected.isEmpty()
-                                && !(actual + " at ").startsWith(expected + " at ")) {
-                    differences.add("seed " + seed + ": " + sql + "\n  SQLite " + expected
-                            + "\n  we     " + actual);
-                }
-            }
+  @Test
+  void brokenStatementsAreRefusedWhereAndAsSqliteRefusesThem() {
+    var statements = new ArrayList<>(Bytecode.statements("selects.txt"));
+    statements.addAll(Bytecode.statements("commands.txt"));
+    statements.addAll(Bytecode.statements("definitions.txt"));
+    var differences = new ArrayList<String>();
+    int refusals = 0;
+    try (Connection connection = Bytecode.openWithTables()) {
+      for (long seed = 0; seed < 3_000; seed++) {
+        var random = new Random(seed);
+        String sql = mutated(statements.get(random.nextInt(statements.size())), random);
+        String expected = refusal(connection, sql);
+        String actual = ours(sql);
+        refusals += expected != null && !expected.isEmpty() ? 1 : 0;
+        // An empty one is an error of another kind: the grammar may or may not be kept.
+        if (expected == null
+            ? actual != null
+            : !expected.isEmpty() && !(actual + " at ").startsWith(expected + " at ")) {
+          differences.add(
+              "seed " + seed + ": " + sql + "\n  SQLite " + expected + "\n  we     " + actual);
         }
-        assertThat(differences).isEmpty();
-        assertThat(refusals).isGreaterThan(500);
+      }
     }
+    assertThat(differences).isEmpty();
+    assertThat(refusals).isGreaterThan(500);
+  }
 }

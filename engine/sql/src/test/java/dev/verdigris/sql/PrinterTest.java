@@ -8,37 +8,37 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class PrinterTest {
-    @Test
-    void everyTreeReadsAsItIsWritten() {
-        for (long seed = 0; seed < 1_000; seed++) {
-            Select select = new RandomTrees(new Random(seed)).select(3);
-            String sql = select.sql();
-            assertThat(Sql.parse(sql)).as("seed " + seed + ": " + sql).isEqualTo(select);
-        }
+  @Test
+  void everyTreeReadsAsItIsWritten() {
+    for (long seed = 0; seed < 1_000; seed++) {
+      Select select = new RandomTrees(new Random(seed)).select(3);
+      String sql = select.sql();
+      assertThat(Sql.parse(sql)).as("seed " + seed + ": " + sql).isEqualTo(select);
     }
+  }
 
-    /// With parentheses around every operand no rule of precedence is left to differ about.
-    @Test
-    void sqliteNeedsNoMoreParenthesesThanAreWritten() {
-        int compared = 0;
-        try (Connection connection = Connection.openMemory()) {
-            connection.exec("CREATE TABLE t (id, name, age)");
-            for (long seed = 0; seed < 2_000; seed++) {
-                Expression expression = new RandomOperators(new Random(seed)).expression(4);
-                String from = " AS x FROM t";
-                var explicit = new StringBuilder();
-                RandomOperators.writeWithAllParentheses(expression, explicit);
-                try {
-                    var expected = Bytecode.of(connection, "SELECT " + explicit + from);
-                    compared++;
-                    assertThat(Bytecode.of(connection, "SELECT " + expression.sql() + from))
-                            .as("seed " + seed + ": " + expression.sql() + "\n is " + explicit)
-                            .isEqualTo(expected);
-                } catch (SqliteException refused) {
-                    assertThat(refused.message()).as("seed " + seed).contains("row value");
-                }
-            }
+  /// With parentheses around every operand no rule of precedence is left to differ about.
+  @Test
+  void sqliteNeedsNoMoreParenthesesThanAreWritten() {
+    int compared = 0;
+    try (Connection connection = Connection.openMemory()) {
+      connection.exec("CREATE TABLE t (id, name, age)");
+      for (long seed = 0; seed < 2_000; seed++) {
+        Expression expression = new RandomOperators(new Random(seed)).expression(4);
+        String from = " AS x FROM t";
+        var explicit = new StringBuilder();
+        RandomOperators.writeWithAllParentheses(expression, explicit);
+        try {
+          var expected = Bytecode.of(connection, "SELECT " + explicit + from);
+          compared++;
+          assertThat(Bytecode.of(connection, "SELECT " + expression.sql() + from))
+              .as("seed " + seed + ": " + expression.sql() + "\n is " + explicit)
+              .isEqualTo(expected);
+        } catch (SqliteException refused) {
+          assertThat(refused.message()).as("seed " + seed).contains("row value");
         }
-        assertThat(compared).isGreaterThan(1_500);
+      }
     }
+    assertThat(compared).isGreaterThan(1_500);
+  }
 }

@@ -11,183 +11,232 @@ import org.jspecify.annotations.Nullable;
 
 /// Makes queries of everything the tree has, whether or not they mean something.
 final class RandomTrees {
-    private static final List<String> NAMES = List.of("id", "name", "age", "order", "a b", "left",
-            "window", "x\"y", "Über", "replace", "rowid", "1st", "a$b");
+  private static final List<String> NAMES =
+      List.of(
+          "id", "name", "age", "order", "a b", "left", "window", "x\"y", "Über", "replace", "rowid",
+          "1st", "a$b");
 
-    private final Random random;
+  private final Random random;
 
-    RandomTrees(Random random) {
-        this.random = random;
+  RandomTrees(Random random) {
+    this.random = random;
+  }
+
+  Select select(int depth) {
+    Select.Core core = core(depth);
+    List<Select.Arm> arms =
+        some(
+            depth,
+            4,
+            () -> new Select.Arm(any(Select.Combination.values()), core(depth - 1), Span.MADE));
+    Select.Core last = arms.isEmpty() ? core : arms.getLast().core();
+    boolean ordered = last instanceof Select.Plain;
+    return new Select(
+        chance(6) && depth > 0 ? with(depth - 1) : null,
+        core,
+        arms,
+        ordered ? some(depth, 3, () -> term(depth - 1)) : List.of(),
+        ordered && chance(4) ? limit(depth - 1) : null,
+        Span.MADE);
+  }
+
+  Expression expression(int depth) {
+    if (depth <= 0) {
+      return leaf();
     }
+    int below = depth - 1;
+    return switch (random.nextInt(18)) {
+      case 0, 1, 2, 3, 4 ->
+          new Expression.Binary(expression(below), any(BinaryOperator.values()), expression(below));
+      case 5, 6 -> new Expression.Unary(any(UnaryOperator.values()), expression(below));
+      case 7 ->
+          new Expression.Like(
+              expression(below),
+              chance(2),
+              any(Expression.Like.Matcher.values()),
+              expression(below),
+              chance(3) ? expression(below) : null,
+              Span.MADE);
+      case 8 ->
+          new Expression.Between(
+              expression(below), chance(2), expression(below), expression(below), Span.MADE);
+      case 9 ->
+          new Expression.InList(
+              expression(below), chance(2), some(depth, 2, () -> expression(below)), Span.MADE);
+      case 10 -> new Expression.Collate(expression(below), name(), Span.MADE);
+      case 11 -> new Expression.Cast(expression(below), "DECIMAL(10, 2)", Span.MADE);
+      case 12 -> new Expression.Row(List.of(expression(below), expression(below)), Span.MADE);
+      case 13 ->
+          new Expression.Case(
+              chance(2) ? expression(below) : null,
+              List.of(new Expression.When(expression(below), expression(below), Span.MADE)),
+              chance(2) ? expression(below) : null,
+              Span.MADE);
+      case 14 -> call(below);
+      case 15 -> new Expression.InSelect(expression(below), chance(2), select(below), Span.MADE);
+      case 16 ->
+          chance(2) ? new Expression.Exists(select(below)) : new Expression.Subquery(select(below));
+      default ->
+          new Expression.InTable(
+              expression(below),
+              chance(2),
+              chance(2) ? Name.of("main") : null,
+              name(),
+              chance(2) ? some(depth, 2, () -> expression(below)) : null,
+              Span.MADE);
+    };
+  }
 
-    Select select(int depth) {
-        Select.Core core = core(depth);
-        List<Select.Arm> arms = some(depth, 4, () -> new Select.Arm(
-                any(Select.Combination.values()), core(depth - 1), Span.MADE));
-        Select.Core last = arms.isEmpty() ? core : arms.getLast().core();
-        boolean ordered = last instanceof Select.Plain;
-        return new Select(
-                chance(6) && depth > 0 ? with(depth - 1) : null,
-                core,
-                arms,
-                ordered ? some(depth, 3, () -> term(depth - 1)) : List.of(),
-                ordered && chance(4) ? limit(depth - 1) : null,
-                Span.MADE);
+  private Expression leaf() {
+    return switch (random.nextInt(9)) {
+      case 0 -> Literal.integer(random.nextInt(5));
+      case 1 -> Literal.text(any("", "it's", "%", "--"));
+      case 2 -> new Literal(Literal.Kind.REAL, any(".5", "1e3", "1_0.5"), Span.MADE);
+      case 3 -> Literal.NULL;
+      case 4 -> new Expression.Parameter(1 + random.nextInt(9));
+      case 5 -> new Expression.CurrentTime(any(Expression.CurrentTime.Part.values()), Span.MADE);
+      case 6 -> Expression.column(name(), name());
+      default -> new Expression.Column(null, null, name());
+    };
+  }
+
+  private Expression call(int depth) {
+    boolean star = chance(4);
+    return new Expression.Call(
+        any(Name.of("count"), Name.of("max"), Name.of("my fun")),
+        star,
+        !star && chance(4),
+        star ? List.of() : some(depth, 2, () -> expression(depth)),
+        star ? List.of() : some(depth, 6, () -> term(depth)),
+        chance(5) ? expression(depth) : null,
+        chance(5) ? window(depth) : chance(6) ? new Over.Named(name(), Span.MADE) : null,
+        Span.MADE);
+  }
+
+  private Over.Window window(int depth) {
+    var frame =
+        new Over.Frame(
+            any(Over.Frame.Unit.values()),
+            new Over.Bound(Over.Bound.Kind.PRECEDING, expression(depth), Span.MADE),
+            chance(2) ? new Over.Bound(Over.Bound.Kind.CURRENT_ROW, null, Span.MADE) : null,
+            any(Over.Frame.Exclude.values()),
+            Span.MADE);
+    return new Over.Window(
+        chance(3) ? name() : null,
+        some(depth, 3, () -> expression(depth)),
+        some(depth, 3, () -> term(depth)),
+        chance(2) ? frame : null,
+        Span.MADE);
+  }
+
+  private OrderTerm term(int depth) {
+    return new OrderTerm(expression(depth), chance(2), any(OrderTerm.Nulls.values()), Span.MADE);
+  }
+
+  private Select.Limit limit(int depth) {
+    boolean offset = chance(2);
+    return new Select.Limit(
+        expression(depth), offset ? expression(depth) : null, offset && chance(2), Span.MADE);
+  }
+
+  private With with(int depth) {
+    return new With(
+        chance(2),
+        List.of(
+            new With.Table(
+                name(),
+                some(depth, 2, this::name),
+                any(With.Materialized.values()),
+                select(depth),
+                Span.MADE)),
+        Span.MADE);
+  }
+
+  private Select.Core core(int depth) {
+    if (chance(8)) {
+      return new Select.Values(
+          List.of(
+              new Select.Tuple(List.of(expression(depth - 1)), Span.MADE),
+              new Select.Tuple(List.of(expression(depth - 1)), Span.MADE)),
+          Span.MADE);
     }
+    var columns = new ArrayList<>(some(depth, 2, () -> column(depth - 1)));
+    columns.add(column(depth - 1));
+    return new Select.Plain(
+        chance(5),
+        columns,
+        chance(4) ? null : from(depth - 1),
+        chance(2) ? expression(depth - 1) : null,
+        some(depth, 4, () -> expression(depth - 1)),
+        chance(6) ? expression(depth - 1) : null,
+        some(depth, 8, () -> new Select.NamedWindow(name(), window(depth - 1), Span.MADE)),
+        Span.MADE);
+  }
 
-    Expression expression(int depth) {
-        if (depth <= 0) {
-            return leaf();
-        }
-        int below = depth - 1;
-        return switch (random.nextInt(18)) {
-            case 0, 1, 2, 3, 4 -> new Expression.Binary(
-                    expression(below), any(BinaryOperator.values()), expression(below));
-            case 5, 6 -> new Expression.Unary(any(UnaryOperator.values()), expression(below));
-            case 7 -> new Expression.Like(expression(below), chance(2),
-                    any(Expression.Like.Matcher.values()), expression(below),
-                    chance(3) ? expression(below) : null, Span.MADE);
-            case 8 -> new Expression.Between(expression(below), chance(2), expression(below),
-                    expression(below), Span.MADE);
-            case 9 -> new Expression.InList(expression(below), chance(2),
-                    some(depth, 2, () -> expression(below)), Span.MADE);
-            case 10 -> new Expression.Collate(expression(below), name(), Span.MADE);
-            case 11 -> new Expression.Cast(expression(below), "DECIMAL(10, 2)", Span.MADE);
-            case 12 -> new Expression.Row(
-                    List.of(expression(below), expression(below)), Span.MADE);
-            case 13 -> new Expression.Case(chance(2) ? expression(below) : null,
-                    List.of(new Expression.When(expression(below), expression(below), Span.MADE)),
-                    chance(2) ? expression(below) : null, Span.MADE);
-            case 14 -> call(below);
-            case 15 -> new Expression.InSelect(
-                    expression(below), chance(2), select(below), Span.MADE);
-            case 16 -> chance(2)
-                    ? new Expression.Exists(select(below)) : new Expression.Subquery(select(below));
-            default -> new Expression.InTable(expression(below), chance(2),
-                    chance(2) ? Name.of("main") : null, name(),
-                    chance(2) ? some(depth, 2, () -> expression(below)) : null, Span.MADE);
-        };
-    }
+  private ResultColumn column(int depth) {
+    return switch (random.nextInt(6)) {
+      case 0 -> new ResultColumn.All(Span.MADE);
+      case 1 -> new ResultColumn.AllOf(name(), Span.MADE);
+      default -> new ResultColumn.Single(expression(depth), chance(2) ? name() : null);
+    };
+  }
 
-    private Expression leaf() {
-        return switch (random.nextInt(9)) {
-            case 0 -> Literal.integer(random.nextInt(5));
-            case 1 -> Literal.text(any("", "it's", "%", "--"));
-            case 2 -> new Literal(Literal.Kind.REAL, any(".5", "1e3", "1_0.5"), Span.MADE);
-            case 3 -> Literal.NULL;
-            case 4 -> new Expression.Parameter(1 + random.nextInt(9));
-            case 5 -> new Expression.CurrentTime(
-                    any(Expression.CurrentTime.Part.values()), Span.MADE);
-            case 6 -> Expression.column(name(), name());
-            default -> new Expression.Column(null, null, name());
-        };
-    }
+  private From from(int depth) {
+    return new From(source(depth), some(depth, 2, () -> join(depth)), Span.MADE);
+  }
 
-    private Expression call(int depth) {
-        boolean star = chance(4);
-        return new Expression.Call(any(Name.of("count"), Name.of("max"), Name.of("my fun")), star,
-                !star && chance(4),
-                star ? List.of() : some(depth, 2, () -> expression(depth)),
-                star ? List.of() : some(depth, 6, () -> term(depth)),
-                chance(5) ? expression(depth) : null,
-                chance(5) ? window(depth) : chance(6) ? new Over.Named(name(), Span.MADE) : null,
-                Span.MADE);
-    }
-
-    private Over.Window window(int depth) {
-        var frame = new Over.Frame(any(Over.Frame.Unit.values()),
-                new Over.Bound(Over.Bound.Kind.PRECEDING, expression(depth), Span.MADE),
-                chance(2) ? new Over.Bound(Over.Bound.Kind.CURRENT_ROW, null, Span.MADE) : null,
-                any(Over.Frame.Exclude.values()), Span.MADE);
-        return new Over.Window(chance(3) ? name() : null, some(depth, 3, () -> expression(depth)),
-                some(depth, 3, () -> term(depth)), chance(2) ? frame : null, Span.MADE);
-    }
-
-    private OrderTerm term(int depth) {
-        return new OrderTerm(
-                expression(depth), chance(2), any(OrderTerm.Nulls.values()), Span.MADE);
-    }
-
-    private Select.Limit limit(int depth) {
-        boolean offset = chance(2);
-        return new Select.Limit(expression(depth), offset ? expression(depth) : null,
-                offset && chance(2), Span.MADE);
-    }
-
-    private With with(int depth) {
-        return new With(chance(2), List.of(new With.Table(name(), some(depth, 2, this::name),
-                any(With.Materialized.values()), select(depth), Span.MADE)), Span.MADE);
-    }
-
-    private Select.Core core(int depth) {
-        if (chance(8)) {
-            return new Select.Values(List.of(
-                    new Select.Tuple(List.of(expression(depth - 1)), Span.MADE),
-                    new Select.Tuple(List.of(expression(depth - 1)), Span.MADE)), Span.MADE);
-        }
-        var columns = new ArrayList<>(some(depth, 2, () -> column(depth - 1)));
-        columns.add(column(depth - 1));
-        return new Select.Plain(chance(5), columns, chance(4) ? null : from(depth - 1),
-                chance(2) ? expression(depth - 1) : null,
-                some(depth, 4, () -> expression(depth - 1)),
-                chance(6) ? expression(depth - 1) : null,
-                some(depth, 8, () -> new Select.NamedWindow(name(), window(depth - 1), Span.MADE)),
-                Span.MADE);
-    }
-
-    private ResultColumn column(int depth) {
-        return switch (random.nextInt(6)) {
-            case 0 -> new ResultColumn.All(Span.MADE);
-            case 1 -> new ResultColumn.AllOf(name(), Span.MADE);
-            default -> new ResultColumn.Single(expression(depth), chance(2) ? name() : null);
-        };
-    }
-
-    private From from(int depth) {
-        return new From(source(depth), some(depth, 2, () -> join(depth)), Span.MADE);
-    }
-
-    private Join join(int depth) {
-        boolean natural = chance(4);
-        Join.Condition condition = natural || chance(3) ? null
-                : chance(2) ? new Join.On(expression(depth))
+  private Join join(int depth) {
+    boolean natural = chance(4);
+    Join.Condition condition =
+        natural || chance(3)
+            ? null
+            : chance(2)
+                ? new Join.On(expression(depth))
                 : new Join.Using(List.of(name(), name()), Span.MADE);
-        return new Join(any(Join.Kind.values()), natural, source(depth), condition, Span.MADE);
-    }
+    return new Join(any(Join.Kind.values()), natural, source(depth), condition, Span.MADE);
+  }
 
-    private Source source(int depth) {
-        Name alias = chance(2) ? name() : null;
-        Name schema = chance(4) ? Name.of("main") : null;
-        return switch (depth <= 0 ? 0 : random.nextInt(5)) {
-            case 1 -> new Source.Subselect(select(depth - 1), alias);
-            case 2 -> new Source.Group(from(depth - 1), alias, Span.MADE);
-            case 3 -> new Source.Function(schema, name(),
-                    some(depth, 2, () -> expression(depth - 1)), alias, Span.MADE);
-            default -> new Source.Table(schema, name(), alias, any(Source.Indexing.ANY,
-                    new Source.Indexing(name(), false), new Source.Indexing(null, true)),
-                    Span.MADE);
-        };
-    }
+  private Source source(int depth) {
+    Name alias = chance(2) ? name() : null;
+    Name schema = chance(4) ? Name.of("main") : null;
+    return switch (depth <= 0 ? 0 : random.nextInt(5)) {
+      case 1 -> new Source.Subselect(select(depth - 1), alias);
+      case 2 -> new Source.Group(from(depth - 1), alias, Span.MADE);
+      case 3 ->
+          new Source.Function(
+              schema, name(), some(depth, 2, () -> expression(depth - 1)), alias, Span.MADE);
+      default ->
+          new Source.Table(
+              schema,
+              name(),
+              alias,
+              any(
+                  Source.Indexing.ANY,
+                  new Source.Indexing(name(), false),
+                  new Source.Indexing(null, true)),
+              Span.MADE);
+    };
+  }
 
-    private Name name() {
-        return Name.of(any(NAMES.toArray(new String[0])));
-    }
+  private Name name() {
+    return Name.of(any(NAMES.toArray(new String[0])));
+  }
 
-    private boolean chance(int oneOf) {
-        return random.nextInt(oneOf) == 0;
-    }
+  private boolean chance(int oneOf) {
+    return random.nextInt(oneOf) == 0;
+  }
 
-    /// Nothing most of the time, else one or two.
-    private <T> List<T> some(int depth, int oneOf, Supplier<T> maker) {
-        var list = new ArrayList<T>();
-        while (depth > 0 && list.size() < 2 && chance(oneOf)) {
-            list.add(maker.get());
-        }
-        return list;
+  /// Nothing most of the time, else one or two.
+  private <T> List<T> some(int depth, int oneOf, Supplier<T> maker) {
+    var list = new ArrayList<T>();
+    while (depth > 0 && list.size() < 2 && chance(oneOf)) {
+      list.add(maker.get());
     }
+    return list;
+  }
 
-    @SafeVarargs
-    private <T extends @Nullable Object> T any(T... values) {
-        return values[random.nextInt(values.length)];
-    }
+  @SafeVarargs
+  private <T extends @Nullable Object> T any(T... values) {
+    return values[random.nextInt(values.length)];
+  }
 }

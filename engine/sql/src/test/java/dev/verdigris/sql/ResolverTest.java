@@ -22,141 +22,153 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ResolverTest {
-    private static final Connection CONNECTION = Bytecode.openWithTables();
-    private static final Catalog CATALOG = new DatabaseCatalog(CONNECTION);
+  private static final Connection CONNECTION = Bytecode.openWithTables();
+  private static final Catalog CATALOG = new DatabaseCatalog(CONNECTION);
 
-    @AfterAll
-    static void close() {
-        CONNECTION.close();
-    }
+  @AfterAll
+  static void close() {
+    CONNECTION.close();
+  }
 
-    /// What SQLite's authorizer is asked for while it compiles.
-    ///
-    /// @param reads `table.column`, and `table.`
-    private record Asked(Set<String> reads, Set<String> functions) {
-        static Asked of(String sql) {
-            var asked = new Asked(new TreeSet<>(), new TreeSet<>());
-            CONNECTION.authorizer((action, first, second, _, _) -> {
-                switch (action) {
-                    case READ -> asked.reads.add(first + "."
-                            + ("ROWID".equals(second) ? "rowid" : second));
-                    case FUNCTION -> asked.functions.add(String.valueOf(second));
-                    default -> { }
-                }
-                return Verdict.ALLOW;
-            });
-            try {
-                CONNECTION.prepare(sql).close();
-            } finally {
-                CONNECTION.authorizer(null);
+  /// What SQLite's authorizer is asked for while it compiles.
+  ///
+  /// @param reads `table.column`, and `table.`
+  private record Asked(Set<String> reads, Set<String> functions) {
+    static Asked of(String sql) {
+      var asked = new Asked(new TreeSet<>(), new TreeSet<>());
+      CONNECTION.authorizer(
+          (action, first, second, _, _) -> {
+            switch (action) {
+              case READ ->
+                  asked.reads.add(first + "." + ("ROWID".equals(second) ? "rowid" : second));
+              case FUNCTION -> asked.functions.add(String.valueOf(second));
+              default -> {}
             }
-            return asked;
-        }
+            return Verdict.ALLOW;
+          });
+      try {
+        CONNECTION.prepare(sql).close();
+      } finally {
+        CONNECTION.authorizer(null);
+      }
+      return asked;
     }
+  }
 
-    private static Set<String> reads(Resolution resolution) {
-        var reads = new TreeSet<String>();
-        for (TableUse use : resolution.tables()) {
-            use.columns().forEach(column -> reads.add(use.table().name() + "." + column));
-            reads.add(use.table().name() + ".");
-        }
-        return reads;
+  private static Set<String> reads(Resolution resolution) {
+    var reads = new TreeSet<String>();
+    for (TableUse use : resolution.tables()) {
+      use.columns().forEach(column -> reads.add(use.table().name() + "." + column));
+      reads.add(use.table().name() + ".");
     }
+    return reads;
+  }
 
-    static List<String> selects() {
-        return Bytecode.statements("selects.txt");
+  static List<String> selects() {
+    return Bytecode.statements("selects.txt");
+  }
+
+  /// SQLite asks for the columns of a view as for those of a table, and does not ask for columns
+  /// that are compared because of their names.
+  @ParameterizedTest
+  @MethodSource("selects")
+  void findsTheTablesColumnsAndFunctionsThatSqliteReads(String sql) {
+    requireSameReads(sql);
+  }
+
+  private static void requireSameReads(String sql) {
+    Select select = Sql.parseSelect(sql);
+    Resolution resolution = Resolver.resolve(select, CATALOG);
+    Set<String> reads = reads(resolution);
+    Asked asked = Asked.of(sql);
+    // What SQLite also asks for: views, queries of WITH, and the function that makes one column
+    // of several in outer joins.
+    var others = new TreeSet<>(Set.of("adults"));
+    select.walk(
+        node -> {
+          if (node instanceof With.Table common) {
+            others.add(common.name().text());
+          }
+          return true;
+        });
+    asked.reads().removeIf(read -> others.contains(read.substring(0, read.indexOf('.'))));
+    asked.functions().remove("coalesce");
+    asked
+        .reads()
+        .addAll(asked.reads().stream().map(read -> read.replaceFirst("\\..*", ".")).toList());
+    if (hasGroup(select)) { // of which SQLite reads all columns, needed or not
+      asked.reads().removeIf(read -> !read.endsWith("."));
     }
+    assertThat(resolution.functions()).isEqualTo(asked.functions());
+    assertThat(reads).containsAll(asked.reads());
+    if (!sql.contains("USING") && !sql.contains("NATURAL") && !hasGroup(select)) {
+      assertThat(reads).isEqualTo(asked.reads());
+    }
+  }
 
-    /// SQLite asks for the columns of a view as for those of a table, and does not ask for columns
-    /// that are compared because of their names.
-    @ParameterizedTest
-    @MethodSource("selects")
-    void findsTheTablesColumnsAndFunctionsThatSqliteReads(String sql) {
+  private static boolean hasGroup(Node node) {
+    return node instanceof Source.Group
+        || node.children().stream().anyMatch(ResolverTest::hasGroup);
+  }
+
+  @Test
+  void randomNamesStandForWhatTheyStandForInSqlite() {
+    int compared = 0;
+    for (long seed = 0; seed < 8_000; seed++) {
+      String sql = new RandomQueries(new Random(seed)).select(2).sql();
+      try {
+        CONNECTION.prepare(sql).close();
+      } catch (SqliteException refused) {
+        continue;
+      }
+      compared++;
+      try {
         requireSameReads(sql);
+      } catch (UnknownName | AssertionError e) {
+        throw new AssertionError("seed " + seed + ": " + sql, e);
+      }
     }
+    assertThat(compared).isGreaterThan(300);
+  }
 
-    private static void requireSameReads(String sql) {
-        Select select = Sql.parseSelect(sql);
-        Resolution resolution = Resolver.resolve(select, CATALOG);
-        Set<String> reads = reads(resolution);
-        Asked asked = Asked.of(sql);
-        // What SQLite also asks for: views, queries of WITH, and the function that makes one column
-        // of several in outer joins.
-        var others = new TreeSet<>(Set.of("adults"));
-        select.walk(node -> {
-            if (node instanceof With.Table common) {
-                others.add(common.name().text());
-            }
-            return true;
-        });
-        asked.reads().removeIf(read -> others.contains(read.substring(0, read.indexOf('.'))));
-        asked.functions().remove("coalesce");
-        asked.reads().addAll(
-                asked.reads().stream().map(read -> read.replaceFirst("\\..*", ".")).toList());
-        if (hasGroup(select)) { // of which SQLite reads all columns, needed or not
-            asked.reads().removeIf(read -> !read.endsWith("."));
-        }
-        assertThat(resolution.functions()).isEqualTo(asked.functions());
-        assertThat(reads).containsAll(asked.reads());
-        if (!sql.contains("USING") && !sql.contains("NATURAL") && !hasGroup(select)) {
-            assertThat(reads).isEqualTo(asked.reads());
-        }
-    }
+  private static Resolution resolve(String sql) {
+    return Resolver.resolve(Sql.parseSelect(sql), CATALOG);
+  }
 
-    private static boolean hasGroup(Node node) {
-        return node instanceof Source.Group
-                || node.children().stream().anyMatch(ResolverTest::hasGroup);
-    }
-
-    @Test
-    void randomNamesStandForWhatTheyStandForInSqlite() {
-        int compared = 0;
-        for (long seed = 0; seed < 8_000; seed++) {
-            String sql = new RandomQueries(new Random(seed)).select(2).sql();
-            try {
-                CONNECTION.prepare(sql).close();
-            } catch (SqliteException refused) {
-                continue;
-            }
-            compared++;
-            try {
-                requireSameReads(sql);
-            } catch (UnknownName | AssertionError e) {
-                throw new AssertionError("seed " + seed + ": " + sql, e);
-            }
-        }
-        assertThat(compared).isGreaterThan(300);
-    }
-
-    private static Resolution resolve(String sql) {
-        return Resolver.resolve(Sql.parseSelect(sql), CATALOG);
-    }
-
-    /// Where each column of a query is read from, in the order of the text: `alias.column`, with
-    /// `^` if it belongs to a query around it.
-    private static List<String> columns(String sql) {
-        Select select = Sql.parseSelect(sql);
-        Resolution resolution = Resolver.resolve(select, CATALOG);
-        var columns = new ArrayList<String>();
-        select.walk(node -> {
-            if (node instanceof Expression.Column column) {
-                ColumnUse use = resolution.column(column);
-                columns.add(use == null ? column.sql() : (use.correlated() ? "^" : "")
+  /// Where each column of a query is read from, in the order of the text: `alias.column`, with
+  /// `^` if it belongs to a query around it.
+  private static List<String> columns(String sql) {
+    Select select = Sql.parseSelect(sql);
+    Resolution resolution = Resolver.resolve(select, CATALOG);
+    var columns = new ArrayList<String>();
+    select.walk(
+        node -> {
+          if (node instanceof Expression.Column column) {
+            ColumnUse use = resolution.column(column);
+            columns.add(
+                use == null
+                    ? column.sql()
+                    : (use.correlated() ? "^" : "")
                         + use.sources().stream().map(ResolverTest::called).collect(joining("+"))
-                        + "." + use.name());
-            }
-            return true;
+                        + "."
+                        + use.name());
+          }
+          return true;
         });
-        return columns;
-    }
+    return columns;
+  }
 
-    private static String called(Source source) {
-        return source instanceof Source.Table table
-                ? table.calledAs().text() : Objects.requireNonNull(source.alias()).text();
-    }
+  private static String called(Source source) {
+    return source instanceof Source.Table table
+        ? table.calledAs().text()
+        : Objects.requireNonNull(source.alias()).text();
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '~', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '~',
+      value = {
         "SELECT NAME, U.\"Age\" FROM Users u | u.name, u.age",
         "SELECT name, \"nobody\", true FROM users | users.name, \"nobody\", true",
         "SELECT oid, u.rowid FROM users u | u.id, u.id",
@@ -165,7 +177,7 @@ class ResolverTest {
         "SELECT age AS name FROM users WHERE name = 1 ORDER BY name | users.age, users.name, name",
         "SELECT age AS a FROM users WHERE a = 1 GROUP BY a HAVING a > 1 | users.age, a, a, a",
         "SELECT (SELECT total FROM orders WHERE user_id = u.id AND age = 1) FROM users u"
-                + " | orders.total, orders.user_id, ^u.id, ^u.age",
+            + " | orders.total, orders.user_id, ^u.id, ^u.age",
         "SELECT id FROM users JOIN orgs USING (id) | users+orgs.id",
         "SELECT name, email FROM users NATURAL JOIN orgs | users+orgs.name, users.email",
         "SELECT x, y.x FROM (SELECT age AS x FROM users) y | y.x, y.x, users.age",
@@ -176,48 +188,54 @@ class ResolverTest {
         "SELECT z.total, o.total FROM (orders o JOIN ids) AS z | o.total, o.total",
         "SELECT z.id FROM (orders z JOIN ids) AS z | z.id",
         "SELECT z.id FROM (orders JOIN ids) AS z | orders.id",
-    })
-    void columnsBelongToTheirSources(String sql, String expected) {
-        assertThat(String.join(", ", columns(sql))).isEqualTo(expected);
-    }
+      })
+  void columnsBelongToTheirSources(String sql, String expected) {
+    assertThat(String.join(", ", columns(sql))).isEqualTo(expected);
+  }
 
-    @Test
-    void everyOccurrenceOfATableIsOfItsOwn() {
-        Select select = Sql.parseSelect("SELECT a.name FROM users a JOIN users b ON a.id = b.age");
-        Resolution resolution = Resolver.resolve(select, CATALOG);
-        From from = Objects.requireNonNull(((Select.Plain) select.core()).from());
-        assertThat(resolution.tables()).extracting(TableUse::place).hasSize(2)
-                .allMatch(place -> from.sources().stream().anyMatch(source -> source == place));
-        assertThat(resolution.tables()).extracting(TableUse::columns)
-                .containsExactly(Set.of("id", "name"), Set.of("age"));
-    }
+  @Test
+  void everyOccurrenceOfATableIsOfItsOwn() {
+    Select select = Sql.parseSelect("SELECT a.name FROM users a JOIN users b ON a.id = b.age");
+    Resolution resolution = Resolver.resolve(select, CATALOG);
+    From from = Objects.requireNonNull(((Select.Plain) select.core()).from());
+    assertThat(resolution.tables())
+        .extracting(TableUse::place)
+        .hasSize(2)
+        .allMatch(place -> from.sources().stream().anyMatch(source -> source == place));
+    assertThat(resolution.tables())
+        .extracting(TableUse::columns)
+        .containsExactly(Set.of("id", "name"), Set.of("age"));
+  }
 
-    @Test
-    void tablesOfViewsNameTheViewThatTheQueryNames() {
-        CONNECTION.exec("CREATE TEMP VIEW named AS SELECT called FROM main.adults");
-        assertThat(resolve("SELECT * FROM named JOIN ids").tables())
-                .extracting(use ->
-                        use.view() + " " + use.table().name() + " " + use.columns().size())
-                .containsExactly("named users 3", "null ids 1");
-        CONNECTION.exec("DROP VIEW named");
-    }
+  @Test
+  void tablesOfViewsNameTheViewThatTheQueryNames() {
+    CONNECTION.exec("CREATE TEMP VIEW named AS SELECT called FROM main.adults");
+    assertThat(resolve("SELECT * FROM named JOIN ids").tables())
+        .extracting(use -> use.view() + " " + use.table().name() + " " + use.columns().size())
+        .containsExactly("named users 3", "null ids 1");
+    CONNECTION.exec("DROP VIEW named");
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "SELECT * FROM ids, kv | ids.id, kv.k, kv.v, kv.n",
         "SELECT kv.* FROM ids, kv | kv.k, kv.v, kv.n",
         "SELECT * FROM ids JOIN checked ON 1 JOIN (SELECT 1 AS id) USING (id) | id, checked.a",
         "SELECT * FROM generate_series(1, 2) | generate_series.value",
-    })
-    void aStarIsExpandedAsSqliteDoes(String sql, String expected) {
-        Select select = Sql.parseSelect(sql);
-        ResultColumn star = ((Select.Plain) select.core()).columns().getFirst();
-        assertThat(Resolver.resolve(select, CATALOG).expanded(star).stream().map(Node::sql))
-                .containsExactly(expected.split(", "));
-    }
+      })
+  void aStarIsExpandedAsSqliteDoes(String sql, String expected) {
+    Select select = Sql.parseSelect(sql);
+    ResultColumn star = ((Select.Plain) select.core()).columns().getFirst();
+    assertThat(Resolver.resolve(select, CATALOG).expanded(star).stream().map(Node::sql))
+        .containsExactly(expected.split(", "));
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "SELECT missing FROM users",
         "SELECT [missing] FROM users",
         "SELECT u.missing FROM users u",
@@ -233,29 +251,33 @@ class ResolverTest {
         "SELECT rowid FROM kv",
         "SELECT id FROM (SELECT id FROM users WHERE u.age = 1), users u",
         "WITH a AS (SELECT * FROM b), b AS (SELECT * FROM a) SELECT * FROM a",
-    })
-    void namesThatStandForNothingAreRefusedAsSqliteRefusesThem(String sql) {
-        String refusal = org.assertj.core.api.Assertions.catchThrowable(
-                () -> CONNECTION.prepare(sql).close()).getMessage();
-        assertThatThrownBy(() -> resolve(sql)).isInstanceOf(UnknownName.class).hasMessage(refusal);
+      })
+  void namesThatStandForNothingAreRefusedAsSqliteRefusesThem(String sql) {
+    String refusal =
+        org.assertj.core.api.Assertions.catchThrowable(() -> CONNECTION.prepare(sql).close())
+            .getMessage();
+    assertThatThrownBy(() -> resolve(sql)).isInstanceOf(UnknownName.class).hasMessage(refusal);
+  }
+
+  @Test
+  void whatDoublesWithEveryStepIsRefused() {
+    var columns = new StringBuilder("WITH t0 AS (SELECT 1 AS a, 2 AS a)");
+    for (int i = 1; i < 40; i++) {
+      columns.append(", t%d AS (SELECT * FROM t%d, t%2$d)".formatted(i, i - 1));
     }
+    assertThatThrownBy(() -> resolve(columns + " SELECT * FROM t39"))
+        .isInstanceOf(MalformedSql.class)
+        .hasMessage("too many columns in result set");
 
-    @Test
-    void whatDoublesWithEveryStepIsRefused() {
-        var columns = new StringBuilder("WITH t0 AS (SELECT 1 AS a, 2 AS a)");
-        for (int i = 1; i < 40; i++) {
-            columns.append(", t%d AS (SELECT * FROM t%d, t%2$d)".formatted(i, i - 1));
-        }
-        assertThatThrownBy(() -> resolve(columns + " SELECT * FROM t39"))
-                .isInstanceOf(MalformedSql.class).hasMessage("too many columns in result set");
-
-        Catalog views = (_, name) -> {
-            int depth = Integer.parseInt(name.substring(1));
-            String from = depth == 0 ? "" : " FROM v%d x, v%1$d y".formatted(depth - 1);
-            return new Catalog.View("main", name, List.of("a"),
-                    "CREATE VIEW " + name + " AS SELECT 1 AS a" + from);
+    Catalog views =
+        (_, name) -> {
+          int depth = Integer.parseInt(name.substring(1));
+          String from = depth == 0 ? "" : " FROM v%d x, v%1$d y".formatted(depth - 1);
+          return new Catalog.View(
+              "main", name, List.of("a"), "CREATE VIEW " + name + " AS SELECT 1 AS a" + from);
         };
-        assertThatThrownBy(() -> Resolver.resolve(Sql.parseSelect("SELECT a FROM v40"), views))
-                .isInstanceOf(MalformedSql.class).hasMessageContaining("more than 10000 tables");
-    }
+    assertThatThrownBy(() -> Resolver.resolve(Sql.parseSelect("SELECT a FROM v40"), views))
+        .isInstanceOf(MalformedSql.class)
+        .hasMessageContaining("more than 10000 tables");
+  }
 }

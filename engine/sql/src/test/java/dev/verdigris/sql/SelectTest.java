@@ -9,22 +9,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class SelectTest {
-    private static final Connection CONNECTION = Bytecode.openWithTables();
+  private static final Connection CONNECTION = Bytecode.openWithTables();
 
-    @AfterAll
-    static void close() {
-        CONNECTION.close();
-    }
+  @AfterAll
+  static void close() {
+    CONNECTION.close();
+  }
 
-    static List<String> selects() {
-        return Bytecode.statements("selects.txt");
-    }
+  static List<String> selects() {
+    return Bytecode.statements("selects.txt");
+  }
 
-    @ParameterizedTest
-    @MethodSource("selects")
-    void whatIsWrittenMeansWhatWasRead(String sql) {
-        String written = Sql.parseSelect(sql).sql();
-        assertThat(Bytecode.of(CONNECTION, written)).as(written)
-                .isEqualTo(Bytecode.of(CONNECTION, sql));
-    }
+  @ParameterizedTest
+  @MethodSource("selects")
+  void whatIsWrittenMeansWhatWasRead(String sql) {
+    String written = Sql.parseSelect(sql).sql();
+    assertThat(Bytecode.of(CONNECTION, written))
+        .as(written)
+        .isEqualTo(Bytecode.of(CONNECTION, sql));
+  }
 }

@@ -6,14 +6,14 @@ import java.lang.foreign.MemorySegment;
 /// What a database held at one time. Any number of connections can [read it][Connection#attach]
 /// where it is; its memory is given back once nobody refers to it.
 public final class DatabaseImage {
-    final MemorySegment bytes;
+  final MemorySegment bytes;
 
-    /// @param source is copied
-    DatabaseImage(MemorySegment source) {
-        bytes = Arena.ofAuto().allocate(source.byteSize(), Long.BYTES).copyFrom(source);
-    }
+  /// @param source is copied
+  DatabaseImage(MemorySegment source) {
+    bytes = Arena.ofAuto().allocate(source.byteSize(), Long.BYTES).copyFrom(source);
+  }
 
-    public long byteSize() {
-        return bytes.byteSize();
-    }
+  public long byteSize() {
+    return bytes.byteSize();
+  }
 }

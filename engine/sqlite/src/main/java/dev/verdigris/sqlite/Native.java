@@ -22,510 +22,531 @@ import org.jspecify.annotations.Nullable;
 /// is marked so, and arrays above [#CRITICAL_BYTES_MAX] go the other way.
 @SuppressWarnings("restricted")
 final class Native {
-    /// Bytes copied while the garbage collector waits: about ten microseconds' worth.
-    static final int CRITICAL_BYTES_MAX = 64 * 1024;
+  /// Bytes copied while the garbage collector waits: about ten microseconds' worth.
+  static final int CRITICAL_BYTES_MAX = 64 * 1024;
 
-    /// Tells SQLite to copy the bytes before the call returns.
-    private static final long TRANSIENT = -1;
+  /// Tells SQLite to copy the bytes before the call returns.
+  private static final long TRANSIENT = -1;
 
-    private static final byte UTF8 = 1;
+  private static final byte UTF8 = 1;
 
-    // sqlite.org/c3ref/io_methods.html: how a file is asked for, where among its methods `xSync`
-    // is, and the usual kind of sync.
-    private static final int FILE_POINTER = 7;
-    private static final int SYNC_OFFSET = 5 * Long.BYTES;
-    private static final int SYNC_NORMAL = 2;
+  // sqlite.org/c3ref/io_methods.html: how a file is asked for, where among its methods `xSync`
+  // is, and the usual kind of sync.
+  private static final int FILE_POINTER = 7;
+  private static final int SYNC_OFFSET = 5 * Long.BYTES;
+  private static final int SYNC_NORMAL = 2;
 
-    /// `SQLITE_NULL`.
-    static final int NULL_TYPE = 5;
+  /// `SQLITE_NULL`.
+  static final int NULL_TYPE = 5;
 
-    /// All of memory: the window through which bytes owned by SQLite are read.
-    static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+  /// All of memory: the window through which bytes owned by SQLite are read.
+  static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-    private static final SqliteLibrary LIBRARY = SqliteLibrary.load();
+  private static final SqliteLibrary LIBRARY = SqliteLibrary.load();
 
-    // The database.
-    private static final MemorySegment OPEN = link("open_v2", 135);
-    private static final MemorySegment CLOSE = link("close_v2", 179);
-    private static final MemorySegment EXEC = link("exec", 55);
-    private static final MemorySegment INTERRUPT = link("interrupt", 64);
-    private static final MemorySegment BUSY_TIMEOUT = link("busy_timeout", 14);
-    private static final MemorySegment CHANGES = link("changes64", 253);
-    private static final MemorySegment TOTAL_CHANGES = link("total_changes64", 254);
-    private static final MemorySegment LAST_ROWID = link("last_insert_rowid", 65);
-    private static final MemorySegment SET_LAST_ROWID = link("set_last_insert_rowid", 216);
-    private static final MemorySegment AUTOCOMMIT = link("get_autocommit", 60);
-    private static final MemorySegment ERRMSG = link("errmsg", 53);
-    private static final MemorySegment ERRSTR = link("errstr", 183);
-    private static final MemorySegment ERROR_OFFSET = link("error_offset", 256);
-    private static final MemorySegment SYSTEM_ERRNO = link("system_errno", 213);
-    private static final MemorySegment DB_STATUS = link("db_status", 165);
-    private static final MemorySegment LIMIT = link("limit", 151);
-    private static final MemorySegment FREE = link("free", 58);
-    private static final MemorySegment MALLOC = link("malloc64", 197);
-    private static final MemorySegment SERIALIZE = link("serialize", 263);
-    private static final MemorySegment DESERIALIZE = link("deserialize", 262);
-    private static final MemorySegment CHECKPOINT = link("wal_checkpoint_v2", 191);
-    private static final MemorySegment FILE_CONTROL = link("file_control", 127);
-    private static final MemorySegment BACKUP_INIT = link("backup_init", 156);
-    private static final MemorySegment BACKUP_STEP = link("backup_step", 159);
-    private static final MemorySegment BACKUP_REMAINING = link("backup_remaining", 158);
-    private static final MemorySegment BACKUP_FINISH = link("backup_finish", 155);
-    private static final MemorySegment COLUMN_METADATA = link("table_column_metadata", 95);
-    private static final MemorySegment DB_CONFIG = link("db_config", 163);
+  // The database.
+  private static final MemorySegment OPEN = link("open_v2", 135);
+  private static final MemorySegment CLOSE = link("close_v2", 179);
+  private static final MemorySegment EXEC = link("exec", 55);
+  private static final MemorySegment INTERRUPT = link("interrupt", 64);
+  private static final MemorySegment BUSY_TIMEOUT = link("busy_timeout", 14);
+  private static final MemorySegment CHANGES = link("changes64", 253);
+  private static final MemorySegment TOTAL_CHANGES = link("total_changes64", 254);
+  private static final MemorySegment LAST_ROWID = link("last_insert_rowid", 65);
+  private static final MemorySegment SET_LAST_ROWID = link("set_last_insert_rowid", 216);
+  private static final MemorySegment AUTOCOMMIT = link("get_autocommit", 60);
+  private static final MemorySegment ERRMSG = link("errmsg", 53);
+  private static final MemorySegment ERRSTR = link("errstr", 183);
+  private static final MemorySegment ERROR_OFFSET = link("error_offset", 256);
+  private static final MemorySegment SYSTEM_ERRNO = link("system_errno", 213);
+  private static final MemorySegment DB_STATUS = link("db_status", 165);
+  private static final MemorySegment LIMIT = link("limit", 151);
+  private static final MemorySegment FREE = link("free", 58);
+  private static final MemorySegment MALLOC = link("malloc64", 197);
+  private static final MemorySegment SERIALIZE = link("serialize", 263);
+  private static final MemorySegment DESERIALIZE = link("deserialize", 262);
+  private static final MemorySegment CHECKPOINT = link("wal_checkpoint_v2", 191);
+  private static final MemorySegment FILE_CONTROL = link("file_control", 127);
+  private static final MemorySegment BACKUP_INIT = link("backup_init", 156);
+  private static final MemorySegment BACKUP_STEP = link("backup_step", 159);
+  private static final MemorySegment BACKUP_REMAINING = link("backup_remaining", 158);
+  private static final MemorySegment BACKUP_FINISH = link("backup_finish", 155);
+  private static final MemorySegment COLUMN_METADATA = link("table_column_metadata", 95);
+  private static final MemorySegment DB_CONFIG = link("db_config", 163);
 
-    // Statements.
-    private static final MemorySegment PREPARE = link("prepare_v3", 217);
-    private static final MemorySegment FINALIZE = link("finalize", 57);
-    private static final MemorySegment STEP = link("step", 94);
-    private static final MemorySegment RESET = link("reset", 77);
-    private static final MemorySegment CLEAR_BINDINGS = link("clear_bindings", 118);
-    private static final MemorySegment READONLY = link("stmt_readonly", 185);
-    private static final MemorySegment IS_EXPLAIN = link("stmt_isexplain", 241);
-    private static final MemorySegment EXPANDED_SQL = link("expanded_sql", 215);
+  // Statements.
+  private static final MemorySegment PREPARE = link("prepare_v3", 217);
+  private static final MemorySegment FINALIZE = link("finalize", 57);
+  private static final MemorySegment STEP = link("step", 94);
+  private static final MemorySegment RESET = link("reset", 77);
+  private static final MemorySegment CLEAR_BINDINGS = link("clear_bindings", 118);
+  private static final MemorySegment READONLY = link("stmt_readonly", 185);
+  private static final MemorySegment IS_EXPLAIN = link("stmt_isexplain", 241);
+  private static final MemorySegment EXPANDED_SQL = link("expanded_sql", 215);
 
-    // Parameters.
-    private static final MemorySegment PARAM_COUNT = link("bind_parameter_count", 7);
-    private static final MemorySegment PARAM_NAME = link("bind_parameter_name", 9);
-    private static final MemorySegment PARAM_INDEX = link("bind_parameter_index", 8);
-    private static final MemorySegment BIND_NULL = link("bind_null", 6);
-    private static final MemorySegment BIND_LONG = link("bind_int64", 5);
-    private static final MemorySegment BIND_DOUBLE = link("bind_double", 3);
-    private static final MemorySegment BIND_TEXT = link("bind_text64", 194);
-    private static final MemorySegment BIND_BLOB = link("bind_blob64", 193);
+  // Parameters.
+  private static final MemorySegment PARAM_COUNT = link("bind_parameter_count", 7);
+  private static final MemorySegment PARAM_NAME = link("bind_parameter_name", 9);
+  private static final MemorySegment PARAM_INDEX = link("bind_parameter_index", 8);
+  private static final MemorySegment BIND_NULL = link("bind_null", 6);
+  private static final MemorySegment BIND_LONG = link("bind_int64", 5);
+  private static final MemorySegment BIND_DOUBLE = link("bind_double", 3);
+  private static final MemorySegment BIND_TEXT = link("bind_text64", 194);
+  private static final MemorySegment BIND_BLOB = link("bind_blob64", 193);
 
-    // Columns.
-    private static final MemorySegment COLUMN_COUNT = link("column_count", 22);
-    private static final MemorySegment COLUMN_TYPE = link("column_type", 38);
-    private static final MemorySegment COLUMN_LONG = link("column_int64", 29);
-    private static final MemorySegment COLUMN_DOUBLE = link("column_double", 27);
-    private static final MemorySegment COLUMN_TEXT = link("column_text", 36);
-    private static final MemorySegment COLUMN_BLOB = link("column_blob", 19);
-    private static final MemorySegment COLUMN_BYTES = link("column_bytes", 20);
-    private static final MemorySegment COLUMN_NAME = link("column_name", 30);
-    private static final MemorySegment COLUMN_DATABASE = link("column_database_name", 23);
-    private static final MemorySegment COLUMN_TABLE = link("column_table_name", 34);
-    private static final MemorySegment COLUMN_ORIGIN = link("column_origin_name", 32);
-    private static final MemorySegment COLUMN_DECLTYPE = link("column_decltype", 25);
+  // Columns.
+  private static final MemorySegment COLUMN_COUNT = link("column_count", 22);
+  private static final MemorySegment COLUMN_TYPE = link("column_type", 38);
+  private static final MemorySegment COLUMN_LONG = link("column_int64", 29);
+  private static final MemorySegment COLUMN_DOUBLE = link("column_double", 27);
+  private static final MemorySegment COLUMN_TEXT = link("column_text", 36);
+  private static final MemorySegment COLUMN_BLOB = link("column_blob", 19);
+  private static final MemorySegment COLUMN_BYTES = link("column_bytes", 20);
+  private static final MemorySegment COLUMN_NAME = link("column_name", 30);
+  private static final MemorySegment COLUMN_DATABASE = link("column_database_name", 23);
+  private static final MemorySegment COLUMN_TABLE = link("column_table_name", 34);
+  private static final MemorySegment COLUMN_ORIGIN = link("column_origin_name", 32);
+  private static final MemorySegment COLUMN_DECLTYPE = link("column_decltype", 25);
 
-    // Functions: their arguments and results.
-    private static final MemorySegment CREATE_FUNCTION = link("create_function_v2", 162);
-    private static final MemorySegment VALUE_TYPE = link("value_type", 113);
-    private static final MemorySegment VALUE_LONG = link("value_int64", 107);
-    private static final MemorySegment VALUE_DOUBLE = link("value_double", 105);
-    private static final MemorySegment VALUE_TEXT = link("value_text", 109);
-    private static final MemorySegment VALUE_BLOB = link("value_blob", 102);
-    private static final MemorySegment VALUE_BYTES = link("value_bytes", 103);
-    private static final MemorySegment RESULT_NULL = link("result_null", 84);
-    private static final MemorySegment RESULT_LONG = link("result_int64", 83);
-    private static final MemorySegment RESULT_DOUBLE = link("result_double", 79);
-    private static final MemorySegment RESULT_VALUE = link("result_value", 89);
-    private static final MemorySegment RESULT_TEXT = link("result_text64", 202);
-    private static final MemorySegment RESULT_BLOB = link("result_blob64", 201);
-    private static final MemorySegment RESULT_ERROR = link("result_error", 80);
-    private static final MemorySegment RESULT_NOMEM = link("result_error_nomem", 137);
+  // Functions: their arguments and results.
+  private static final MemorySegment CREATE_FUNCTION = link("create_function_v2", 162);
+  private static final MemorySegment VALUE_TYPE = link("value_type", 113);
+  private static final MemorySegment VALUE_LONG = link("value_int64", 107);
+  private static final MemorySegment VALUE_DOUBLE = link("value_double", 105);
+  private static final MemorySegment VALUE_TEXT = link("value_text", 109);
+  private static final MemorySegment VALUE_BLOB = link("value_blob", 102);
+  private static final MemorySegment VALUE_BYTES = link("value_bytes", 103);
+  private static final MemorySegment RESULT_NULL = link("result_null", 84);
+  private static final MemorySegment RESULT_LONG = link("result_int64", 83);
+  private static final MemorySegment RESULT_DOUBLE = link("result_double", 79);
+  private static final MemorySegment RESULT_VALUE = link("result_value", 89);
+  private static final MemorySegment RESULT_TEXT = link("result_text64", 202);
+  private static final MemorySegment RESULT_BLOB = link("result_blob64", 201);
+  private static final MemorySegment RESULT_ERROR = link("result_error", 80);
+  private static final MemorySegment RESULT_NOMEM = link("result_error_nomem", 137);
 
-    // Callbacks and virtual tables.
-    private static final MemorySegment PROGRESS = link("progress_handler", 75);
-    private static final MemorySegment AUTHORIZER = link("set_authorizer", 91);
-    private static final MemorySegment WAL_HOOK = link("wal_hook", 175);
-    private static final MemorySegment CREATE_MODULE = link("create_module_v2", 119);
-    private static final MemorySegment DECLARE_VTAB = link("declare_vtab", 50);
-    private static final MemorySegment VTAB_CONFIG = link("vtab_config", 177);
+  // Callbacks and virtual tables.
+  private static final MemorySegment PROGRESS = link("progress_handler", 75);
+  private static final MemorySegment AUTHORIZER = link("set_authorizer", 91);
+  private static final MemorySegment WAL_HOOK = link("wal_hook", 175);
+  private static final MemorySegment CREATE_MODULE = link("create_module_v2", 119);
+  private static final MemorySegment DECLARE_VTAB = link("declare_vtab", 50);
+  private static final MemorySegment VTAB_CONFIG = link("vtab_config", 177);
 
-    private Native() {}
+  private Native() {}
 
-    static int open(MemorySegment path, MemorySegment outHandle, int flags) {
-        return (int) Calls.words(OPEN, path.address(), outHandle.address(), flags, 0L);
-    }
+  static int open(MemorySegment path, MemorySegment outHandle, int flags) {
+    return (int) Calls.words(OPEN, path.address(), outHandle.address(), flags, 0L);
+  }
 
-    static int close(long db) {
-        return (int) Calls.words(CLOSE, db);
-    }
+  static int close(long db) {
+    return (int) Calls.words(CLOSE, db);
+  }
 
-    static int exec(long db, MemorySegment sql) {
-        return (int) Calls.words(EXEC, db, sql.address(), 0L, 0L, 0L);
-    }
+  static int exec(long db, MemorySegment sql) {
+    return (int) Calls.words(EXEC, db, sql.address(), 0L, 0L, 0L);
+  }
 
-    static void interrupt(long db) {
-        Calls.words(INTERRUPT, db);
-    }
+  static void interrupt(long db) {
+    Calls.words(INTERRUPT, db);
+  }
 
-    static int busyTimeout(long db, int millis) {
-        return (int) Calls.words(BUSY_TIMEOUT, db, millis);
-    }
+  static int busyTimeout(long db, int millis) {
+    return (int) Calls.words(BUSY_TIMEOUT, db, millis);
+  }
 
-    static long changes(long db) {
-        return Calls.quick(CHANGES, db);
-    }
+  static long changes(long db) {
+    return Calls.quick(CHANGES, db);
+  }
 
-    static long totalChanges(long db) {
-        return Calls.words(TOTAL_CHANGES, db);
-    }
+  static long totalChanges(long db) {
+    return Calls.words(TOTAL_CHANGES, db);
+  }
 
-    static long lastInsertRowid(long db) {
-        return Calls.quick(LAST_ROWID, db);
-    }
+  static long lastInsertRowid(long db) {
+    return Calls.quick(LAST_ROWID, db);
+  }
 
-    static void setLastInsertRowid(long db, long rowid) {
-        Calls.quick(SET_LAST_ROWID, db, rowid);
-    }
+  static void setLastInsertRowid(long db, long rowid) {
+    Calls.quick(SET_LAST_ROWID, db, rowid);
+  }
 
-    static boolean autocommit(long db) {
-        return (int) Calls.quick(AUTOCOMMIT, db) != 0;
-    }
+  static boolean autocommit(long db) {
+    return (int) Calls.quick(AUTOCOMMIT, db) != 0;
+  }
 
-    static String errorMessage(long db) {
-        return requireString(Calls.words(ERRMSG, db));
-    }
+  static String errorMessage(long db) {
+    return requireString(Calls.words(ERRMSG, db));
+  }
 
-    static String errorText(int code) {
-        return requireString(Calls.words(ERRSTR, code));
-    }
+  static String errorText(int code) {
+    return requireString(Calls.words(ERRSTR, code));
+  }
 
-    static int errorOffset(long db) {
-        return (int) Calls.words(ERROR_OFFSET, db);
-    }
+  static int errorOffset(long db) {
+    return (int) Calls.words(ERROR_OFFSET, db);
+  }
 
-    /// The `errno` of the system call that failed last.
-    static int systemErrno(long db) {
-        return (int) Calls.words(SYSTEM_ERRNO, db);
-    }
+  /// The `errno` of the system call that failed last.
+  static int systemErrno(long db) {
+    return (int) Calls.words(SYSTEM_ERRNO, db);
+  }
 
-    /// @param current gets an int
-    /// @param highest gets an int
-    static int status(long db, int operation, MemorySegment current, MemorySegment highest) {
-        return (int) Calls.words(DB_STATUS, db, operation, current.address(), highest.address(), 0);
-    }
+  /// @param current gets an int
+  /// @param highest gets an int
+  static int status(long db, int operation, MemorySegment current, MemorySegment highest) {
+    return (int) Calls.words(DB_STATUS, db, operation, current.address(), highest.address(), 0);
+  }
 
-    /// @param out gets the address of the collation's name
-    static int collation(long db, MemorySegment schema, MemorySegment table, MemorySegment column,
-            MemorySegment out) {
-        return (int) Calls.words(COLUMN_METADATA, db, schema.address(), table.address(),
-                column.address(), 0, out.address(), 0, 0, 0);
-    }
+  /// @param out gets the address of the collation's name
+  static int collation(
+      long db, MemorySegment schema, MemorySegment table, MemorySegment column, MemorySegment out) {
+    return (int)
+        Calls.words(
+            COLUMN_METADATA,
+            db,
+            schema.address(),
+            table.address(),
+            column.address(),
+            0,
+            out.address(),
+            0,
+            0,
+            0);
+  }
 
-    static int limit(long db, int id, int value) {
-        return (int) Calls.quick(LIMIT, db, id, value);
-    }
+  static int limit(long db, int id, int value) {
+    return (int) Calls.quick(LIMIT, db, id, value);
+  }
 
-    static void free(long pointer) {
-        Calls.words(FREE, pointer);
-    }
+  static void free(long pointer) {
+    Calls.words(FREE, pointer);
+  }
 
-    static long malloc(long bytes) {
-        return Calls.words(MALLOC, bytes);
-    }
+  static long malloc(long bytes) {
+    return Calls.words(MALLOC, bytes);
+  }
 
-    static long serialize(long db, MemorySegment schema, MemorySegment outSize) {
-        return Calls.words(SERIALIZE, db, schema.address(), outSize.address(), 0);
-    }
+  static long serialize(long db, MemorySegment schema, MemorySegment outSize) {
+    return Calls.words(SERIALIZE, db, schema.address(), outSize.address(), 0);
+  }
 
-    static int deserialize(long db, MemorySegment schema, long data, long size, int flags) {
-        return (int) Calls.words(DESERIALIZE, db, schema.address(), data, size, size, flags);
-    }
+  static int deserialize(long db, MemorySegment schema, long data, long size, int flags) {
+    return (int) Calls.words(DESERIALIZE, db, schema.address(), data, size, size, flags);
+  }
 
-    static int checkpoint(long db, int mode, MemorySegment outLog, MemorySegment outCopied) {
-        return (int) Calls.words(CHECKPOINT, db, 0L, mode, outLog.address(), outCopied.address());
-    }
+  static int checkpoint(long db, int mode, MemorySegment outLog, MemorySegment outCopied) {
+    return (int) Calls.words(CHECKPOINT, db, 0L, mode, outLog.address(), outCopied.address());
+  }
 
-    /// Syncs the file of the main database, if it has one.
-    ///
-    /// @param out room for a pointer
-    static int sync(long db, MemorySegment out) {
-        int result = (int) Calls.words(FILE_CONTROL, db, 0L, FILE_POINTER, out.address());
-        long file = out.get(JAVA_LONG, 0);
-        long methods = result == ResultCode.OK ? readPointer(file) : 0;
-        return methods == 0 ? result : (int) Calls.words(
+  /// Syncs the file of the main database, if it has one.
+  ///
+  /// @param out room for a pointer
+  static int sync(long db, MemorySegment out) {
+    int result = (int) Calls.words(FILE_CONTROL, db, 0L, FILE_POINTER, out.address());
+    long file = out.get(JAVA_LONG, 0);
+    long methods = result == ResultCode.OK ? readPointer(file) : 0;
+    return methods == 0
+        ? result
+        : (int)
+            Calls.words(
                 MemorySegment.ofAddress(readPointer(methods + SYNC_OFFSET)), file, SYNC_NORMAL);
-    }
+  }
 
-    /// 0 if it failed, as the connection `to` says.
-    static long beginCopy(long from, long to, MemorySegment schema) {
-        return Calls.words(BACKUP_INIT, to, schema.address(), from, schema.address());
-    }
+  /// 0 if it failed, as the connection `to` says.
+  static long beginCopy(long from, long to, MemorySegment schema) {
+    return Calls.words(BACKUP_INIT, to, schema.address(), from, schema.address());
+  }
 
-    static int copyPages(long copy, int pages) {
-        return (int) Calls.words(BACKUP_STEP, copy, pages);
-    }
+  static int copyPages(long copy, int pages) {
+    return (int) Calls.words(BACKUP_STEP, copy, pages);
+  }
 
-    static int pagesLeft(long copy) {
-        return (int) Calls.words(BACKUP_REMAINING, copy);
-    }
+  static int pagesLeft(long copy) {
+    return (int) Calls.words(BACKUP_REMAINING, copy);
+  }
 
-    static int endCopy(long copy) {
-        return (int) Calls.words(BACKUP_FINISH, copy);
-    }
+  static int endCopy(long copy) {
+    return (int) Calls.words(BACKUP_FINISH, copy);
+  }
 
-    static int dbConfig(long db, int operation, int value) {
-        return (int) Calls.variadic(DB_CONFIG, db, operation, value, 0L);
-    }
+  static int dbConfig(long db, int operation, int value) {
+    return (int) Calls.variadic(DB_CONFIG, db, operation, value, 0L);
+  }
 
-    static int prepare(
-            long db, MemorySegment sql, int flags, MemorySegment outHandle, MemorySegment outTail) {
-        int bytes = (int) sql.byteSize();
-        return (int) Calls.words(
-                PREPARE, db, sql.address(), bytes, flags, outHandle.address(), outTail.address());
-    }
+  static int prepare(
+      long db, MemorySegment sql, int flags, MemorySegment outHandle, MemorySegment outTail) {
+    int bytes = (int) sql.byteSize();
+    return (int)
+        Calls.words(
+            PREPARE, db, sql.address(), bytes, flags, outHandle.address(), outTail.address());
+  }
 
-    static int finish(long statement) {
-        return (int) Calls.words(FINALIZE, statement);
-    }
+  static int finish(long statement) {
+    return (int) Calls.words(FINALIZE, statement);
+  }
 
-    static int step(long statement) {
-        return (int) Calls.words(STEP, statement);
-    }
+  static int step(long statement) {
+    return (int) Calls.words(STEP, statement);
+  }
 
-    static int reset(long statement) {
-        return (int) Calls.words(RESET, statement);
-    }
+  static int reset(long statement) {
+    return (int) Calls.words(RESET, statement);
+  }
 
-    static int clearBindings(long statement) {
-        return (int) Calls.words(CLEAR_BINDINGS, statement);
-    }
+  static int clearBindings(long statement) {
+    return (int) Calls.words(CLEAR_BINDINGS, statement);
+  }
 
-    static boolean isReadOnly(long statement) {
-        return (int) Calls.quick(READONLY, statement) != 0;
-    }
+  static boolean isReadOnly(long statement) {
+    return (int) Calls.quick(READONLY, statement) != 0;
+  }
 
-    static boolean isExplain(long statement) {
-        return (int) Calls.words(IS_EXPLAIN, statement) != 0;
-    }
+  static boolean isExplain(long statement) {
+    return (int) Calls.words(IS_EXPLAIN, statement) != 0;
+  }
 
-    /// Null when memory is short or the text would pass the length limit.
-    static @Nullable String expandedSql(long statement) {
-        long text = Calls.words(EXPANDED_SQL, statement);
-        try {
-            return string(text);
-        } finally {
-            free(text);
-        }
+  /// Null when memory is short or the text would pass the length limit.
+  static @Nullable String expandedSql(long statement) {
+    long text = Calls.words(EXPANDED_SQL, statement);
+    try {
+      return string(text);
+    } finally {
+      free(text);
     }
+  }
 
-    static int parameterCount(long statement) {
-        return (int) Calls.quick(PARAM_COUNT, statement);
-    }
+  static int parameterCount(long statement) {
+    return (int) Calls.quick(PARAM_COUNT, statement);
+  }
 
-    static @Nullable String parameterName(long statement, int parameter) {
-        return string(Calls.quick(PARAM_NAME, statement, parameter));
-    }
+  static @Nullable String parameterName(long statement, int parameter) {
+    return string(Calls.quick(PARAM_NAME, statement, parameter));
+  }
 
-    static int parameterIndex(long statement, MemorySegment name) {
-        return (int) Calls.words(PARAM_INDEX, statement, name.address());
-    }
+  static int parameterIndex(long statement, MemorySegment name) {
+    return (int) Calls.words(PARAM_INDEX, statement, name.address());
+  }
 
-    static int bindNull(long statement, int parameter) {
-        return (int) Calls.quick(BIND_NULL, statement, parameter);
-    }
+  static int bindNull(long statement, int parameter) {
+    return (int) Calls.quick(BIND_NULL, statement, parameter);
+  }
 
-    static int bindLong(long statement, int parameter, long value) {
-        return (int) Calls.quick(BIND_LONG, statement, parameter, value);
-    }
+  static int bindLong(long statement, int parameter, long value) {
+    return (int) Calls.quick(BIND_LONG, statement, parameter, value);
+  }
 
-    static int bindDouble(long statement, int parameter, double value) {
-        return (int) Calls.withDouble(BIND_DOUBLE, statement, parameter, value);
-    }
+  static int bindDouble(long statement, int parameter, double value) {
+    return (int) Calls.withDouble(BIND_DOUBLE, statement, parameter, value);
+  }
 
-    static int bindText(long statement, int parameter, byte[] utf8, int from, int length) {
-        MemorySegment bytes = MemorySegment.ofArray(utf8).asSlice(from, length);
-        if (length <= CRITICAL_BYTES_MAX) {
-            return (int) Calls.bytes(
-                    BIND_TEXT, statement, parameter, bytes, length, TRANSIENT, UTF8);
-        }
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment copy = arena.allocate(length).copyFrom(bytes);
-            return (int) Calls.words(BIND_TEXT, statement, parameter, copy.address(), length,
-                    TRANSIENT, UTF8);
-        }
+  static int bindText(long statement, int parameter, byte[] utf8, int from, int length) {
+    MemorySegment bytes = MemorySegment.ofArray(utf8).asSlice(from, length);
+    if (length <= CRITICAL_BYTES_MAX) {
+      return (int) Calls.bytes(BIND_TEXT, statement, parameter, bytes, length, TRANSIENT, UTF8);
     }
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment copy = arena.allocate(length).copyFrom(bytes);
+      return (int)
+          Calls.words(BIND_TEXT, statement, parameter, copy.address(), length, TRANSIENT, UTF8);
+    }
+  }
 
-    static int bindBlob(long statement, int parameter, byte[] blob, int from, int length) {
-        MemorySegment bytes = MemorySegment.ofArray(blob).asSlice(from, length);
-        if (length <= CRITICAL_BYTES_MAX) {
-            return (int) Calls.bytes(
-                    BIND_BLOB, statement, parameter, bytes, length, TRANSIENT, 0);
-        }
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment copy = arena.allocate(length).copyFrom(bytes);
-            return (int) Calls.words(
-                    BIND_BLOB, statement, parameter, copy.address(), length, TRANSIENT);
-        }
+  static int bindBlob(long statement, int parameter, byte[] blob, int from, int length) {
+    MemorySegment bytes = MemorySegment.ofArray(blob).asSlice(from, length);
+    if (length <= CRITICAL_BYTES_MAX) {
+      return (int) Calls.bytes(BIND_BLOB, statement, parameter, bytes, length, TRANSIENT, 0);
     }
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment copy = arena.allocate(length).copyFrom(bytes);
+      return (int) Calls.words(BIND_BLOB, statement, parameter, copy.address(), length, TRANSIENT);
+    }
+  }
 
-    static int columnCount(long statement) {
-        return (int) Calls.quick(COLUMN_COUNT, statement);
-    }
+  static int columnCount(long statement) {
+    return (int) Calls.quick(COLUMN_COUNT, statement);
+  }
 
-    static int columnType(long statement, int column) {
-        return (int) Calls.quick(COLUMN_TYPE, statement, column);
-    }
+  static int columnType(long statement, int column) {
+    return (int) Calls.quick(COLUMN_TYPE, statement, column);
+  }
 
-    static long columnLong(long statement, int column) {
-        return Calls.quick(COLUMN_LONG, statement, column);
-    }
+  static long columnLong(long statement, int column) {
+    return Calls.quick(COLUMN_LONG, statement, column);
+  }
 
-    static double columnDouble(long statement, int column) {
-        return Calls.toDouble(COLUMN_DOUBLE, statement, column);
-    }
+  static double columnDouble(long statement, int column) {
+    return Calls.toDouble(COLUMN_DOUBLE, statement, column);
+  }
 
-    static long columnText(long statement, int column) {
-        return Calls.quick(COLUMN_TEXT, statement, column);
-    }
+  static long columnText(long statement, int column) {
+    return Calls.quick(COLUMN_TEXT, statement, column);
+  }
 
-    static long columnBlob(long statement, int column) {
-        return Calls.quick(COLUMN_BLOB, statement, column);
-    }
+  static long columnBlob(long statement, int column) {
+    return Calls.quick(COLUMN_BLOB, statement, column);
+  }
 
-    static int columnBytes(long statement, int column) {
-        return (int) Calls.quick(COLUMN_BYTES, statement, column);
-    }
+  static int columnBytes(long statement, int column) {
+    return (int) Calls.quick(COLUMN_BYTES, statement, column);
+  }
 
-    static @Nullable String columnName(long statement, int column) {
-        return string(Calls.quick(COLUMN_NAME, statement, column));
-    }
+  static @Nullable String columnName(long statement, int column) {
+    return string(Calls.quick(COLUMN_NAME, statement, column));
+  }
 
-    static @Nullable String columnDatabase(long statement, int column) {
-        return string(Calls.quick(COLUMN_DATABASE, statement, column));
-    }
+  static @Nullable String columnDatabase(long statement, int column) {
+    return string(Calls.quick(COLUMN_DATABASE, statement, column));
+  }
 
-    static @Nullable String columnTable(long statement, int column) {
-        return string(Calls.quick(COLUMN_TABLE, statement, column));
-    }
+  static @Nullable String columnTable(long statement, int column) {
+    return string(Calls.quick(COLUMN_TABLE, statement, column));
+  }
 
-    static @Nullable String columnOrigin(long statement, int column) {
-        return string(Calls.quick(COLUMN_ORIGIN, statement, column));
-    }
+  static @Nullable String columnOrigin(long statement, int column) {
+    return string(Calls.quick(COLUMN_ORIGIN, statement, column));
+  }
 
-    static @Nullable String columnDeclaredType(long statement, int column) {
-        return string(Calls.quick(COLUMN_DECLTYPE, statement, column));
-    }
+  static @Nullable String columnDeclaredType(long statement, int column) {
+    return string(Calls.quick(COLUMN_DECLTYPE, statement, column));
+  }
 
-    static int createFunction(
-            long db, MemorySegment name, int argumentCount, int flags, MemorySegment function) {
-        return (int) Calls.words(CREATE_FUNCTION, db, name.address(), argumentCount, flags | UTF8,
-                0, function.address(), 0, 0, 0);
-    }
+  static int createFunction(
+      long db, MemorySegment name, int argumentCount, int flags, MemorySegment function) {
+    return (int)
+        Calls.words(
+            CREATE_FUNCTION,
+            db,
+            name.address(),
+            argumentCount,
+            flags | UTF8,
+            0,
+            function.address(),
+            0,
+            0,
+            0);
+  }
 
-    static int valueType(long value) {
-        return (int) Calls.quick(VALUE_TYPE, value);
-    }
+  static int valueType(long value) {
+    return (int) Calls.quick(VALUE_TYPE, value);
+  }
 
-    static long valueLong(long value) {
-        return Calls.quick(VALUE_LONG, value);
-    }
+  static long valueLong(long value) {
+    return Calls.quick(VALUE_LONG, value);
+  }
 
-    static double valueDouble(long value) {
-        return Calls.toDouble(VALUE_DOUBLE, value, 0);
-    }
+  static double valueDouble(long value) {
+    return Calls.toDouble(VALUE_DOUBLE, value, 0);
+  }
 
-    static long valueText(long value) {
-        return Calls.quick(VALUE_TEXT, value);
-    }
+  static long valueText(long value) {
+    return Calls.quick(VALUE_TEXT, value);
+  }
 
-    static long valueBlob(long value) {
-        return Calls.quick(VALUE_BLOB, value);
-    }
+  static long valueBlob(long value) {
+    return Calls.quick(VALUE_BLOB, value);
+  }
 
-    static int valueBytes(long value) {
-        return (int) Calls.quick(VALUE_BYTES, value);
-    }
+  static int valueBytes(long value) {
+    return (int) Calls.quick(VALUE_BYTES, value);
+  }
 
-    static void resultNull(long context) {
-        Calls.quick(RESULT_NULL, context);
-    }
+  static void resultNull(long context) {
+    Calls.quick(RESULT_NULL, context);
+  }
 
-    static void resultLong(long context, long value) {
-        Calls.quick(RESULT_LONG, context, value);
-    }
+  static void resultLong(long context, long value) {
+    Calls.quick(RESULT_LONG, context, value);
+  }
 
-    static void resultDouble(long context, double value) {
-        Calls.withDouble(RESULT_DOUBLE, context, 0, value);
-    }
+  static void resultDouble(long context, double value) {
+    Calls.withDouble(RESULT_DOUBLE, context, 0, value);
+  }
 
-    static void resultValue(long context, long value) {
-        Calls.quick(RESULT_VALUE, context, value);
-    }
+  static void resultValue(long context, long value) {
+    Calls.quick(RESULT_VALUE, context, value);
+  }
 
-    static void resultText(long context, byte[] utf8) {
-        if (utf8.length <= CRITICAL_BYTES_MAX) {
-            MemorySegment bytes = MemorySegment.ofArray(utf8);
-            Calls.bytes(RESULT_TEXT, context, bytes, utf8.length, TRANSIENT, UTF8);
-            return;
-        }
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, utf8);
-            Calls.words(RESULT_TEXT, context, bytes.address(), utf8.length, TRANSIENT, UTF8);
-        }
+  static void resultText(long context, byte[] utf8) {
+    if (utf8.length <= CRITICAL_BYTES_MAX) {
+      MemorySegment bytes = MemorySegment.ofArray(utf8);
+      Calls.bytes(RESULT_TEXT, context, bytes, utf8.length, TRANSIENT, UTF8);
+      return;
     }
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, utf8);
+      Calls.words(RESULT_TEXT, context, bytes.address(), utf8.length, TRANSIENT, UTF8);
+    }
+  }
 
-    static void resultBlob(long context, byte[] blob) {
-        if (blob.length <= CRITICAL_BYTES_MAX) {
-            MemorySegment bytes = MemorySegment.ofArray(blob);
-            Calls.bytes(RESULT_BLOB, context, bytes, blob.length, TRANSIENT, 0);
-            return;
-        }
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, blob);
-            Calls.words(RESULT_BLOB, context, bytes.address(), blob.length, TRANSIENT);
-        }
+  static void resultBlob(long context, byte[] blob) {
+    if (blob.length <= CRITICAL_BYTES_MAX) {
+      MemorySegment bytes = MemorySegment.ofArray(blob);
+      Calls.bytes(RESULT_BLOB, context, bytes, blob.length, TRANSIENT, 0);
+      return;
     }
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, blob);
+      Calls.words(RESULT_BLOB, context, bytes.address(), blob.length, TRANSIENT);
+    }
+  }
 
-    static void resultError(long context, byte[] utf8) {
-        int length = Math.min(utf8.length, CRITICAL_BYTES_MAX);
-        Calls.bytes(RESULT_ERROR, context, MemorySegment.ofArray(utf8), length, 0, 0);
-    }
+  static void resultError(long context, byte[] utf8) {
+    int length = Math.min(utf8.length, CRITICAL_BYTES_MAX);
+    Calls.bytes(RESULT_ERROR, context, MemorySegment.ofArray(utf8), length, 0, 0);
+  }
 
-    static void resultNoMemory(long context) {
-        Calls.quick(RESULT_NOMEM, context);
-    }
+  static void resultNoMemory(long context) {
+    Calls.quick(RESULT_NOMEM, context);
+  }
 
-    static void progressHandler(long db, int instructions, MemorySegment callback) {
-        Calls.words(PROGRESS, db, instructions, callback.address(), 0L);
-    }
+  static void progressHandler(long db, int instructions, MemorySegment callback) {
+    Calls.words(PROGRESS, db, instructions, callback.address(), 0L);
+  }
 
-    static int setAuthorizer(long db, MemorySegment callback) {
-        return (int) Calls.words(AUTHORIZER, db, callback.address(), 0L);
-    }
+  static int setAuthorizer(long db, MemorySegment callback) {
+    return (int) Calls.words(AUTHORIZER, db, callback.address(), 0L);
+  }
 
-    /// @return the data of the hook before
-    static long walHook(long db, MemorySegment callback) {
-        return Calls.words(WAL_HOOK, db, callback.address(), 0L);
-    }
+  /// @return the data of the hook before
+  static long walHook(long db, MemorySegment callback) {
+    return Calls.words(WAL_HOOK, db, callback.address(), 0L);
+  }
 
-    static int createModule(long db, MemorySegment name, MemorySegment module) {
-        return (int) Calls.words(CREATE_MODULE, db, name.address(), module.address(), 0L, 0L);
-    }
+  static int createModule(long db, MemorySegment name, MemorySegment module) {
+    return (int) Calls.words(CREATE_MODULE, db, name.address(), module.address(), 0L, 0L);
+  }
 
-    static int declareTable(long db, MemorySegment createTable) {
-        return (int) Calls.words(DECLARE_VTAB, db, createTable.address());
-    }
+  static int declareTable(long db, MemorySegment createTable) {
+    return (int) Calls.words(DECLARE_VTAB, db, createTable.address());
+  }
 
-    static int tableConfig(long db, int operation) {
-        return (int) Calls.variadic(VTAB_CONFIG, db, operation, 0, 0);
-    }
+  static int tableConfig(long db, int operation) {
+    return (int) Calls.variadic(VTAB_CONFIG, db, operation, 0, 0);
+  }
 
-    /// The NUL-terminated UTF-8 text at `pointer`, or null for a null pointer.
-    static @Nullable String string(long pointer) {
-        return pointer == 0 ? null : MEMORY.getString(pointer, StandardCharsets.UTF_8);
-    }
+  /// The NUL-terminated UTF-8 text at `pointer`, or null for a null pointer.
+  static @Nullable String string(long pointer) {
+    return pointer == 0 ? null : MEMORY.getString(pointer, StandardCharsets.UTF_8);
+  }
 
-    private static String requireString(long pointer) {
-        String text = string(pointer);
-        return text == null ? "" : text;
-    }
+  private static String requireString(long pointer) {
+    String text = string(pointer);
+    return text == null ? "" : text;
+  }
 
-    /// Copies `length` bytes at `pointer`; any pointer does for none.
-    static byte[] copy(long pointer, int length) {
-        byte[] bytes = new byte[length];
-        MemorySegment.copy(MEMORY, JAVA_BYTE, pointer, bytes, 0, length);
-        return bytes;
-    }
+  /// Copies `length` bytes at `pointer`; any pointer does for none.
+  static byte[] copy(long pointer, int length) {
+    byte[] bytes = new byte[length];
+    MemorySegment.copy(MEMORY, JAVA_BYTE, pointer, bytes, 0, length);
+    return bytes;
+  }
 
-    static long readPointer(long address) {
-        return MEMORY.get(JAVA_LONG, address);
-    }
+  static long readPointer(long address) {
+    return MEMORY.get(JAVA_LONG, address);
+  }
 
-    private static MemorySegment link(String name, int index) {
-        return LIBRARY.function(name, index);
-    }
+  private static MemorySegment link(String name, int index) {
+    return LIBRARY.function(name, index);
+  }
 }

@@ -24,56 +24,63 @@ import org.jspecify.annotations.Nullable;
 ///
 /// *Quick* calls are critical in the sense of [Linker.Option#critical].
 enum NativeSignature {
-    /// Up to nine words.
-    WORDS(FunctionDescriptor.of(JAVA_LONG,
-            Collections.nCopies(9, JAVA_LONG).toArray(MemoryLayout[]::new))),
+  /// Up to nine words.
+  WORDS(
+      FunctionDescriptor.of(
+          JAVA_LONG, Collections.nCopies(9, JAVA_LONG).toArray(MemoryLayout[]::new))),
 
-    /// Two words, then up to seven as variable arguments. These have places of their own on Apple's
-    /// processors; elsewhere that is a call like others.
-    VARIADIC(WORDS.descriptor, System.getProperty("os.name").startsWith("Mac")
-            ? new Linker.Option[] {Linker.Option.firstVariadicArg(2)} : new Linker.Option[0]),
+  /// Two words, then up to seven as variable arguments. These have places of their own on Apple's
+  /// processors; elsewhere that is a call like others.
+  VARIADIC(
+      WORDS.descriptor,
+      System.getProperty("os.name").startsWith("Mac")
+          ? new Linker.Option[] {Linker.Option.firstVariadicArg(2)}
+          : new Linker.Option[0]),
 
-    /// Up to three words.
-    QUICK_WORDS(FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
-            Linker.Option.critical(false)),
+  /// Up to three words.
+  QUICK_WORDS(
+      FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+      Linker.Option.critical(false)),
 
-    /// A word, the bytes of a Java array, up to three words.
-    QUICK_BYTES_SECOND(
-            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_LONG),
-            Linker.Option.critical(true)),
+  /// A word, the bytes of a Java array, up to three words.
+  QUICK_BYTES_SECOND(
+      FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+      Linker.Option.critical(true)),
 
-    /// Two words, the bytes of a Java array, up to three words.
-    QUICK_BYTES_THIRD(FunctionDescriptor.of(JAVA_LONG,
-            JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_LONG),
-            Linker.Option.critical(true)),
+  /// Two words, the bytes of a Java array, up to three words.
+  QUICK_BYTES_THIRD(
+      FunctionDescriptor.of(
+          JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+      Linker.Option.critical(true)),
 
-    /// Up to two words and a `double`.
-    QUICK_DOUBLE(FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_DOUBLE),
-            Linker.Option.critical(false)),
+  /// Up to two words and a `double`.
+  QUICK_DOUBLE(
+      FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_DOUBLE),
+      Linker.Option.critical(false)),
 
-    /// Up to two words, for a `double`.
-    QUICK_TO_DOUBLE(FunctionDescriptor.of(JAVA_DOUBLE, JAVA_LONG, JAVA_LONG),
-            Linker.Option.critical(false));
+  /// Up to two words, for a `double`.
+  QUICK_TO_DOUBLE(
+      FunctionDescriptor.of(JAVA_DOUBLE, JAVA_LONG, JAVA_LONG), Linker.Option.critical(false));
 
-    private final FunctionDescriptor descriptor;
-    private final Linker.Option[] options;
+  private final FunctionDescriptor descriptor;
+  private final Linker.Option[] options;
 
-    /// Of a function that is its first argument; null until it is prepared.
-    private @Nullable MethodHandle call;
+  /// Of a function that is its first argument; null until it is prepared.
+  private @Nullable MethodHandle call;
 
-    NativeSignature(FunctionDescriptor descriptor, Linker.Option... options) {
-        this.descriptor = descriptor;
-        this.options = options;
+  NativeSignature(FunctionDescriptor descriptor, Linker.Option... options) {
+    this.descriptor = descriptor;
+    this.options = options;
+  }
+
+  /// Has Java compile it now, for the method of [Calls] that has this shape.
+  @SuppressWarnings("restricted")
+  synchronized MethodHandle prepare() {
+    MethodHandle known = call;
+    if (known == null) {
+      known = Linker.nativeLinker().downcallHandle(descriptor, options);
+      call = known;
     }
-
-    /// Has Java compile it now, for the method of [Calls] that has this shape.
-    @SuppressWarnings("restricted")
-    synchronized MethodHandle prepare() {
-        MethodHandle known = call;
-        if (known == null) {
-            known = Linker.nativeLinker().downcallHandle(descriptor, options);
-            call = known;
-        }
-        return known;
-    }
+    return known;
+  }
 }

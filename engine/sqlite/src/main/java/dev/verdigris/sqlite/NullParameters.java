@@ -7,34 +7,34 @@ import java.util.function.LongSupplier;
 
 /// Parameters of a statement that get a number for each run that finds them NULL.
 final class NullParameters {
-    private final List<Integer> parameters;
-    private final LongSupplier numbers;
-    private final BitSet given = new BitSet();
+  private final List<Integer> parameters;
+  private final LongSupplier numbers;
+  private final BitSet given = new BitSet();
 
-    NullParameters(Collection<Integer> parameters, LongSupplier numbers) {
-        this.parameters = List.copyOf(parameters);
-        this.numbers = numbers;
-    }
+  NullParameters(Collection<Integer> parameters, LongSupplier numbers) {
+    this.parameters = List.copyOf(parameters);
+    this.numbers = numbers;
+  }
 
-    /// Binds a number where nothing else is bound.
-    @FunctionalInterface
-    interface Binding {
-        void bind(int parameter, long number);
-    }
+  /// Binds a number where nothing else is bound.
+  @FunctionalInterface
+  interface Binding {
+    void bind(int parameter, long number);
+  }
 
-    void fill(Binding binding) {
-        for (int parameter : parameters) {
-            if (!given.get(parameter)) {
-                binding.bind(parameter, numbers.getAsLong());
-            }
-        }
+  void fill(Binding binding) {
+    for (int parameter : parameters) {
+      if (!given.get(parameter)) {
+        binding.bind(parameter, numbers.getAsLong());
+      }
     }
+  }
 
-    void bound(int parameter, boolean toNull) {
-        given.set(parameter, !toNull);
-    }
+  void bound(int parameter, boolean toNull) {
+    given.set(parameter, !toNull);
+  }
 
-    void clear() {
-        given.clear();
-    }
+  void clear() {
+    given.clear();
+  }
 }

@@ -8,58 +8,61 @@ import org.junit.jupiter.api.Test;
 
 /// Databases in memory that several connections read.
 class DatabaseImageTest {
-    private final Connection first = Connection.openMemory();
-    private final Connection second = Connection.openMemory();
+  private final Connection first = Connection.openMemory();
+  private final Connection second = Connection.openMemory();
 
-    @AfterEach
-    void close() {
-        first.close();
-        second.close();
-    }
+  @AfterEach
+  void close() {
+    first.close();
+    second.close();
+  }
 
-    private static DatabaseImage imageWith(int value) {
-        try (Connection maker = Connection.openMemory()) {
-            maker.exec("ATTACH ':memory:' AS other; CREATE TABLE other.t(a);"
-                    + " INSERT INTO other.t VALUES (" + value + ")");
-            return maker.image("other");
-        }
+  private static DatabaseImage imageWith(int value) {
+    try (Connection maker = Connection.openMemory()) {
+      maker.exec(
+          "ATTACH ':memory:' AS other; CREATE TABLE other.t(a);"
+              + " INSERT INTO other.t VALUES ("
+              + value
+              + ")");
+      return maker.image("other");
     }
+  }
 
-    private static long value(Connection connection) {
-        try (Statement row = connection.cached("SELECT a FROM shared.t")) {
-            row.step();
-            return row.columnLong(0);
-        }
+  private static long value(Connection connection) {
+    try (Statement row = connection.cached("SELECT a FROM shared.t")) {
+      row.step();
+      return row.columnLong(0);
     }
+  }
 
-    @Test
-    void isReadByAnyNumberAndWrittenByNobody() {
-        DatabaseImage image = imageWith(7);
-        first.attach("shared", image);
-        second.attach("shared", image);
-        assertThat(value(first)).isEqualTo(7);
-        assertThat(value(second)).isEqualTo(7);
-        assertThatThrownBy(() -> first.exec("UPDATE shared.t SET a = 8"))
-                .hasMessageContaining("readonly");
-    }
+  @Test
+  void isReadByAnyNumberAndWrittenByNobody() {
+    DatabaseImage image = imageWith(7);
+    first.attach("shared", image);
+    second.attach("shared", image);
+    assertThat(value(first)).isEqualTo(7);
+    assertThat(value(second)).isEqualTo(7);
+    assertThatThrownBy(() -> first.exec("UPDATE shared.t SET a = 8"))
+        .hasMessageContaining("readonly");
+  }
 
-    @Test
-    void takesThePlaceOfTheFormerOneAlsoWithinATransaction() {
-        first.attach("shared", imageWith(1));
-        assertThat(value(first)).isEqualTo(1);
-        first.exec("BEGIN");
-        first.attach("shared", imageWith(2));
-        assertThat(value(first)).isEqualTo(2);
-        first.exec("COMMIT");
-        assertThat(value(first)).isEqualTo(2);
-    }
+  @Test
+  void takesThePlaceOfTheFormerOneAlsoWithinATransaction() {
+    first.attach("shared", imageWith(1));
+    assertThat(value(first)).isEqualTo(1);
+    first.exec("BEGIN");
+    first.attach("shared", imageWith(2));
+    assertThat(value(first)).isEqualTo(2);
+    first.exec("COMMIT");
+    assertThat(value(first)).isEqualTo(2);
+  }
 
-    @Test
-    void aColumnTellsItsDatabase() {
-        first.attach("shared", imageWith(1));
-        try (Statement query = first.prepare("SELECT a, 1 FROM t")) {
-            assertThat(query.columnDatabase(0)).isEqualTo("shared");
-            assertThat(query.columnDatabase(1)).isNull();
-        }
+  @Test
+  void aColumnTellsItsDatabase() {
+    first.attach("shared", imageWith(1));
+    try (Statement query = first.prepare("SELECT a, 1 FROM t")) {
+      assertThat(query.columnDatabase(0)).isEqualTo("shared");
+      assertThat(query.columnDatabase(1)).isNull();
     }
+  }
 }

@@ -12,32 +12,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UnpackFolderTest {
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @Test
-    void theFirstFolderThatCanBeWrittenIsTakenAndMadeIfItIsMissing() throws Exception {
-        Path file = Files.createFile(folder.resolve("file"));
-        Path missing = folder.resolve("a/b");
-        assertThat(UnpackFolder.find(List.of(file, missing, folder))).isEqualTo(missing);
-        assertThat(missing).isEmptyDirectory();
-    }
+  @Test
+  void theFirstFolderThatCanBeWrittenIsTakenAndMadeIfItIsMissing() throws Exception {
+    Path file = Files.createFile(folder.resolve("file"));
+    Path missing = folder.resolve("a/b");
+    assertThat(UnpackFolder.find(List.of(file, missing, folder))).isEqualTo(missing);
+    assertThat(missing).isEmptyDirectory();
+  }
 
-    @Test
-    void ifNoneWillDoEachIsNamedWithItsTroubleAndTheWayOut() throws Exception {
-        Path file = Files.createFile(folder.resolve("file"));
-        assertThatThrownBy(() -> UnpackFolder.find(List.of(file, file.resolve("x"))))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining(file + " cannot be written; " + file.resolve("x"))
-                .hasMessageContaining("-Djava.io.tmpdir=");
-    }
+  @Test
+  void ifNoneWillDoEachIsNamedWithItsTroubleAndTheWayOut() throws Exception {
+    Path file = Files.createFile(folder.resolve("file"));
+    assertThatThrownBy(() -> UnpackFolder.find(List.of(file, file.resolve("x"))))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(file + " cannot be written; " + file.resolve("x"))
+        .hasMessageContaining("-Djava.io.tmpdir=");
+  }
 
-    @Test
-    void aFolderInWhichNothingMayRunIsLeftAlone() throws Exception {
-        Path shared = Path.of("/dev/shm"); // so mounted on many hosts
-        assumeTrue(Files.isWritable(shared) && Files.readString(Path.of("/proc/mounts")).lines()
+  @Test
+  void aFolderInWhichNothingMayRunIsLeftAlone() throws Exception {
+    Path shared = Path.of("/dev/shm"); // so mounted on many hosts
+    assumeTrue(
+        Files.isWritable(shared)
+            && Files.readString(Path.of("/proc/mounts"))
+                .lines()
                 .anyMatch(mount -> mount.contains(" /dev/shm ") && mount.contains("noexec")));
-        assertThat(UnpackFolder.find(List.of(shared, folder))).isEqualTo(folder);
-        assertThatThrownBy(() -> UnpackFolder.find(List.of(shared)))
-                .hasMessageContaining("/dev/shm is mounted noexec");
-    }
+    assertThat(UnpackFolder.find(List.of(shared, folder))).isEqualTo(folder);
+    assertThatThrownBy(() -> UnpackFolder.find(List.of(shared)))
+        .hasMessageContaining("/dev/shm is mounted noexec");
+  }
 }

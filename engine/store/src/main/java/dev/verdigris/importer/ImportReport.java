@@ -16,22 +16,30 @@ import java.util.List;
 /// @param ownRows rows without a usable clock, which count as written by us in a version of their
 ///     own
 /// @param notes what was not taken over, and why
-public record ImportReport(ActorId actor, boolean isNewActor, List<Table> tables, long plainTables,
-        long sites, long versions, long missing, long partials, long ownRows,
-        List<String> notes) {
-    public ImportReport {
-        tables = List.copyOf(tables);
-        notes = List.copyOf(notes);
-    }
+public record ImportReport(
+    ActorId actor,
+    boolean isNewActor,
+    List<Table> tables,
+    long plainTables,
+    long sites,
+    long versions,
+    long missing,
+    long partials,
+    long ownRows,
+    List<String> notes) {
+  public ImportReport {
+    tables = List.copyOf(tables);
+    notes = List.copyOf(notes);
+  }
 
-    /// @param tombstones rows that were deleted, whose clocks stay
-    public record Table(String name, long rows, long tombstones) {}
+  /// @param tombstones rows that were deleted, whose clocks stay
+  public record Table(String name, long rows, long tombstones) {}
 
-    public long rows() {
-        return tables.stream().mapToLong(Table::rows).sum();
-    }
+  public long rows() {
+    return tables.stream().mapToLong(Table::rows).sum();
+  }
 
-    public long tombstones() {
-        return tables.stream().mapToLong(Table::tombstones).sum();
-    }
+  public long tombstones() {
+    return tables.stream().mapToLong(Table::tombstones).sum();
+  }
 }

@@ -13,5 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// @param lastSeq the position of the last row it touched
 /// @param changes all of the version, if it is small and the listener wants that; else null, and
 ///     [Store#readVersion] has it
-public record Commit(ActorVersions book, DbVersion version, Seq lastSeq, Timestamp timestamp,
-        Changeset.@Nullable Full changes) {}
+public record Commit(
+    ActorVersions book,
+    DbVersion version,
+    Seq lastSeq,
+    Timestamp timestamp,
+    Changeset.@Nullable Full changes) {}

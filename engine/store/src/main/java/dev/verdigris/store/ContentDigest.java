@@ -11,9 +11,9 @@ package dev.verdigris.store;
 /// @param tombstones of what is known of who deleted others; differs between nodes that agree, if
 ///     one has forgotten more than the other
 public record ContentDigest(long rowCount, long rows, long clocks, long tombstones) {
-    /// The digest of the rows, as it is shown to people: 16 hexadecimal digits.
-    @Override
-    public String toString() {
-        return "%016x".formatted(rows);
-    }
+  /// The digest of the rows, as it is shown to people: 16 hexadecimal digits.
+  @Override
+  public String toString() {
+    return "%016x".formatted(rows);
+  }
 }

@@ -14,39 +14,46 @@ import java.util.function.Consumer;
 
 /// The latest transactions of a database, whoever wrote them, also while a node runs on it.
 public final class LatestChanges {
-    private LatestChanges() {}
+  private LatestChanges() {}
 
-    /// Reads their changesets, the latest first, on a platform thread.
-    ///
-    /// @param limit how many transactions at most
-    public static void read(Path database, int limit, Consumer<Changeset.Full> sink) {
-        DatabaseCheck.read(database, connection -> {
-            try (var sql = new EngineSql(connection)) {
-                var reader = new ChangesReader(sql);
-                for (Need need : latest(sql, limit)) {
-                    reader.readAll(need, changeset -> {
-                        if (changeset instanceof Changeset.Full full) {
-                            sink.accept(full);
-                        }
-                    });
-                }
+  /// Reads their changesets, the latest first, on a platform thread.
+  ///
+  /// @param limit how many transactions at most
+  public static void read(Path database, int limit, Consumer<Changeset.Full> sink) {
+    DatabaseCheck.read(
+        database,
+        connection -> {
+          try (var sql = new EngineSql(connection)) {
+            var reader = new ChangesReader(sql);
+            for (Need need : latest(sql, limit)) {
+              reader.readAll(
+                  need,
+                  changeset -> {
+                    if (changeset instanceof Changeset.Full full) {
+                      sink.accept(full);
+                    }
+                  });
             }
-            return true;
+          }
+          return true;
         });
-    }
+  }
 
-    private static List<Need> latest(EngineSql sql, int limit) {
-        var sites = new Sites(sql);
-        var latest = new ArrayList<Need>();
-        try (Statement rows = sql.connection().prepare("SELECT site, version FROM __vg_log"
-                + " GROUP BY site, version ORDER BY max(ts) DESC LIMIT ?1")) {
-            rows.bindLong(1, limit);
-            while (rows.step()) {
-                long version = rows.columnLong(1);
-                latest.add(new Need.Whole(
-                        sites.actor(rows.columnLong(0)), VersionRange.of(version, version)));
-            }
-        }
-        return latest;
+  private static List<Need> latest(EngineSql sql, int limit) {
+    var sites = new Sites(sql);
+    var latest = new ArrayList<Need>();
+    try (Statement rows =
+        sql.connection()
+            .prepare(
+                "SELECT site, version FROM __vg_log"
+                    + " GROUP BY site, version ORDER BY max(ts) DESC LIMIT ?1")) {
+      rows.bindLong(1, limit);
+      while (rows.step()) {
+        long version = rows.columnLong(1);
+        latest.add(
+            new Need.Whole(sites.actor(rows.columnLong(0)), VersionRange.of(version, version)));
+      }
     }
+    return latest;
+  }
 }

@@ -9,5 +9,5 @@ import org.jspecify.annotations.Nullable;
 ///     changed
 @FunctionalInterface
 public interface LocalWork<T extends @Nullable Object, X extends Exception> {
-    T run(LocalSession session) throws X;
+  T run(LocalSession session) throws X;
 }

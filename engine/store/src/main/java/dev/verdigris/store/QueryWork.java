@@ -8,5 +8,5 @@ import org.jspecify.annotations.Nullable;
 /// @param <X> how it fails of its own accord
 @FunctionalInterface
 public interface QueryWork<T extends @Nullable Object, X extends Exception> {
-    T run(QuerySession session) throws X;
+  T run(QuerySession session) throws X;
 }

@@ -19,163 +19,175 @@ import org.jspecify.annotations.Nullable;
 /// asked to remove what was found. Tombstones that ended a later life than any removed before stay
 /// until the next look: first, rows must begin in lives beyond theirs.
 final class Reaping implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(Store.class.getName());
+  private static final System.Logger LOG = System.getLogger(Store.class.getName());
 
-    /// Some milliseconds.
-    static final int CLOCKS_PER_STEP = 1_000;
+  /// Some milliseconds.
+  static final int CLOCKS_PER_STEP = 1_000;
 
-    /// Between two steps, as a multiple of what the last one took: a tenth of one core at most.
-    private static final int PAUSE_FACTOR = 9;
+  /// Between two steps, as a multiple of what the last one took: a tenth of one core at most.
+  private static final int PAUSE_FACTOR = 9;
 
-    /// One page cache for one look after the other.
-    private static final int CACHE_KIB = 2 * 1024;
+  /// One page cache for one look after the other.
+  private static final int CACHE_KIB = 2 * 1024;
 
-    private ReaperConfig config;
-    private volatile ReaperConfig latest;
-    private final HybridClock clock;
-    private final Connection connection;
-    private final Reaper reaper;
-    private final Writer writer;
-    private final Runnable finished;
-    private final LongConsumer raised;
-    private final Set<String> unfiltered = new HashSet<>();
-    private final LongAdder removed = new LongAdder();
-    private volatile long allowedBefore;
-    private volatile long held = -1;
-    private Reaper.@Nullable Position at;
-    private long begunNanos;
-    private boolean hasBegun;
-    private boolean onlyCounts;
-    private long seen;
-    private long removedNow;
-    private long lastLife;
+  private ReaperConfig config;
+  private volatile ReaperConfig latest;
+  private final HybridClock clock;
+  private final Connection connection;
+  private final Reaper reaper;
+  private final Writer writer;
+  private final Runnable finished;
+  private final LongConsumer raised;
+  private final Set<String> unfiltered = new HashSet<>();
+  private final LongAdder removed = new LongAdder();
+  private volatile long allowedBefore;
+  private volatile long held = -1;
+  private Reaper.@Nullable Position at;
+  private long begunNanos;
+  private boolean hasBegun;
+  private boolean onlyCounts;
+  private long seen;
+  private long removedNow;
+  private long lastLife;
 
-    /// @param finished called when a look has removed something
-    /// @param raised told, on the writer's thread, with which causal length rows begin
-    Reaping(ReaperConfig config, HybridClock clock, Path file, Writer writer, Runnable finished,
-            LongConsumer raised) {
-        this.config = config;
-        this.latest = config;
-        this.clock = clock;
-        this.connection = Connections.plainReader(file, CACHE_KIB);
-        this.reaper = new Reaper(new EngineSql(connection));
-        this.writer = writer;
-        this.finished = finished;
-        this.raised = raised;
+  /// @param finished called when a look has removed something
+  /// @param raised told, on the writer's thread, with which causal length rows begin
+  Reaping(
+      ReaperConfig config,
+      HybridClock clock,
+      Path file,
+      Writer writer,
+      Runnable finished,
+      LongConsumer raised) {
+    this.config = config;
+    this.latest = config;
+    this.clock = clock;
+    this.connection = Connections.plainReader(file, CACHE_KIB);
+    this.reaper = new Reaper(new EngineSql(connection));
+    this.writer = writer;
+    this.finished = finished;
+    this.raised = raised;
+  }
+
+  /// Nobody needs tombstones of deletions from before this, in seconds since 1970. From any
+  /// thread.
+  void allow(long before) {
+    allowedBefore = before;
+  }
+
+  /// Removes others from the next step on. From any thread.
+  void use(ReaperConfig other) {
+    latest = other;
+  }
+
+  private void takeUpLatest() {
+    ReaperConfig now = latest;
+    if (now != config) {
+      config = now;
+      unfiltered.clear(); // their filters may be others
+      hasBegun = false;
     }
+  }
 
-    /// Nobody needs tombstones of deletions from before this, in seconds since 1970. From any
-    /// thread.
-    void allow(long before) {
-        allowedBefore = before;
+  /// Does the next step if one is due.
+  ///
+  /// @return how long to wait for the one after it; at most `longestNanos`
+  long step(long longestNanos) {
+    takeUpLatest();
+    if (config.isOff() || at == null && !isDue()) {
+      return longestNanos;
     }
-
-    /// Removes others from the next step on. From any thread.
-    void use(ReaperConfig other) {
-        latest = other;
+    long started = System.nanoTime();
+    if (at == null) {
+      begin(started);
     }
-
-    private void takeUpLatest() {
-        ReaperConfig now = latest;
-        if (now != config) {
-            config = now;
-            unfiltered.clear(); // their filters may be others
-            hasBegun = false;
-        }
+    Reaper.Found found = look(at == null ? Reaper.Position.START : at);
+    seen += found.seen();
+    lastLife = Math.max(lastLife, found.lastLife());
+    if (!found.isEmpty()) {
+      removedNow += writer.call(replica -> replica.reap(found));
     }
-
-    /// Does the next step if one is due.
-    ///
-    /// @return how long to wait for the one after it; at most `longestNanos`
-    long step(long longestNanos) {
-        takeUpLatest();
-        if (config.isOff() || at == null && !isDue()) {
-            return longestNanos;
-        }
-        long started = System.nanoTime();
-        if (at == null) {
-            begin(started);
-        }
-        Reaper.Found found = look(at == null ? Reaper.Position.START : at);
-        seen += found.seen();
-        lastLife = Math.max(lastLife, found.lastLife());
-        if (!found.isEmpty()) {
-            removedNow += writer.call(replica -> replica.reap(found));
-        }
-        at = found.next();
-        if (at == null) {
-            end();
-        }
-        return Math.min(longestNanos, PAUSE_FACTOR * (System.nanoTime() - started));
+    at = found.next();
+    if (at == null) {
+      end();
     }
+    return Math.min(longestNanos, PAUSE_FACTOR * (System.nanoTime() - started));
+  }
 
-    /// Before any may be removed they are counted all the same: whoever has just said that they are
-    /// to be forgotten would not hear of them for as long as that takes.
-    private boolean isDue() {
-        return !hasBegun || onlyCounts && allowedBefore > 0
-                || System.nanoTime() - begunNanos >= config.checkInterval().toNanos();
+  /// Before any may be removed they are counted all the same: whoever has just said that they are
+  /// to be forgotten would not hear of them for as long as that takes.
+  private boolean isDue() {
+    return !hasBegun
+        || onlyCounts && allowedBefore > 0
+        || System.nanoTime() - begunNanos >= config.checkInterval().toNanos();
+  }
+
+  private void begin(long nowNanos) {
+    hasBegun = true;
+    onlyCounts = allowedBefore == 0;
+    begunNanos = nowNanos;
+    seen = 0;
+    removedNow = 0;
+    lastLife = 0;
+  }
+
+  private Reaper.Found look(Reaper.Position from) {
+    while (true) {
+      try {
+        return reaper.look(from, Math.min(CLOCKS_PER_STEP, config.rowsPerStep()), this::rule);
+      } catch (BadFilter bad) {
+        unfiltered.add(bad.table());
+        LOG.log(
+            Level.ERROR,
+            "no tombstone of a table is removed, since its"
+                + " reaper.tables match_filter fails table={0} reason={1}",
+            bad.table(),
+            String.valueOf(bad.getMessage()));
+      }
     }
+  }
 
-    private void begin(long nowNanos) {
-        hasBegun = true;
-        onlyCounts = allowedBefore == 0;
-        begunNanos = nowNanos;
-        seen = 0;
-        removedNow = 0;
-        lastLife = 0;
+  private Reaper.@Nullable Rule rule(String table) {
+    ReaperConfig.Retention retention = config.of(table);
+    if (onlyCounts || retention == null || unfiltered.contains(table)) {
+      return null;
     }
+    long now = clock.wallTime().ntp64() >>> Integer.SIZE;
+    return new Reaper.Rule(
+        Math.min(allowedBefore, now - retention.least().toSeconds()), retention.filter());
+  }
 
-    private Reaper.Found look(Reaper.Position from) {
-        while (true) {
-            try {
-                return reaper.look(
-                        from, Math.min(CLOCKS_PER_STEP, config.rowsPerStep()), this::rule);
-            } catch (BadFilter bad) {
-                unfiltered.add(bad.table());
-                LOG.log(Level.ERROR, "no tombstone of a table is removed, since its"
-                        + " reaper.tables match_filter fails table={0} reason={1}", bad.table(),
-                        String.valueOf(bad.getMessage()));
+  private void end() {
+    held = seen - removedNow;
+    removed.add(removedNow);
+    long firstLife = lastLife + 1;
+    if (firstLife > 1) {
+      writer.call(
+          replica -> {
+            if (firstLife > replica.firstLife()) {
+              replica.beginLives(firstLife);
+              raised.accept(firstLife);
             }
-        }
+            return true;
+          });
     }
+    if (removedNow > 0) {
+      LOG.log(
+          Level.INFO,
+          "tombstones removed count={0} left={1}",
+          Long.toString(removedNow),
+          Long.toString(held));
+      finished.run();
+    }
+  }
 
-    private Reaper.@Nullable Rule rule(String table) {
-        ReaperConfig.Retention retention = config.of(table);
-        if (onlyCounts || retention == null || unfiltered.contains(table)) {
-            return null;
-        }
-        long now = clock.wallTime().ntp64() >>> Integer.SIZE;
-        return new Reaper.Rule(Math.min(allowedBefore, now - retention.least().toSeconds()),
-                retention.filter());
-    }
+  /// From any thread.
+  ReaperStats stats() {
+    return new ReaperStats(held, removed.sum());
+  }
 
-    private void end() {
-        held = seen - removedNow;
-        removed.add(removedNow);
-        long firstLife = lastLife + 1;
-        if (firstLife > 1) {
-            writer.call(replica -> {
-                if (firstLife > replica.firstLife()) {
-                    replica.beginLives(firstLife);
-                    raised.accept(firstLife);
-                }
-                return true;
-            });
-        }
-        if (removedNow > 0) {
-            LOG.log(Level.INFO, "tombstones removed count={0} left={1}",
-                    Long.toString(removedNow), Long.toString(held));
-            finished.run();
-        }
-    }
-
-    /// From any thread.
-    ReaperStats stats() {
-        return new ReaperStats(held, removed.sum());
-    }
-
-    @Override
-    public void close() {
-        connection.close();
-    }
+  @Override
+  public void close() {
+    connection.close();
+  }
 }

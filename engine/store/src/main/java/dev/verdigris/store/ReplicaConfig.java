@@ -12,57 +12,57 @@ import org.jspecify.annotations.Nullable;
 /// @param cacheKib memory for pages, from 64; more saves reads of a working set larger than that.
 ///     In a [Store] all connections share it
 /// @param durability what a commit waits for
-public record ReplicaConfig(Location location, @Nullable ActorId actorIfNew, int cacheKib,
-        Durability durability) {
-    /// Modest: a node shares its host with the service it serves.
-    public static final int CACHE_KIB_DEFAULT = 16 * 1024;
+public record ReplicaConfig(
+    Location location, @Nullable ActorId actorIfNew, int cacheKib, Durability durability) {
+  /// Modest: a node shares its host with the service it serves.
+  public static final int CACHE_KIB_DEFAULT = 16 * 1024;
 
-    static final int CACHE_KIB_MIN = 64;
+  static final int CACHE_KIB_MIN = 64;
 
-    /// Where a database is.
-    public sealed interface Location {
-        /// A file, made if there is none, in write-ahead-log mode.
-        record File(Path path) implements Location {}
+  /// Where a database is.
+  public sealed interface Location {
+    /// A file, made if there is none, in write-ahead-log mode.
+    record File(Path path) implements Location {}
 
-        /// A new database that ends with the replica.
-        record Memory() implements Location {}
+    /// A new database that ends with the replica.
+    record Memory() implements Location {}
 
-        /// A database in memory that begins as what [Replica#image] once gave.
-        record Image(byte[] bytes) implements Location {}
+    /// A database in memory that begins as what [Replica#image] once gave.
+    record Image(byte[] bytes) implements Location {}
+  }
+
+  /// What a commit waits for.
+  public enum Durability {
+    /// Survives the end of the process. The last transactions may be lost with the power; then
+    /// [Replica#takeIdentity] must keep the numbers of our own from being given out anew.
+    NORMAL,
+    /// Survives the loss of power, for one wait on the disk per transaction.
+    FULL
+  }
+
+  public ReplicaConfig {
+    if (cacheKib < CACHE_KIB_MIN) {
+      throw new IllegalArgumentException("a page cache of " + cacheKib + " KiB");
     }
+  }
 
-    /// What a commit waits for.
-    public enum Durability {
-        /// Survives the end of the process. The last transactions may be lost with the power; then
-        /// [Replica#takeIdentity] must keep the numbers of our own from being given out anew.
-        NORMAL,
-        /// Survives the loss of power, for one wait on the disk per transaction.
-        FULL
-    }
+  public static ReplicaConfig file(Path path, @Nullable ActorId actorIfNew) {
+    return of(new Location.File(path), actorIfNew);
+  }
 
-    public ReplicaConfig {
-        if (cacheKib < CACHE_KIB_MIN) {
-            throw new IllegalArgumentException("a page cache of " + cacheKib + " KiB");
-        }
-    }
+  public static ReplicaConfig memory(ActorId actor) {
+    return of(new Location.Memory(), actor);
+  }
 
-    public static ReplicaConfig file(Path path, @Nullable ActorId actorIfNew) {
-        return of(new Location.File(path), actorIfNew);
-    }
+  public static ReplicaConfig image(byte[] bytes) {
+    return of(new Location.Image(bytes), null);
+  }
 
-    public static ReplicaConfig memory(ActorId actor) {
-        return of(new Location.Memory(), actor);
-    }
+  ReplicaConfig withCache(int kib) {
+    return new ReplicaConfig(location, actorIfNew, kib, durability);
+  }
 
-    public static ReplicaConfig image(byte[] bytes) {
-        return of(new Location.Image(bytes), null);
-    }
-
-    ReplicaConfig withCache(int kib) {
-        return new ReplicaConfig(location, actorIfNew, kib, durability);
-    }
-
-    private static ReplicaConfig of(Location location, @Nullable ActorId actorIfNew) {
-        return new ReplicaConfig(location, actorIfNew, CACHE_KIB_DEFAULT, Durability.NORMAL);
-    }
+  private static ReplicaConfig of(Location location, @Nullable ActorId actorIfNew) {
+    return new ReplicaConfig(location, actorIfNew, CACHE_KIB_DEFAULT, Durability.NORMAL);
+  }
 }

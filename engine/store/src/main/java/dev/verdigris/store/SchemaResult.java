@@ -10,15 +10,22 @@ import org.jspecify.annotations.Nullable;
 /// @param commit the version that tells peers of rows a table had before it was replicated, or of
 ///     those that got new keys; or null
 /// @param unparked what became of versions that waited for the schema
-public record SchemaResult(SchemaChange.Outcome outcome, @Nullable Commit commit,
-        RemoteResult unparked) {
-    static final SchemaResult NOTHING = new SchemaResult(
-            SchemaChange.Outcome.of(List.of(), List.of()), null, new RemoteResult(
-                    Collections.emptySortedMap(), RemoteResult.Touched.NOTHING, List.of(), false,
-                    null, null));
+public record SchemaResult(
+    SchemaChange.Outcome outcome, @Nullable Commit commit, RemoteResult unparked) {
+  static final SchemaResult NOTHING =
+      new SchemaResult(
+          SchemaChange.Outcome.of(List.of(), List.of()),
+          null,
+          new RemoteResult(
+              Collections.emptySortedMap(),
+              RemoteResult.Touched.NOTHING,
+              List.of(),
+              false,
+              null,
+              null));
 
-    /// The tables that changed.
-    public List<String> changed() {
-        return outcome.changed();
-    }
+  /// The tables that changed.
+  public List<String> changed() {
+    return outcome.changed();
+  }
 }

@@ -11,8 +11,8 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.BookTables;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.NewIdentity;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
@@ -36,203 +36,223 @@ import org.jspecify.annotations.Nullable;
 /// But for [#copy], nobody else may use the file meanwhile, and an end of the process may leave it
 /// broken. On platform threads.
 public final class SnapshotFile {
-    /// Pages kept in memory while a whole file is written anew.
-    private static final int CACHE_KIB = 64 * 1024;
+  /// Pages kept in memory while a whole file is written anew.
+  private static final int CACHE_KIB = 64 * 1024;
 
-    /// When the rows of a new cluster were written, as far as it knows: 2025.
-    private static final long BEGIN_UNIX_NANOS = 1_735_689_600_000_000_000L;
+  /// When the rows of a new cluster were written, as far as it knows: 2025.
+  private static final long BEGIN_UNIX_NANOS = 1_735_689_600_000_000_000L;
 
-    private static final int CLUSTER_ID_MAX = 0xffff;
+  private static final int CLUSTER_ID_MAX = 0xffff;
 
-    /// Stands for who wrote them until all are there.
-    private static final ActorId BEGINNER = new ActorId(0, 1);
+  /// Stands for who wrote them until all are there.
+  private static final ActorId BEGINNER = new ActorId(0, 1);
 
-    private SnapshotFile() {}
+  private SnapshotFile() {}
 
-    /// Copies a database as it is now, also while a node writes to it.
-    ///
-    /// @param to may be there if it is empty
-    /// @param stop is asked often
-    /// @throws dev.verdigris.sqlite.SqliteException if it fails or was stopped; something may be
-    ///     left at `to`
-    public static void copy(Path database, Path to, BooleanSupplier stop) {
-        copy(database, to, "FULL", stop);
-    }
+  /// Copies a database as it is now, also while a node writes to it.
+  ///
+  /// @param to may be there if it is empty
+  /// @param stop is asked often
+  /// @throws dev.verdigris.sqlite.SqliteException if it fails or was stopped; something may be
+  ///     left at `to`
+  public static void copy(Path database, Path to, BooleanSupplier stop) {
+    copy(database, to, "FULL", stop);
+  }
 
-    /// As [#copy], for a file that need not outlast the process: the disk is not waited for.
-    static void copyForNow(Path database, Path to, BooleanSupplier stop) {
-        copy(database, to, "OFF", stop);
-    }
+  /// As [#copy], for a file that need not outlast the process: the disk is not waited for.
+  static void copyForNow(Path database, Path to, BooleanSupplier stop) {
+    copy(database, to, "OFF", stop);
+  }
 
-    private static void copy(Path database, Path to, String synchronous, BooleanSupplier stop) {
-        DatabaseCheck.read(database, connection -> {
-            connection.exec("PRAGMA query_only = OFF"); // it would keep the copy from being written
-            connection.exec("PRAGMA synchronous = " + synchronous);
-            connection.stopWhen(stop);
-            try (Statement copy = connection.prepare("VACUUM INTO ?1")) {
-                copy.bindText(1, to.toString()).run();
-            }
-            return true;
+  private static void copy(Path database, Path to, String synchronous, BooleanSupplier stop) {
+    DatabaseCheck.read(
+        database,
+        connection -> {
+          connection.exec("PRAGMA query_only = OFF"); // it would keep the copy from being written
+          connection.exec("PRAGMA synchronous = " + synchronous);
+          connection.stopWhen(stop);
+          try (Statement copy = connection.prepare("VACUUM INTO ?1")) {
+            copy.bindText(1, to.toString()).run();
+          }
+          return true;
         });
-    }
+  }
 
-    /// Whose database it is; null if it is a snapshot, which is nobody's.
-    ///
-    /// @throws ForeignDatabase if it is none of ours, or of a newer program
-    public static @Nullable ActorId actor(Path database) {
-        return DatabaseCheck.glance(database, connection -> {
-            if (!Layout.isPresent(connection)) {
-                throw new ForeignDatabase("there is no database of a node in the file");
-            }
-            Layout.check(connection);
-            try (var sql = new EngineSql(connection)) {
-                return Layout.isNobodys(connection) ? null : new Sites(sql).actor(Sites.OWN);
-            }
+  /// Whose database it is; null if it is a snapshot, which is nobody's.
+  ///
+  /// @throws ForeignDatabase if it is none of ours, or of a newer program
+  public static @Nullable ActorId actor(Path database) {
+    return DatabaseCheck.glance(
+        database,
+        connection -> {
+          if (!Layout.isPresent(connection)) {
+            throw new ForeignDatabase("there is no database of a node in the file");
+          }
+          Layout.check(connection);
+          try (var sql = new EngineSql(connection)) {
+            return Layout.isNobodys(connection) ? null : new Sites(sql).actor(Sites.OWN);
+          }
         });
-    }
+  }
 
-    /// The id of the cluster that a node's database or a snapshot is of.
-    public static int cluster(Path database) {
-        return DatabaseCheck.glance(database, connection -> {
-            try (var sql = new EngineSql(connection)) {
-                return new MemberTable(sql).clusterId();
-            }
+  /// The id of the cluster that a node's database or a snapshot is of.
+  public static int cluster(Path database) {
+    return DatabaseCheck.glance(
+        database,
+        connection -> {
+          try (var sql = new EngineSql(connection)) {
+            return new MemberTable(sql).clusterId();
+          }
         });
-    }
+  }
 
-    /// Whether cr-sqlite keeps clocks in the database, so that it has to be imported.
-    public static boolean isOfCorrosion(Path database) {
-        return DatabaseCheck.glance(database, Layout::isOfCorrosion);
-    }
+  /// Whether cr-sqlite keeps clocks in the database, so that it has to be imported.
+  public static boolean isOfCorrosion(Path database) {
+    return DatabaseCheck.glance(database, Layout::isOfCorrosion);
+  }
 
-    /// Makes a copy nobody's: whichever node is started on it is a new actor. What the former has
-    /// written stays that one's. The members that it knew are forgotten.
-    ///
-    /// @param stop is asked often; once it is true, this fails and the file is of no use
-    public static void leaveIdentity(Path copy, BooleanSupplier stop) {
-        rewrite(copy, stop, NewIdentity::leave);
-    }
+  /// Makes a copy nobody's: whichever node is started on it is a new actor. What the former has
+  /// written stays that one's. The members that it knew are forgotten.
+  ///
+  /// @param stop is asked often; once it is true, this fails and the file is of no use
+  public static void leaveIdentity(Path copy, BooleanSupplier stop) {
+    rewrite(copy, stop, NewIdentity::leave);
+  }
 
-    /// Has an actor go on in a snapshot that is nobody's, with all that it has written.
-    ///
-    /// @param meanwhile an actor that is none otherwise
-    /// @param before the database in which the actor has been until now; null if there is none
-    /// @return whether the snapshot now holds all transactions of the actor that it has heard of.
-    ///     If not, it must not be used: peers do not send a node what is its own
-    public static boolean resume(
-            Path snapshot, ActorId actor, ActorId meanwhile, @Nullable Path before,
-            HybridClock clock) {
-        try (Replica replica = Replica.open(ReplicaConfig.file(snapshot, meanwhile), clock)) {
-            if (before != null) {
-                takeOver(replica, actor, before);
-            }
-            if (!replica.books().getOrDefault(actor, ActorVersions.EMPTY).isComplete()) {
-                return false;
-            }
+  /// Has an actor go on in a snapshot that is nobody's, with all that it has written.
+  ///
+  /// @param meanwhile an actor that is none otherwise
+  /// @param before the database in which the actor has been until now; null if there is none
+  /// @return whether the snapshot now holds all transactions of the actor that it has heard of.
+  ///     If not, it must not be used: peers do not send a node what is its own
+  public static boolean resume(
+      Path snapshot, ActorId actor, ActorId meanwhile, @Nullable Path before, HybridClock clock) {
+    try (Replica replica = Replica.open(ReplicaConfig.file(snapshot, meanwhile), clock)) {
+      if (before != null) {
+        takeOver(replica, actor, before);
+      }
+      if (!replica.books().getOrDefault(actor, ActorVersions.EMPTY).isComplete()) {
+        return false;
+      }
+    }
+    rewrite(snapshot, () -> false, (sql, tables) -> NewIdentity.resume(sql, tables, actor));
+    return true;
+  }
+
+  /// Brings what the actor has written and the snapshot lacks.
+  private static void takeOver(Replica replica, ActorId actor, Path before) {
+    DatabaseCheck.read(
+        before,
+        connection -> {
+          try (var sql = new EngineSql(connection)) {
+            takeOver(
+                replica,
+                sql,
+                actor,
+                new BookTables(sql, new Sites(sql))
+                    .load()
+                    .getOrDefault(actor, ActorVersions.EMPTY));
+          }
+          return true;
+        });
+  }
+
+  /// Brings what another database holds of an actor and the replica lacks.
+  static void takeOver(Replica replica, EngineSql from, ActorId actor, ActorVersions held) {
+    RangeSet missing =
+        held.held().minus(replica.books().getOrDefault(actor, ActorVersions.EMPTY).held());
+    var reader = new ChangesReader(from);
+    for (RangeSet.Range range : missing.ranges()) {
+      for (long version = range.first(); version <= range.last(); version++) {
+        var changesets = new ArrayList<Changeset>();
+        reader.readAll(new Need.Whole(actor, VersionRange.of(version, version)), changesets::add);
+        replica.apply(changesets);
+      }
+    }
+  }
+
+  /// Makes all rows of a copy new ones, in a cluster that is yet to begin: without clocks, logs,
+  /// or any actor of before. What no schema has is gone.
+  ///
+  /// Equal rows give equal clocks, of one actor that is made from them: nodes that each do this
+  /// to a copy of one snapshot agree when they meet.
+  ///
+  /// @param stop as for [#leaveIdentity]
+  /// @return the id of the new cluster, which is not the former's
+  public static int beginAnew(Path copy, BooleanSupplier stop) {
+    List<String> tables = new ArrayList<>();
+    var cluster = new AtomicInteger();
+    rewrite(
+        copy,
+        stop,
+        (sql, known) -> {
+          cluster.set(new MemberTable(sql).clusterId() + 1 & CLUSTER_ID_MAX);
+          known.present().forEach(table -> tables.add(table.name()));
+          PendingUniqueValues.pack(sql);
+          for (String type : List.of("trigger", "view", "table")) {
+            internal(sql, type).stream()
+                .filter(name -> !tables.contains(name) && !PendingUniqueValues.is(name))
+                .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
+          }
+        });
+    ContentDigest content;
+    var clock = new HybridClock(() -> BEGIN_UNIX_NANOS);
+    try (Replica replica = Replica.open(ReplicaConfig.file(copy, BEGINNER), clock)) {
+      replica.setClusterId(cluster.get());
+      tables.forEach(replica::replicate);
+      replica.unpackConflicts();
+      content = replica.digest();
+    }
+    rewrite(
+        copy,
+        stop,
+        (sql, known) -> {
+          NewIdentity.leave(sql, known);
+          sql.get("UPDATE __vg_site SET site_id = ?1 WHERE site_id = ?2")
+              .bindBlob(1, writerOf(content).toBytes())
+              .bindBlob(2, BEGINNER.toBytes())
+              .run();
+        });
+    return cluster.get();
+  }
+
+  /// In the form of a UUIDv8, so that it is nobody who was drawn by chance.
+  private static ActorId writerOf(ContentDigest content) {
+    return new ActorId(
+        content.rows() & ~0xf000L | 0x8000L,
+        content.clocks() & Long.MAX_VALUE >> 1 | Long.MIN_VALUE);
+  }
+
+  private static List<String> internal(EngineSql sql, String type) {
+    var names = new ArrayList<String>();
+    try (Statement rows =
+        sql.connection().prepare("SELECT name FROM sqlite_schema WHERE type = ?1")) {
+      rows.bindText(1, type);
+      while (rows.step()) {
+        String name = Objects.requireNonNull(rows.columnText(0));
+        if (Names.isInternal(name)) {
+          names.add(name);
         }
-        rewrite(snapshot, () -> false, (sql, tables) -> NewIdentity.resume(sql, tables, actor));
-        return true;
+      }
     }
+    return names;
+  }
 
-    /// Brings what the actor has written and the snapshot lacks.
-    private static void takeOver(Replica replica, ActorId actor, Path before) {
-        DatabaseCheck.read(before, connection -> {
-            try (var sql = new EngineSql(connection)) {
-                takeOver(replica, sql, actor, new BookTables(sql, new Sites(sql)).load()
-                        .getOrDefault(actor, ActorVersions.EMPTY));
-            }
-            return true;
-        });
+  /// Changes much of a file in place. Afterwards all of it is in the one file.
+  static void rewrite(Path file, BooleanSupplier stop, BiConsumer<EngineSql, Tables> work) {
+    try (Connection connection = Connection.open(file, OpenMode.READ_WRITE);
+        var sql = new EngineSql(connection)) {
+      connection.exec(
+          "PRAGMA journal_mode = DELETE; PRAGMA journal_mode = OFF; "
+              + "PRAGMA synchronous = OFF; PRAGMA locking_mode = EXCLUSIVE; "
+              + "PRAGMA cache_size = -"
+              + CACHE_KIB);
+      connection.stopWhen(stop);
+      connection.exec("BEGIN IMMEDIATE");
+      var tables = new Tables(sql);
+      tables.refresh();
+      work.accept(sql, tables);
+      connection.exec("COMMIT");
     }
-
-    /// Brings what another database holds of an actor and the replica lacks.
-    static void takeOver(Replica replica, EngineSql from, ActorId actor, ActorVersions held) {
-        RangeSet missing = held.held().minus(
-                replica.books().getOrDefault(actor, ActorVersions.EMPTY).held());
-        var reader = new ChangesReader(from);
-        for (RangeSet.Range range : missing.ranges()) {
-            for (long version = range.first(); version <= range.last(); version++) {
-                var changesets = new ArrayList<Changeset>();
-                reader.readAll(new Need.Whole(actor, VersionRange.of(version, version)),
-                        changesets::add);
-                replica.apply(changesets);
-            }
-        }
-    }
-
-    /// Makes all rows of a copy new ones, in a cluster that is yet to begin: without clocks, logs,
-    /// or any actor of before. What no schema has is gone.
-    ///
-    /// Equal rows give equal clocks, of one actor that is made from them: nodes that each do this
-    /// to a copy of one snapshot agree when they meet.
-    ///
-    /// @param stop as for [#leaveIdentity]
-    /// @return the id of the new cluster, which is not the former's
-    public static int beginAnew(Path copy, BooleanSupplier stop) {
-        List<String> tables = new ArrayList<>();
-        var cluster = new AtomicInteger();
-        rewrite(copy, stop, (sql, known) -> {
-            cluster.set(new MemberTable(sql).clusterId() + 1 & CLUSTER_ID_MAX);
-            known.present().forEach(table -> tables.add(table.name()));
-            PendingUniqueValues.pack(sql);
-            for (String type : List.of("trigger", "view", "table")) {
-                internal(sql, type).stream()
-                        .filter(name -> !tables.contains(name) && !PendingUniqueValues.is(name))
-                        .forEach(name -> sql.connection().exec(
-                                "DROP " + type + " " + Names.quoted(name)));
-            }
-        });
-        ContentDigest content;
-        var clock = new HybridClock(() -> BEGIN_UNIX_NANOS);
-        try (Replica replica = Replica.open(ReplicaConfig.file(copy, BEGINNER), clock)) {
-            replica.setClusterId(cluster.get());
-            tables.forEach(replica::replicate);
-            replica.unpackConflicts();
-            content = replica.digest();
-        }
-        rewrite(copy, stop, (sql, known) -> {
-            NewIdentity.leave(sql, known);
-            sql.get("UPDATE __vg_site SET site_id = ?1 WHERE site_id = ?2")
-                    .bindBlob(1, writerOf(content).toBytes()).bindBlob(2, BEGINNER.toBytes()).run();
-        });
-        return cluster.get();
-    }
-
-    /// In the form of a UUIDv8, so that it is nobody who was drawn by chance.
-    private static ActorId writerOf(ContentDigest content) {
-        return new ActorId(content.rows() & ~0xf000L | 0x8000L,
-                content.clocks() & Long.MAX_VALUE >> 1 | Long.MIN_VALUE);
-    }
-
-    private static List<String> internal(EngineSql sql, String type) {
-        var names = new ArrayList<String>();
-        try (Statement rows = sql.connection().prepare(
-                "SELECT name FROM sqlite_schema WHERE type = ?1")) {
-            rows.bindText(1, type);
-            while (rows.step()) {
-                String name = Objects.requireNonNull(rows.columnText(0));
-                if (Names.isInternal(name)) {
-                    names.add(name);
-                }
-            }
-        }
-        return names;
-    }
-
-    /// Changes much of a file in place. Afterwards all of it is in the one file.
-    static void rewrite(
-            Path file, BooleanSupplier stop, BiConsumer<EngineSql, Tables> work) {
-        try (Connection connection = Connection.open(file, OpenMode.READ_WRITE);
-                var sql = new EngineSql(connection)) {
-            connection.exec("PRAGMA journal_mode = DELETE; PRAGMA journal_mode = OFF; "
-                    + "PRAGMA synchronous = OFF; PRAGMA locking_mode = EXCLUSIVE; "
-                    + "PRAGMA cache_size = -" + CACHE_KIB);
-            connection.stopWhen(stop);
-            connection.exec("BEGIN IMMEDIATE");
-            var tables = new Tables(sql);
-            tables.refresh();
-            work.accept(sql, tables);
-            connection.exec("COMMIT");
-        }
-    }
+  }
 }

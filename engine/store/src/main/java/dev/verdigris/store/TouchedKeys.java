@@ -8,54 +8,54 @@ import java.util.function.Consumer;
 ///
 /// Bytes and positions in two arrays, as there may be many.
 public final class TouchedKeys {
-    private static final int FIRST_BYTES = 64;
+  private static final int FIRST_BYTES = 64;
 
-    private byte[] bytes = new byte[FIRST_BYTES];
-    private int[] ends = new int[4];
-    private int count;
-    private boolean all;
+  private byte[] bytes = new byte[FIRST_BYTES];
+  private int[] ends = new int[4];
+  private int count;
+  private boolean all;
 
-    TouchedKeys() {}
+  TouchedKeys() {}
 
-    /// Whether any row of the table may have changed; then the keys are not listed.
-    public boolean isAll() {
-        return all;
+  /// Whether any row of the table may have changed; then the keys are not listed.
+  public boolean isAll() {
+    return all;
+  }
+
+  public int count() {
+    return count;
+  }
+
+  /// Shows the keys. A key may come twice.
+  public void forEach(Consumer<PackedKey> visitor) {
+    for (int i = 0; i < count; i++) {
+      int start = i == 0 ? 0 : ends[i - 1];
+      visitor.accept(new PackedKey(Arrays.copyOfRange(bytes, start, ends[i])));
     }
+  }
 
-    public int count() {
-        return count;
-    }
+  /// What it takes of memory, about.
+  long sizeBytes() {
+    return bytes.length + 4L * ends.length;
+  }
 
-    /// Shows the keys. A key may come twice.
-    public void forEach(Consumer<PackedKey> visitor) {
-        for (int i = 0; i < count; i++) {
-            int start = i == 0 ? 0 : ends[i - 1];
-            visitor.accept(new PackedKey(Arrays.copyOfRange(bytes, start, ends[i])));
-        }
+  void add(byte[] from, int start, int end) {
+    int before = count == 0 ? 0 : ends[count - 1];
+    int after = Math.addExact(before, end - start);
+    if (after > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(after, bytes.length * 2));
     }
+    if (count == ends.length) {
+      ends = Arrays.copyOf(ends, count * 2);
+    }
+    System.arraycopy(from, start, bytes, before, end - start);
+    ends[count++] = after;
+  }
 
-    /// What it takes of memory, about.
-    long sizeBytes() {
-        return bytes.length + 4L * ends.length;
-    }
-
-    void add(byte[] from, int start, int end) {
-        int before = count == 0 ? 0 : ends[count - 1];
-        int after = Math.addExact(before, end - start);
-        if (after > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(after, bytes.length * 2));
-        }
-        if (count == ends.length) {
-            ends = Arrays.copyOf(ends, count * 2);
-        }
-        System.arraycopy(from, start, bytes, before, end - start);
-        ends[count++] = after;
-    }
-
-    void becomeAll() {
-        all = true;
-        count = 0;
-        bytes = new byte[0];
-        ends = new int[1];
-    }
+  void becomeAll() {
+    all = true;
+    count = 0;
+    bytes = new byte[0];
+    ends = new int[1];
+  }
 }

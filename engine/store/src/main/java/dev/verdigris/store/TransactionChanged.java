@@ -3,9 +3,9 @@ package dev.verdigris.store;
 /// A client's transaction cannot go on, since others have changed what it was told. Nothing of it
 /// is kept; done once more from its beginning it may succeed.
 public final class TransactionChanged extends RuntimeException {
-    private static final long serialVersionUID = 1;
+  private static final long serialVersionUID = 1;
 
-    TransactionChanged(String message) {
-        super(message);
-    }
+  TransactionChanged(String message) {
+    super(message);
+  }
 }

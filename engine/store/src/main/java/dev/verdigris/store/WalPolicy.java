@@ -11,12 +11,11 @@ import java.time.Duration;
 ///     keeps of the disk
 /// @param longReader a query that runs for so long is one that hinders
 record WalPolicy(long thresholdBytes, long restartBytes, Duration longReader) {
-    static final int END_READERS_AT = 2;
-    static final long RESTART_BYTES = 64L << 20;
-    static final Duration LONG_READER = Duration.ofSeconds(10);
+  static final int END_READERS_AT = 2;
+  static final long RESTART_BYTES = 64L << 20;
+  static final Duration LONG_READER = Duration.ofSeconds(10);
 
-    static WalPolicy of(long thresholdBytes) {
-        return new WalPolicy(
-                thresholdBytes, Math.min(thresholdBytes, RESTART_BYTES), LONG_READER);
-    }
+  static WalPolicy of(long thresholdBytes) {
+    return new WalPolicy(thresholdBytes, Math.min(thresholdBytes, RESTART_BYTES), LONG_READER);
+  }
 }

@@ -9,5 +9,11 @@ package dev.verdigris.store;
 /// @param longReaders queries under way that hinder that
 /// @param readersReported queries that were reported since the log was over its threshold
 /// @param readersEnded queries that were ended for it
-public record WalStats(long bytes, long checkpoints, long restarts, long restartsHindered,
-        int longReaders, long readersReported, long readersEnded) {}
+public record WalStats(
+    long bytes,
+    long checkpoints,
+    long restarts,
+    long restartsHindered,
+    int longReaders,
+    long readersReported,
+    long readersEnded) {}

@@ -15,19 +15,32 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ChangesViewTest {
-    @Test
-    void aSchemaMayHaveMoreTablesThanSqliteTakesQueriesInOneUnion() {
-        List<ReplicatedTable> tables = IntStream.range(0, 1_200).mapToObj(i -> new ReplicatedTable(
-                i, "t" + i, List.of("id"), List.of(KeyNormalization.EXACT),
-                List.of(Affinity.NONE), List.of("a"),
-                List.of(new Storage(Affinity.NONE, false)), 1, true, new BitSet(), new BitSet(), 1))
-                .toList();
-        try (var connection = Connection.openMemory()) {
-            ChangesView.create(connection, tables);
-            try (Statement views = connection.prepare("SELECT count(*) FROM sqlite_schema")) {
-                views.step();
-                assertThat(views.columnLong(0)).isEqualTo(2);
-            }
-        }
+  @Test
+  void aSchemaMayHaveMoreTablesThanSqliteTakesQueriesInOneUnion() {
+    List<ReplicatedTable> tables =
+        IntStream.range(0, 1_200)
+            .mapToObj(
+                i ->
+                    new ReplicatedTable(
+                        i,
+                        "t" + i,
+                        List.of("id"),
+                        List.of(KeyNormalization.EXACT),
+                        List.of(Affinity.NONE),
+                        List.of("a"),
+                        List.of(new Storage(Affinity.NONE, false)),
+                        1,
+                        true,
+                        new BitSet(),
+                        new BitSet(),
+                        1))
+            .toList();
+    try (var connection = Connection.openMemory()) {
+      ChangesView.create(connection, tables);
+      try (Statement views = connection.prepare("SELECT count(*) FROM sqlite_schema")) {
+        views.step();
+        assertThat(views.columnLong(0)).isEqualTo(2);
+      }
     }
+  }
 }

@@ -23,207 +23,254 @@ import org.junit.jupiter.api.Test;
 /// Plays what was recorded from cr-sqlite and compares what comes out: rows, which merges changed
 /// one, and what `crsql_changes` shows of them.
 class CrsqliteVectorsTest {
-    /// Where we differ on purpose. Every other scenario must come out equal, and these must not, or
-    /// they do not belong here. In other sets than the one that comes with this test, scenarios of
-    /// the same categories may differ.
-    private static final Map<String, Set<String>> DEVIATIONS = Map.of(
-            "a new life that arrives over a live row shows defaults, not values of the old life",
-            Set.of("0254-crafted-changes", "0256-crafted-changes", "0265-crafted-changes",
-                    "0269-crafted-changes", "0277-crafted-changes", "0280-crafted-changes",
-                    "0284-crafted-changes"),
-            "a record whose column version contradicts its causal length is taken by the latter",
-            Set.of("0501-inconsistent-records", "0503-inconsistent-records",
-                    "0504-inconsistent-records", "0510-inconsistent-records"),
-            "rows deleted while a table is altered are not forgotten but deleted everywhere",
-            Set.of("0341-alter", "0357-alter", "0358-alter", "0366-alter", "0371-alter"),
-            "every connection of ours has recursive triggers, so a replaced row always dies first",
-            Set.of("0393-recursive-triggers-off", "0398-recursive-triggers-off",
-                    "0402-recursive-triggers-off"),
-            "of two writes at the same time the greater one stands as it was written, not as the "
-                    + "type of the column here has altered it",
-            Set.of("0243-equal-version-ties", "0244-equal-version-ties", "0251-equal-version-ties",
-                    "0295-merge-errors", "0299-merge-errors", "0300-merge-errors"),
-            "a NULL that is forbidden here is kept and shows the default, and refuses nothing",
-            Set.of("0293-merge-errors", "0296-merge-errors", "0297-merge-errors", "0339-alter"));
+  /// Where we differ on purpose. Every other scenario must come out equal, and these must not, or
+  /// they do not belong here. In other sets than the one that comes with this test, scenarios of
+  /// the same categories may differ.
+  private static final Map<String, Set<String>> DEVIATIONS =
+      Map.of(
+          "a new life that arrives over a live row shows defaults, not values of the old life",
+          Set.of(
+              "0254-crafted-changes",
+              "0256-crafted-changes",
+              "0265-crafted-changes",
+              "0269-crafted-changes",
+              "0277-crafted-changes",
+              "0280-crafted-changes",
+              "0284-crafted-changes"),
+          "a record whose column version contradicts its causal length is taken by the latter",
+          Set.of(
+              "0501-inconsistent-records",
+              "0503-inconsistent-records",
+              "0504-inconsistent-records",
+              "0510-inconsistent-records"),
+          "rows deleted while a table is altered are not forgotten but deleted everywhere",
+          Set.of("0341-alter", "0357-alter", "0358-alter", "0366-alter", "0371-alter"),
+          "every connection of ours has recursive triggers, so a replaced row always dies first",
+          Set.of(
+              "0393-recursive-triggers-off",
+              "0398-recursive-triggers-off",
+              "0402-recursive-triggers-off"),
+          "of two writes at the same time the greater one stands as it was written, not as the "
+              + "type of the column here has altered it",
+          Set.of(
+              "0243-equal-version-ties",
+              "0244-equal-version-ties",
+              "0251-equal-version-ties",
+              "0295-merge-errors",
+              "0299-merge-errors",
+              "0300-merge-errors"),
+          "a NULL that is forbidden here is kept and shows the default, and refuses nothing",
+          Set.of("0293-merge-errors", "0296-merge-errors", "0297-merge-errors", "0339-alter"));
 
-    /// `[table, pk, cid, val, col_version, db_version, site, cl]`
-    private static final int CLOCK_FIELDS = 8;
+  /// `[table, pk, cid, val, col_version, db_version, site, cl]`
+  private static final int CLOCK_FIELDS = 8;
 
-    /// Of scenarios whose rows are the same, what of the clocks is not; see the list of reasons.
-    private final Map<String, Set<String>> clocksDiffer = new TreeMap<>();
+  /// Of scenarios whose rows are the same, what of the clocks is not; see the list of reasons.
+  private final Map<String, Set<String>> clocksDiffer = new TreeMap<>();
 
-    private final Map<VectorNode.Beginning, byte[]> beginnings = new HashMap<>();
+  private final Map<VectorNode.Beginning, byte[]> beginnings = new HashMap<>();
 
-    @Test
-    void rowsAndClocksComeOutAsInCrsqlite() throws IOException {
-        boolean ownSet = System.getProperty("verdigris.vectors") == null;
-        Set<String> listed = DEVIATIONS.values().stream().flatMap(Set::stream)
-                .collect(Collectors.toCollection(TreeSet::new));
-        Set<String> categories =
-                listed.stream().map(CrsqliteVectorsTest::category).collect(Collectors.toSet());
-        var differing = new TreeMap<String, String>();
-        int total = 0;
-        for (Map.Entry<String, byte[]> file : VectorFiles.read().entrySet()) {
-            if (file.getKey().matches("\\d{4}-.*\\.json")) {
-                total++;
-                var clocks = new TreeSet<String>();
-                String difference = play(Json.object(file.getValue()), clocks);
-                if (difference != null) {
-                    differing.put(file.getKey().replace(".json", ""), difference);
-                } else if (!clocks.isEmpty()) {
-                    clocksDiffer.put(file.getKey().substring(0, 4), clocks);
-                }
-            }
+  @Test
+  void rowsAndClocksComeOutAsInCrsqlite() throws IOException {
+    boolean ownSet = System.getProperty("verdigris.vectors") == null;
+    Set<String> listed =
+        DEVIATIONS.values().stream()
+            .flatMap(Set::stream)
+            .collect(Collectors.toCollection(TreeSet::new));
+    Set<String> categories =
+        listed.stream().map(CrsqliteVectorsTest::category).collect(Collectors.toSet());
+    var differing = new TreeMap<String, String>();
+    int total = 0;
+    for (Map.Entry<String, byte[]> file : VectorFiles.read().entrySet()) {
+      if (file.getKey().matches("\\d{4}-.*\\.json")) {
+        total++;
+        var clocks = new TreeSet<String>();
+        String difference = play(Json.object(file.getValue()), clocks);
+        if (difference != null) {
+          differing.put(file.getKey().replace(".json", ""), difference);
+        } else if (!clocks.isEmpty()) {
+          clocksDiffer.put(file.getKey().substring(0, 4), clocks);
         }
-        var failed = new TreeMap<>(differing);
-        failed.keySet().removeIf(scenario -> ownSet
-                ? listed.contains(scenario)
-                : categories.contains(category(scenario)));
-        System.out.println(total + " scenarios, " + (total - differing.size()) + " equal, "
-                + (differing.size() - failed.size()) + " listed deviations, " + failed.size()
-                + " failed; clocks differ in " + clocksDiffer.size() + " of the equal ones");
-        assertThat(failed).isEmpty();
-        assertThat(total).isPositive();
-        if (ownSet) {
-            assertThat(total).isEqualTo(512);
-            assertThat(differing.keySet()).isEqualTo(listed);
-            assertThat(clocksDiffer).isEqualTo(listedClocks());
-        } else {
-            differing.forEach((scenario, how) -> System.out.println(scenario + ": " + how));
-        }
+      }
     }
+    var failed = new TreeMap<>(differing);
+    failed
+        .keySet()
+        .removeIf(
+            scenario ->
+                ownSet ? listed.contains(scenario) : categories.contains(category(scenario)));
+    System.out.println(
+        total
+            + " scenarios, "
+            + (total - differing.size())
+            + " equal, "
+            + (differing.size() - failed.size())
+            + " listed deviations, "
+            + failed.size()
+            + " failed; clocks differ in "
+            + clocksDiffer.size()
+            + " of the equal ones");
+    assertThat(failed).isEmpty();
+    assertThat(total).isPositive();
+    if (ownSet) {
+      assertThat(total).isEqualTo(512);
+      assertThat(differing.keySet()).isEqualTo(listed);
+      assertThat(clocksDiffer).isEqualTo(listedClocks());
+    } else {
+      differing.forEach((scenario, how) -> System.out.println(scenario + ": " + how));
+    }
+  }
 
-    /// @param scenario `0254-crafted-changes`
-    private static String category(String scenario) {
-        return scenario.substring(scenario.indexOf('-') + 1);
-    }
+  /// @param scenario `0254-crafted-changes`
+  private static String category(String scenario) {
+    return scenario.substring(scenario.indexOf('-') + 1);
+  }
 
-    private static Map<String, Set<String>> listedClocks() throws IOException {
-        var listed = new TreeMap<String, Set<String>>();
-        try (InputStream list = CrsqliteVectorsTest.class.getResourceAsStream(
-                "/crsqlite-clocks.txt")) {
-            for (String line : new String(Objects.requireNonNull(list).readAllBytes(),
-                    StandardCharsets.UTF_8).lines().toList()) {
-                String[] words = line.split(" ", -1);
-                if (!line.startsWith("#") && words.length > 1) {
-                    Arrays.stream(words).skip(1).forEach(scenario -> listed.computeIfAbsent(
-                            scenario, _ -> new TreeSet<>()).add(words[0]));
-                }
-            }
+  private static Map<String, Set<String>> listedClocks() throws IOException {
+    var listed = new TreeMap<String, Set<String>>();
+    try (InputStream list = CrsqliteVectorsTest.class.getResourceAsStream("/crsqlite-clocks.txt")) {
+      for (String line :
+          new String(Objects.requireNonNull(list).readAllBytes(), StandardCharsets.UTF_8)
+              .lines()
+              .toList()) {
+        String[] words = line.split(" ", -1);
+        if (!line.startsWith("#") && words.length > 1) {
+          Arrays.stream(words)
+              .skip(1)
+              .forEach(
+                  scenario -> listed.computeIfAbsent(scenario, _ -> new TreeSet<>()).add(words[0]));
         }
-        return listed;
+      }
     }
+    return listed;
+  }
 
-    /// @param clocks gets what of the clocks differs, if the rows do not
-    private @Nullable String play(Map<String, Object> scenario, Set<String> clocks) {
-        var nodes = new ArrayList<VectorNode>();
-        try {
-            boolean recursive = Boolean.TRUE.equals(
-                    Json.map(scenario.get("config")).get("recursive_triggers"));
-            for (String site : Json.strings(scenario.get("sites"))) {
-                var beginning = new VectorNode.Beginning(ActorId.parse(site), recursive,
-                        Json.strings(scenario.get("schema")), Json.strings(scenario.get("crrs")));
-                nodes.add(new VectorNode(beginning, beginnings.computeIfAbsent(
-                        beginning, VectorNode.Beginning::image)));
-            }
-            for (Object op : Json.list(scenario.get("ops"))) {
-                play(Json.map(op), nodes, clocks);
-            }
-            List<Object> expected = Json.list(scenario.get("expected"));
-            for (int i = 0; i < nodes.size(); i++) {
-                clocks.addAll(compareClocks(Json.list(Json.map(expected.get(i)).get("changes")),
-                        nodes.get(i).clocks()));
-            }
-            return compare(expected, nodes);
-        } catch (RuntimeException e) {
-            return e.toString();
-        } finally {
-            nodes.forEach(VectorNode::close);
-        }
+  /// @param clocks gets what of the clocks differs, if the rows do not
+  private @Nullable String play(Map<String, Object> scenario, Set<String> clocks) {
+    var nodes = new ArrayList<VectorNode>();
+    try {
+      boolean recursive =
+          Boolean.TRUE.equals(Json.map(scenario.get("config")).get("recursive_triggers"));
+      for (String site : Json.strings(scenario.get("sites"))) {
+        var beginning =
+            new VectorNode.Beginning(
+                ActorId.parse(site),
+                recursive,
+                Json.strings(scenario.get("schema")),
+                Json.strings(scenario.get("crrs")));
+        nodes.add(
+            new VectorNode(
+                beginning, beginnings.computeIfAbsent(beginning, VectorNode.Beginning::image)));
+      }
+      for (Object op : Json.list(scenario.get("ops"))) {
+        play(Json.map(op), nodes, clocks);
+      }
+      List<Object> expected = Json.list(scenario.get("expected"));
+      for (int i = 0; i < nodes.size(); i++) {
+        clocks.addAll(
+            compareClocks(
+                Json.list(Json.map(expected.get(i)).get("changes")), nodes.get(i).clocks()));
+      }
+      return compare(expected, nodes);
+    } catch (RuntimeException e) {
+      return e.toString();
+    } finally {
+      nodes.forEach(VectorNode::close);
     }
+  }
 
-    private static void play(
-            Map<String, Object> op, List<VectorNode> nodes, Set<String> differences) {
-        VectorNode node = nodes.get((int) Json.number(op.get("node")));
-        switch (Json.string(op.get("op"))) {
-            case "tx" -> {
-                boolean ok = node.transact(Json.list(op.get("sql")));
-                if (ok != Boolean.TRUE.equals(Json.map(op.get("expect")).get("ok"))) {
-                    throw new IllegalStateException("transaction went otherwise: " + op);
-                }
-            }
-            case "merge" -> {
-                if (!changesAsMuch(op, node)) {
-                    differences.add("impact");
-                }
-            }
-            case "alter" -> node.alter(
-                    Json.string(op.get("table")), Json.list(op.get("sql")));
-            case "set_db_version" -> { } // the book's matter
-            default -> throw new IllegalArgumentException("unknown step: " + op);
+  private static void play(
+      Map<String, Object> op, List<VectorNode> nodes, Set<String> differences) {
+    VectorNode node = nodes.get((int) Json.number(op.get("node")));
+    switch (Json.string(op.get("op"))) {
+      case "tx" -> {
+        boolean ok = node.transact(Json.list(op.get("sql")));
+        if (ok != Boolean.TRUE.equals(Json.map(op.get("expect")).get("ok"))) {
+          throw new IllegalStateException("transaction went otherwise: " + op);
         }
+      }
+      case "merge" -> {
+        if (!changesAsMuch(op, node)) {
+          differences.add("impact");
+        }
+      }
+      case "alter" -> node.alter(Json.string(op.get("table")), Json.list(op.get("sql")));
+      case "set_db_version" -> {} // the book's matter
+      default -> throw new IllegalArgumentException("unknown step: " + op);
     }
+  }
 
-    /// Merges, and tells whether as many changes as recorded have changed a row. It may be more: a
-    /// row is touched here also if only the author of an equal write is another.
-    private static boolean changesAsMuch(Map<String, Object> op, VectorNode node) {
-        boolean together = "one".equals(op.get("mode"));
-        int changed = node.merge(Json.list(op.get("changes")), together);
-        Object impact = Json.map(op.get("expect")).get("impact");
-        long recorded = impact == null ? 0
-                : Json.list(impact).stream().filter(Long.valueOf(1)::equals).count();
-        return changed >= (together ? Math.min(recorded, 1) : recorded);
-    }
+  /// Merges, and tells whether as many changes as recorded have changed a row. It may be more: a
+  /// row is touched here also if only the author of an equal write is another.
+  private static boolean changesAsMuch(Map<String, Object> op, VectorNode node) {
+    boolean together = "one".equals(op.get("mode"));
+    int changed = node.merge(Json.list(op.get("changes")), together);
+    Object impact = Json.map(op.get("expect")).get("impact");
+    long recorded =
+        impact == null ? 0 : Json.list(impact).stream().filter(Long.valueOf(1)::equals).count();
+    return changed >= (together ? Math.min(recorded, 1) : recorded);
+  }
 
-    private static @Nullable String compare(
-            List<Object> expected, List<VectorNode> nodes) {
-        for (int i = 0; i < nodes.size(); i++) {
-            for (Map.Entry<String, Object> table :
-                    Json.map(Json.map(expected.get(i)).get("tables")).entrySet()) {
-                List<String> columns = Json.strings(Json.map(table.getValue()).get("columns"));
-                List<String> wanted = Json.list(Json.map(table.getValue()).get("rows")).stream()
-                        .map(row -> shown(Json.list(row).stream().map(VectorValues::of).toList()))
-                        .sorted().toList();
-                List<String> found = nodes.get(i).rows(table.getKey(), columns).stream()
-                        .map(CrsqliteVectorsTest::shown).sorted().toList();
-                if (!wanted.equals(found)) {
-                    return "node " + i + ", table " + table.getKey() + ": wanted " + wanted
-                            + ", found " + found;
-                }
-            }
+  private static @Nullable String compare(List<Object> expected, List<VectorNode> nodes) {
+    for (int i = 0; i < nodes.size(); i++) {
+      for (Map.Entry<String, Object> table :
+          Json.map(Json.map(expected.get(i)).get("tables")).entrySet()) {
+        List<String> columns = Json.strings(Json.map(table.getValue()).get("columns"));
+        List<String> wanted =
+            Json.list(Json.map(table.getValue()).get("rows")).stream()
+                .map(row -> shown(Json.list(row).stream().map(VectorValues::of).toList()))
+                .sorted()
+                .toList();
+        List<String> found =
+            nodes.get(i).rows(table.getKey(), columns).stream()
+                .map(CrsqliteVectorsTest::shown)
+                .sorted()
+                .toList();
+        if (!wanted.equals(found)) {
+          return "node "
+              + i
+              + ", table "
+              + table.getKey()
+              + ": wanted "
+              + wanted
+              + ", found "
+              + found;
         }
-        return null;
+      }
     }
+    return null;
+  }
 
-    /// @param recorded changes with their positions and times, which are ours
-    private static Set<String> compareClocks(List<Object> recorded, List<List<SqlValue>> found) {
-        var wanted = new HashMap<List<SqlValue>, List<SqlValue>>();
-        for (Object json : recorded) {
-            List<SqlValue> change = Json.list(json).stream().limit(CLOCK_FIELDS)
-                    .map(VectorValues::of).toList();
-            wanted.put(change.subList(0, 3), change);
-        }
-        var differences = new TreeSet<String>();
-        for (List<SqlValue> change : found) {
-            List<SqlValue> other = wanted.remove(change.subList(0, 3));
-            if (other == null) {
-                boolean birth = change.get(2).equals(SqlValue.of("-1"))
-                        && change.get(CLOCK_FIELDS - 1).equals(SqlValue.of(1));
-                differences.add(birth ? "birth" : "clock");
-            } else if (!other.equals(change)) {
-                boolean sameValue = other.get(3).equals(change.get(3));
-                boolean sameClock = other.get(4).equals(change.get(4))
-                        && other.get(7).equals(change.get(7));
-                differences.add(!sameClock ? "clock" : sameValue ? "stamp" : "value");
-            }
-        }
-        if (!wanted.isEmpty()) {
-            differences.add("clock");
-        }
-        return differences;
+  /// @param recorded changes with their positions and times, which are ours
+  private static Set<String> compareClocks(List<Object> recorded, List<List<SqlValue>> found) {
+    var wanted = new HashMap<List<SqlValue>, List<SqlValue>>();
+    for (Object json : recorded) {
+      List<SqlValue> change =
+          Json.list(json).stream().limit(CLOCK_FIELDS).map(VectorValues::of).toList();
+      wanted.put(change.subList(0, 3), change);
     }
+    var differences = new TreeSet<String>();
+    for (List<SqlValue> change : found) {
+      List<SqlValue> other = wanted.remove(change.subList(0, 3));
+      if (other == null) {
+        boolean birth =
+            change.get(2).equals(SqlValue.of("-1"))
+                && change.get(CLOCK_FIELDS - 1).equals(SqlValue.of(1));
+        differences.add(birth ? "birth" : "clock");
+      } else if (!other.equals(change)) {
+        boolean sameValue = other.get(3).equals(change.get(3));
+        boolean sameClock =
+            other.get(4).equals(change.get(4)) && other.get(7).equals(change.get(7));
+        differences.add(!sameClock ? "clock" : sameValue ? "stamp" : "value");
+      }
+    }
+    if (!wanted.isEmpty()) {
+      differences.add("clock");
+    }
+    return differences;
+  }
 
-    private static String shown(List<SqlValue> row) {
-        return row.stream().map(SqlValue::toString).collect(Collectors.joining(", ", "(", ")"));
-    }
+  private static String shown(List<SqlValue> row) {
+    return row.stream().map(SqlValue::toString).collect(Collectors.joining(", ", "(", ")"));
+  }
 }

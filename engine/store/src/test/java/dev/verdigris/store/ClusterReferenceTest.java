@@ -16,166 +16,179 @@ import org.junit.jupiter.api.Test;
 
 /// Tables that clients make, and that refer to each other.
 class ClusterReferenceTest {
-    private static final String PARENT = "CREATE TABLE p(id INTEGER PRIMARY KEY)";
-    private static final String CHILD =
-            "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p ON DELETE CASCADE)";
+  private static final String PARENT = "CREATE TABLE p(id INTEGER PRIMARY KEY)";
+  private static final String CHILD =
+      "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p ON DELETE CASCADE)";
 
-    private final List<Replica> replicas = new ArrayList<>();
-    private final Replica a = replica(Ddl.CLUSTER);
-    private final Replica b = replica(Ddl.CLUSTER);
+  private final List<Replica> replicas = new ArrayList<>();
+  private final Replica a = replica(Ddl.CLUSTER);
+  private final Replica b = replica(Ddl.CLUSTER);
 
-    private Replica replica(Ddl ddl) {
-        Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
-                new HybridClock(() -> 1_000_000_000L));
-        replica.govern(ddl);
-        replicas.add(replica);
-        return replica;
-    }
+  private Replica replica(Ddl ddl) {
+    Replica replica =
+        Replica.open(
+            ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
+            new HybridClock(() -> 1_000_000_000L));
+    replica.govern(ddl);
+    replicas.add(replica);
+    return replica;
+  }
 
-    @AfterEach
-    void close() {
-        replicas.forEach(Replica::close);
-    }
+  @AfterEach
+  void close() {
+    replicas.forEach(Replica::close);
+  }
 
-    private static void run(Replica replica, String... statements) {
-        replica.transact(session -> {
-            for (String statement : statements) {
-                session.execute(statement);
-            }
-            return true;
+  private static void run(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
         });
-    }
+  }
 
-    private static long count(Replica replica, String from) {
-        return replica.sql().number("SELECT count(*) FROM " + from);
-    }
+  private static long count(Replica replica, String from) {
+    return replica.sql().number("SELECT count(*) FROM " + from);
+  }
 
-    private static void assertRefused(Replica replica, String statement, String reason) {
-        assertThatThrownBy(() -> run(replica, statement)).isInstanceOf(SqliteException.class)
-                .hasMessageContaining(reason);
-    }
+  private static void assertRefused(Replica replica, String statement, String reason) {
+    assertThatThrownBy(() -> run(replica, statement))
+        .isInstanceOf(SqliteException.class)
+        .hasMessageContaining(reason);
+  }
 
-    @Test
-    void aReferenceHoldsOnAllNodes() {
-        run(a, PARENT, CHILD, "INSERT INTO p VALUES (1)");
-        Peers.tellWhatIsMissing(a, b);
-        run(b, "INSERT INTO c VALUES (1, 1)");
-        assertRefused(b, "INSERT INTO c VALUES (2, 2)", "FOREIGN KEY constraint failed");
-        run(b, "DELETE FROM p");
-        Peers.tellWhatIsMissing(b, a);
-        assertThat(count(a, "c")).isZero();
-    }
+  @Test
+  void aReferenceHoldsOnAllNodes() {
+    run(a, PARENT, CHILD, "INSERT INTO p VALUES (1)");
+    Peers.tellWhatIsMissing(a, b);
+    run(b, "INSERT INTO c VALUES (1, 1)");
+    assertRefused(b, "INSERT INTO c VALUES (2, 2)", "FOREIGN KEY constraint failed");
+    run(b, "DELETE FROM p");
+    Peers.tellWhatIsMissing(b, a);
+    assertThat(count(a, "c")).isZero();
+  }
 
-    @Test
-    void aTableMayReferToOneThatIsMadeLater() {
-        run(a, CHILD, "INSERT INTO c VALUES (1, 1), (2, 2)", "ALTER TABLE c ADD COLUMN x");
-        Peers.tellWhatIsMissing(a, b);
-        run(b, PARENT, "INSERT INTO p VALUES (1)");
-        Peers.tellWhatIsMissing(b, a);
-        for (Replica replica : replicas) {
-            assertThat(count(replica, "verdigris_conflicts WHERE key = 2")).isEqualTo(1);
-            assertThat(count(replica, "verdigris_conflicts")).isEqualTo(1);
-            assertRefused(replica, "INSERT INTO c VALUES (3, 3, 0)", "FOREIGN KEY constraint");
-        }
+  @Test
+  void aTableMayReferToOneThatIsMadeLater() {
+    run(a, CHILD, "INSERT INTO c VALUES (1, 1), (2, 2)", "ALTER TABLE c ADD COLUMN x");
+    Peers.tellWhatIsMissing(a, b);
+    run(b, PARENT, "INSERT INTO p VALUES (1)");
+    Peers.tellWhatIsMissing(b, a);
+    for (Replica replica : replicas) {
+      assertThat(count(replica, "verdigris_conflicts WHERE key = 2")).isEqualTo(1);
+      assertThat(count(replica, "verdigris_conflicts")).isEqualTo(1);
+      assertRefused(replica, "INSERT INTO c VALUES (3, 3, 0)", "FOREIGN KEY constraint");
     }
+  }
 
-    @Test
-    void whoRefersToATableThatIsNotThereIsTold() {
-        a.transact(session -> {
-            session.execute(CHILD);
-            assertThat(session.takeNotice())
-                    .contains("table c refers to what is not there yet (p)");
-            session.execute(PARENT);
-            assertThat(session.takeNotice()).isNull();
-            session.execute("ALTER TABLE c ADD COLUMN x");
-            assertThat(session.takeNotice()).isNull();
-            return true;
+  @Test
+  void whoRefersToATableThatIsNotThereIsTold() {
+    a.transact(
+        session -> {
+          session.execute(CHILD);
+          assertThat(session.takeNotice()).contains("table c refers to what is not there yet (p)");
+          session.execute(PARENT);
+          assertThat(session.takeNotice()).isNull();
+          session.execute("ALTER TABLE c ADD COLUMN x");
+          assertThat(session.takeNotice()).isNull();
+          return true;
         });
-    }
+  }
 
-    @Test
-    void aTableIsDroppedWithTheRowsThatReferToItAndTheOthersGoOn() {
-        run(a, PARENT, CHILD, "CREATE TABLE k(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p)",
-                "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)",
-                "INSERT INTO k VALUES (1, 1)");
-        Peers.tellWhatIsMissing(a, b);
-        assertRefused(b, "DROP TABLE p", "FOREIGN KEY constraint failed");
-        run(b, "DELETE FROM k", "DROP TABLE p");
-        Peers.tellWhatIsMissing(b, a);
-        for (Replica replica : replicas) {
-            assertThat(count(replica, "c")).isZero();
-            run(replica, "INSERT INTO c(p) VALUES (5)");
-        }
+  @Test
+  void aTableIsDroppedWithTheRowsThatReferToItAndTheOthersGoOn() {
+    run(
+        a,
+        PARENT,
+        CHILD,
+        "CREATE TABLE k(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p)",
+        "INSERT INTO p VALUES (1)",
+        "INSERT INTO c VALUES (1, 1)",
+        "INSERT INTO k VALUES (1, 1)");
+    Peers.tellWhatIsMissing(a, b);
+    assertRefused(b, "DROP TABLE p", "FOREIGN KEY constraint failed");
+    run(b, "DELETE FROM k", "DROP TABLE p");
+    Peers.tellWhatIsMissing(b, a);
+    for (Replica replica : replicas) {
+      assertThat(count(replica, "c")).isZero();
+      run(replica, "INSERT INTO c(p) VALUES (5)");
     }
+  }
 
-    @Test
-    void aReferenceToSomethingElseThanAKeyIsRefused() {
-        run(a, "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)");
-        assertRefused(a, "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p(n))",
-                "refer to (id)");
-        assertRefused(a, "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p)",
-                "give it the type INTEGER");
-    }
+  @Test
+  void aReferenceToSomethingElseThanAKeyIsRefused() {
+    run(a, "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)");
+    assertRefused(
+        a, "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p(n))", "refer to (id)");
+    assertRefused(
+        a,
+        "CREATE TABLE c(id INTEGER PRIMARY KEY, n TEXT REFERENCES p)",
+        "give it the type INTEGER");
+  }
 
-    @Test
-    void aTableOfClientsMayReferToOneOfSchemaFiles() {
-        for (Replica replica : replicas) {
-            replica.applySchema(List.of(PARENT));
-        }
-        run(a, CHILD, "INSERT INTO p VALUES (1), (2)", "INSERT INTO c VALUES (1, 1), (2, 2)");
-        Peers.tellWhatIsMissing(a, b);
-        assertRefused(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
-        run(b, "DELETE FROM p WHERE id = 1");
-        Peers.tellWhatIsMissing(b, a);
-        assertThat(count(a, "c")).isEqualTo(1);
-        assertRefused(a, "CREATE TABLE k(id INTEGER PRIMARY KEY, p TEXT REFERENCES p)",
-                "give it the type INTEGER");
+  @Test
+  void aTableOfClientsMayReferToOneOfSchemaFiles() {
+    for (Replica replica : replicas) {
+      replica.applySchema(List.of(PARENT));
     }
+    run(a, CHILD, "INSERT INTO p VALUES (1), (2)", "INSERT INTO c VALUES (1, 1), (2, 2)");
+    Peers.tellWhatIsMissing(a, b);
+    assertRefused(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
+    run(b, "DELETE FROM p WHERE id = 1");
+    Peers.tellWhatIsMissing(b, a);
+    assertThat(count(a, "c")).isEqualTo(1);
+    assertRefused(
+        a,
+        "CREATE TABLE k(id INTEGER PRIMARY KEY, p TEXT REFERENCES p)",
+        "give it the type INTEGER");
+  }
 
-    @Test
-    void aReferenceWaitsForATableOfSchemaFiles() {
-        a.applySchema(List.of(PARENT));
-        run(a, CHILD, "INSERT INTO p VALUES (1)");
-        Peers.tellWhatIsMissing(a, b);
-        run(b, "INSERT INTO c VALUES (1, 1), (2, 2)");
-        b.applySchema(List.of(PARENT));
-        b.followSchema();
-        assertThat(count(b, "verdigris_conflicts WHERE key = 2")).isEqualTo(1);
-        assertRefused(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
-    }
+  @Test
+  void aReferenceWaitsForATableOfSchemaFiles() {
+    a.applySchema(List.of(PARENT));
+    run(a, CHILD, "INSERT INTO p VALUES (1)");
+    Peers.tellWhatIsMissing(a, b);
+    run(b, "INSERT INTO c VALUES (1, 1), (2, 2)");
+    b.applySchema(List.of(PARENT));
+    b.followSchema();
+    assertThat(count(b, "verdigris_conflicts WHERE key = 2")).isEqualTo(1);
+    assertRefused(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
+  }
 
-    @Test
-    void whatRefersToATableThatSchemaFilesNoLongerHaveGoesOn() {
-        a.applySchema(List.of(PARENT));
-        run(a, CHILD, "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)");
-        a.applySchema(SchemaText.all("schema", List.of()), Permission.DESTRUCTIVE);
-        a.followSchema();
-        run(a, "INSERT INTO c VALUES (2, 2)");
-        assertThat(count(a, "c")).isEqualTo(2);
-        assertThat(count(a, "verdigris_conflicts")).isZero();
-    }
+  @Test
+  void whatRefersToATableThatSchemaFilesNoLongerHaveGoesOn() {
+    a.applySchema(List.of(PARENT));
+    run(a, CHILD, "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)");
+    a.applySchema(SchemaText.all("schema", List.of()), Permission.DESTRUCTIVE);
+    a.followSchema();
+    run(a, "INSERT INTO c VALUES (2, 2)");
+    assertThat(count(a, "c")).isEqualTo(2);
+    assertThat(count(a, "verdigris_conflicts")).isZero();
+  }
 
-    @Test
-    void whatRefersToATableThatCannotBeHereGoesOn() {
-        Replica own = replica(Ddl.LOCAL);
-        run(own, "CREATE TABLE p(x)");
-        own.govern(Ddl.CLUSTER);
-        run(a, PARENT, CHILD, "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)");
-        Peers.tellWhatIsMissing(a, own);
-        assertThat(count(own, "c")).isEqualTo(1);
-        run(own, "INSERT INTO c VALUES (2, 1)");
-        run(a, "INSERT INTO c VALUES (3, 1)");
-        Peers.tellWhatIsMissing(a, own);
-        assertThat(count(own, "c")).isEqualTo(3);
-        run(own, "DROP TABLE p");
-        assertRefused(own, "INSERT INTO c VALUES (4, 4)", "FOREIGN KEY constraint failed");
-    }
+  @Test
+  void whatRefersToATableThatCannotBeHereGoesOn() {
+    Replica own = replica(Ddl.LOCAL);
+    run(own, "CREATE TABLE p(x)");
+    own.govern(Ddl.CLUSTER);
+    run(a, PARENT, CHILD, "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)");
+    Peers.tellWhatIsMissing(a, own);
+    assertThat(count(own, "c")).isEqualTo(1);
+    run(own, "INSERT INTO c VALUES (2, 1)");
+    run(a, "INSERT INTO c VALUES (3, 1)");
+    Peers.tellWhatIsMissing(a, own);
+    assertThat(count(own, "c")).isEqualTo(3);
+    run(own, "DROP TABLE p");
+    assertRefused(own, "INSERT INTO c VALUES (4, 4)", "FOREIGN KEY constraint failed");
+  }
 
-    @Test
-    void aReferenceToAPlainTableIsRefused() {
-        Replica plain = replica(Ddl.LOCAL);
-        run(plain, PARENT);
-        plain.govern(Ddl.CLUSTER);
-        assertRefused(plain, CHILD, "which is on this node only");
-    }
+  @Test
+  void aReferenceToAPlainTableIsRefused() {
+    Replica plain = replica(Ddl.LOCAL);
+    run(plain, PARENT);
+    plain.govern(Ddl.CLUSTER);
+    assertRefused(plain, CHILD, "which is on this node only");
+  }
 }

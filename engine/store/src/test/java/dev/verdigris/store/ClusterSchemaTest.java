@@ -22,392 +22,453 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tables that clients make on one node exist on all, and rows that come before them wait.
 class ClusterSchemaTest {
-    private final List<Replica> replicas = new ArrayList<>();
-    private final Replica a = replica(Ddl.CLUSTER);
-    private final Replica b = replica(Ddl.CLUSTER);
+  private final List<Replica> replicas = new ArrayList<>();
+  private final Replica a = replica(Ddl.CLUSTER);
+  private final Replica b = replica(Ddl.CLUSTER);
 
-    private Replica replica(Ddl ddl) {
-        Replica replica = Replica.open(
-                ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
-                new HybridClock(() -> 1_000_000_000L));
-        replica.govern(ddl);
-        replicas.add(replica);
-        return replica;
-    }
+  private Replica replica(Ddl ddl) {
+    Replica replica =
+        Replica.open(
+            ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
+            new HybridClock(() -> 1_000_000_000L));
+    replica.govern(ddl);
+    replicas.add(replica);
+    return replica;
+  }
 
-    @AfterEach
-    void checkAndClose() {
-        Replicas.checkAndClose(replicas);
-    }
+  @AfterEach
+  void checkAndClose() {
+    Replicas.checkAndClose(replicas);
+  }
 
-    private static void run(Replica replica, String... statements) {
-        replica.transact(session -> {
-            for (String statement : statements) {
-                session.execute(statement);
-            }
-            return true;
+  private static void run(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
         });
-    }
+  }
 
-    /// @return the definitions that were overruled
-    private static List<String> tell(Replica from, Replica to) {
-        var overruled = new ArrayList<String>();
-        from.books().forEach((actor, book) -> {
-            var told = new ArrayList<Changeset>();
-            from.read(new Need.Whole(actor, VersionRange.of(1, book.head().value())), told::add);
-            SchemaResult schema = to.apply(told).schema();
-            overruled.addAll(schema == null ? List.of() : schema.outcome().overruled());
+  /// @return the definitions that were overruled
+  private static List<String> tell(Replica from, Replica to) {
+    var overruled = new ArrayList<String>();
+    from.books()
+        .forEach(
+            (actor, book) -> {
+              var told = new ArrayList<Changeset>();
+              from.read(new Need.Whole(actor, VersionRange.of(1, book.head().value())), told::add);
+              SchemaResult schema = to.apply(told).schema();
+              overruled.addAll(schema == null ? List.of() : schema.outcome().overruled());
+            });
+    return overruled;
+  }
+
+  private void meet() {
+    for (int round = 0; round < 2; round++) {
+      for (Replica from : replicas) {
+        for (Replica to : replicas) {
+          if (from != to) {
+            tell(from, to);
+          }
+        }
+      }
+    }
+  }
+
+  private static String rows(Replica replica, String sql) {
+    var rows = new ArrayList<String>();
+    try (var all = replica.connection().prepare(sql)) {
+      while (all.step()) {
+        var row = new ArrayList<String>();
+        for (int column = 0; column < all.columnCount(); column++) {
+          row.add(all.columnText(column));
+        }
+        rows.add(String.join(",", row.stream().map(String::valueOf).toList()));
+      }
+    }
+    return String.join(" ", rows);
+  }
+
+  private static String columns(Replica replica, String table) {
+    return rows(replica, "SELECT name FROM pragma_table_info('" + table + "') ORDER BY cid");
+  }
+
+  @Test
+  void aTableThatIsMadeOnOneNodeIsOnAllWithItsRowsAndIndexes() {
+    run(
+        a,
+        "CREATE TABLE t(name TEXT, id INTEGER PRIMARY KEY, n INTEGER DEFAULT 4)",
+        "CREATE INDEX t_name ON t(name)",
+        "INSERT INTO t(id, name) VALUES (1, 'Ida')");
+    tell(a, b);
+    assertThat(rows(b, "SELECT * FROM t")).isEqualTo("Ida,1,4");
+    assertThat(
+            rows(
+                b,
+                "SELECT name FROM sqlite_schema WHERE type = 'index' AND tbl_name = 't'"
+                    + " AND sql IS NOT NULL"))
+        .isEqualTo("t_name");
+    run(b, "INSERT INTO t(id, name) VALUES (2, 'Bo')");
+    tell(b, a);
+    assertThat(rows(a, "SELECT name FROM t ORDER BY id")).isEqualTo("Ida Bo");
+  }
+
+  @Test
+  void aRequiredColumnIsRefusedWhereRowsWouldHaveNothingInIt() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, name TEXT NOT NULL, x TEXT)");
+    tell(a, b);
+    run(a, "ALTER TABLE t ADD COLUMN y INT NOT NULL"); // nobody is there yet
+    run(b, "INSERT INTO t VALUES (1, 'Ida', NULL)");
+    for (String statement :
+        List.of(
+            "ALTER TABLE t ADD COLUMN z TEXT NOT NULL",
+            "ALTER TABLE t ALTER COLUMN x SET NOT NULL")) {
+      assertThatThrownBy(() -> run(b, statement))
+          .isInstanceOf(SqliteException.class)
+          .hasMessageContaining("has rows without a value for it: say DEFAULT");
+    }
+    meet();
+    assertThat(rows(a, "SELECT * FROM t"))
+        .isEqualTo("1,Ida,null,0")
+        .isEqualTo(rows(b, "SELECT * FROM t"));
+  }
+
+  @Test
+  void columnsThatTwoNodesAddAtOnceAreBothThere() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
+    meet();
+    run(a, "ALTER TABLE t ADD COLUMN p TEXT", "INSERT INTO t VALUES (1, 2, 'p')");
+    run(b, "ALTER TABLE t ADD COLUMN q TEXT", "INSERT INTO t VALUES (2, 3, 'q')");
+    meet();
+    for (Replica replica : replicas) {
+      assertThat(rows(replica, "SELECT id, x, p, q FROM t ORDER BY id"))
+          .isEqualTo("1,2,p,null 2,3,null,q");
+    }
+    run(b, "ALTER TABLE t DROP COLUMN p", "DROP INDEX IF EXISTS none");
+    meet();
+    assertThat(columns(a, "t")).isEqualTo("id x q");
+  }
+
+  @Test
+  void ofTwoDefinitionsOfOneColumnOneWinsAndTheOthersNodeSaysSo() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x INTEGER)", "INSERT INTO t VALUES (1, '007')");
+    run(b, "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT)", "INSERT INTO t VALUES (2, '007')");
+    assertThat(tell(a, b)).isEmpty();
+    assertThat(tell(b, a)).containsExactly("table t: x INTEGER became x TEXT");
+    for (Replica replica : replicas) {
+      assertThat(rows(replica, "SELECT id, x, typeof(x) FROM t ORDER BY id"))
+          .isEqualTo("1,7,text 2,007,text");
+    }
+  }
+
+  @Test
+  void aLaterDefinitionOverrulesNobody() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x INTEGER)");
+    tell(a, b);
+    run(b, "ALTER TABLE t DROP COLUMN x", "ALTER TABLE t ADD COLUMN x TEXT");
+    assertThat(tell(b, a)).isEmpty();
+    assertThat(rows(a, "SELECT type FROM pragma_table_info('t') WHERE name = 'x'"))
+        .isEqualTo("TEXT");
+  }
+
+  @Test
+  void aTableThatIsDroppedIsGoneEverywhereAndBeginsEmptyIfItIsMadeAgain() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
+    meet();
+    run(b, "DROP TABLE t");
+    meet();
+    assertThat(columns(a, "t")).isEmpty();
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (7, 8)");
+    meet();
+    assertThat(rows(b, "SELECT * FROM t")).isEqualTo("7,8");
+    assertThat(columns(b, "t")).isEqualTo("id y");
+  }
+
+  @Test
+  void aStatementThatTheRulesForbidChangesNothing() {
+    assertThatThrownBy(
+            () ->
+                run(
+                    a,
+                    "CREATE TABLE t(id INTEGER PRIMARY KEY)",
+                    "CREATE TABLE u(id INT PRIMARY KEY, __vg_x)"))
+        .isInstanceOf(SqliteException.class)
+        .hasMessageContaining("the name __vg_x is reserved");
+    assertThat(columns(a, "t")).isEmpty();
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
+    assertThatThrownBy(() -> run(a, "ALTER TABLE t ADD COLUMN id"))
+        .hasMessage("duplicate column name: id");
+    assertThatThrownBy(() -> run(a, "ALTER TABLE t RENAME TO crsql_t"))
+        .hasMessageContaining("the name crsql_t is reserved");
+    run(a, "INSERT INTO t VALUES (1)");
+    meet();
+    assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1");
+  }
+
+  @Test
+  void whatASchemaFileDefinesIsNotForStatementsToChange() {
+    a.applySchema(
+        List.of(new SchemaText("service.sql", "\nCREATE TABLE service(id INTEGER PRIMARY KEY)")),
+        Permission.ADDITIVE);
+    assertThat(refusal(a, "ALTER TABLE Service ADD COLUMN x"))
+        .contains("service.sql line 2 (CREATE TABLE service(id INTEGER PRIMARY KEY))");
+    assertThat(refusal(a, "DROP TABLE service")).contains("service.sql line 2");
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
+    a.applySchema(
+        List.of(new SchemaText("service.sql", "CREATE TABLE service(id INTEGER PRIMARY KEY)")),
+        Permission.DESTRUCTIVE);
+    assertThat(columns(a, "t")).as("is no file's to drop").isEqualTo("id");
+  }
+
+  /// Why a statement is refused.
+  private static String refusal(Replica replica, String sql) {
+    return replica
+        .<String, RuntimeException>transact(
+            session -> {
+              assertThatThrownBy(() -> session.execute(sql))
+                  .isInstanceOfSatisfying(
+                      SqliteException.class, e -> assertThat(e.isDenied()).isTrue());
+              return String.valueOf(session.refusal());
+            })
+        .value();
+  }
+
+  @Test
+  void whatClientsOfOtherNodesSayOfATableOfAFileIsNotFollowed() {
+    a.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY, x)"));
+    run(b, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (1, 2)");
+    meet();
+    assertThat(columns(a, "t")).isEqualTo("id x");
+    assertThat(rows(a, "SELECT * FROM t")).isEqualTo("1,null");
+    run(b, "DROP TABLE t");
+    meet();
+    assertThat(columns(a, "t")).isEqualTo("id x");
+  }
+
+  @Test
+  void statementsCanBeRefusedOrMakeTablesOnTheirNodeOnly() {
+    Replica refusing = replica(Ddl.REFUSE);
+    assertThat(refusal(refusing, "CREATE TABLE t(id INTEGER PRIMARY KEY)")).contains("db.ddl");
+    Replica local = replica(Ddl.LOCAL);
+    String notice =
+        local
+            .<String, RuntimeException>transact(
+                session -> {
+                  session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
+                  return String.valueOf(session.takeNotice());
+                })
+            .value();
+    assertThat(notice).contains("on this node only");
+    meet();
+    assertThat(columns(a, "t")).isEmpty();
+  }
+
+  @Test
+  void aChangeThatIsUndoneWithItsSavepointOrTransactionLeavesNothing() {
+    a.transact(
+        session -> {
+          session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
+          session.savepoint("s");
+          session.execute("ALTER TABLE t ADD COLUMN y");
+          session.execute("CREATE TABLE u(id INTEGER PRIMARY KEY)");
+          session.rollbackTo("s");
+          session.execute("ALTER TABLE t ADD COLUMN z");
+          return session.execute("INSERT INTO t VALUES (1, 2, 3)");
         });
-        return overruled;
+    try (Replica.Group group = a.group()) {
+      group.run(session -> session.execute("INSERT INTO t VALUES (2, 2, 2)"));
+      assertThatThrownBy(
+              () ->
+                  group.run(
+                      session -> {
+                        session.execute("DROP TABLE t");
+                        return session.execute("SELECT nothing");
+                      }))
+          .isInstanceOf(SqliteException.class);
+      group.run(session -> session.execute("INSERT INTO t VALUES (3, 3, 3)"));
+      group.commit();
     }
+    meet();
+    assertThat(columns(b, "t")).isEqualTo("id x z");
+    assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1,2,3 2,2,2 3,3,3");
+    assertThat(columns(b, "u")).isEmpty();
+  }
 
-    private void meet() {
-        for (int round = 0; round < 2; round++) {
-            for (Replica from : replicas) {
-                for (Replica to : replicas) {
-                    if (from != to) {
-                        tell(from, to);
-                    }
-                }
-            }
-        }
-    }
-
-    private static String rows(Replica replica, String sql) {
-        var rows = new ArrayList<String>();
-        try (var all = replica.connection().prepare(sql)) {
-            while (all.step()) {
-                var row = new ArrayList<String>();
-                for (int column = 0; column < all.columnCount(); column++) {
-                    row.add(all.columnText(column));
-                }
-                rows.add(String.join(",", row.stream().map(String::valueOf).toList()));
-            }
-        }
-        return String.join(" ", rows);
-    }
-
-    private static String columns(Replica replica, String table) {
-        return rows(replica, "SELECT name FROM pragma_table_info('" + table + "') ORDER BY cid");
-    }
-
-    @Test
-    void aTableThatIsMadeOnOneNodeIsOnAllWithItsRowsAndIndexes() {
-        run(a, "CREATE TABLE t(name TEXT, id INTEGER PRIMARY KEY, n INTEGER DEFAULT 4)",
-                "CREATE INDEX t_name ON t(name)", "INSERT INTO t(id, name) VALUES (1, 'Ida')");
-        tell(a, b);
-        assertThat(rows(b, "SELECT * FROM t")).isEqualTo("Ida,1,4");
-        assertThat(rows(b, "SELECT name FROM sqlite_schema WHERE type = 'index' AND tbl_name = 't'"
-                + " AND sql IS NOT NULL")).isEqualTo("t_name");
-        run(b, "INSERT INTO t(id, name) VALUES (2, 'Bo')");
-        tell(b, a);
-        assertThat(rows(a, "SELECT name FROM t ORDER BY id")).isEqualTo("Ida Bo");
-    }
-
-    @Test
-    void aRequiredColumnIsRefusedWhereRowsWouldHaveNothingInIt() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, name TEXT NOT NULL, x TEXT)");
-        tell(a, b);
-        run(a, "ALTER TABLE t ADD COLUMN y INT NOT NULL"); // nobody is there yet
-        run(b, "INSERT INTO t VALUES (1, 'Ida', NULL)");
-        for (String statement : List.of("ALTER TABLE t ADD COLUMN z TEXT NOT NULL",
-                "ALTER TABLE t ALTER COLUMN x SET NOT NULL")) {
-            assertThatThrownBy(() -> run(b, statement)).isInstanceOf(SqliteException.class)
-                    .hasMessageContaining("has rows without a value for it: say DEFAULT");
-        }
-        meet();
-        assertThat(rows(a, "SELECT * FROM t")).isEqualTo("1,Ida,null,0")
-                .isEqualTo(rows(b, "SELECT * FROM t"));
-    }
-
-    @Test
-    void columnsThatTwoNodesAddAtOnceAreBothThere() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
-        meet();
-        run(a, "ALTER TABLE t ADD COLUMN p TEXT", "INSERT INTO t VALUES (1, 2, 'p')");
-        run(b, "ALTER TABLE t ADD COLUMN q TEXT", "INSERT INTO t VALUES (2, 3, 'q')");
-        meet();
-        for (Replica replica : replicas) {
-            assertThat(rows(replica, "SELECT id, x, p, q FROM t ORDER BY id"))
-                    .isEqualTo("1,2,p,null 2,3,null,q");
-        }
-        run(b, "ALTER TABLE t DROP COLUMN p", "DROP INDEX IF EXISTS none");
-        meet();
-        assertThat(columns(a, "t")).isEqualTo("id x q");
-    }
-
-    @Test
-    void ofTwoDefinitionsOfOneColumnOneWinsAndTheOthersNodeSaysSo() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x INTEGER)",
-                "INSERT INTO t VALUES (1, '007')");
-        run(b, "CREATE TABLE t(id INTEGER PRIMARY KEY, x TEXT)", "INSERT INTO t VALUES (2, '007')");
-        assertThat(tell(a, b)).isEmpty();
-        assertThat(tell(b, a)).containsExactly("table t: x INTEGER became x TEXT");
-        for (Replica replica : replicas) {
-            assertThat(rows(replica, "SELECT id, x, typeof(x) FROM t ORDER BY id"))
-                    .isEqualTo("1,7,text 2,007,text");
-        }
-    }
-
-    @Test
-    void aLaterDefinitionOverrulesNobody() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x INTEGER)");
-        tell(a, b);
-        run(b, "ALTER TABLE t DROP COLUMN x", "ALTER TABLE t ADD COLUMN x TEXT");
-        assertThat(tell(b, a)).isEmpty();
-        assertThat(rows(a, "SELECT type FROM pragma_table_info('t') WHERE name = 'x'"))
-                .isEqualTo("TEXT");
-    }
-
-    @Test
-    void aTableThatIsDroppedIsGoneEverywhereAndBeginsEmptyIfItIsMadeAgain() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
-        meet();
-        run(b, "DROP TABLE t");
-        meet();
-        assertThat(columns(a, "t")).isEmpty();
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (7, 8)");
-        meet();
-        assertThat(rows(b, "SELECT * FROM t")).isEqualTo("7,8");
-        assertThat(columns(b, "t")).isEqualTo("id y");
-    }
-
-    @Test
-    void aStatementThatTheRulesForbidChangesNothing() {
-        assertThatThrownBy(() -> run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)",
-                "CREATE TABLE u(id INT PRIMARY KEY, __vg_x)")).isInstanceOf(SqliteException.class)
-                .hasMessageContaining("the name __vg_x is reserved");
-        assertThat(columns(a, "t")).isEmpty();
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
-        assertThatThrownBy(() -> run(a, "ALTER TABLE t ADD COLUMN id"))
-                .hasMessage("duplicate column name: id");
-        assertThatThrownBy(() -> run(a, "ALTER TABLE t RENAME TO crsql_t"))
-                .hasMessageContaining("the name crsql_t is reserved");
-        run(a, "INSERT INTO t VALUES (1)");
-        meet();
-        assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1");
-    }
-
-    @Test
-    void whatASchemaFileDefinesIsNotForStatementsToChange() {
-        a.applySchema(List.of(new SchemaText("service.sql",
-                "\nCREATE TABLE service(id INTEGER PRIMARY KEY)")), Permission.ADDITIVE);
-        assertThat(refusal(a, "ALTER TABLE Service ADD COLUMN x")).contains(
-                "service.sql line 2 (CREATE TABLE service(id INTEGER PRIMARY KEY))");
-        assertThat(refusal(a, "DROP TABLE service")).contains("service.sql line 2");
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
-        a.applySchema(List.of(new SchemaText("service.sql",
-                "CREATE TABLE service(id INTEGER PRIMARY KEY)")), Permission.DESTRUCTIVE);
-        assertThat(columns(a, "t")).as("is no file's to drop").isEqualTo("id");
-    }
-
-    /// Why a statement is refused.
-    private static String refusal(Replica replica, String sql) {
-        return replica.<String, RuntimeException>transact(session -> {
-            assertThatThrownBy(() -> session.execute(sql)).isInstanceOfSatisfying(
-                    SqliteException.class, e -> assertThat(e.isDenied()).isTrue());
-            return String.valueOf(session.refusal());
-        }).value();
-    }
-
-    @Test
-    void whatClientsOfOtherNodesSayOfATableOfAFileIsNotFollowed() {
-        a.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY, x)"));
-        run(b, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (1, 2)");
-        meet();
-        assertThat(columns(a, "t")).isEqualTo("id x");
-        assertThat(rows(a, "SELECT * FROM t")).isEqualTo("1,null");
-        run(b, "DROP TABLE t");
-        meet();
-        assertThat(columns(a, "t")).isEqualTo("id x");
-    }
-
-    @Test
-    void statementsCanBeRefusedOrMakeTablesOnTheirNodeOnly() {
-        Replica refusing = replica(Ddl.REFUSE);
-        assertThat(refusal(refusing, "CREATE TABLE t(id INTEGER PRIMARY KEY)"))
-                .contains("db.ddl");
-        Replica local = replica(Ddl.LOCAL);
-        String notice = local.<String, RuntimeException>transact(session -> {
-            session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
-            return String.valueOf(session.takeNotice());
-        }).value();
-        assertThat(notice).contains("on this node only");
-        meet();
-        assertThat(columns(a, "t")).isEmpty();
-    }
-
-    @Test
-    void aChangeThatIsUndoneWithItsSavepointOrTransactionLeavesNothing() {
-        a.transact(session -> {
-            session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY, x)");
-            session.savepoint("s");
-            session.execute("ALTER TABLE t ADD COLUMN y");
-            session.execute("CREATE TABLE u(id INTEGER PRIMARY KEY)");
-            session.rollbackTo("s");
-            session.execute("ALTER TABLE t ADD COLUMN z");
-            return session.execute("INSERT INTO t VALUES (1, 2, 3)");
+  @Test
+  void rowsOfATableThatIsUndoneWithItsSavepointAreForgotten() {
+    a.transact(
+        session -> {
+          session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
+          session.execute("INSERT INTO t VALUES (1)");
+          session.savepoint("s");
+          session.execute("CREATE TABLE u(id INTEGER PRIMARY KEY)");
+          session.execute("INSERT INTO u VALUES (1), (2)");
+          session.rollbackTo("s");
+          session.execute("CREATE TABLE v(x, y, PRIMARY KEY (x, y))");
+          return session.execute("INSERT INTO t VALUES (2)");
         });
-        try (Replica.Group group = a.group()) {
-            group.run(session -> session.execute("INSERT INTO t VALUES (2, 2, 2)"));
-            assertThatThrownBy(() -> group.run(session -> {
-                session.execute("DROP TABLE t");
-                return session.execute("SELECT nothing");
-            })).isInstanceOf(SqliteException.class);
-            group.run(session -> session.execute("INSERT INTO t VALUES (3, 3, 3)"));
-            group.commit();
-        }
-        meet();
-        assertThat(columns(b, "t")).isEqualTo("id x z");
-        assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1,2,3 2,2,2 3,3,3");
-        assertThat(columns(b, "u")).isEmpty();
-    }
+    meet();
+    assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1 2");
+  }
 
-    @Test
-    void rowsOfATableThatIsUndoneWithItsSavepointAreForgotten() {
-        a.transact(session -> {
-            session.execute("CREATE TABLE t(id INTEGER PRIMARY KEY)");
-            session.execute("INSERT INTO t VALUES (1)");
-            session.savepoint("s");
-            session.execute("CREATE TABLE u(id INTEGER PRIMARY KEY)");
-            session.execute("INSERT INTO u VALUES (1), (2)");
-            session.rollbackTo("s");
-            session.execute("CREATE TABLE v(x, y, PRIMARY KEY (x, y))");
-            return session.execute("INSERT INTO t VALUES (2)");
-        });
-        meet();
-        assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1 2");
-    }
+  @Test
+  void aTableThatIsInTheWayStaysAndIsTriedAgain() {
+    Replica local = replica(Ddl.LOCAL);
+    run(local, "CREATE TABLE t(x)");
+    local.govern(Ddl.CLUSTER);
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (1, 2)");
+    tell(a, local);
+    assertThat(columns(local, "t")).isEqualTo("x");
+    assertThat(SchemaView.read(local.sql()).refused().get("t")).contains("is not the same");
+    run(local, "DROP TABLE t");
+    local.govern(Ddl.CLUSTER);
+    assertThat(rows(local, "SELECT * FROM t")).isEqualTo("1,2");
+    assertThat(SchemaView.read(local.sql()).refused()).isEmpty();
+  }
 
-    @Test
-    void aTableThatIsInTheWayStaysAndIsTriedAgain() {
-        Replica local = replica(Ddl.LOCAL);
-        run(local, "CREATE TABLE t(x)");
-        local.govern(Ddl.CLUSTER);
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, y)", "INSERT INTO t VALUES (1, 2)");
-        tell(a, local);
-        assertThat(columns(local, "t")).isEqualTo("x");
-        assertThat(SchemaView.read(local.sql()).refused().get("t")).contains("is not the same");
-        run(local, "DROP TABLE t");
-        local.govern(Ddl.CLUSTER);
-        assertThat(rows(local, "SELECT * FROM t")).isEqualTo("1,2");
-        assertThat(SchemaView.read(local.sql()).refused()).isEmpty();
+  @Test
+  void aTableOfFormerFilesIsTheClustersOnceAStatementChangesIt() {
+    for (Replica replica : replicas) {
+      replica.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY, x)"));
+      replica.applySchema(List.of());
     }
+    run(a, "ALTER TABLE t DROP COLUMN x");
+    meet();
+    assertThat(columns(b, "t")).isEqualTo("id");
+    run(b, "DROP TABLE t");
+    meet();
+    assertThat(columns(a, "t")).isEmpty();
+  }
 
-    @Test
-    void aTableOfFormerFilesIsTheClustersOnceAStatementChangesIt() {
-        for (Replica replica : replicas) {
-            replica.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY, x)"));
-            replica.applySchema(List.of());
-        }
-        run(a, "ALTER TABLE t DROP COLUMN x");
-        meet();
-        assertThat(columns(b, "t")).isEqualTo("id");
-        run(b, "DROP TABLE t");
-        meet();
-        assertThat(columns(a, "t")).isEmpty();
+  @Test
+  void whatDoesNotFitTogetherIsLeftOutOnAllNodes() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x, y)");
+    meet();
+    run(a, "ALTER TABLE t DROP COLUMN x");
+    run(
+        b,
+        "CREATE INDEX t_x ON t(x)",
+        "ALTER TABLE t ADD COLUMN twice AS (x || x)",
+        "ALTER TABLE t ADD COLUMN z");
+    meet();
+    for (Replica replica : replicas) {
+      assertThat(rows(replica, "SELECT name FROM pragma_table_xinfo('t') ORDER BY name"))
+          .isEqualTo("id y z");
+      assertThat(rows(replica, "SELECT 1 FROM sqlite_schema WHERE name = 't_x'")).isEmpty();
     }
+  }
 
-    @Test
-    void whatDoesNotFitTogetherIsLeftOutOnAllNodes() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x, y)");
-        meet();
-        run(a, "ALTER TABLE t DROP COLUMN x");
-        run(b, "CREATE INDEX t_x ON t(x)", "ALTER TABLE t ADD COLUMN twice AS (x || x)",
-                "ALTER TABLE t ADD COLUMN z");
-        meet();
-        for (Replica replica : replicas) {
-            assertThat(rows(replica, "SELECT name FROM pragma_table_xinfo('t') ORDER BY name"))
-                    .isEqualTo("id y z");
-            assertThat(rows(replica, "SELECT 1 FROM sqlite_schema WHERE name = 't_x'")).isEmpty();
-        }
-    }
+  @Test
+  void indexesOfTwoTablesCanExchangeTheirNames() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
+        "CREATE INDEX i ON t(x)",
+        "CREATE TABLE u(id INTEGER PRIMARY KEY, x)",
+        "CREATE INDEX j ON u(x)");
+    meet();
+    run(a, "DROP INDEX i", "DROP INDEX j", "CREATE INDEX i ON u(x)", "CREATE INDEX j ON t(x)");
+    meet();
+    assertThat(indexes(b)).isEqualTo("u.i t.j").isEqualTo(indexes(a));
+    assertThat(SchemaView.read(b.sql()).refused()).isEmpty();
+  }
 
-    @Test
-    void indexesOfTwoTablesCanExchangeTheirNames() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "CREATE INDEX i ON t(x)",
-                "CREATE TABLE u(id INTEGER PRIMARY KEY, x)", "CREATE INDEX j ON u(x)");
-        meet();
-        run(a, "DROP INDEX i", "DROP INDEX j", "CREATE INDEX i ON u(x)", "CREATE INDEX j ON t(x)");
-        meet();
-        assertThat(indexes(b)).isEqualTo("u.i t.j").isEqualTo(indexes(a));
-        assertThat(SchemaView.read(b.sql()).refused()).isEmpty();
+  @Test
+  void ofATableAndAnIndexOfOneNameAllNodesHaveTheTable() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
+        "CREATE TABLE u(id INTEGER PRIMARY KEY, x)");
+    meet();
+    run(a, "CREATE INDEX s ON t(x)", "CREATE INDEX v ON u(x)", "ALTER TABLE t ADD COLUMN y");
+    run(
+        b,
+        "CREATE TABLE s(id INTEGER PRIMARY KEY)",
+        "INSERT INTO s VALUES (1)",
+        "CREATE TABLE v(id INTEGER PRIMARY KEY)",
+        "INSERT INTO v VALUES (2)");
+    meet();
+    for (Replica replica : replicas) {
+      assertThat(rows(replica, "SELECT s.id, v.id FROM s, v")).isEqualTo("1,2");
+      assertThat(columns(replica, "t")).isEqualTo("id x y");
+      assertThat(indexes(replica)).isEmpty();
+      assertThat(SchemaView.read(replica.sql()).refused()).isEmpty();
     }
+  }
 
-    @Test
-    void ofATableAndAnIndexOfOneNameAllNodesHaveTheTable() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
-                "CREATE TABLE u(id INTEGER PRIMARY KEY, x)");
-        meet();
-        run(a, "CREATE INDEX s ON t(x)", "CREATE INDEX v ON u(x)", "ALTER TABLE t ADD COLUMN y");
-        run(b, "CREATE TABLE s(id INTEGER PRIMARY KEY)", "INSERT INTO s VALUES (1)",
-                "CREATE TABLE v(id INTEGER PRIMARY KEY)", "INSERT INTO v VALUES (2)");
-        meet();
-        for (Replica replica : replicas) {
-            assertThat(rows(replica, "SELECT s.id, v.id FROM s, v")).isEqualTo("1,2");
-            assertThat(columns(replica, "t")).isEqualTo("id x y");
-            assertThat(indexes(replica)).isEmpty();
-            assertThat(SchemaView.read(replica.sql()).refused()).isEmpty();
-        }
-    }
+  @Test
+  void whatHasLostItsNameToAnotherIsThereOnceThatIsDropped() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
+        "CREATE TABLE u(id INTEGER PRIMARY KEY, x)",
+        "CREATE TABLE w(id INTEGER PRIMARY KEY, x)");
+    meet();
+    run(
+        a,
+        "CREATE INDEX i ON t(x)",
+        "CREATE INDEX s ON w(x)",
+        "CREATE TABLE V(id INTEGER PRIMARY KEY)");
+    run(
+        b,
+        "CREATE INDEX i ON u(x)",
+        "CREATE TABLE s(id INTEGER PRIMARY KEY)",
+        "CREATE TABLE v(id INTEGER PRIMARY KEY)");
+    meet();
+    assertThat(indexes(a)).isEqualTo("t.i").isEqualTo(indexes(b));
+    run(
+        a,
+        "DROP INDEX i",
+        "CREATE INDEX i ON t(id)",
+        "DROP TABLE s",
+        "CREATE TABLE s(id INTEGER PRIMARY KEY)");
+    assertThat(indexes(a)).as("is used again at once").isEqualTo("t.i");
+    run(a, "DROP INDEX i", "DROP TABLE s", "DROP TABLE V");
+    meet();
+    assertThat(indexes(a)).isEqualTo("u.i w.s").isEqualTo(indexes(b));
+    assertThat(columns(a, "v")).isEqualTo("id").isEqualTo(columns(b, "v"));
+  }
 
-    @Test
-    void whatHasLostItsNameToAnotherIsThereOnceThatIsDropped() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)",
-                "CREATE TABLE u(id INTEGER PRIMARY KEY, x)",
-                "CREATE TABLE w(id INTEGER PRIMARY KEY, x)");
-        meet();
-        run(a, "CREATE INDEX i ON t(x)", "CREATE INDEX s ON w(x)",
-                "CREATE TABLE V(id INTEGER PRIMARY KEY)");
-        run(b, "CREATE INDEX i ON u(x)", "CREATE TABLE s(id INTEGER PRIMARY KEY)",
-                "CREATE TABLE v(id INTEGER PRIMARY KEY)");
-        meet();
-        assertThat(indexes(a)).isEqualTo("t.i").isEqualTo(indexes(b));
-        run(a, "DROP INDEX i", "CREATE INDEX i ON t(id)", "DROP TABLE s",
-                "CREATE TABLE s(id INTEGER PRIMARY KEY)");
-        assertThat(indexes(a)).as("is used again at once").isEqualTo("t.i");
-        run(a, "DROP INDEX i", "DROP TABLE s", "DROP TABLE V");
-        meet();
-        assertThat(indexes(a)).isEqualTo("u.i w.s").isEqualTo(indexes(b));
-        assertThat(columns(a, "v")).isEqualTo("id").isEqualTo(columns(b, "v"));
-    }
+  private static String indexes(Replica replica) {
+    return rows(
+        replica,
+        "SELECT tbl_name || '.' || name FROM sqlite_schema"
+            + " WHERE type = 'index' AND length(name) = 1 ORDER BY name");
+  }
 
-    private static String indexes(Replica replica) {
-        return rows(replica, "SELECT tbl_name || '.' || name FROM sqlite_schema"
-                + " WHERE type = 'index' AND length(name) = 1 ORDER BY name");
+  @Test
+  void aClusterBegunAnewFromASnapshotHasTheTablesOfClients(@TempDir Path folder) {
+    Path file = folder.resolve("copy.db");
+    var clock = new HybridClock(() -> 1_000_000_000L);
+    try (Replica node = Replica.open(ReplicaConfig.file(file, new ActorId(7, 7)), clock)) {
+      node.govern(Ddl.CLUSTER);
+      run(node, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
     }
+    SnapshotFile.leaveIdentity(file, () -> false);
+    SnapshotFile.beginAnew(file, () -> false);
+    try (Replica node = Replica.open(ReplicaConfig.file(file, new ActorId(8, 8)), clock)) {
+      node.govern(Ddl.CLUSTER);
+      run(node, "ALTER TABLE t ADD COLUMN y");
+      tell(node, a);
+    }
+    assertThat(rows(a, "SELECT * FROM t")).isEqualTo("1,2,null");
+  }
 
-    @Test
-    void aClusterBegunAnewFromASnapshotHasTheTablesOfClients(@TempDir Path folder) {
-        Path file = folder.resolve("copy.db");
-        var clock = new HybridClock(() -> 1_000_000_000L);
-        try (Replica node = Replica.open(ReplicaConfig.file(file, new ActorId(7, 7)), clock)) {
-            node.govern(Ddl.CLUSTER);
-            run(node, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
-        }
-        SnapshotFile.leaveIdentity(file, () -> false);
-        SnapshotFile.beginAnew(file, () -> false);
-        try (Replica node = Replica.open(ReplicaConfig.file(file, new ActorId(8, 8)), clock)) {
-            node.govern(Ddl.CLUSTER);
-            run(node, "ALTER TABLE t ADD COLUMN y");
-            tell(node, a);
-        }
-        assertThat(rows(a, "SELECT * FROM t")).isEqualTo("1,2,null");
-    }
-
-    @Test
-    void aNodeThatDoesNotFollowHoldsItAllAndDoesOnceItMay() {
-        Replica local = replica(Ddl.LOCAL);
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
-        tell(a, local);
-        run(a, "ALTER TABLE t ADD COLUMN y DEFAULT 5");
-        tell(a, local);
-        assertThat(columns(local, "t")).isEmpty();
-        tell(local, b);
-        assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1,2,5");
-        assertThat(local.digest().clocks()).isEqualTo(a.digest().clocks());
-        local.govern(Ddl.CLUSTER);
-        assertThat(rows(local, "SELECT * FROM t")).isEqualTo("1,2,5");
-        assertThat(local.digest()).isEqualTo(a.digest());
-    }
+  @Test
+  void aNodeThatDoesNotFollowHoldsItAllAndDoesOnceItMay() {
+    Replica local = replica(Ddl.LOCAL);
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, x)", "INSERT INTO t VALUES (1, 2)");
+    tell(a, local);
+    run(a, "ALTER TABLE t ADD COLUMN y DEFAULT 5");
+    tell(a, local);
+    assertThat(columns(local, "t")).isEmpty();
+    tell(local, b);
+    assertThat(rows(b, "SELECT * FROM t")).isEqualTo("1,2,5");
+    assertThat(local.digest().clocks()).isEqualTo(a.digest().clocks());
+    local.govern(Ddl.CLUSTER);
+    assertThat(rows(local, "SELECT * FROM t")).isEqualTo("1,2,5");
+    assertThat(local.digest()).isEqualTo(a.digest());
+  }
 }

@@ -24,214 +24,229 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A column's type is changed node by node: for a while it is TEXT on some and INTEGER on others.
 /// Each shows what its own type makes of a value; what is merged is what was written.
 class ColumnTypeTest {
-    private static final String TEXT = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, v TEXT, w)";
-    private static final String INTEGER =
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, v INTEGER, w)";
-    private static final String SHOWN = "SELECT id, quote(v) FROM t";
-    private static final String KEPT = "SELECT quote(value) FROM __vg_attic";
+  private static final String TEXT = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, v TEXT, w)";
+  private static final String INTEGER =
+      "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, v INTEGER, w)";
+  private static final String SHOWN = "SELECT id, quote(v) FROM t";
+  private static final String KEPT = "SELECT quote(value) FROM __vg_attic";
 
-    private final HybridClock clock = new HybridClock(() -> 1_700_000_000_000_000_000L);
-    private final List<Replica> opened = new ArrayList<>();
-    private final Replica upgraded = open(1, TEXT);
-    private final Replica old = open(2, INTEGER);
-    private final Replica third = open(3, TEXT);
+  private final HybridClock clock = new HybridClock(() -> 1_700_000_000_000_000_000L);
+  private final List<Replica> opened = new ArrayList<>();
+  private final Replica upgraded = open(1, TEXT);
+  private final Replica old = open(2, INTEGER);
+  private final Replica third = open(3, TEXT);
 
-    private Replica open(long id, String schema) {
-        Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
-        opened.add(replica);
-        replica.applySchema(List.of(schema));
-        return replica;
+  private Replica open(long id, String schema) {
+    Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
+    opened.add(replica);
+    replica.applySchema(List.of(schema));
+    return replica;
+  }
+
+  @AfterEach
+  void allAgreeAndClose() {
+    for (Replica to : opened) {
+      opened.forEach(from -> tellWhatIsMissing(from, to));
     }
-
-    @AfterEach
-    void allAgreeAndClose() {
-        for (Replica to : opened) {
-            opened.forEach(from -> tellWhatIsMissing(from, to));
-        }
-        for (Replica replica : opened) {
-            change(replica, TEXT);
-            assertThat(replica.digest()).isEqualTo(upgraded.digest());
-            assertThat(rows(replica, SHOWN)).isEqualTo(rows(upgraded, SHOWN));
-            assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
-                    .isEmpty();
-        }
-        opened.forEach(Replica::close);
+    for (Replica replica : opened) {
+      change(replica, TEXT);
+      assertThat(replica.digest()).isEqualTo(upgraded.digest());
+      assertThat(rows(replica, SHOWN)).isEqualTo(rows(upgraded, SHOWN));
+      assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
     }
+    opened.forEach(Replica::close);
+  }
 
-    private static void change(Replica replica, String schema) {
-        replica.applySchema(SchemaText.all("test", List.of(schema)), Permission.DESTRUCTIVE);
-    }
+  private static void change(Replica replica, String schema) {
+    replica.applySchema(SchemaText.all("test", List.of(schema)), Permission.DESTRUCTIVE);
+  }
 
-    private static void write(Replica replica, String... statements) {
-        replica.transact(session -> {
-            for (String statement : statements) {
-                session.execute(statement);
-            }
-            return 0L;
+  private static void write(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return 0L;
         });
-    }
+  }
 
-    private static String rows(Replica replica, String query) {
-        var rows = new StringJoiner(" ");
-        try (Statement statement = replica.connection().prepare(query)) {
-            while (statement.step()) {
-                var row = new StringJoiner(",");
-                for (int column = 0; column < statement.columnCount(); column++) {
-                    row.add(statement.columnText(column));
-                }
-                rows.add(row.toString());
-            }
+  private static String rows(Replica replica, String query) {
+    var rows = new StringJoiner(" ");
+    try (Statement statement = replica.connection().prepare(query)) {
+      while (statement.step()) {
+        var row = new StringJoiner(",");
+        for (int column = 0; column < statement.columnCount(); column++) {
+          row.add(statement.columnText(column));
         }
-        return rows.toString();
+        rows.add(row.toString());
+      }
+    }
+    return rows.toString();
+  }
+
+  @Test
+  void aValueThatTheOldTypeAltersIsPassedOnAndComesBackAsItWasWritten() {
+    write(upgraded, "INSERT INTO t VALUES (1, '007', NULL), (2, 'x', NULL)");
+    tellWhatIsMissing(upgraded, old);
+    assertThat(rows(old, SHOWN)).isEqualTo("1,7 2,'x'");
+    assertThat(rows(old, "SELECT quote(val) FROM crsql_changes WHERE cid = 'v'"))
+        .isEqualTo("'007' 'x'");
+    assertThat(old.digest()).isEqualTo(upgraded.digest());
+    try (var sql = new EngineSql(old.connection())) {
+      assertThat(HiddenSchemaStats.read(sql).altered())
+          .containsExactly(new HiddenSchemaStats.Altered("t", "v", 1));
     }
 
-    @Test
-    void aValueThatTheOldTypeAltersIsPassedOnAndComesBackAsItWasWritten() {
-        write(upgraded, "INSERT INTO t VALUES (1, '007', NULL), (2, 'x', NULL)");
-        tellWhatIsMissing(upgraded, old);
-        assertThat(rows(old, SHOWN)).isEqualTo("1,7 2,'x'");
-        assertThat(rows(old, "SELECT quote(val) FROM crsql_changes WHERE cid = 'v'"))
-                .isEqualTo("'007' 'x'");
-        assertThat(old.digest()).isEqualTo(upgraded.digest());
-        try (var sql = new EngineSql(old.connection())) {
-            assertThat(HiddenSchemaStats.read(sql).altered())
-                    .containsExactly(new HiddenSchemaStats.Altered("t", "v", 1));
-        }
+    tellWhatIsMissing(old, third);
+    assertThat(rows(third, SHOWN)).isEqualTo("1,'007' 2,'x'");
 
-        tellWhatIsMissing(old, third);
-        assertThat(rows(third, SHOWN)).isEqualTo("1,'007' 2,'x'");
+    change(old, TEXT);
+    assertThat(rows(old, SHOWN)).isEqualTo("1,'007' 2,'x'");
+    assertThat(rows(old, KEPT)).isEmpty();
+  }
 
-        change(old, TEXT);
-        assertThat(rows(old, SHOWN)).isEqualTo("1,'007' 2,'x'");
-        assertThat(rows(old, KEPT)).isEmpty();
-    }
+  @Test
+  void aNullThatIsForbiddenHereShowsAsAnEmptyValueAndIsPassedOn() {
+    change(old, TEXT.replace("v TEXT", "v TEXT NOT NULL"));
+    write(
+        upgraded,
+        "INSERT INTO t VALUES (1, NULL, 1), (2, 'x', 1)",
+        "WITH RECURSIVE n(i) AS "
+            + "(SELECT 3 UNION ALL SELECT i + 1 FROM n WHERE i < 40) "
+            + "INSERT INTO t SELECT i, NULL, 1 FROM n");
+    tellWhatIsMissing(upgraded, old);
+    assertThat(rows(old, SHOWN + " WHERE id < 4")).isEqualTo("1,'' 2,'x' 3,''");
+    assertThat(old.digest()).isEqualTo(upgraded.digest());
+    write(old, "UPDATE t SET w = 2, v = v WHERE id = 1", "UPDATE t SET v = 'y' WHERE id = 3");
+    tellWhatIsMissing(old, third);
+    assertThat(rows(third, SHOWN + " WHERE id < 4")).isEqualTo("1,NULL 2,'x' 3,'y'");
+    change(old, TEXT);
+    assertThat(rows(old, SHOWN)).isEqualTo(rows(third, SHOWN));
+  }
 
-    @Test
-    void aNullThatIsForbiddenHereShowsAsAnEmptyValueAndIsPassedOn() {
-        change(old, TEXT.replace("v TEXT", "v TEXT NOT NULL"));
-        write(upgraded, "INSERT INTO t VALUES (1, NULL, 1), (2, 'x', 1)", "WITH RECURSIVE n(i) AS "
-                + "(SELECT 3 UNION ALL SELECT i + 1 FROM n WHERE i < 40) "
-                + "INSERT INTO t SELECT i, NULL, 1 FROM n");
-        tellWhatIsMissing(upgraded, old);
-        assertThat(rows(old, SHOWN + " WHERE id < 4")).isEqualTo("1,'' 2,'x' 3,''");
-        assertThat(old.digest()).isEqualTo(upgraded.digest());
-        write(old, "UPDATE t SET w = 2, v = v WHERE id = 1", "UPDATE t SET v = 'y' WHERE id = 3");
-        tellWhatIsMissing(old, third);
-        assertThat(rows(third, SHOWN + " WHERE id < 4")).isEqualTo("1,NULL 2,'x' 3,'y'");
-        change(old, TEXT);
-        assertThat(rows(old, SHOWN)).isEqualTo(rows(third, SHOWN));
-    }
+  @Test
+  void writesAtTheSameTimeAreSettledByWhatWasWritten() {
+    write(upgraded, "INSERT INTO t VALUES (1, '1', NULL)");
+    write(third, "INSERT INTO t VALUES (1, '007', NULL)");
+    tellWhatIsMissing(third, old);
+    tellWhatIsMissing(upgraded, old); // '1' is greater than '007', and less than 7
+    assertThat(rows(old, SHOWN)).isEqualTo("1,1");
+    tellWhatIsMissing(old, third);
+    assertThat(rows(third, SHOWN)).isEqualTo("1,'1'");
+  }
 
-    @Test
-    void writesAtTheSameTimeAreSettledByWhatWasWritten() {
-        write(upgraded, "INSERT INTO t VALUES (1, '1', NULL)");
-        write(third, "INSERT INTO t VALUES (1, '007', NULL)");
-        tellWhatIsMissing(third, old);
-        tellWhatIsMissing(upgraded, old); // '1' is greater than '007', and less than 7
-        assertThat(rows(old, SHOWN)).isEqualTo("1,1");
-        tellWhatIsMissing(old, third);
-        assertThat(rows(third, SHOWN)).isEqualTo("1,'1'");
-    }
+  /// Clocks are written later or at once, depending on triggers of users.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CREATE TABLE seen(v)",
+        "CREATE TRIGGER mine AFTER UPDATE ON t " + "BEGIN SELECT 1; END"
+      })
+  void whatIsWrittenOverAnAlteredValueTakesItsPlace(String first) {
+    write(old, first);
+    write(
+        upgraded,
+        "INSERT INTO t VALUES (1, '01', 1), (2, '02', 2), (3, '03', 3), "
+            + "(4, '04', 4), (5, '05', 5), (6, '06', 6)");
+    tellWhatIsMissing(upgraded, old);
+    write(
+        old,
+        "UPDATE t SET v = 8 WHERE id = 1",
+        "UPDATE t SET v = v, w = 0 WHERE id = 2",
+        "DELETE FROM t WHERE id = 3",
+        "INSERT INTO t VALUES (3, 9, 9)",
+        "UPDATE t SET id = 40 WHERE id = 4",
+        "UPDATE t SET id = 50, v = 55 WHERE id = 5");
+    assertThat(rows(old, SHOWN)).isEqualTo("1,8 2,2 3,9 6,6 40,4 50,55");
+    assertThat(rows(old, KEPT)).isEqualTo("'02' '06' '04'");
+    tellWhatIsMissing(old, upgraded);
+    assertThat(rows(upgraded, SHOWN)).isEqualTo("1,'8' 2,'02' 3,'9' 6,'06' 40,'04' 50,'55'");
+    write(upgraded, "UPDATE t SET v = 'six' WHERE id = 6", "DELETE FROM t WHERE id = 2");
+    tellWhatIsMissing(upgraded, old);
+    assertThat(rows(old, KEPT)).isEqualTo("'04'");
+  }
 
-    /// Clocks are written later or at once, depending on triggers of users.
-    @ParameterizedTest
-    @ValueSource(strings = {"CREATE TABLE seen(v)", "CREATE TRIGGER mine AFTER UPDATE ON t "
-            + "BEGIN SELECT 1; END"})
-    void whatIsWrittenOverAnAlteredValueTakesItsPlace(String first) {
-        write(old, first);
-        write(upgraded, "INSERT INTO t VALUES (1, '01', 1), (2, '02', 2), (3, '03', 3), "
-                + "(4, '04', 4), (5, '05', 5), (6, '06', 6)");
-        tellWhatIsMissing(upgraded, old);
-        write(old, "UPDATE t SET v = 8 WHERE id = 1", "UPDATE t SET v = v, w = 0 WHERE id = 2",
-                "DELETE FROM t WHERE id = 3", "INSERT INTO t VALUES (3, 9, 9)",
-                "UPDATE t SET id = 40 WHERE id = 4", "UPDATE t SET id = 50, v = 55 WHERE id = 5");
-        assertThat(rows(old, SHOWN)).isEqualTo("1,8 2,2 3,9 6,6 40,4 50,55");
-        assertThat(rows(old, KEPT)).isEqualTo("'02' '06' '04'");
-        tellWhatIsMissing(old, upgraded);
-        assertThat(rows(upgraded, SHOWN)).isEqualTo("1,'8' 2,'02' 3,'9' 6,'06' 40,'04' 50,'55'");
-        write(upgraded, "UPDATE t SET v = 'six' WHERE id = 6", "DELETE FROM t WHERE id = 2");
-        tellWhatIsMissing(upgraded, old);
-        assertThat(rows(old, KEPT)).isEqualTo("'04'");
-    }
+  @Test
+  void aNewTypeAltersWhatIsShownAndNotWhatWasWritten() {
+    write(old, "INSERT INTO t VALUES (1, 7, NULL), (2, 1.5, NULL), (3, 'x', NULL)");
+    change(old, TEXT);
+    assertThat(rows(old, SHOWN)).isEqualTo("1,'7' 2,'1.5' 3,'x'");
+    tellWhatIsMissing(old, upgraded);
+    change(old, INTEGER);
+    assertThat(rows(old, SHOWN)).isEqualTo("1,7 2,1.5 3,'x'");
+    assertThat(rows(old, KEPT)).isEmpty();
+    change(upgraded, INTEGER);
+    assertThat(rows(upgraded, SHOWN)).isEqualTo("1,7 2,1.5 3,'x'");
+  }
 
-    @Test
-    void aNewTypeAltersWhatIsShownAndNotWhatWasWritten() {
-        write(old, "INSERT INTO t VALUES (1, 7, NULL), (2, 1.5, NULL), (3, 'x', NULL)");
-        change(old, TEXT);
-        assertThat(rows(old, SHOWN)).isEqualTo("1,'7' 2,'1.5' 3,'x'");
-        tellWhatIsMissing(old, upgraded);
-        change(old, INTEGER);
-        assertThat(rows(old, SHOWN)).isEqualTo("1,7 2,1.5 3,'x'");
-        assertThat(rows(old, KEPT)).isEmpty();
-        change(upgraded, INTEGER);
-        assertThat(rows(upgraded, SHOWN)).isEqualTo("1,7 2,1.5 3,'x'");
-    }
+  @Test
+  void droppedColumnsAndTablesComeBackAsTheyWereWritten() {
+    write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
+    tellWhatIsMissing(upgraded, old);
+    change(old, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, w)");
+    change(old, INTEGER);
+    assertThat(rows(old, SHOWN)).isEqualTo("1,7");
+    change(old, "CREATE TABLE other(id INTEGER PRIMARY KEY NOT NULL)");
+    change(old, INTEGER);
+    assertThat(rows(old, SHOWN)).isEqualTo("1,7");
+    tellWhatIsMissing(old, third);
+    assertThat(rows(third, SHOWN)).isEqualTo("1,'007'");
+  }
 
-    @Test
-    void droppedColumnsAndTablesComeBackAsTheyWereWritten() {
-        write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
-        tellWhatIsMissing(upgraded, old);
-        change(old, "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, w)");
-        change(old, INTEGER);
-        assertThat(rows(old, SHOWN)).isEqualTo("1,7");
-        change(old, "CREATE TABLE other(id INTEGER PRIMARY KEY NOT NULL)");
-        change(old, INTEGER);
-        assertThat(rows(old, SHOWN)).isEqualTo("1,7");
-        tellWhatIsMissing(old, third);
-        assertThat(rows(third, SHOWN)).isEqualTo("1,'007'");
-    }
+  /// There a type is a constraint like any other.
+  @Test
+  void aStrictTableParksWhatItsTypeForbids() {
+    Replica strict = open(4, INTEGER.replace("w)", "w ANY) STRICT"));
+    write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
+    tellWhatIsMissing(upgraded, strict);
+    assertThat(rows(strict, SHOWN)).isEqualTo("1,7");
+    write(upgraded, "INSERT INTO t VALUES (2, 'x', NULL)");
+    tellWhatIsMissing(upgraded, strict);
+    assertThat(rows(strict, SHOWN)).isEqualTo("1,7");
+    assertThat(rows(strict, "SELECT count(*) FROM __vg_parked")).isEqualTo("1");
+  }
 
-    /// There a type is a constraint like any other.
-    @Test
-    void aStrictTableParksWhatItsTypeForbids() {
-        Replica strict = open(4, INTEGER.replace("w)", "w ANY) STRICT"));
-        write(upgraded, "INSERT INTO t VALUES (1, '007', NULL)");
-        tellWhatIsMissing(upgraded, strict);
-        assertThat(rows(strict, SHOWN)).isEqualTo("1,7");
-        write(upgraded, "INSERT INTO t VALUES (2, 'x', NULL)");
-        tellWhatIsMissing(upgraded, strict);
-        assertThat(rows(strict, SHOWN)).isEqualTo("1,7");
-        assertThat(rows(strict, "SELECT count(*) FROM __vg_parked")).isEqualTo("1");
-    }
+  /// A key names a row on all nodes: it cannot be one thing there and another here.
+  @Test
+  void aVersionWhoseKeyTheTypeHereWouldAlterIsParked() {
+    String numbers =
+        "CREATE TABLE k(id INTEGER PRIMARY KEY NOT NULL, v); CREATE TABLE pair("
+            + "a TEXT NOT NULL, b REAL NOT NULL, PRIMARY KEY (a, b))";
+    String texts =
+        "CREATE TABLE k(id TEXT PRIMARY KEY NOT NULL, v); CREATE TABLE pair("
+            + "a TEXT NOT NULL, b INTEGER NOT NULL, PRIMARY KEY (a, b))";
+    upgraded.applySchema(List.of(TEXT, texts));
+    old.applySchema(List.of(INTEGER, numbers));
+    write(upgraded, "INSERT INTO k VALUES ('007', 'x')");
+    write(upgraded, "INSERT INTO pair VALUES ('x', 7)");
+    write(upgraded, "INSERT INTO pair VALUES ('x', 7.5)");
+    tellWhatIsMissing(upgraded, old);
+    assertThat(rows(old, "SELECT * FROM k")).isEmpty();
+    assertThat(rows(old, "SELECT * FROM pair")).isEqualTo("x,7.5");
+    assertThat(rows(old, "SELECT reason FROM __vg_parked")).contains("another value here");
 
-    /// A key names a row on all nodes: it cannot be one thing there and another here.
-    @Test
-    void aVersionWhoseKeyTheTypeHereWouldAlterIsParked() {
-        String numbers = "CREATE TABLE k(id INTEGER PRIMARY KEY NOT NULL, v); CREATE TABLE pair("
-                + "a TEXT NOT NULL, b REAL NOT NULL, PRIMARY KEY (a, b))";
-        String texts = "CREATE TABLE k(id TEXT PRIMARY KEY NOT NULL, v); CREATE TABLE pair("
-                + "a TEXT NOT NULL, b INTEGER NOT NULL, PRIMARY KEY (a, b))";
-        upgraded.applySchema(List.of(TEXT, texts));
-        old.applySchema(List.of(INTEGER, numbers));
-        write(upgraded, "INSERT INTO k VALUES ('007', 'x')");
-        write(upgraded, "INSERT INTO pair VALUES ('x', 7)");
-        write(upgraded, "INSERT INTO pair VALUES ('x', 7.5)");
-        tellWhatIsMissing(upgraded, old);
-        assertThat(rows(old, "SELECT * FROM k")).isEmpty();
-        assertThat(rows(old, "SELECT * FROM pair")).isEqualTo("x,7.5");
-        assertThat(rows(old, "SELECT reason FROM __vg_parked")).contains("another value here");
+    write(old, "DELETE FROM pair");
+    tellWhatIsMissing(old, upgraded);
+    old.applySchema(SchemaText.all("test", List.of(TEXT, texts)), Permission.DESTRUCTIVE);
+    assertThat(rows(old, "SELECT * FROM k")).isEqualTo("007,x");
+    assertThat(rows(old, "SELECT * FROM pair")).isEqualTo("x,7");
 
-        write(old, "DELETE FROM pair");
-        tellWhatIsMissing(old, upgraded);
-        old.applySchema(SchemaText.all("test", List.of(TEXT, texts)), Permission.DESTRUCTIVE);
-        assertThat(rows(old, "SELECT * FROM k")).isEqualTo("007,x");
-        assertThat(rows(old, "SELECT * FROM pair")).isEqualTo("x,7");
+    // A table that the schema did not have may be given to no key that alters those of peers.
+    tellWhatIsMissing(upgraded, third);
+    assertThatThrownBy(() -> third.applySchema(List.of(TEXT, numbers)))
+        .hasMessageContaining("peers have written the key 007 into table 'k'");
+  }
 
-        // A table that the schema did not have may be given to no key that alters those of peers.
-        tellWhatIsMissing(upgraded, third);
-        assertThatThrownBy(() -> third.applySchema(List.of(TEXT, numbers)))
-                .hasMessageContaining("peers have written the key 007 into table 'k'");
-    }
-
-    /// A program that does not know of originals would pass on what the table shows.
-    @Test
-    void theFileHasANewFormatOnceAValueIsAltered() {
-        String format = "SELECT value FROM __vg_state WHERE key = 'format'";
-        write(upgraded, "INSERT INTO t VALUES (1, 'x', NULL)");
-        tellWhatIsMissing(upgraded, old);
-        assertThat(rows(old, format)).isEqualTo("5");
-        write(upgraded, "INSERT INTO t VALUES (2, '2', NULL)");
-        tellWhatIsMissing(upgraded, old);
-        assertThat(rows(old, format)).isEqualTo("6");
-    }
+  /// A program that does not know of originals would pass on what the table shows.
+  @Test
+  void theFileHasANewFormatOnceAValueIsAltered() {
+    String format = "SELECT value FROM __vg_state WHERE key = 'format'";
+    write(upgraded, "INSERT INTO t VALUES (1, 'x', NULL)");
+    tellWhatIsMissing(upgraded, old);
+    assertThat(rows(old, format)).isEqualTo("5");
+    write(upgraded, "INSERT INTO t VALUES (2, '2', NULL)");
+    tellWhatIsMissing(upgraded, old);
+    assertThat(rows(old, format)).isEqualTo("6");
+  }
 }

@@ -18,187 +18,194 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A transaction in steps, beside others.
 class InteractiveTransactionTest {
-    private static final Deadline SOON = Deadline.after(Duration.ofMinutes(1));
+  private static final Deadline SOON = Deadline.after(Duration.ofMinutes(1));
 
-    @TempDir Path folder;
-    private Store store;
-    private InteractiveTransaction dialogue;
+  @TempDir Path folder;
+  private Store store;
+  private InteractiveTransaction dialogue;
 
-    @BeforeEach
-    void open() {
-        var clock = new HybridClock(() -> 1_000_000_000L);
-        store = Store.open(
-                StoreConfig.of(ReplicaConfig.file(folder.resolve("db"), new ActorId(0, 1))),
-                clock, _ -> { });
-        store.applySchema(Deadline.NONE, List.of(
-                "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a INTEGER CHECK (a < 100))"));
-        dialogue = store.dialogue();
-    }
+  @BeforeEach
+  void open() {
+    var clock = new HybridClock(() -> 1_000_000_000L);
+    store =
+        Store.open(
+            StoreConfig.of(ReplicaConfig.file(folder.resolve("db"), new ActorId(0, 1))),
+            clock,
+            _ -> {});
+    store.applySchema(
+        Deadline.NONE,
+        List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a INTEGER CHECK (a < 100))"));
+    dialogue = store.dialogue();
+  }
 
-    @AfterEach
-    void close() {
-        dialogue.close();
-        store.close();
-    }
+  @AfterEach
+  void close() {
+    dialogue.close();
+    store.close();
+  }
 
-    /// Runs SQL and answers the first column of its last row.
-    private record Sql(String sql, long bytes) implements InteractiveTransaction.Step<Long> {
-        @Override
-        public Long run(LocalSession session) {
-            long last = -1;
-            try (Statement statement = session.prepare(sql)) {
-                while (statement.step()) {
-                    last = statement.columnLong(0);
-                }
-            }
-            return last;
+  /// Runs SQL and answers the first column of its last row.
+  private record Sql(String sql, long bytes) implements InteractiveTransaction.Step<Long> {
+    @Override
+    public Long run(LocalSession session) {
+      long last = -1;
+      try (Statement statement = session.prepare(sql)) {
+        while (statement.step()) {
+          last = statement.columnLong(0);
         }
-
-        @Override
-        public long digest(Long answer) {
-            return answer;
-        }
+      }
+      return last;
     }
 
-    private long run(String sql) {
-        return dialogue.run(SOON, new Sql(sql, sql.length()));
+    @Override
+    public long digest(Long answer) {
+      return answer;
     }
+  }
 
-    private void another(String sql) {
-        store.transact(SOON, session -> session.execute(sql));
-    }
+  private long run(String sql) {
+    return dialogue.run(SOON, new Sql(sql, sql.length()));
+  }
 
-    private long read(String sql) {
-        return store.query(SOON, session -> {
-            try (Statement statement = session.prepare(sql)) {
-                statement.step();
-                return statement.columnLong(0);
-            }
+  private void another(String sql) {
+    store.transact(SOON, session -> session.execute(sql));
+  }
+
+  private long read(String sql) {
+    return store.query(
+        SOON,
+        session -> {
+          try (Statement statement = session.prepare(sql)) {
+            statement.step();
+            return statement.columnLong(0);
+          }
         });
-    }
+  }
 
-    @Test
-    void othersSeeItsStepsOnceAllAreCommitted() {
-        run("INSERT INTO t VALUES (1, 10)");
-        assertThat(run("SELECT a FROM t")).isEqualTo(10);
-        assertThat(read("SELECT count(*) FROM t")).isZero();
-        Commit commit = dialogue.commit(SOON);
-        assertThat(commit).isNotNull();
-        assertThat(read("SELECT a FROM t")).isEqualTo(10);
-    }
+  @Test
+  void othersSeeItsStepsOnceAllAreCommitted() {
+    run("INSERT INTO t VALUES (1, 10)");
+    assertThat(run("SELECT a FROM t")).isEqualTo(10);
+    assertThat(read("SELECT count(*) FROM t")).isZero();
+    Commit commit = dialogue.commit(SOON);
+    assertThat(commit).isNotNull();
+    assertThat(read("SELECT a FROM t")).isEqualTo(10);
+  }
 
-    @Test
-    void nothingIsLeftOfOneThatWasNotCommitted() {
-        run("INSERT INTO t VALUES (1, 10)");
-        dialogue.close();
-        assertThat(read("SELECT count(*) FROM t")).isZero();
-    }
+  @Test
+  void nothingIsLeftOfOneThatWasNotCommitted() {
+    run("INSERT INTO t VALUES (1, 10)");
+    dialogue.close();
+    assertThat(read("SELECT count(*) FROM t")).isZero();
+  }
 
-    @Test
-    void othersWriteWhileItsClientThinksAndItGoesOnAfterThem() {
-        run("INSERT INTO t VALUES (1, 10)");
-        another("INSERT INTO t VALUES (2, 20)");
-        assertThat(run("SELECT a FROM t WHERE id = 1")).isEqualTo(10);
-        dialogue.commit(SOON);
-        assertThat(read("SELECT sum(a) FROM t")).isEqualTo(30);
-    }
+  @Test
+  void othersWriteWhileItsClientThinksAndItGoesOnAfterThem() {
+    run("INSERT INTO t VALUES (1, 10)");
+    another("INSERT INTO t VALUES (2, 20)");
+    assertThat(run("SELECT a FROM t WHERE id = 1")).isEqualTo(10);
+    dialogue.commit(SOON);
+    assertThat(read("SELECT sum(a) FROM t")).isEqualTo(30);
+  }
 
-    @Test
-    void itFailsIfOthersHaveChangedWhatItWasTold() {
-        another("INSERT INTO t VALUES (1, 10)");
-        assertThat(run("SELECT a FROM t WHERE id = 1")).isEqualTo(10);
-        another("UPDATE t SET a = 11");
-        assertThatThrownBy(() -> run("UPDATE t SET a = 20"))
-                .isInstanceOf(TransactionChanged.class);
-        dialogue.close();
-        assertThat(read("SELECT a FROM t")).isEqualTo(11);
-    }
+  @Test
+  void itFailsIfOthersHaveChangedWhatItWasTold() {
+    another("INSERT INTO t VALUES (1, 10)");
+    assertThat(run("SELECT a FROM t WHERE id = 1")).isEqualTo(10);
+    another("UPDATE t SET a = 11");
+    assertThatThrownBy(() -> run("UPDATE t SET a = 20")).isInstanceOf(TransactionChanged.class);
+    dialogue.close();
+    assertThat(read("SELECT a FROM t")).isEqualTo(11);
+  }
 
-    @Test
-    void aKeyThatItWasToldStaysWhatItIs() {
-        long key = run("INSERT INTO t(a) VALUES (1) RETURNING id");
-        another("INSERT INTO t(a) VALUES (2)");
-        run("UPDATE t SET a = 3 WHERE id = " + key);
-        dialogue.commit(SOON);
-        assertThat(read("SELECT a FROM t WHERE id = " + key)).isEqualTo(3);
-    }
+  @Test
+  void aKeyThatItWasToldStaysWhatItIs() {
+    long key = run("INSERT INTO t(a) VALUES (1) RETURNING id");
+    another("INSERT INTO t(a) VALUES (2)");
+    run("UPDATE t SET a = 3 WHERE id = " + key);
+    dialogue.commit(SOON);
+    assertThat(read("SELECT a FROM t WHERE id = " + key)).isEqualTo(3);
+  }
 
-    @Test
-    void aStepThatFailsChangesNothingAndTheNextOneGoesOn() {
-        run("INSERT INTO t VALUES (1, 10)");
-        assertThatThrownBy(() -> run("INSERT INTO t VALUES (2, 20), (3, 300)"))
-                .isInstanceOf(SqliteException.class);
-        another("INSERT INTO t VALUES (4, 40)");
-        run("INSERT INTO t VALUES (5, 50)");
-        dialogue.commit(SOON);
-        assertThat(read("SELECT sum(a) FROM t")).isEqualTo(100);
-    }
+  @Test
+  void aStepThatFailsChangesNothingAndTheNextOneGoesOn() {
+    run("INSERT INTO t VALUES (1, 10)");
+    assertThatThrownBy(() -> run("INSERT INTO t VALUES (2, 20), (3, 300)"))
+        .isInstanceOf(SqliteException.class);
+    another("INSERT INTO t VALUES (4, 40)");
+    run("INSERT INTO t VALUES (5, 50)");
+    dialogue.commit(SOON);
+    assertThat(read("SELECT sum(a) FROM t")).isEqualTo(100);
+  }
 
-    @Test
-    void whatWasDoneSinceASavepointCanBeUndone() {
-        run("INSERT INTO t VALUES (1, 10)");
-        dialogue.savepoint(SOON, "s");
-        run("INSERT INTO t VALUES (2, 20)");
-        run("UPDATE t SET a = 11 WHERE id = 1");
-        assertThat(dialogue.rollbackTo(SOON, "s")).isTrue();
-        run("INSERT INTO t VALUES (3, 30)");
-        dialogue.commit(SOON);
-        assertThat(read("SELECT sum(a) FROM t")).isEqualTo(40);
-        assertThat(DatabaseCheck.run(folder.resolve("db"), CheckProgress.NONE).findings())
-                .isEmpty();
-    }
+  @Test
+  void whatWasDoneSinceASavepointCanBeUndone() {
+    run("INSERT INTO t VALUES (1, 10)");
+    dialogue.savepoint(SOON, "s");
+    run("INSERT INTO t VALUES (2, 20)");
+    run("UPDATE t SET a = 11 WHERE id = 1");
+    assertThat(dialogue.rollbackTo(SOON, "s")).isTrue();
+    run("INSERT INTO t VALUES (3, 30)");
+    dialogue.commit(SOON);
+    assertThat(read("SELECT sum(a) FROM t")).isEqualTo(40);
+    assertThat(DatabaseCheck.run(folder.resolve("db"), CheckProgress.NONE).findings()).isEmpty();
+  }
 
-    @Test
-    void savepointsOutliveAPause() {
-        dialogue.savepoint(SOON, "a");
-        run("INSERT INTO t VALUES (1, 10)");
-        dialogue.savepoint(SOON, "b");
-        run("INSERT INTO t VALUES (2, 20)");
-        another("INSERT INTO t VALUES (3, 30)");
-        assertThat(dialogue.rollbackTo(SOON, "b")).isTrue();
-        assertThat(dialogue.release(SOON, "a")).isTrue();
-        assertThat(dialogue.rollbackTo(SOON, "b")).isFalse();
-        dialogue.commit(SOON);
-        assertThat(read("SELECT sum(a) FROM t")).isEqualTo(40);
-    }
+  @Test
+  void savepointsOutliveAPause() {
+    dialogue.savepoint(SOON, "a");
+    run("INSERT INTO t VALUES (1, 10)");
+    dialogue.savepoint(SOON, "b");
+    run("INSERT INTO t VALUES (2, 20)");
+    another("INSERT INTO t VALUES (3, 30)");
+    assertThat(dialogue.rollbackTo(SOON, "b")).isTrue();
+    assertThat(dialogue.release(SOON, "a")).isTrue();
+    assertThat(dialogue.rollbackTo(SOON, "b")).isFalse();
+    dialogue.commit(SOON);
+    assertThat(read("SELECT sum(a) FROM t")).isEqualTo(40);
+  }
 
-    @Test
-    void oneThatIsTooLargeToBeDoneAgainGivesWay() {
-        dialogue.run(SOON, new Sql("INSERT INTO t VALUES (1, 10)", InteractiveTransaction.STEPS_BYTES_MAX + 1));
-        another("INSERT INTO t VALUES (2, 20)");
-        assertThatThrownBy(() -> run("SELECT 1")).isInstanceOf(TransactionChanged.class);
-        dialogue.close();
-        assertThat(read("SELECT sum(a) FROM t")).isEqualTo(20);
-    }
+  @Test
+  void oneThatIsTooLargeToBeDoneAgainGivesWay() {
+    dialogue.run(
+        SOON, new Sql("INSERT INTO t VALUES (1, 10)", InteractiveTransaction.STEPS_BYTES_MAX + 1));
+    another("INSERT INTO t VALUES (2, 20)");
+    assertThatThrownBy(() -> run("SELECT 1")).isInstanceOf(TransactionChanged.class);
+    dialogue.close();
+    assertThat(read("SELECT sum(a) FROM t")).isEqualTo(20);
+  }
 
-    @Test
-    void manyStepsCanBeDoneInOneGo() {
-        run("INSERT INTO t VALUES (1, 10)");
-        dialogue.together(SOON, () -> {
-            run("INSERT INTO t VALUES (2, 20)");
-            assertThat(run("SELECT a FROM t WHERE id = 2")).isEqualTo(20);
+  @Test
+  void manyStepsCanBeDoneInOneGo() {
+    run("INSERT INTO t VALUES (1, 10)");
+    dialogue.together(
+        SOON,
+        () -> {
+          run("INSERT INTO t VALUES (2, 20)");
+          assertThat(run("SELECT a FROM t WHERE id = 2")).isEqualTo(20);
         });
-        another("INSERT INTO t VALUES (3, 30)");
-        run("INSERT INTO t VALUES (4, 40)");
-        dialogue.commit(SOON);
-        assertThat(read("SELECT sum(a) FROM t")).isEqualTo(100);
-    }
+    another("INSERT INTO t VALUES (3, 30)");
+    run("INSERT INTO t VALUES (4, 40)");
+    dialogue.commit(SOON);
+    assertThat(read("SELECT sum(a) FROM t")).isEqualTo(100);
+  }
 
-    @Test
-    void aStepEndsWithItsDeadline() {
-        run("INSERT INTO t VALUES (1, 10)");
-        var slow = new Sql("WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) "
-                + "SELECT count(*) FROM n", 1);
-        assertThatThrownBy(() -> dialogue.run(Deadline.after(Duration.ofMillis(20)), slow))
-                .isInstanceOfSatisfying(SqliteException.class,
-                        failure -> assertThat(failure.isInterrupted()).isTrue());
-        assertThat(run("SELECT a FROM t")).isEqualTo(10);
-    }
+  @Test
+  void aStepEndsWithItsDeadline() {
+    run("INSERT INTO t VALUES (1, 10)");
+    var slow =
+        new Sql(
+            "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) " + "SELECT count(*) FROM n", 1);
+    assertThatThrownBy(() -> dialogue.run(Deadline.after(Duration.ofMillis(20)), slow))
+        .isInstanceOfSatisfying(
+            SqliteException.class, failure -> assertThat(failure.isInterrupted()).isTrue());
+    assertThat(run("SELECT a FROM t")).isEqualTo(10);
+  }
 
-    @Test
-    void aStoreThatClosesEndsIt() {
-        run("INSERT INTO t VALUES (1, 10)");
-        store.close();
-        assertThatThrownBy(() -> run("SELECT 1")).isInstanceOf(StoreException.class);
-    }
+  @Test
+  void aStoreThatClosesEndsIt() {
+    run("INSERT INTO t VALUES (1, 10)");
+    store.close();
+    assertThatThrownBy(() -> run("SELECT 1")).isInstanceOf(StoreException.class);
+  }
 }

@@ -16,105 +16,111 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node that has lost its last commits with the power, of which peers have heard.
 class NewIdentityTest {
-    private static final List<String> SCHEMA = List.of(
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)",
-            "CREATE TABLE n(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL)");
-    private static final ActorId FORMER = new ActorId(0, 1);
-    private static final ActorId FRESH = new ActorId(0, 3);
+  private static final List<String> SCHEMA =
+      List.of(
+          "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)",
+          "CREATE TABLE n(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL)");
+  private static final ActorId FORMER = new ActorId(0, 1);
+  private static final ActorId FRESH = new ActorId(0, 3);
 
-    private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
-    @TempDir private Path folder;
+  private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
+  @TempDir private Path folder;
 
-    private static void write(Replica replica, String... statements) {
-        replica.transact(session -> {
-            for (String statement : statements) {
-                session.execute(statement);
-            }
-            return true;
+  private static void write(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
         });
-    }
+  }
 
-    private static long count(Replica replica) {
-        try (Statement row = replica.connection().prepare("SELECT count(*) FROM t")) {
-            row.step();
-            return row.columnLong(0);
-        }
+  private static long count(Replica replica) {
+    try (Statement row = replica.connection().prepare("SELECT count(*) FROM t")) {
+      row.step();
+      return row.columnLong(0);
     }
+  }
 
-    @Test
-    void asAnotherActorItTakesBackWhatItLostAndLosesNothingNew() throws IOException {
-        Path file = folder.resolve("state.db");
-        Path stored = folder.resolve("stored.db");
-        try (Replica peer = Replica.open(ReplicaConfig.memory(new ActorId(0, 2)), clock)) {
-            peer.applySchema(SCHEMA);
-            try (Replica node = Replica.open(ReplicaConfig.file(file, FORMER), clock)) {
-                node.applySchema(SCHEMA);
-                write(node, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)",
-                        "INSERT INTO n VALUES ('Key')");
-                Peers.tellWhatIsMissing(node, peer);
-                write(peer, "UPDATE t SET a = 'peer' WHERE id < 3");
-                Peers.tellWhatIsMissing(peer, node);
-                write(node, "UPDATE t SET b = 'node' WHERE id > 1", "DELETE FROM t WHERE id = 3");
-            }
-            Files.copy(file, stored); // all that the power leaves
-            try (Replica node = Replica.open(ReplicaConfig.file(file, null), clock)) {
-                write(node, "INSERT INTO t VALUES (4, 'lost here', 4)");
-                Peers.tellWhatIsMissing(node, peer);
-            }
-            Replica.takeIdentity(stored, FRESH, Long.MAX_VALUE);
-            assertThat(DatabaseCheck.run(stored, CheckProgress.NONE).findings()).isEmpty();
-            try (Replica node = Replica.open(ReplicaConfig.file(stored, null), clock)) {
-                assertThat(node.actor()).isEqualTo(FRESH);
-                write(node, "INSERT INTO t VALUES (5, 'new', 5)", "UPDATE t SET b = 0");
-                Peers.tellWhatIsMissing(node, peer);
-                Peers.tellWhatIsMissing(peer, node);
-                assertThat(node.digest()).isEqualTo(peer.digest());
-                assertThat(count(node)).isEqualTo(4);
-                assertThat(node.books()).isEqualTo(peer.books());
-                assertThat(node.books().get(FORMER)).isNotNull().satisfies(
-                        book -> assertThat(book.head()).isEqualTo(new DbVersion(3)));
-            }
-            assertThat(DatabaseCheck.run(stored, CheckProgress.NONE).findings()).isEmpty();
-        }
+  @Test
+  void asAnotherActorItTakesBackWhatItLostAndLosesNothingNew() throws IOException {
+    Path file = folder.resolve("state.db");
+    Path stored = folder.resolve("stored.db");
+    try (Replica peer = Replica.open(ReplicaConfig.memory(new ActorId(0, 2)), clock)) {
+      peer.applySchema(SCHEMA);
+      try (Replica node = Replica.open(ReplicaConfig.file(file, FORMER), clock)) {
+        node.applySchema(SCHEMA);
+        write(
+            node,
+            "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)",
+            "INSERT INTO n VALUES ('Key')");
+        Peers.tellWhatIsMissing(node, peer);
+        write(peer, "UPDATE t SET a = 'peer' WHERE id < 3");
+        Peers.tellWhatIsMissing(peer, node);
+        write(node, "UPDATE t SET b = 'node' WHERE id > 1", "DELETE FROM t WHERE id = 3");
+      }
+      Files.copy(file, stored); // all that the power leaves
+      try (Replica node = Replica.open(ReplicaConfig.file(file, null), clock)) {
+        write(node, "INSERT INTO t VALUES (4, 'lost here', 4)");
+        Peers.tellWhatIsMissing(node, peer);
+      }
+      Replica.takeIdentity(stored, FRESH, Long.MAX_VALUE);
+      assertThat(DatabaseCheck.run(stored, CheckProgress.NONE).findings()).isEmpty();
+      try (Replica node = Replica.open(ReplicaConfig.file(stored, null), clock)) {
+        assertThat(node.actor()).isEqualTo(FRESH);
+        write(node, "INSERT INTO t VALUES (5, 'new', 5)", "UPDATE t SET b = 0");
+        Peers.tellWhatIsMissing(node, peer);
+        Peers.tellWhatIsMissing(peer, node);
+        assertThat(node.digest()).isEqualTo(peer.digest());
+        assertThat(count(node)).isEqualTo(4);
+        assertThat(node.books()).isEqualTo(peer.books());
+        assertThat(node.books().get(FORMER))
+            .isNotNull()
+            .satisfies(book -> assertThat(book.head()).isEqualTo(new DbVersion(3)));
+      }
+      assertThat(DatabaseCheck.run(stored, CheckProgress.NONE).findings()).isEmpty();
     }
+  }
 
-    @Test
-    void whatWasWrittenOnAnOldCopyReachesPeersAsTheNewActors() throws IOException {
-        Path file = folder.resolve("state.db");
-        Path copy = folder.resolve("copy.db");
-        try (Replica peer = Replica.open(ReplicaConfig.memory(new ActorId(0, 2)), clock)) {
-            peer.applySchema(SCHEMA);
-            try (Replica node = Replica.open(ReplicaConfig.file(file, FORMER), clock)) {
-                node.applySchema(SCHEMA);
-                write(node, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)");
-                write(node, "UPDATE t SET a = 'old' WHERE id = 2");
-            }
-            Files.copy(file, copy);
-            try (Replica node = Replica.open(ReplicaConfig.file(file, null), clock)) {
-                write(node, "INSERT INTO t VALUES (4, 'after the copy', 4)");
-                write(node, "UPDATE t SET b = 'after the copy' WHERE id = 1");
-                write(node, "DELETE FROM t WHERE id = 2");
-                Peers.tellWhatIsMissing(node, peer);
-            }
-            try (Replica node = Replica.open(ReplicaConfig.file(copy, null), clock)) {
-                write(node, "INSERT INTO t VALUES (5, 'on the copy', 5)");
-                write(node, "UPDATE t SET a = 'on the copy' WHERE id IN (1, 3)");
-                Peers.tellWhatIsMissing(node, peer);
-                assertThat(count(peer)).as("it takes them for those it has").isEqualTo(3);
-            }
-            Replica.takeIdentity(copy, FRESH, 2);
-            assertThat(DatabaseCheck.run(copy, CheckProgress.NONE).findings()).isEmpty();
-            try (Replica node = Replica.open(ReplicaConfig.file(copy, null), clock)) {
-                write(node, "UPDATE t SET b = 'new' WHERE id = 5");
-                Peers.tellWhatIsMissing(node, peer);
-                Peers.tellWhatIsMissing(peer, node);
-                assertThat(count(peer)).isEqualTo(4);
-                assertThat(node.digest()).isEqualTo(peer.digest());
-                assertThat(node.books()).isEqualTo(peer.books());
-                assertThat(node.books().get(FRESH)).isNotNull().satisfies(
-                        book -> assertThat(book.head()).isEqualTo(new DbVersion(5)));
-            }
-            assertThat(DatabaseCheck.run(copy, CheckProgress.NONE).findings()).isEmpty();
-        }
+  @Test
+  void whatWasWrittenOnAnOldCopyReachesPeersAsTheNewActors() throws IOException {
+    Path file = folder.resolve("state.db");
+    Path copy = folder.resolve("copy.db");
+    try (Replica peer = Replica.open(ReplicaConfig.memory(new ActorId(0, 2)), clock)) {
+      peer.applySchema(SCHEMA);
+      try (Replica node = Replica.open(ReplicaConfig.file(file, FORMER), clock)) {
+        node.applySchema(SCHEMA);
+        write(node, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)");
+        write(node, "UPDATE t SET a = 'old' WHERE id = 2");
+      }
+      Files.copy(file, copy);
+      try (Replica node = Replica.open(ReplicaConfig.file(file, null), clock)) {
+        write(node, "INSERT INTO t VALUES (4, 'after the copy', 4)");
+        write(node, "UPDATE t SET b = 'after the copy' WHERE id = 1");
+        write(node, "DELETE FROM t WHERE id = 2");
+        Peers.tellWhatIsMissing(node, peer);
+      }
+      try (Replica node = Replica.open(ReplicaConfig.file(copy, null), clock)) {
+        write(node, "INSERT INTO t VALUES (5, 'on the copy', 5)");
+        write(node, "UPDATE t SET a = 'on the copy' WHERE id IN (1, 3)");
+        Peers.tellWhatIsMissing(node, peer);
+        assertThat(count(peer)).as("it takes them for those it has").isEqualTo(3);
+      }
+      Replica.takeIdentity(copy, FRESH, 2);
+      assertThat(DatabaseCheck.run(copy, CheckProgress.NONE).findings()).isEmpty();
+      try (Replica node = Replica.open(ReplicaConfig.file(copy, null), clock)) {
+        write(node, "UPDATE t SET b = 'new' WHERE id = 5");
+        Peers.tellWhatIsMissing(node, peer);
+        Peers.tellWhatIsMissing(peer, node);
+        assertThat(count(peer)).isEqualTo(4);
+        assertThat(node.digest()).isEqualTo(peer.digest());
+        assertThat(node.books()).isEqualTo(peer.books());
+        assertThat(node.books().get(FRESH))
+            .isNotNull()
+            .satisfies(book -> assertThat(book.head()).isEqualTo(new DbVersion(5)));
+      }
+      assertThat(DatabaseCheck.run(copy, CheckProgress.NONE).findings()).isEmpty();
     }
+  }
 }

@@ -16,116 +16,149 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Inserts into a replicated table and into one whose keys SQLite picks do the same, but for the
 /// picked keys. Given ones are below zero, where nobody picks any.
 class RandomInsertsTest {
-    private static final int STATEMENTS = 300;
-    private static final String COLUMNS =
-            "(id INTEGER NOT NULL PRIMARY KEY, name TEXT, loud TEXT AS (upper(name)), seat ANY)";
+  private static final int STATEMENTS = 300;
+  private static final String COLUMNS =
+      "(id INTEGER NOT NULL PRIMARY KEY, name TEXT, loud TEXT AS (upper(name)), seat ANY)";
 
-    private final Random random = new Random();
+  private final Random random = new Random();
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void allButPickedKeysIsAsSqliteHasIt(long seed) {
-        random.setSeed(seed);
-        var clock = new HybridClock(() -> 1_800_000_000_000_000_000L);
-        try (Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, 1)), clock)) {
-            replica.applySchema(List.of("CREATE TABLE guest" + COLUMNS));
-            replica.transact(session -> {
-                session.execute("CREATE TABLE plain" + COLUMNS);
-                session.execute("CREATE TABLE s(a, b)");
-                session.execute("INSERT INTO s VALUES (-3, 'x'), (NULL, 'z'), (-4, 'y'), (-3, 1)");
-                session.execute("INSERT INTO plain VALUES (0, 'zero', 0)");
-                return session.execute("INSERT INTO guest VALUES (0, 'zero', 0)");
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void allButPickedKeysIsAsSqliteHasIt(long seed) {
+    random.setSeed(seed);
+    var clock = new HybridClock(() -> 1_800_000_000_000_000_000L);
+    try (Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, 1)), clock)) {
+      replica.applySchema(List.of("CREATE TABLE guest" + COLUMNS));
+      replica.transact(
+          session -> {
+            session.execute("CREATE TABLE plain" + COLUMNS);
+            session.execute("CREATE TABLE s(a, b)");
+            session.execute("INSERT INTO s VALUES (-3, 'x'), (NULL, 'z'), (-4, 'y'), (-3, 1)");
+            session.execute("INSERT INTO plain VALUES (0, 'zero', 0)");
+            return session.execute("INSERT INTO guest VALUES (0, 'zero', 0)");
+          });
+      for (int i = 0; i < STATEMENTS; i++) {
+        String insert = insert();
+        boolean isNull = random.nextBoolean();
+        boolean few = random.nextInt(10) == 0;
+        replica.transact(
+            session -> {
+              assertThat(outcome(session, insert, "guest", isNull))
+                  .as(insert)
+                  .isEqualTo(outcome(session, insert, "plain", isNull));
+              session.execute("DELETE FROM guest WHERE id NOT IN (-1, 0) AND " + few);
+              return session.execute("DELETE FROM plain WHERE id NOT IN (-1, 0) AND " + few);
             });
-            for (int i = 0; i < STATEMENTS; i++) {
-                String insert = insert();
-                boolean isNull = random.nextBoolean();
-                boolean few = random.nextInt(10) == 0;
-                replica.transact(session -> {
-                    assertThat(outcome(session, insert, "guest", isNull)).as(insert)
-                            .isEqualTo(outcome(session, insert, "plain", isNull));
-                    session.execute("DELETE FROM guest WHERE id NOT IN (-1, 0) AND " + few);
-                    return session.execute("DELETE FROM plain WHERE id NOT IN (-1, 0) AND " + few);
-                });
-            }
-        }
+      }
     }
+  }
 
-    private static List<String> outcome(
-            LocalSession session, String insert, String table, boolean isNull) {
-        var outcome = new ArrayList<String>();
-        try (Statement statement = session.prepare(insert.replace("TABLE", table))) {
-            for (int i = 1; i <= statement.parameterCount(); i++) {
-                statement.bindText(i, isNull ? null : "-" + i);
-            }
-            read(statement, outcome);
-            outcome.add(session.changes() + " changes");
-        } catch (SqliteException failure) {
-            outcome.add(failure.message().replace(table, "TABLE"));
-        }
-        try (Statement rows = session.prepare(
-                "SELECT min(id, 1), name, seat FROM " + table + " ORDER BY id")) {
-            read(rows, outcome);
-        }
-        return outcome;
+  private static List<String> outcome(
+      LocalSession session, String insert, String table, boolean isNull) {
+    var outcome = new ArrayList<String>();
+    try (Statement statement = session.prepare(insert.replace("TABLE", table))) {
+      for (int i = 1; i <= statement.parameterCount(); i++) {
+        statement.bindText(i, isNull ? null : "-" + i);
+      }
+      read(statement, outcome);
+      outcome.add(session.changes() + " changes");
+    } catch (SqliteException failure) {
+      outcome.add(failure.message().replace(table, "TABLE"));
     }
+    try (Statement rows =
+        session.prepare("SELECT min(id, 1), name, seat FROM " + table + " ORDER BY id")) {
+      read(rows, outcome);
+    }
+    return outcome;
+  }
 
-    private static void read(Statement statement, List<String> rows) {
-        while (statement.step()) {
-            var row = new StringBuilder();
-            for (int i = 0; i < statement.columnCount(); i++) {
-                row.append(statement.columnText(i)).append('|');
-            }
-            rows.add(row.toString());
-        }
-        statement.reset();
+  private static void read(Statement statement, List<String> rows) {
+    while (statement.step()) {
+      var row = new StringBuilder();
+      for (int i = 0; i < statement.columnCount(); i++) {
+        row.append(statement.columnText(i)).append('|');
+      }
+      rows.add(row.toString());
     }
+    statement.reset();
+  }
 
-    private String insert() {
-        List<String> columns = columns();
-        String named = columns.isEmpty() ? "" : "(" + String.join(", ", columns) + ")";
-        List<String> all = columns.isEmpty() ? List.of("id", "name", "seat") : columns;
-        return one("", "", "", "WITH r AS (SELECT 1) ")
-                + one("INSERT", "INSERT", "INSERT OR IGNORE", "INSERT OR REPLACE", "REPLACE")
-                + " INTO " + one("TABLE", "TABLE", "main.[TABLE]", "TABLE AS t")
-                + (random.nextInt(15) == 0 ? " DEFAULT VALUES" : named + " " + rows(all)
-                        + one("", "", "", " ON CONFLICT DO NOTHING",
-                                " ON CONFLICT (id) DO UPDATE SET name = name || excluded.name"))
-                + one("", " RETURNING name, min(id, 1)") + one("", ";", " -- end");
-    }
+  private String insert() {
+    List<String> columns = columns();
+    String named = columns.isEmpty() ? "" : "(" + String.join(", ", columns) + ")";
+    List<String> all = columns.isEmpty() ? List.of("id", "name", "seat") : columns;
+    return one("", "", "", "WITH r AS (SELECT 1) ")
+        + one("INSERT", "INSERT", "INSERT OR IGNORE", "INSERT OR REPLACE", "REPLACE")
+        + " INTO "
+        + one("TABLE", "TABLE", "main.[TABLE]", "TABLE AS t")
+        + (random.nextInt(15) == 0
+            ? " DEFAULT VALUES"
+            : named
+                + " "
+                + rows(all)
+                + one(
+                    "",
+                    "",
+                    "",
+                    " ON CONFLICT DO NOTHING",
+                    " ON CONFLICT (id) DO UPDATE SET name = name || excluded.name"))
+        + one("", " RETURNING name, min(id, 1)")
+        + one("", ";", " -- end");
+  }
 
-    private List<String> columns() {
-        var columns = new ArrayList<>(List.of(one("id", "rowid", "\"Id\""), "name", "seat"));
-        Collections.shuffle(columns, random);
-        return columns.subList(0, random.nextInt(4));
-    }
+  private List<String> columns() {
+    var columns = new ArrayList<>(List.of(one("id", "rowid", "\"Id\""), "name", "seat"));
+    Collections.shuffle(columns, random);
+    return columns.subList(0, random.nextInt(4));
+  }
 
-    private String rows(List<String> columns) {
-        String select = "SELECT " + values(columns, true) + " FROM s WHERE "
-                + one("true", "a = ?", "a < 0");
-        return switch (random.nextInt(6)) {
-            case 0 -> select;
-            case 1 -> select + " ORDER BY b" + one("", " DESC LIMIT 2");
-            case 2 -> select + " UNION ALL VALUES " + tuple(columns);
-            case 3 -> "VALUES " + tuple(columns) + ", " + tuple(columns) + ", " + tuple(columns);
-            default -> "VALUES " + tuple(columns);
-        };
-    }
+  private String rows(List<String> columns) {
+    String select =
+        "SELECT " + values(columns, true) + " FROM s WHERE " + one("true", "a = ?", "a < 0");
+    return switch (random.nextInt(6)) {
+      case 0 -> select;
+      case 1 -> select + " ORDER BY b" + one("", " DESC LIMIT 2");
+      case 2 -> select + " UNION ALL VALUES " + tuple(columns);
+      case 3 -> "VALUES " + tuple(columns) + ", " + tuple(columns) + ", " + tuple(columns);
+      default -> "VALUES " + tuple(columns);
+    };
+  }
 
-    private String tuple(List<String> columns) {
-        return "(" + values(columns, false) + ")";
-    }
+  private String tuple(List<String> columns) {
+    return "(" + values(columns, false) + ")";
+  }
 
-    private String values(List<String> columns, boolean fromTable) {
-        return String.join(", ", columns.stream().map(column -> switch (column) {
-            case "name", "seat" -> fromTable ? one("b", "a", "7")
-                    : one("'a, (b'", "?", "replace('a', 'a', 'c')", "NULL", "?1");
-            default -> fromTable ? one("a", "NULL", "a - 7")
-                    : one("NULL", "NULL", "?", "?", "?1", "-1", "-2", "'-5'", "'x'",
-                            "nullif(-1, " + one("-1", "?") + ")", "(SELECT min(a) FROM s)");
-        }).toList());
-    }
+  private String values(List<String> columns, boolean fromTable) {
+    return String.join(
+        ", ",
+        columns.stream()
+            .map(
+                column ->
+                    switch (column) {
+                      case "name", "seat" ->
+                          fromTable
+                              ? one("b", "a", "7")
+                              : one("'a, (b'", "?", "replace('a', 'a', 'c')", "NULL", "?1");
+                      default ->
+                          fromTable
+                              ? one("a", "NULL", "a - 7")
+                              : one(
+                                  "NULL",
+                                  "NULL",
+                                  "?",
+                                  "?",
+                                  "?1",
+                                  "-1",
+                                  "-2",
+                                  "'-5'",
+                                  "'x'",
+                                  "nullif(-1, " + one("-1", "?") + ")",
+                                  "(SELECT min(a) FROM s)");
+                    })
+            .toList());
+  }
 
-    private String one(String... choices) {
-        return choices[random.nextInt(choices.length)];
-    }
+  private String one(String... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
 }

@@ -2,8 +2,8 @@ package dev.verdigris.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.check.CheckProgress;
+import dev.verdigris.crr.check.Checker;
 import dev.verdigris.crr.reap.Reaper;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
@@ -19,185 +19,188 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tombstones that all replicas have seen leave the database, and their rows do not come back.
 class ReaperTest {
-    private static final String SCHEMA = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)";
-    private static final Reaper.Rules ALL = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
+  private static final String SCHEMA = "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)";
+  private static final Reaper.Rules ALL = _ -> new Reaper.Rule(Long.MAX_VALUE, null);
 
-    private long unixNanos = 1_800_000_000_000_000_000L;
-    private final HybridClock clock = new HybridClock(() -> unixNanos);
-    private final List<Replica> opened = new ArrayList<>();
-    private final Replica one = open(1);
-    private final Replica two = open(2);
+  private long unixNanos = 1_800_000_000_000_000_000L;
+  private final HybridClock clock = new HybridClock(() -> unixNanos);
+  private final List<Replica> opened = new ArrayList<>();
+  private final Replica one = open(1);
+  private final Replica two = open(2);
 
-    private Replica open(long id) {
-        Replica made = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
-        made.applySchema(List.of(SCHEMA));
-        opened.add(made);
-        return made;
-    }
+  private Replica open(long id) {
+    Replica made = Replica.open(ReplicaConfig.memory(new ActorId(0, id)), clock);
+    made.applySchema(List.of(SCHEMA));
+    opened.add(made);
+    return made;
+  }
 
-    @AfterEach
-    void close() {
-        opened.forEach(Replica::close);
-    }
+  @AfterEach
+  void close() {
+    opened.forEach(Replica::close);
+  }
 
-    private static void write(Replica to, String... statements) {
-        to.transact(session -> {
-            for (String sql : statements) {
-                session.execute(sql);
-            }
-            return true;
+  private static void write(Replica to, String... statements) {
+    to.transact(
+        session -> {
+          for (String sql : statements) {
+            session.execute(sql);
+          }
+          return true;
         });
-    }
+  }
 
-    private static String text(Replica of, String query) {
-        var text = new StringBuilder();
-        try (Statement row = of.connection().prepare(query)) {
-            while (row.step()) {
-                for (int i = 0; i < row.columnCount(); i++) {
-                    text.append(text.isEmpty() ? "" : " ").append(row.columnText(i));
-                }
-            }
+  private static String text(Replica of, String query) {
+    var text = new StringBuilder();
+    try (Statement row = of.connection().prepare(query)) {
+      while (row.step()) {
+        for (int i = 0; i < row.columnCount(); i++) {
+          text.append(text.isEmpty() ? "" : " ").append(row.columnText(i));
         }
-        return text.toString();
+      }
     }
+    return text.toString();
+  }
 
-    private static void meet(Replica a, Replica b) {
-        Peers.tellWhatIsMissing(a, b);
-        Peers.tellWhatIsMissing(b, a);
+  private static void meet(Replica a, Replica b) {
+    Peers.tellWhatIsMissing(a, b);
+    Peers.tellWhatIsMissing(b, a);
+  }
+
+  /// What ended a life that was longer than any before stays until the second look.
+  private static long reap(Replica of, Reaper.Rules rules) {
+    long removed = of.reap(rules) + of.reap(rules);
+    of.pruneLog();
+    return removed;
+  }
+
+  private static void checkSound(Replica of) {
+    assertThat(Checker.check(of.connection(), CheckProgress.NONE).findings()).isEmpty();
+  }
+
+  @Test
+  void nothingIsLeftOfDeletedRows() {
+    write(
+        one,
+        "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 3000) "
+            + "INSERT INTO t SELECT i, i, i FROM n");
+    for (int i = 1; i <= 50; i++) {
+      write(one, "DELETE FROM t WHERE id = " + i);
     }
+    write(one, "DELETE FROM t WHERE id > 50");
+    write(one, "INSERT INTO t VALUES (5000, 1, 1)");
+    meet(one, two);
+    assertThat(reap(one, ALL)).isEqualTo(3_000);
+    assertThat(text(one, "SELECT count(*) FROM t__vg_clock")).isEqualTo("1");
+    assertThat(text(one, "SELECT count(*) FROM __vg_log")).isEqualTo("1");
+    assertThat(two.digest().tombstones()).isNotEqualTo(one.digest().tombstones());
+    assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
+    checkSound(one);
+    Replica newcomer = open(3);
+    Peers.tellWhatIsMissing(one, newcomer);
+    assertThat(text(newcomer, "SELECT id FROM t")).isEqualTo("5000");
+    assertThat(newcomer.books()).isEqualTo(one.books());
+  }
 
-    /// What ended a life that was longer than any before stays until the second look.
-    private static long reap(Replica of, Reaper.Rules rules) {
-        long removed = of.reap(rules) + of.reap(rules);
-        of.pruneLog();
-        return removed;
+  @Test
+  void aKeyThatComesAgainWinsOverTheTombstoneThatAnotherStillHas() {
+    write(one, "INSERT INTO t VALUES (1, 'old', 'old')");
+    write(one, "DELETE FROM t");
+    meet(one, two);
+    reap(one, ALL);
+    write(one, "INSERT INTO t VALUES (1, 'new', 'new')", "UPDATE t SET b = 'newer'");
+    meet(one, two);
+    assertThat(text(two, "SELECT * FROM t")).isEqualTo("1 new newer");
+    assertThat(two.digest()).isEqualTo(one.digest());
+    write(two, "UPDATE t SET a = 'from two'");
+    write(one, "DELETE FROM t");
+    meet(one, two);
+    assertThat(text(one, "SELECT * FROM t")).isEmpty();
+    assertThat(reap(two, ALL)).isEqualTo(1);
+    write(two, "INSERT INTO t(id) VALUES (1)");
+    meet(one, two);
+    assertThat(text(one, "SELECT * FROM t")).isEqualTo("1 null null");
+    assertThat(two.digest()).isEqualTo(one.digest());
+    checkSound(one);
+    checkSound(two);
+  }
+
+  @Test
+  void onlyOldTombstonesLeaveThatTheFilterLetsGo() {
+    write(one, "INSERT INTO t(id) VALUES (1), (2), (3), (4)");
+    write(one, "DELETE FROM t WHERE id < 3");
+    unixNanos += Duration.ofDays(1).toNanos();
+    long between = unixNanos / 1_000_000_000;
+    write(one, "DELETE FROM t WHERE id = 3");
+    assertThat(reap(one, _ -> null)).isZero();
+    assertThat(reap(one, _ -> new Reaper.Rule(between, "id <> 2 -- not two"))).isEqualTo(1);
+    assertThat(text(one, "SELECT id FROM t__vg_clock")).isEqualTo("2 3 4");
+  }
+
+  @Test
+  void whatANewcomerWroteBeforeItKnewOfTheClusterIsAliveEverywhere() {
+    write(one, "INSERT INTO t VALUES (1, 'old', 0), (2, 'known', 0)");
+    write(one, "DELETE FROM t WHERE id = 1");
+    meet(one, two);
+    reap(one, ALL);
+    Replica newcomer = open(3);
+    write(newcomer, "INSERT INTO t VALUES (1, 'early', 3)");
+    write(newcomer, "INSERT INTO t(id) VALUES (2)");
+    Peers.tellWhatIsMissing(one, newcomer);
+    newcomer.beginLives(one.firstLife());
+    assertThat(newcomer.claimAll()).hasSize(1);
+    meet(newcomer, one);
+    meet(newcomer, two);
+    meet(one, two);
+    for (Replica replica : opened) {
+      assertThat(text(replica, "SELECT * FROM t")).isEqualTo("1 early 3 2 known 0");
+      assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
+      checkSound(replica);
     }
+  }
 
-    private static void checkSound(Replica of) {
-        assertThat(Checker.check(of.connection(), CheckProgress.NONE).findings()).isEmpty();
-    }
-
-    @Test
-    void nothingIsLeftOfDeletedRows() {
-        write(one, "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 3000) "
-                + "INSERT INTO t SELECT i, i, i FROM n");
-        for (int i = 1; i <= 50; i++) {
-            write(one, "DELETE FROM t WHERE id = " + i);
+  /// Each replica removes what all have seen, at times of its own.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void replicasAgreeWheneverEachOfThemReaps(long seed) {
+    var random = new SplittableRandom(seed);
+    open(3);
+    long stable = 0;
+    for (int round = 0; round < 60; round++) {
+      for (int i = random.nextInt(12); i > 0; i--) {
+        write(opened.get(random.nextInt(3)), statement(random));
+      }
+      int a = random.nextInt(3);
+      Peers.tellWhatIsMissing(opened.get(a), opened.get((a + 1) % 3));
+      if (random.nextInt(4) == 0) {
+        for (int i = 0; i < 3; i++) {
+          meet(opened.get(i), opened.get((i + 1) % 3));
         }
-        write(one, "DELETE FROM t WHERE id > 50");
-        write(one, "INSERT INTO t VALUES (5000, 1, 1)");
-        meet(one, two);
-        assertThat(reap(one, ALL)).isEqualTo(3_000);
-        assertThat(text(one, "SELECT count(*) FROM t__vg_clock")).isEqualTo("1");
-        assertThat(text(one, "SELECT count(*) FROM __vg_log")).isEqualTo("1");
-        assertThat(two.digest().tombstones()).isNotEqualTo(one.digest().tombstones());
-        assertThat(two.digest().clocks()).isEqualTo(one.digest().clocks());
-        checkSound(one);
-        Replica newcomer = open(3);
-        Peers.tellWhatIsMissing(one, newcomer);
-        assertThat(text(newcomer, "SELECT id FROM t")).isEqualTo("5000");
-        assertThat(newcomer.books()).isEqualTo(one.books());
+        unixNanos += 2_000_000_000;
+        stable = unixNanos / 1_000_000_000;
+      }
+      long before = stable;
+      opened.get(random.nextInt(3)).reap(_ -> new Reaper.Rule(before, null));
     }
+    for (int i = 0; i < 4; i++) {
+      meet(opened.get(i % 3), opened.get((i + 1) % 3));
+    }
+    for (Replica replica : opened) {
+      assertThat(text(replica, "SELECT * FROM t")).isEqualTo(text(one, "SELECT * FROM t"));
+      assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
+      checkSound(replica);
+    }
+    assertThat(one.firstLife()).as("tombstones have left").isGreaterThan(3);
+  }
 
-    @Test
-    void aKeyThatComesAgainWinsOverTheTombstoneThatAnotherStillHas() {
-        write(one, "INSERT INTO t VALUES (1, 'old', 'old')");
-        write(one, "DELETE FROM t");
-        meet(one, two);
-        reap(one, ALL);
-        write(one, "INSERT INTO t VALUES (1, 'new', 'new')", "UPDATE t SET b = 'newer'");
-        meet(one, two);
-        assertThat(text(two, "SELECT * FROM t")).isEqualTo("1 new newer");
-        assertThat(two.digest()).isEqualTo(one.digest());
-        write(two, "UPDATE t SET a = 'from two'");
-        write(one, "DELETE FROM t");
-        meet(one, two);
-        assertThat(text(one, "SELECT * FROM t")).isEmpty();
-        assertThat(reap(two, ALL)).isEqualTo(1);
-        write(two, "INSERT INTO t(id) VALUES (1)");
-        meet(one, two);
-        assertThat(text(one, "SELECT * FROM t")).isEqualTo("1 null null");
-        assertThat(two.digest()).isEqualTo(one.digest());
-        checkSound(one);
-        checkSound(two);
-    }
-
-    @Test
-    void onlyOldTombstonesLeaveThatTheFilterLetsGo() {
-        write(one, "INSERT INTO t(id) VALUES (1), (2), (3), (4)");
-        write(one, "DELETE FROM t WHERE id < 3");
-        unixNanos += Duration.ofDays(1).toNanos();
-        long between = unixNanos / 1_000_000_000;
-        write(one, "DELETE FROM t WHERE id = 3");
-        assertThat(reap(one, _ -> null)).isZero();
-        assertThat(reap(one, _ -> new Reaper.Rule(between, "id <> 2 -- not two"))).isEqualTo(1);
-        assertThat(text(one, "SELECT id FROM t__vg_clock")).isEqualTo("2 3 4");
-    }
-
-    @Test
-    void whatANewcomerWroteBeforeItKnewOfTheClusterIsAliveEverywhere() {
-        write(one, "INSERT INTO t VALUES (1, 'old', 0), (2, 'known', 0)");
-        write(one, "DELETE FROM t WHERE id = 1");
-        meet(one, two);
-        reap(one, ALL);
-        Replica newcomer = open(3);
-        write(newcomer, "INSERT INTO t VALUES (1, 'early', 3)");
-        write(newcomer, "INSERT INTO t(id) VALUES (2)");
-        Peers.tellWhatIsMissing(one, newcomer);
-        newcomer.beginLives(one.firstLife());
-        assertThat(newcomer.claimAll()).hasSize(1);
-        meet(newcomer, one);
-        meet(newcomer, two);
-        meet(one, two);
-        for (Replica replica : opened) {
-            assertThat(text(replica, "SELECT * FROM t")).isEqualTo("1 early 3 2 known 0");
-            assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
-            checkSound(replica);
-        }
-    }
-
-    /// Each replica removes what all have seen, at times of its own.
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void replicasAgreeWheneverEachOfThemReaps(long seed) {
-        var random = new SplittableRandom(seed);
-        open(3);
-        long stable = 0;
-        for (int round = 0; round < 60; round++) {
-            for (int i = random.nextInt(12); i > 0; i--) {
-                write(opened.get(random.nextInt(3)), statement(random));
-            }
-            int a = random.nextInt(3);
-            Peers.tellWhatIsMissing(opened.get(a), opened.get((a + 1) % 3));
-            if (random.nextInt(4) == 0) {
-                for (int i = 0; i < 3; i++) {
-                    meet(opened.get(i), opened.get((i + 1) % 3));
-                }
-                unixNanos += 2_000_000_000;
-                stable = unixNanos / 1_000_000_000;
-            }
-            long before = stable;
-            opened.get(random.nextInt(3)).reap(_ -> new Reaper.Rule(before, null));
-        }
-        for (int i = 0; i < 4; i++) {
-            meet(opened.get(i % 3), opened.get((i + 1) % 3));
-        }
-        for (Replica replica : opened) {
-            assertThat(text(replica, "SELECT * FROM t")).isEqualTo(text(one, "SELECT * FROM t"));
-            assertThat(replica.digest().clocks()).isEqualTo(one.digest().clocks());
-            checkSound(replica);
-        }
-        assertThat(one.firstLife()).as("tombstones have left").isGreaterThan(3);
-    }
-
-    private static String statement(SplittableRandom random) {
-        int id = random.nextInt(12);
-        return switch (random.nextInt(5)) {
-            case 0 -> "INSERT OR REPLACE INTO t VALUES (" + id + ", " + random.nextInt(9) + ", 0)";
-            case 1 -> "INSERT OR IGNORE INTO t(id) VALUES (" + id + ")";
-            case 2 -> "UPDATE t SET b = " + random.nextInt(99) + " WHERE id = " + id;
-            case 3 -> "UPDATE OR IGNORE t SET id = " + random.nextInt(12) + " WHERE id = " + id;
-            default -> "DELETE FROM t WHERE id = " + id;
-        };
-    }
+  private static String statement(SplittableRandom random) {
+    int id = random.nextInt(12);
+    return switch (random.nextInt(5)) {
+      case 0 -> "INSERT OR REPLACE INTO t VALUES (" + id + ", " + random.nextInt(9) + ", 0)";
+      case 1 -> "INSERT OR IGNORE INTO t(id) VALUES (" + id + ")";
+      case 2 -> "UPDATE t SET b = " + random.nextInt(99) + " WHERE id = " + id;
+      case 3 -> "UPDATE OR IGNORE t SET id = " + random.nextInt(12) + " WHERE id = " + id;
+      default -> "DELETE FROM t WHERE id = " + id;
+    };
+  }
 }

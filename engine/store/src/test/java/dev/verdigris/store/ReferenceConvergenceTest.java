@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.Checker;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
@@ -26,213 +26,257 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// every moment the rows that SQLite itself finds to refer to none; and in the end all hold and
 /// list the same, and nothing that the schema says is left undone.
 class ReferenceConvergenceTest {
-    /// For ACTION stands any of [#ACTIONS].
-    private static final List<List<String>> SCHEMAS = List.of(
-            List.of("CREATE TABLE a(id INTEGER PRIMARY KEY, v)",
-                    "CREATE TABLE b(id INTEGER PRIMARY KEY, r INTEGER REFERENCES a ACTION, v)",
-                    "CREATE TABLE c(id INTEGER PRIMARY KEY, r INTEGER DEFAULT 1 REFERENCES b "
-                            + "ACTION, v)"),
-            List.of("CREATE TABLE a(id INTEGER PRIMARY KEY, r INTEGER REFERENCES a ACTION, v)",
-                    "CREATE TABLE b(id INTEGER PRIMARY KEY, r INTEGER REFERENCES c ACTION, v)",
-                    "CREATE TABLE c(id INTEGER PRIMARY KEY, r INTEGER REFERENCES b ACTION, v "
-                            + "INTEGER REFERENCES a(id) ACTION)"),
-            List.of("CREATE TABLE a(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, v)",
-                    "CREATE TABLE b(id TEXT PRIMARY KEY NOT NULL, v)",
-                    "CREATE TABLE c(id TEXT NOT NULL REFERENCES a ACTION, r TEXT NOT NULL "
-                            + "REFERENCES b(id) ACTION, v, PRIMARY KEY (id, r)) WITHOUT ROWID",
-                    "CREATE TABLE d(id INTEGER PRIMARY KEY, r TEXT, v TEXT, FOREIGN KEY (v, r) "
-                            + "REFERENCES c(r, id) ACTION)"),
-            List.of("CREATE TABLE a(id INTEGER PRIMARY KEY, v)",
-                    "CREATE TABLE b(id INTEGER PRIMARY KEY, r INTEGER NOT NULL UNIQUE "
-                            + "REFERENCES a ACTION, v)",
-                    "CREATE TABLE c(id INTEGER PRIMARY KEY, r INTEGER UNIQUE REFERENCES b ACTION, "
-                            + "v)"));
+  /// For ACTION stands any of [#ACTIONS].
+  private static final List<List<String>> SCHEMAS =
+      List.of(
+          List.of(
+              "CREATE TABLE a(id INTEGER PRIMARY KEY, v)",
+              "CREATE TABLE b(id INTEGER PRIMARY KEY, r INTEGER REFERENCES a ACTION, v)",
+              "CREATE TABLE c(id INTEGER PRIMARY KEY, r INTEGER DEFAULT 1 REFERENCES b "
+                  + "ACTION, v)"),
+          List.of(
+              "CREATE TABLE a(id INTEGER PRIMARY KEY, r INTEGER REFERENCES a ACTION, v)",
+              "CREATE TABLE b(id INTEGER PRIMARY KEY, r INTEGER REFERENCES c ACTION, v)",
+              "CREATE TABLE c(id INTEGER PRIMARY KEY, r INTEGER REFERENCES b ACTION, v "
+                  + "INTEGER REFERENCES a(id) ACTION)"),
+          List.of(
+              "CREATE TABLE a(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, v)",
+              "CREATE TABLE b(id TEXT PRIMARY KEY NOT NULL, v)",
+              "CREATE TABLE c(id TEXT NOT NULL REFERENCES a ACTION, r TEXT NOT NULL "
+                  + "REFERENCES b(id) ACTION, v, PRIMARY KEY (id, r)) WITHOUT ROWID",
+              "CREATE TABLE d(id INTEGER PRIMARY KEY, r TEXT, v TEXT, FOREIGN KEY (v, r) "
+                  + "REFERENCES c(r, id) ACTION)"),
+          List.of(
+              "CREATE TABLE a(id INTEGER PRIMARY KEY, v)",
+              "CREATE TABLE b(id INTEGER PRIMARY KEY, r INTEGER NOT NULL UNIQUE "
+                  + "REFERENCES a ACTION, v)",
+              "CREATE TABLE c(id INTEGER PRIMARY KEY, r INTEGER UNIQUE REFERENCES b ACTION, "
+                  + "v)"));
 
-    private static final List<String> ACTIONS = List.of("ON DELETE CASCADE",
-            "ON DELETE CASCADE ON UPDATE CASCADE", "ON DELETE SET NULL", "ON DELETE SET DEFAULT",
-            "ON DELETE RESTRICT", "", "ON DELETE SET NULL ON UPDATE CASCADE DEFERRABLE INITIALLY "
-                    + "DEFERRED", "DEFERRABLE INITIALLY DEFERRED");
+  private static final List<String> ACTIONS =
+      List.of(
+          "ON DELETE CASCADE",
+          "ON DELETE CASCADE ON UPDATE CASCADE",
+          "ON DELETE SET NULL",
+          "ON DELETE SET DEFAULT",
+          "ON DELETE RESTRICT",
+          "",
+          "ON DELETE SET NULL ON UPDATE CASCADE DEFERRABLE INITIALLY " + "DEFERRED",
+          "DEFERRABLE INITIALLY DEFERRED");
 
-    /// As SCHEMAS say it.
-    private static final String REFERENCE =
-            "(, FOREIGN KEY \\(v, r\\) )?REFERENCES \\w+(\\([^)]*\\))? ACTION";
+  /// As SCHEMAS say it.
+  private static final String REFERENCE =
+      "(, FOREIGN KEY \\(v, r\\) )?REFERENCES \\w+(\\([^)]*\\))? ACTION";
 
-    private static final int QUIET_AFTER_ROUNDS_MAX = 30;
+  private static final int QUIET_AFTER_ROUNDS_MAX = 30;
 
-    private final List<Replica> replicas = new ArrayList<>();
-    private List<String> template = List.of();
-    private List<String> schema = List.of();
+  private final List<Replica> replicas = new ArrayList<>();
+  private List<String> template = List.of();
+  private List<String> schema = List.of();
 
-    static List<Long> seeds() {
-        return LongStream.range(0, Long.getLong("verdigris.store.seeds", 15)).boxed().toList();
+  static List<Long> seeds() {
+    return LongStream.range(0, Long.getLong("verdigris.store.seeds", 15)).boxed().toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void replicasAgreeWhichRowsReferToNone(long seed) {
+    var random = new Random(seed);
+    template = SCHEMAS.get((int) (seed % SCHEMAS.size()));
+    schema = template.stream().map(sql -> withActions(sql, random)).toList();
+    try {
+      int count = 2 + random.nextInt(3);
+      for (int i = 0; i < count; i++) {
+        replicas.add(
+            Replica.open(
+                ReplicaConfig.memory(new ActorId(random.nextLong(), i)),
+                new HybridClock(() -> 1_000_000_000L)));
+        replicas.getLast().applySchema(schema);
+      }
+      for (int steps = 20 + random.nextInt(100); steps > 0; steps--) {
+        step(random);
+      }
+      settle();
+    } finally {
+      replicas.forEach(Replica::close);
     }
+  }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void replicasAgreeWhichRowsReferToNone(long seed) {
-        var random = new Random(seed);
-        template = SCHEMAS.get((int) (seed % SCHEMAS.size()));
-        schema = template.stream().map(sql -> withActions(sql, random)).toList();
-        try {
-            int count = 2 + random.nextInt(3);
-            for (int i = 0; i < count; i++) {
-                replicas.add(Replica.open(ReplicaConfig.memory(new ActorId(random.nextLong(), i)),
-                        new HybridClock(() -> 1_000_000_000L)));
-                replicas.getLast().applySchema(schema);
+  private static String withActions(String sql, Random random) {
+    String said = sql;
+    while (said.contains("ACTION")) {
+      said = said.replaceFirst("ACTION", any(ACTIONS, random));
+    }
+    return said;
+  }
+
+  private static <T> T any(List<T> list, Random random) {
+    return list.get(random.nextInt(list.size()));
+  }
+
+  private void step(Random random) {
+    int which = random.nextInt(replicas.size());
+    Replica replica = replicas.get(which);
+    switch (random.nextInt(12)) {
+      case 0, 1, 2 -> exchange(any(replicas, random), replica, random);
+      case 3 -> replica.settleOrphans(Duration.ZERO);
+      case 4 -> {
+        int chance = random.nextInt(6);
+        if (chance == 1) {
+          apply(
+              replica,
+              template.stream()
+                  .map(
+                      sql ->
+                          random.nextBoolean()
+                              ? withActions(sql, random)
+                              : sql.replaceAll(REFERENCE, ""))
+                  .toList());
+        } else if (chance == 0) {
+          replicas.set(
+              which,
+              Replica.open(
+                  ReplicaConfig.image(replica.image()), new HybridClock(() -> 1_000_000_000L)));
+          replica.close();
+        }
+      }
+      default -> write(replica, random);
+    }
+    assertThat(listed(replicas.get(which))).isEqualTo(found(replicas.get(which)));
+  }
+
+  /// Nodes get another schema one after the other.
+  private static void apply(Replica replica, List<String> schema) {
+    replica.applySchema(SchemaText.all("test", schema), Permission.DESTRUCTIVE);
+  }
+
+  private void write(Replica replica, Random random) {
+    try {
+      replica.transact(
+          session -> {
+            for (int statements = 1 + random.nextInt(4); statements > 0; statements--) {
+              session.execute(statement(random));
             }
-            for (int steps = 20 + random.nextInt(100); steps > 0; steps--) {
-                step(random);
-            }
-            settle();
-        } finally {
-            replicas.forEach(Replica::close);
-        }
+            return true;
+          });
+    } catch (SqliteException refused) {
+      assertThat(refused.isConstraint()).as(refused.message()).isTrue();
     }
+  }
 
-    private static String withActions(String sql, Random random) {
-        String said = sql;
-        while (said.contains("ACTION")) {
-            said = said.replaceFirst("ACTION", any(ACTIONS, random));
-        }
-        return said;
+  private String statement(Random random) {
+    String definition = any(schema, random);
+    String table = definition.substring("CREATE TABLE ".length()).substring(0, 1);
+    String column = definition.contains(" r ") && random.nextInt(4) > 0 ? "r" : "v";
+    String key = value(definition, "id", random);
+    String value = value(definition, column, random);
+    return switch (random.nextInt(8)) {
+      case 0 -> "DELETE FROM " + table + " WHERE id = " + key;
+      case 1 ->
+          "UPDATE OR IGNORE "
+              + table
+              + " SET id = "
+              + value(definition, "id", random)
+              + " WHERE id = "
+              + key;
+      case 2 ->
+          "UPDATE OR IGNORE " + table + " SET " + column + " = " + value + " WHERE id = " + key;
+      case 3 ->
+          "INSERT OR REPLACE INTO "
+              + table
+              + "(id, "
+              + column
+              + ") VALUES ("
+              + key
+              + ", "
+              + value
+              + ")";
+      case 4 -> "DELETE FROM " + table;
+      default ->
+          definition.contains(" r ")
+              ? "INSERT OR IGNORE INTO "
+                  + table
+                  + "(id, r, v) VALUES ("
+                  + key
+                  + ", "
+                  + value(definition, "r", random)
+                  + ", "
+                  + (random.nextBoolean() ? "NULL" : value(definition, "v", random))
+                  + ")"
+              : "INSERT OR IGNORE INTO " + table + "(id, v) VALUES (" + key + ", " + value + ")";
+    };
+  }
+
+  private static String value(String definition, String column, Random random) {
+    int number = 1 + random.nextInt(3);
+    return definition.contains(column + " TEXT")
+        ? "'" + (random.nextInt(3) > 0 ? "k" : "K") + number + "'"
+        : "" + number;
+  }
+
+  /// What SQLite says of the database as it is. What stands in for a value that another row has
+  /// refers to nothing.
+  private static List<String> found(Replica replica) {
+    return column(
+        replica,
+        "SELECT count(*) FROM pragma_foreign_key_check f WHERE NOT EXISTS("
+            + "SELECT 1 FROM verdigris_conflicts WHERE kind = 'unique' "
+            + "AND table_name = f.\"table\" AND key = f.rowid)");
+  }
+
+  private static List<String> listed(Replica replica) {
+    return column(replica, "SELECT count(*) FROM verdigris_conflicts WHERE kind = 'reference'");
+  }
+
+  /// Tells `to` some of what `from` holds, in any order.
+  private static void exchange(Replica from, Replica to, Random random) {
+    List<ActorId> actors = List.copyOf(from.books().keySet());
+    if (actors.isEmpty()) {
+      return;
     }
+    ActorId actor = any(actors, random);
+    long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
+    var told = new ArrayList<Changeset>();
+    from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)), told::add);
+    told.removeIf(_ -> random.nextInt(3) == 0);
+    Collections.shuffle(told, random);
+    to.apply(told);
+  }
 
-    private static <T> T any(List<T> list, Random random) {
-        return list.get(random.nextInt(list.size()));
+  private void settle() {
+    Replica first = replicas.getFirst();
+    replicas.forEach(replica -> apply(replica, schema));
+    boolean quiet = false;
+    for (int round = 0; !quiet; round++) {
+      assertThat(round).isLessThan(QUIET_AFTER_ROUNDS_MAX);
+      quiet = true;
+      for (Replica replica : replicas) {
+        replicas.forEach(from -> Peers.tellWhatIsMissing(from, replica));
+        quiet &= replica.settleOrphans(Duration.ZERO) == null;
+      }
+      for (Replica replica : replicas) {
+        quiet &= replica.books().equals(first.books());
+      }
     }
-
-    private void step(Random random) {
-        int which = random.nextInt(replicas.size());
-        Replica replica = replicas.get(which);
-        switch (random.nextInt(12)) {
-            case 0, 1, 2 -> exchange(any(replicas, random), replica, random);
-            case 3 -> replica.settleOrphans(Duration.ZERO);
-            case 4 -> {
-                int chance = random.nextInt(6);
-                if (chance == 1) {
-                    apply(replica, template.stream().map(sql -> random.nextBoolean()
-                            ? withActions(sql, random) : sql.replaceAll(REFERENCE, "")).toList());
-                } else if (chance == 0) {
-                    replicas.set(which, Replica.open(ReplicaConfig.image(replica.image()),
-                            new HybridClock(() -> 1_000_000_000L)));
-                    replica.close();
-                }
-            }
-            default -> write(replica, random);
-        }
-        assertThat(listed(replicas.get(which))).isEqualTo(found(replicas.get(which)));
+    for (Replica replica : replicas) {
+      assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
+      assertThat(replica.digest()).isEqualTo(first.digest());
+      assertThat(listed(replica)).isEqualTo(found(replica));
+      assertThat(column(replica, LIST)).isEqualTo(column(first, LIST));
     }
+  }
 
-    /// Nodes get another schema one after the other.
-    private static void apply(Replica replica, List<String> schema) {
-        replica.applySchema(SchemaText.all("test", schema), Permission.DESTRUCTIVE);
+  private static final String LIST =
+      "SELECT concat_ws(' ', kind, table_name, hex(pk), columns,"
+          + " value, other_table, hex(other_pk)) FROM verdigris_conflicts ORDER BY 1";
+
+  private static List<String> column(Replica replica, String sql) {
+    var column = new ArrayList<String>();
+    try (var rows = replica.connection().prepare(sql)) {
+      while (rows.step()) {
+        column.add(rows.columnText(0));
+      }
     }
-
-    private void write(Replica replica, Random random) {
-        try {
-            replica.transact(session -> {
-                for (int statements = 1 + random.nextInt(4); statements > 0; statements--) {
-                    session.execute(statement(random));
-                }
-                return true;
-            });
-        } catch (SqliteException refused) {
-            assertThat(refused.isConstraint()).as(refused.message()).isTrue();
-        }
-    }
-
-    private String statement(Random random) {
-        String definition = any(schema, random);
-        String table = definition.substring("CREATE TABLE ".length()).substring(0, 1);
-        String column = definition.contains(" r ") && random.nextInt(4) > 0 ? "r" : "v";
-        String key = value(definition, "id", random);
-        String value = value(definition, column, random);
-        return switch (random.nextInt(8)) {
-            case 0 -> "DELETE FROM " + table + " WHERE id = " + key;
-            case 1 -> "UPDATE OR IGNORE " + table + " SET id = " + value(definition, "id", random)
-                    + " WHERE id = " + key;
-            case 2 -> "UPDATE OR IGNORE " + table + " SET " + column + " = " + value
-                    + " WHERE id = " + key;
-            case 3 -> "INSERT OR REPLACE INTO " + table + "(id, " + column + ") VALUES (" + key
-                    + ", " + value + ")";
-            case 4 -> "DELETE FROM " + table;
-            default -> definition.contains(" r ")
-                    ? "INSERT OR IGNORE INTO " + table + "(id, r, v) VALUES (" + key + ", "
-                            + value(definition, "r", random) + ", "
-                            + (random.nextBoolean() ? "NULL" : value(definition, "v", random)) + ")"
-                    : "INSERT OR IGNORE INTO " + table + "(id, v) VALUES (" + key + ", " + value
-                            + ")";
-        };
-    }
-
-    private static String value(String definition, String column, Random random) {
-        int number = 1 + random.nextInt(3);
-        return definition.contains(column + " TEXT")
-                ? "'" + (random.nextInt(3) > 0 ? "k" : "K") + number + "'" : "" + number;
-    }
-
-    /// What SQLite says of the database as it is. What stands in for a value that another row has
-    /// refers to nothing.
-    private static List<String> found(Replica replica) {
-        return column(replica, "SELECT count(*) FROM pragma_foreign_key_check f WHERE NOT EXISTS("
-                + "SELECT 1 FROM verdigris_conflicts WHERE kind = 'unique' "
-                + "AND table_name = f.\"table\" AND key = f.rowid)");
-    }
-
-    private static List<String> listed(Replica replica) {
-        return column(replica, "SELECT count(*) FROM verdigris_conflicts WHERE kind = 'reference'");
-    }
-
-    /// Tells `to` some of what `from` holds, in any order.
-    private static void exchange(Replica from, Replica to, Random random) {
-        List<ActorId> actors = List.copyOf(from.books().keySet());
-        if (actors.isEmpty()) {
-            return;
-        }
-        ActorId actor = any(actors, random);
-        long head = from.books().getOrDefault(actor, ActorVersions.EMPTY).head().value();
-        var told = new ArrayList<Changeset>();
-        from.read(new Need.Whole(actor, VersionRange.of(1 + random.nextLong(head), head)),
-                told::add);
-        told.removeIf(_ -> random.nextInt(3) == 0);
-        Collections.shuffle(told, random);
-        to.apply(told);
-    }
-
-    private void settle() {
-        Replica first = replicas.getFirst();
-        replicas.forEach(replica -> apply(replica, schema));
-        boolean quiet = false;
-        for (int round = 0; !quiet; round++) {
-            assertThat(round).isLessThan(QUIET_AFTER_ROUNDS_MAX);
-            quiet = true;
-            for (Replica replica : replicas) {
-                replicas.forEach(from -> Peers.tellWhatIsMissing(from, replica));
-                quiet &= replica.settleOrphans(Duration.ZERO) == null;
-            }
-            for (Replica replica : replicas) {
-                quiet &= replica.books().equals(first.books());
-            }
-        }
-        for (Replica replica : replicas) {
-            assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
-                    .isEmpty();
-            assertThat(replica.digest()).isEqualTo(first.digest());
-            assertThat(listed(replica)).isEqualTo(found(replica));
-            assertThat(column(replica, LIST)).isEqualTo(column(first, LIST));
-        }
-    }
-
-    private static final String LIST = "SELECT concat_ws(' ', kind, table_name, hex(pk), columns,"
-            + " value, other_table, hex(other_pk)) FROM verdigris_conflicts ORDER BY 1";
-
-    private static List<String> column(Replica replica, String sql) {
-        var column = new ArrayList<String>();
-        try (var rows = replica.connection().prepare(sql)) {
-            while (rows.step()) {
-                column.add(rows.columnText(0));
-            }
-        }
-        return column;
-    }
+    return column;
+  }
 }

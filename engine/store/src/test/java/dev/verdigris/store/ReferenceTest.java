@@ -26,270 +26,300 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Rows that refer to others, on replicas that did not know of each other's writes.
 class ReferenceTest {
-    private static final String PARENT = "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)";
+  private static final String PARENT = "CREATE TABLE p(id INTEGER PRIMARY KEY, n TEXT)";
 
-    private final AtomicLong nanos = new AtomicLong(1_700_000_000_000_000_000L);
-    private final List<Replica> opened = new ArrayList<>();
+  private final AtomicLong nanos = new AtomicLong(1_700_000_000_000_000_000L);
+  private final List<Replica> opened = new ArrayList<>();
 
-    private Replica open(long id, String... schema) {
-        Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(0, id)),
-                new HybridClock(nanos::get));
-        replica.applySchema(List.of(schema));
-        opened.add(replica);
-        return replica;
-    }
+  private Replica open(long id, String... schema) {
+    Replica replica =
+        Replica.open(ReplicaConfig.memory(new ActorId(0, id)), new HybridClock(nanos::get));
+    replica.applySchema(List.of(schema));
+    opened.add(replica);
+    return replica;
+  }
 
-    /// Two that have heard of `p` 1 and 2, of which the first deletes 1 while the second refers to
-    /// it.
-    private List<Replica> apart(String onDelete, String... more) {
-        var schema = new ArrayList<>(List.of(PARENT, "CREATE TABLE c(id INTEGER PRIMARY KEY, "
-                + "p INTEGER DEFAULT 2 REFERENCES p " + onDelete + ", a TEXT)"));
-        schema.addAll(List.of(more));
-        Replica one = open(1, schema.toArray(String[]::new));
-        Replica two = open(2, schema.toArray(String[]::new));
-        write(one, "INSERT INTO p VALUES (1, 'x'), (2, 'y')");
-        Peers.tellWhatIsMissing(one, two);
-        write(one, "DELETE FROM p WHERE id = 1");
-        write(two, "INSERT INTO c VALUES (7, 1, 'a')");
-        return List.of(one, two);
-    }
+  /// Two that have heard of `p` 1 and 2, of which the first deletes 1 while the second refers to
+  /// it.
+  private List<Replica> apart(String onDelete, String... more) {
+    var schema =
+        new ArrayList<>(
+            List.of(
+                PARENT,
+                "CREATE TABLE c(id INTEGER PRIMARY KEY, "
+                    + "p INTEGER DEFAULT 2 REFERENCES p "
+                    + onDelete
+                    + ", a TEXT)"));
+    schema.addAll(List.of(more));
+    Replica one = open(1, schema.toArray(String[]::new));
+    Replica two = open(2, schema.toArray(String[]::new));
+    write(one, "INSERT INTO p VALUES (1, 'x'), (2, 'y')");
+    Peers.tellWhatIsMissing(one, two);
+    write(one, "DELETE FROM p WHERE id = 1");
+    write(two, "INSERT INTO c VALUES (7, 1, 'a')");
+    return List.of(one, two);
+  }
 
-    @AfterEach
-    void close() {
-        Replicas.checkAndClose(opened);
-    }
+  @AfterEach
+  void close() {
+    Replicas.checkAndClose(opened);
+  }
 
-    private static void write(Replica replica, String... statements) {
-        replica.transact(session -> {
-            for (String statement : statements) {
-                session.execute(statement);
-            }
-            return true;
+  private static void write(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
         });
+  }
+
+  private static String rows(Replica replica, String query) {
+    var rows = new ArrayList<String>();
+    try (Statement row = replica.connection().prepare(query)) {
+      while (row.step()) {
+        rows.add(
+            IntStream.range(0, row.columnCount())
+                .mapToObj(i -> String.valueOf(row.columnText(i)))
+                .collect(Collectors.joining(",")));
+      }
     }
+    return String.join(" ", rows);
+  }
 
-    private static String rows(Replica replica, String query) {
-        var rows = new ArrayList<String>();
-        try (Statement row = replica.connection().prepare(query)) {
-            while (row.step()) {
-                rows.add(IntStream.range(0, row.columnCount())
-                        .mapToObj(i -> String.valueOf(row.columnText(i)))
-                        .collect(Collectors.joining(",")));
-            }
-        }
-        return String.join(" ", rows);
+  private static String conflicts(Replica replica) {
+    return rows(
+        replica,
+        "SELECT kind, table_name, key, columns, value, other_table, other_key"
+            + " FROM verdigris_conflicts ORDER BY table_name, key");
+  }
+
+  @Test
+  void aClientCannotReferToARowThatIsNotThere() {
+    Replica one = apart("").getFirst();
+    assertThatThrownBy(() -> write(one, "INSERT INTO c VALUES (1, 1, 'a')"))
+        .isInstanceOf(SqliteException.class)
+        .hasMessageContaining("FOREIGN KEY constraint failed");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      nullValues = "-",
+      textBlock =
+          """
+          ON DELETE CASCADE     | ''
+          ON DELETE SET NULL    | 7,null,a
+          ON DELETE SET DEFAULT | 7,2,a
+          """)
+  void whoeverReferredToADeletedRowDoesWhatTheSchemaSays(String onDelete, String left) {
+    List<Replica> replicas = apart(onDelete);
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    Peers.tellWhatIsMissing(two, one);
+    assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
+    assertThat(rows(one, "SELECT * FROM c")).isEqualTo("7,1,a");
+
+    Peers.tellWhatIsMissing(one, two);
+    assertThat(rows(two, "SELECT * FROM c")).isEqualTo(left);
+    Peers.tellWhatIsMissing(two, one);
+    assertThat(rows(one, "SELECT * FROM c")).isEqualTo(left);
+    assertThat(conflicts(one) + conflicts(two)).isEmpty();
+    assertThat(one.digest()).isEqualTo(two.digest());
+  }
+
+  @Test
+  void othersDoItIfItIsNotDoneAfterAWhile() {
+    List<Replica> replicas = apart("ON DELETE CASCADE");
+    Replica one = replicas.getFirst();
+    Peers.tellWhatIsMissing(replicas.getLast(), one);
+    Duration patience = Duration.ofMinutes(1);
+    assertThat(one.settleOrphans(patience)).isNull();
+    nanos.addAndGet(patience.toNanos());
+    assertThat(one.settleOrphans(patience)).isNotNull();
+    assertThat(rows(one, "SELECT * FROM c")).isEmpty();
+    assertThat(conflicts(one)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"''", "ON DELETE RESTRICT", "DEFERRABLE INITIALLY DEFERRED"})
+  void withoutAnActionARowStaysAndIsListedUntilSomebodySettlesIt(String onDelete) {
+    List<Replica> replicas = apart(onDelete);
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    Peers.tellWhatIsMissing(two, one);
+    Peers.tellWhatIsMissing(one, two);
+    nanos.addAndGet(Duration.ofDays(1).toNanos());
+    for (Replica replica : replicas) {
+      assertThat(replica.settleOrphans(Duration.ZERO)).isNull();
+      assertThat(rows(replica, "SELECT * FROM c")).isEqualTo("7,1,a");
+      assertThat(conflicts(replica)).isEqualTo("reference,c,7,p,1,p,1");
     }
+    write(one, "UPDATE c SET p = 2");
+    assertThat(conflicts(one)).isEmpty();
+    Peers.tellWhatIsMissing(one, two);
+    assertThat(conflicts(two)).isEmpty();
+  }
 
-    private static String conflicts(Replica replica) {
-        return rows(replica, "SELECT kind, table_name, key, columns, value, other_table, other_key"
-                + " FROM verdigris_conflicts ORDER BY table_name, key");
-    }
+  @Test
+  void aParentThatIsThereAgainHasItsChildren() {
+    List<Replica> replicas = apart("");
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    Peers.tellWhatIsMissing(two, one);
+    Peers.tellWhatIsMissing(one, two);
+    write(one, "INSERT INTO p VALUES (1, 'again')");
+    assertThat(conflicts(one)).isEmpty();
+    Peers.tellWhatIsMissing(one, two);
+    assertThat(conflicts(two)).isEmpty();
+  }
 
-    @Test
-    void aClientCannotReferToARowThatIsNotThere() {
-        Replica one = apart("").getFirst();
-        assertThatThrownBy(() -> write(one, "INSERT INTO c VALUES (1, 1, 'a')"))
-                .isInstanceOf(SqliteException.class)
-                .hasMessageContaining("FOREIGN KEY constraint failed");
-    }
+  @Test
+  void aRowThatComesBeforeItsParentWaitsForIt() {
+    String child =
+        "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER NOT NULL DEFAULT 0 "
+            + "REFERENCES p(id) ON DELETE CASCADE)";
+    Replica one = open(1, PARENT, child);
+    Replica two = open(2, PARENT, child);
+    Replica three = open(3, PARENT, child);
+    write(one, "INSERT INTO p VALUES (1, 'x')");
+    Peers.tellWhatIsMissing(one, two);
+    write(two, "INSERT INTO c VALUES (7, 1)");
+    three.apply(Peers.writtenBy(two));
+    assertThat(conflicts(three)).isEqualTo("reference,c,7,p,1,p,1");
+    nanos.addAndGet(Duration.ofDays(1).toNanos());
+    assertThat(three.settleOrphans(Duration.ZERO)).isNull();
+    three.apply(Peers.writtenBy(one));
+    assertThat(conflicts(three)).isEmpty();
+    assertThat(rows(three, "SELECT * FROM c")).isEqualTo("7,1");
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', nullValues = "-", textBlock = """
-            ON DELETE CASCADE     | ''
-            ON DELETE SET NULL    | 7,null,a
-            ON DELETE SET DEFAULT | 7,2,a
-            """)
-    void whoeverReferredToADeletedRowDoesWhatTheSchemaSays(String onDelete, String left) {
-        List<Replica> replicas = apart(onDelete);
-        Replica one = replicas.getFirst();
-        Replica two = replicas.getLast();
-        Peers.tellWhatIsMissing(two, one);
-        assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
-        assertThat(rows(one, "SELECT * FROM c")).isEqualTo("7,1,a");
-
-        Peers.tellWhatIsMissing(one, two);
-        assertThat(rows(two, "SELECT * FROM c")).isEqualTo(left);
-        Peers.tellWhatIsMissing(two, one);
-        assertThat(rows(one, "SELECT * FROM c")).isEqualTo(left);
-        assertThat(conflicts(one) + conflicts(two)).isEmpty();
-        assertThat(one.digest()).isEqualTo(two.digest());
-    }
-
-    @Test
-    void othersDoItIfItIsNotDoneAfterAWhile() {
-        List<Replica> replicas = apart("ON DELETE CASCADE");
-        Replica one = replicas.getFirst();
-        Peers.tellWhatIsMissing(replicas.getLast(), one);
-        Duration patience = Duration.ofMinutes(1);
-        assertThat(one.settleOrphans(patience)).isNull();
-        nanos.addAndGet(patience.toNanos());
-        assertThat(one.settleOrphans(patience)).isNotNull();
-        assertThat(rows(one, "SELECT * FROM c")).isEmpty();
-        assertThat(conflicts(one)).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"''", "ON DELETE RESTRICT", "DEFERRABLE INITIALLY DEFERRED"})
-    void withoutAnActionARowStaysAndIsListedUntilSomebodySettlesIt(String onDelete) {
-        List<Replica> replicas = apart(onDelete);
-        Replica one = replicas.getFirst();
-        Replica two = replicas.getLast();
-        Peers.tellWhatIsMissing(two, one);
-        Peers.tellWhatIsMissing(one, two);
-        nanos.addAndGet(Duration.ofDays(1).toNanos());
-        for (Replica replica : replicas) {
-            assertThat(replica.settleOrphans(Duration.ZERO)).isNull();
-            assertThat(rows(replica, "SELECT * FROM c")).isEqualTo("7,1,a");
-            assertThat(conflicts(replica)).isEqualTo("reference,c,7,p,1,p,1");
-        }
-        write(one, "UPDATE c SET p = 2");
-        assertThat(conflicts(one)).isEmpty();
-        Peers.tellWhatIsMissing(one, two);
-        assertThat(conflicts(two)).isEmpty();
-    }
-
-    @Test
-    void aParentThatIsThereAgainHasItsChildren() {
-        List<Replica> replicas = apart("");
-        Replica one = replicas.getFirst();
-        Replica two = replicas.getLast();
-        Peers.tellWhatIsMissing(two, one);
-        Peers.tellWhatIsMissing(one, two);
-        write(one, "INSERT INTO p VALUES (1, 'again')");
-        assertThat(conflicts(one)).isEmpty();
-        Peers.tellWhatIsMissing(one, two);
-        assertThat(conflicts(two)).isEmpty();
-    }
-
-    @Test
-    void aRowThatComesBeforeItsParentWaitsForIt() {
-        String child = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER NOT NULL DEFAULT 0 "
-                + "REFERENCES p(id) ON DELETE CASCADE)";
-        Replica one = open(1, PARENT, child);
-        Replica two = open(2, PARENT, child);
-        Replica three = open(3, PARENT, child);
-        write(one, "INSERT INTO p VALUES (1, 'x')");
-        Peers.tellWhatIsMissing(one, two);
-        write(two, "INSERT INTO c VALUES (7, 1)");
-        three.apply(Peers.writtenBy(two));
-        assertThat(conflicts(three)).isEqualTo("reference,c,7,p,1,p,1");
-        nanos.addAndGet(Duration.ofDays(1).toNanos());
-        assertThat(three.settleOrphans(Duration.ZERO)).isNull();
-        three.apply(Peers.writtenBy(one));
-        assertThat(conflicts(three)).isEmpty();
-        assertThat(rows(three, "SELECT * FROM c")).isEqualTo("7,1");
-    }
-
-    @Test
-    void whatIsDeletedWithItsParentTakesItsOwnChildrenAlong() {
-        List<Replica> replicas = apart("ON DELETE CASCADE", "CREATE TABLE g(id INTEGER PRIMARY KEY,"
+  @Test
+  void whatIsDeletedWithItsParentTakesItsOwnChildrenAlong() {
+    List<Replica> replicas =
+        apart(
+            "ON DELETE CASCADE",
+            "CREATE TABLE g(id INTEGER PRIMARY KEY,"
                 + " c INTEGER REFERENCES c(id) ON DELETE CASCADE)");
-        Replica one = replicas.getFirst();
-        Replica two = replicas.getLast();
-        write(two, "INSERT INTO g VALUES (1, 7), (2, 7)");
-        Peers.tellWhatIsMissing(one, two);
-        Peers.tellWhatIsMissing(two, one);
-        assertThat(rows(one, "SELECT * FROM c, g")).isEmpty();
-        assertThat(one.digest()).isEqualTo(two.digest());
-    }
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    write(two, "INSERT INTO g VALUES (1, 7), (2, 7)");
+    Peers.tellWhatIsMissing(one, two);
+    Peers.tellWhatIsMissing(two, one);
+    assertThat(rows(one, "SELECT * FROM c, g")).isEmpty();
+    assertThat(one.digest()).isEqualTo(two.digest());
+  }
 
-    @Test
-    void aRowStaysToWhichOthersReferThatMayNotLoseIt() {
-        List<Replica> replicas = apart("ON DELETE CASCADE", "CREATE TABLE g(id INTEGER PRIMARY KEY,"
+  @Test
+  void aRowStaysToWhichOthersReferThatMayNotLoseIt() {
+    List<Replica> replicas =
+        apart(
+            "ON DELETE CASCADE",
+            "CREATE TABLE g(id INTEGER PRIMARY KEY,"
                 + " c INTEGER REFERENCES c(id) DEFERRABLE INITIALLY DEFERRED)");
-        Replica one = replicas.getFirst();
-        Replica two = replicas.getLast();
-        write(two, "INSERT INTO g VALUES (1, 7)", "INSERT INTO c VALUES (8, 1, 'b')");
-        Peers.tellWhatIsMissing(one, two);
-        assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
-        Peers.tellWhatIsMissing(two, one);
-        assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
-        assertThat(conflicts(two)).isEqualTo(conflicts(one));
-    }
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    write(two, "INSERT INTO g VALUES (1, 7)", "INSERT INTO c VALUES (8, 1, 'b')");
+    Peers.tellWhatIsMissing(one, two);
+    assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
+    Peers.tellWhatIsMissing(two, one);
+    assertThat(conflicts(one)).isEqualTo("reference,c,7,p,1,p,1");
+    assertThat(conflicts(two)).isEqualTo(conflicts(one));
+  }
 
-    /// Beside replicated rows that refer to the same one, and without.
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            ON DELETE CASCADE     | ''
-            ON DELETE SET NULL    | 9,null
-            ON DELETE SET DEFAULT | 9,2
-            """)
-    void aPlainTableDoesWhatItSaysWhereverARowIsDeleted(String onDelete, String left) {
-        List<Replica> replicas = apart("");
-        Replica one = replicas.getFirst();
-        Replica two = replicas.getLast();
-        String plain = "CREATE TABLE plain(id, p INTEGER DEFAULT 2 REFERENCES p(id) " + onDelete
-                + ")";
-        write(two, plain, "INSERT INTO plain VALUES (9, 1)");
-        Peers.tellWhatIsMissing(one, two);
-        assertThat(rows(two, "SELECT * FROM plain")).isEqualTo(left);
-        assertThat(conflicts(two)).isEqualTo("reference,c,7,p,1,p,1");
-    }
+  /// Beside replicated rows that refer to the same one, and without.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ON DELETE CASCADE     | ''
+          ON DELETE SET NULL    | 9,null
+          ON DELETE SET DEFAULT | 9,2
+          """)
+  void aPlainTableDoesWhatItSaysWhereverARowIsDeleted(String onDelete, String left) {
+    List<Replica> replicas = apart("");
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    String plain = "CREATE TABLE plain(id, p INTEGER DEFAULT 2 REFERENCES p(id) " + onDelete + ")";
+    write(two, plain, "INSERT INTO plain VALUES (9, 1)");
+    Peers.tellWhatIsMissing(one, two);
+    assertThat(rows(two, "SELECT * FROM plain")).isEqualTo(left);
+    assertThat(conflicts(two)).isEqualTo("reference,c,7,p,1,p,1");
+  }
 
-    @Test
-    void aPlainTableThatDoesNotLetGoOfARowKeepsIt() {
-        List<Replica> replicas = apart("ON DELETE CASCADE");
-        Replica one = replicas.getFirst();
-        Replica two = replicas.getLast();
-        write(two, "CREATE TABLE plain(p INTEGER REFERENCES p(id))",
-                "INSERT INTO plain VALUES (1)");
-        write(one, "INSERT INTO p VALUES (3, 'z')");
-        Peers.tellWhatIsMissing(one, two);
-        assertThat(rows(two, "SELECT id FROM p")).isEqualTo("1 2 3");
-        assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
-        write(two, "DROP TABLE plain");
-        two.applySchema(List.of(PARENT, "CREATE TABLE c(id INTEGER PRIMARY KEY, "
+  @Test
+  void aPlainTableThatDoesNotLetGoOfARowKeepsIt() {
+    List<Replica> replicas = apart("ON DELETE CASCADE");
+    Replica one = replicas.getFirst();
+    Replica two = replicas.getLast();
+    write(two, "CREATE TABLE plain(p INTEGER REFERENCES p(id))", "INSERT INTO plain VALUES (1)");
+    write(one, "INSERT INTO p VALUES (3, 'z')");
+    Peers.tellWhatIsMissing(one, two);
+    assertThat(rows(two, "SELECT id FROM p")).isEqualTo("1 2 3");
+    assertThat(rows(two, "SELECT * FROM c")).isEqualTo("7,1,a");
+    write(two, "DROP TABLE plain");
+    two.applySchema(
+        List.of(
+            PARENT,
+            "CREATE TABLE c(id INTEGER PRIMARY KEY, "
                 + "p INTEGER DEFAULT 2 REFERENCES p ON DELETE CASCADE, a TEXT)"));
-        assertThat(rows(two, "SELECT id FROM p")).isEqualTo("2 3");
-    }
+    assertThat(rows(two, "SELECT id FROM p")).isEqualTo("2 3");
+  }
 
-    @Test
-    void aSchemaFileMayAddAndRemoveReferencesWithoutLosses() {
-        String plain = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER)";
-        Replica one = open(1, PARENT, plain);
-        write(one, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 2)");
-        one.applySchema(List.of("CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER, CONSTRAINT owned"
-                + " FOREIGN KEY (p) REFERENCES p(id) DEFERRABLE INITIALLY DEFERRED)", PARENT));
-        assertThat(conflicts(one)).isEqualTo("reference,c,2,p,2,p,2");
-        one.applySchema(List.of(PARENT, plain));
-        assertThat(conflicts(one)).isEmpty();
-        assertThat(rows(one, "SELECT * FROM c")).isEqualTo("1,1 2,2");
-    }
+  @Test
+  void aSchemaFileMayAddAndRemoveReferencesWithoutLosses() {
+    String plain = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER)";
+    Replica one = open(1, PARENT, plain);
+    write(one, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 2)");
+    one.applySchema(
+        List.of(
+            "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER, CONSTRAINT owned"
+                + " FOREIGN KEY (p) REFERENCES p(id) DEFERRABLE INITIALLY DEFERRED)",
+            PARENT));
+    assertThat(conflicts(one)).isEqualTo("reference,c,2,p,2,p,2");
+    one.applySchema(List.of(PARENT, plain));
+    assertThat(conflicts(one)).isEmpty();
+    assertThat(rows(one, "SELECT * FROM c")).isEqualTo("1,1 2,2");
+  }
 
-    @Test
-    void whatANodeWritesAgainNeedsNoOrder() {
-        String child = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p)";
-        Replica former = open(1, PARENT, child);
-        write(former, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
-        Replica anew = open(2, PARENT, child);
-        LocalWriteReplayer.writeAgain(former, anew.books(), anew::transact);
-        assertThat(rows(anew, "SELECT * FROM c")).isEqualTo("1,1 2,1");
-        assertThat(conflicts(anew)).isEmpty();
-    }
+  @Test
+  void whatANodeWritesAgainNeedsNoOrder() {
+    String child = "CREATE TABLE c(id INTEGER PRIMARY KEY, p INTEGER REFERENCES p)";
+    Replica former = open(1, PARENT, child);
+    write(former, "INSERT INTO p VALUES (1, 'x')", "INSERT INTO c VALUES (1, 1), (2, 1)");
+    Replica anew = open(2, PARENT, child);
+    LocalWriteReplayer.writeAgain(former, anew.books(), anew::transact);
+    assertThat(rows(anew, "SELECT * FROM c")).isEqualTo("1,1 2,1");
+    assertThat(conflicts(anew)).isEmpty();
+  }
 
-    @Test
-    void aBackupListsWhatRefersToNone(@TempDir Path folder) throws IOException {
-        List<Replica> replicas = apart("");
-        Replica one = replicas.getFirst();
-        Peers.tellWhatIsMissing(replicas.getLast(), one);
-        Path backup = folder.resolve("backup.db");
-        Files.write(backup, one.image());
-        SnapshotFile.beginAnew(backup, () -> false);
-        Replica anew = Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)),
-                new HybridClock(nanos::get));
-        opened.add(anew);
-        assertThat(conflicts(anew)).isEqualTo("reference,c,7,p,1,p,1");
-    }
+  @Test
+  void aBackupListsWhatRefersToNone(@TempDir Path folder) throws IOException {
+    List<Replica> replicas = apart("");
+    Replica one = replicas.getFirst();
+    Peers.tellWhatIsMissing(replicas.getLast(), one);
+    Path backup = folder.resolve("backup.db");
+    Files.write(backup, one.image());
+    SnapshotFile.beginAnew(backup, () -> false);
+    Replica anew =
+        Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(nanos::get));
+    opened.add(anew);
+    assertThat(conflicts(anew)).isEqualTo("reference,c,7,p,1,p,1");
+  }
 
-    @Test
-    void aCheckFindsRowsThatReferToNoneUnseen() {
-        List<Replica> replicas = apart("");
-        Replica one = replicas.getFirst();
-        Peers.tellWhatIsMissing(replicas.getLast(), one);
-        one.connection().exec("UPDATE verdigris_conflicts SET kind = 'lost'");
-        assertThat(Checker.check(one.connection(), CheckProgress.NONE).findings())
-                .extracting(Object::toString).containsExactly("row: table \"c\", key (7): the row"
-                        + " refers to one that is not there, and is not listed");
-        one.connection().exec("UPDATE verdigris_conflicts SET kind = 'reference'");
-    }
+  @Test
+  void aCheckFindsRowsThatReferToNoneUnseen() {
+    List<Replica> replicas = apart("");
+    Replica one = replicas.getFirst();
+    Peers.tellWhatIsMissing(replicas.getLast(), one);
+    one.connection().exec("UPDATE verdigris_conflicts SET kind = 'lost'");
+    assertThat(Checker.check(one.connection(), CheckProgress.NONE).findings())
+        .extracting(Object::toString)
+        .containsExactly(
+            "row: table \"c\", key (7): the row"
+                + " refers to one that is not there, and is not listed");
+    one.connection().exec("UPDATE verdigris_conflicts SET kind = 'reference'");
+  }
 }

@@ -8,14 +8,13 @@ import java.util.List;
 
 /// How a test ends with its replicas.
 final class Replicas {
-    private Replicas() {}
+  private Replicas() {}
 
-    /// Fails if the rows, clocks, logs and book of one do not fit each other.
-    static void checkAndClose(List<Replica> replicas) {
-        for (Replica replica : replicas) {
-            assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings())
-                    .isEmpty();
-            replica.close();
-        }
+  /// Fails if the rows, clocks, logs and book of one do not fit each other.
+  static void checkAndClose(List<Replica> replicas) {
+    for (Replica replica : replicas) {
+      assertThat(Checker.check(replica.connection(), CheckProgress.NONE).findings()).isEmpty();
+      replica.close();
     }
+  }
 }

@@ -4,20 +4,20 @@ import java.util.ArrayList;
 
 /// What a query gives, as one text.
 final class Rows {
-    private Rows() {}
+  private Rows() {}
 
-    /// `1,a 2,b`
-    static String text(Replica replica, String sql) {
-        var rows = new ArrayList<String>();
-        try (var all = replica.connection().prepare(sql)) {
-            while (all.step()) {
-                var row = new ArrayList<String>();
-                for (int column = 0; column < all.columnCount(); column++) {
-                    row.add(String.valueOf(all.columnText(column)));
-                }
-                rows.add(String.join(",", row));
-            }
+  /// `1,a 2,b`
+  static String text(Replica replica, String sql) {
+    var rows = new ArrayList<String>();
+    try (var all = replica.connection().prepare(sql)) {
+      while (all.step()) {
+        var row = new ArrayList<String>();
+        for (int column = 0; column < all.columnCount(); column++) {
+          row.add(String.valueOf(all.columnText(column)));
         }
-        return String.join(" ", rows);
+        rows.add(String.join(",", row));
+      }
     }
+    return String.join(" ", rows);
+  }
 }

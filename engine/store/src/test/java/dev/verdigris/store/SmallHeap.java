@@ -11,53 +11,63 @@ import java.util.List;
 
 /// The process of [LargeVersionTest] that has a heap of 32 MiB.
 final class SmallHeap {
-    /// Their keys alone would fill the heap if each were an object.
-    static final int ROWS = 400_000;
+  /// Their keys alone would fill the heap if each were an object.
+  static final int ROWS = 400_000;
 
-    private SmallHeap() {}
+  private SmallHeap() {}
 
-    /// @param arguments the folder for the databases
-    public static void main(String[] arguments) {
-        Path folder = Path.of(arguments[0]);
-        try (Replica one = open(folder, 1); Replica two = open(folder, 2)) {
-            insert(one, "i", ROWS);
-            var first = new Need.Whole(one.actor(), VersionRange.of(1, 1));
-            Changeset[] last = new Changeset[1];
-            one.read(first, piece -> {
-                if (last[0] != null) {
-                    two.apply(List.of(last[0]));
-                }
-                last[0] = piece;
-            });
-            long[] rows = {((Changeset.Full) last[0]).changes().size()};
-            two.read(first, piece -> rows[0] += ((Changeset.Full) piece).changes().size());
-            System.out.println("passed on " + rows[0]);
-
-            two.apply(List.of(last[0]));
-            System.out.println("merged " + Rows.text(two, "SELECT count(*) FROM t"));
-
-            try {
-                insert(two, "format('%01000d', i) || 'x'", ROWS);
-            } catch (SqliteException refused) {
-                System.out.println(refused.getMessage());
+  /// @param arguments the folder for the databases
+  public static void main(String[] arguments) {
+    Path folder = Path.of(arguments[0]);
+    try (Replica one = open(folder, 1);
+        Replica two = open(folder, 2)) {
+      insert(one, "i", ROWS);
+      var first = new Need.Whole(one.actor(), VersionRange.of(1, 1));
+      Changeset[] last = new Changeset[1];
+      one.read(
+          first,
+          piece -> {
+            if (last[0] != null) {
+              two.apply(List.of(last[0]));
             }
-            System.out.println("left " + Rows.text(two, "SELECT count(*) FROM t"));
-        }
-    }
+            last[0] = piece;
+          });
+      long[] rows = {((Changeset.Full) last[0]).changes().size()};
+      two.read(first, piece -> rows[0] += ((Changeset.Full) piece).changes().size());
+      System.out.println("passed on " + rows[0]);
 
-    private static Replica open(Path folder, int number) {
-        Replica replica = Replica.open(
-                ReplicaConfig.file(folder.resolve(number + ".db"), new ActorId(0, number)),
-                new HybridClock(() -> 1_700_000_000_000_000_000L));
-        replica.applySchema(List.of("CREATE TABLE t(id BLOB PRIMARY KEY NOT NULL, a)"));
-        return replica;
-    }
+      two.apply(List.of(last[0]));
+      System.out.println("merged " + Rows.text(two, "SELECT count(*) FROM t"));
 
-    private static void insert(Replica replica, String key, int rows) {
-        replica.transact(session -> {
-            session.execute("WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n "
-                    + "WHERE i < " + rows + ") INSERT INTO t SELECT " + key + ", i FROM n");
-            return true;
+      try {
+        insert(two, "format('%01000d', i) || 'x'", ROWS);
+      } catch (SqliteException refused) {
+        System.out.println(refused.getMessage());
+      }
+      System.out.println("left " + Rows.text(two, "SELECT count(*) FROM t"));
+    }
+  }
+
+  private static Replica open(Path folder, int number) {
+    Replica replica =
+        Replica.open(
+            ReplicaConfig.file(folder.resolve(number + ".db"), new ActorId(0, number)),
+            new HybridClock(() -> 1_700_000_000_000_000_000L));
+    replica.applySchema(List.of("CREATE TABLE t(id BLOB PRIMARY KEY NOT NULL, a)"));
+    return replica;
+  }
+
+  private static void insert(Replica replica, String key, int rows) {
+    replica.transact(
+        session -> {
+          session.execute(
+              "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n "
+                  + "WHERE i < "
+                  + rows
+                  + ") INSERT INTO t SELECT "
+                  + key
+                  + ", i FROM n");
+          return true;
         });
-    }
+  }
 }

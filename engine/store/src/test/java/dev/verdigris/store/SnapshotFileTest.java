@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.tables.ForeignDatabase;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
@@ -19,135 +19,141 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A database that is copied from one node and begun or gone on with by others.
 class SnapshotFileTest {
-    private static final List<String> SCHEMA =
-            List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)");
-    private static final ActorId NODE = new ActorId(0, 1);
-    private static final ActorId PEER = new ActorId(0, 2);
-    private static final ActorId OTHER = new ActorId(0, 3);
-    private static final ActorId ANOTHER = new ActorId(0, 4);
+  private static final List<String> SCHEMA =
+      List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a, b)");
+  private static final ActorId NODE = new ActorId(0, 1);
+  private static final ActorId PEER = new ActorId(0, 2);
+  private static final ActorId OTHER = new ActorId(0, 3);
+  private static final ActorId ANOTHER = new ActorId(0, 4);
 
-    private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
-    @TempDir private Path folder;
-    private Path database = Path.of("");
-    private Path snapshot = Path.of("");
+  private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
+  @TempDir private Path folder;
+  private Path database = Path.of("");
+  private Path snapshot = Path.of("");
 
-    @BeforeEach
-    void snapshotOfANodeThatGoesOn() {
-        database = folder.resolve("state.db");
-        snapshot = folder.resolve("snapshot.db");
-        try (Replica node = Replica.open(ReplicaConfig.file(database, NODE), clock);
-                Replica peer = Replica.open(ReplicaConfig.memory(PEER), clock)) {
-            node.applySchema(SCHEMA);
-            peer.applySchema(SCHEMA);
-            write(node, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)");
-            Peers.tellWhatIsMissing(node, peer);
-            write(peer, "UPDATE t SET a = 'peer' WHERE id < 3");
-            Peers.tellWhatIsMissing(peer, node);
-            write(node, "DELETE FROM t WHERE id = 3");
-            SnapshotFile.copy(database, snapshot, () -> false);
-            write(node, "INSERT INTO t VALUES (4, 'later', 4)", "UPDATE t SET b = 'later'");
-        }
+  @BeforeEach
+  void snapshotOfANodeThatGoesOn() {
+    database = folder.resolve("state.db");
+    snapshot = folder.resolve("snapshot.db");
+    try (Replica node = Replica.open(ReplicaConfig.file(database, NODE), clock);
+        Replica peer = Replica.open(ReplicaConfig.memory(PEER), clock)) {
+      node.applySchema(SCHEMA);
+      peer.applySchema(SCHEMA);
+      write(node, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3)");
+      Peers.tellWhatIsMissing(node, peer);
+      write(peer, "UPDATE t SET a = 'peer' WHERE id < 3");
+      Peers.tellWhatIsMissing(peer, node);
+      write(node, "DELETE FROM t WHERE id = 3");
+      SnapshotFile.copy(database, snapshot, () -> false);
+      write(node, "INSERT INTO t VALUES (4, 'later', 4)", "UPDATE t SET b = 'later'");
     }
+  }
 
-    private static void write(Replica replica, String... statements) {
-        replica.transact(session -> {
-            for (String statement : statements) {
-                session.execute(statement);
-            }
-            return true;
+  private static void write(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
         });
-    }
+  }
 
-    private Replica open(Path file, ActorId ifNew) {
-        return Replica.open(ReplicaConfig.file(file, ifNew), clock);
-    }
+  private Replica open(Path file, ActorId ifNew) {
+    return Replica.open(ReplicaConfig.file(file, ifNew), clock);
+  }
 
-    private static String rows(Replica replica) {
-        try (Statement row = replica.connection().prepare(
-                "SELECT group_concat(id || a || b, ' ') FROM (SELECT * FROM t ORDER BY id)")) {
-            row.step();
-            return Objects.requireNonNull(row.columnText(0));
+  private static String rows(Replica replica) {
+    try (Statement row =
+        replica
+            .connection()
+            .prepare("SELECT group_concat(id || a || b, ' ') FROM (SELECT * FROM t ORDER BY id)")) {
+      row.step();
+      return Objects.requireNonNull(row.columnText(0));
+    }
+  }
+
+  private static void requireSound(Path file) {
+    assertThat(DatabaseCheck.run(file, CheckProgress.NONE).findings()).isEmpty();
+  }
+
+  @Test
+  void twoNodesBegunFromOneSnapshotAreTwoActorsAndAgreeWithTheNodeItIsOf() throws Exception {
+    assertThat(SnapshotFile.actor(snapshot)).isEqualTo(NODE);
+    SnapshotFile.leaveIdentity(snapshot, () -> false);
+    assertThat(SnapshotFile.actor(snapshot)).isNull();
+    requireSound(snapshot);
+    assertThatThrownBy(() -> Replica.open(ReplicaConfig.file(snapshot, null), clock))
+        .isInstanceOf(ForeignDatabase.class)
+        .hasMessageContaining("verdigris restore");
+    Path second = folder.resolve("second.db");
+    SnapshotFile.copy(snapshot, second, () -> false);
+    try (Replica node = open(database, NODE);
+        Replica one = open(snapshot, OTHER);
+        Replica two = open(second, ANOTHER)) {
+      assertThat(rows(one)).isEqualTo("1peer1 2peer2");
+      assertThat(List.of(one.actor(), two.actor())).containsExactly(OTHER, ANOTHER);
+      write(one, "INSERT INTO t VALUES (5, 'one', 5)");
+      write(two, "INSERT INTO t VALUES (6, 'two', 6)");
+      for (Replica from : List.of(one, two, node)) {
+        for (Replica to : List.of(one, two, node)) {
+          Peers.tellWhatIsMissing(from, to);
         }
+      }
+      assertThat(rows(two)).isEqualTo("1peerlater 2peerlater 4laterlater 5one5 6two6");
+      assertThat(List.of(one.digest(), two.digest())).containsOnly(node.digest());
     }
+    requireSound(snapshot);
+  }
 
-    private static void requireSound(Path file) {
-        assertThat(DatabaseCheck.run(file, CheckProgress.NONE).findings()).isEmpty();
+  @Test
+  void anActorGoesOnInASnapshotWithAllThatItHasWrittenSince() {
+    SnapshotFile.leaveIdentity(snapshot, () -> false);
+    assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
+    requireSound(snapshot);
+    try (Replica former = open(database, NODE);
+        Replica node = open(snapshot, OTHER)) {
+      assertThat(node.actor()).isEqualTo(NODE);
+      assertThat(node.digest()).isEqualTo(former.digest());
+      assertThat(node.books()).isEqualTo(former.books());
+      write(node, "INSERT INTO t VALUES (7, 7, 7)");
+      assertThat(node.books().getOrDefault(NODE, ActorVersions.EMPTY).head())
+          .isEqualTo(new DbVersion(4));
+      Peers.tellWhatIsMissing(node, former);
+      assertThat(rows(former)).endsWith("777");
     }
+  }
 
-    @Test
-    void twoNodesBegunFromOneSnapshotAreTwoActorsAndAgreeWithTheNodeItIsOf() throws Exception {
-        assertThat(SnapshotFile.actor(snapshot)).isEqualTo(NODE);
-        SnapshotFile.leaveIdentity(snapshot, () -> false);
-        assertThat(SnapshotFile.actor(snapshot)).isNull();
-        requireSound(snapshot);
-        assertThatThrownBy(() -> Replica.open(ReplicaConfig.file(snapshot, null), clock))
-                .isInstanceOf(ForeignDatabase.class).hasMessageContaining("verdigris restore");
-        Path second = folder.resolve("second.db");
-        SnapshotFile.copy(snapshot, second, () -> false);
-        try (Replica node = open(database, NODE); Replica one = open(snapshot, OTHER);
-                Replica two = open(second, ANOTHER)) {
-            assertThat(rows(one)).isEqualTo("1peer1 2peer2");
-            assertThat(List.of(one.actor(), two.actor())).containsExactly(OTHER, ANOTHER);
-            write(one, "INSERT INTO t VALUES (5, 'one', 5)");
-            write(two, "INSERT INTO t VALUES (6, 'two', 6)");
-            for (Replica from : List.of(one, two, node)) {
-                for (Replica to : List.of(one, two, node)) {
-                    Peers.tellWhatIsMissing(from, to);
-                }
-            }
-            assertThat(rows(two)).isEqualTo("1peerlater 2peerlater 4laterlater 5one5 6two6");
-            assertThat(List.of(one.digest(), two.digest())).containsOnly(node.digest());
-        }
-        requireSound(snapshot);
-    }
+  @Test
+  void anActorThatASnapshotDoesNotKnowCanBeGivenIt() {
+    SnapshotFile.leaveIdentity(snapshot, () -> false);
+    assertThat(SnapshotFile.resume(snapshot, ANOTHER, OTHER, null, clock)).isTrue();
+    assertThat(SnapshotFile.actor(snapshot)).isEqualTo(ANOTHER);
+    requireSound(snapshot);
+  }
 
-    @Test
-    void anActorGoesOnInASnapshotWithAllThatItHasWrittenSince() {
-        SnapshotFile.leaveIdentity(snapshot, () -> false);
-        assertThat(SnapshotFile.resume(snapshot, NODE, OTHER, database, clock)).isTrue();
-        requireSound(snapshot);
-        try (Replica former = open(database, NODE); Replica node = open(snapshot, OTHER)) {
-            assertThat(node.actor()).isEqualTo(NODE);
-            assertThat(node.digest()).isEqualTo(former.digest());
-            assertThat(node.books()).isEqualTo(former.books());
-            write(node, "INSERT INTO t VALUES (7, 7, 7)");
-            assertThat(node.books().getOrDefault(NODE, ActorVersions.EMPTY).head())
-                    .isEqualTo(new DbVersion(4));
-            Peers.tellWhatIsMissing(node, former);
-            assertThat(rows(former)).endsWith("777");
-        }
+  @Test
+  void aClusterBegunAnewHasTheRowsAndNothingOfTheFormer() {
+    Path second = folder.resolve("second.db");
+    SnapshotFile.copy(snapshot, second, () -> false);
+    assertThat(SnapshotFile.beginAnew(snapshot, () -> false)).isEqualTo(1);
+    assertThat(SnapshotFile.beginAnew(second, () -> false)).isEqualTo(1);
+    assertThat(SnapshotFile.actor(snapshot)).isNull();
+    requireSound(snapshot);
+    try (Replica first = open(snapshot, ANOTHER);
+        Replica empty = Replica.open(ReplicaConfig.memory(PEER), clock)) {
+      assertThat(rows(first)).isEqualTo("1peer1 2peer2");
+      assertThat(first.clusterId()).isEqualTo(1);
+      assertThat(first.books()).hasSize(1).doesNotContainKeys(NODE, PEER, ANOTHER);
+      try (Replica other = open(second, OTHER)) {
+        assertThat(other.digest()).isEqualTo(first.digest());
+        assertThat(other.books()).isEqualTo(first.books());
+      }
+      write(first, "DELETE FROM t WHERE id = 1");
+      empty.applySchema(SCHEMA);
+      Peers.tellWhatIsMissing(first, empty);
+      assertThat(rows(empty)).isEqualTo("2peer2");
+      assertThat(empty.digest()).isEqualTo(first.digest());
     }
-
-    @Test
-    void anActorThatASnapshotDoesNotKnowCanBeGivenIt() {
-        SnapshotFile.leaveIdentity(snapshot, () -> false);
-        assertThat(SnapshotFile.resume(snapshot, ANOTHER, OTHER, null, clock)).isTrue();
-        assertThat(SnapshotFile.actor(snapshot)).isEqualTo(ANOTHER);
-        requireSound(snapshot);
-    }
-
-    @Test
-    void aClusterBegunAnewHasTheRowsAndNothingOfTheFormer() {
-        Path second = folder.resolve("second.db");
-        SnapshotFile.copy(snapshot, second, () -> false);
-        assertThat(SnapshotFile.beginAnew(snapshot, () -> false)).isEqualTo(1);
-        assertThat(SnapshotFile.beginAnew(second, () -> false)).isEqualTo(1);
-        assertThat(SnapshotFile.actor(snapshot)).isNull();
-        requireSound(snapshot);
-        try (Replica first = open(snapshot, ANOTHER);
-                Replica empty = Replica.open(ReplicaConfig.memory(PEER), clock)) {
-            assertThat(rows(first)).isEqualTo("1peer1 2peer2");
-            assertThat(first.clusterId()).isEqualTo(1);
-            assertThat(first.books()).hasSize(1).doesNotContainKeys(NODE, PEER, ANOTHER);
-            try (Replica other = open(second, OTHER)) {
-                assertThat(other.digest()).isEqualTo(first.digest());
-                assertThat(other.books()).isEqualTo(first.books());
-            }
-            write(first, "DELETE FROM t WHERE id = 1");
-            empty.applySchema(SCHEMA);
-            Peers.tellWhatIsMissing(first, empty);
-            assertThat(rows(empty)).isEqualTo("2peer2");
-            assertThat(empty.digest()).isEqualTo(first.digest());
-        }
-    }
+  }
 }

@@ -25,306 +25,325 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `UNIQUE` beside the key: kept at once on each node, and by one rule between nodes.
 class UniqueTest {
-    private static final String PERSON = "CREATE TABLE person(id INTEGER PRIMARY KEY, "
-            + "email TEXT UNIQUE, login TEXT NOT NULL UNIQUE, rank INTEGER NOT NULL UNIQUE)";
+  private static final String PERSON =
+      "CREATE TABLE person(id INTEGER PRIMARY KEY, "
+          + "email TEXT UNIQUE, login TEXT NOT NULL UNIQUE, rank INTEGER NOT NULL UNIQUE)";
 
-    private final List<Replica> replicas = new ArrayList<>();
-    private long seconds = 1_700_000_000;
-    private final Replica a = replica();
-    private final Replica b = replica();
+  private final List<Replica> replicas = new ArrayList<>();
+  private long seconds = 1_700_000_000;
+  private final Replica a = replica();
+  private final Replica b = replica();
 
-    /// Each write is a second after the last.
-    private Replica replica() {
-        Replica replica = Replica.open(ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
-                new HybridClock(() -> seconds++ * 1_000_000_000L));
-        replica.govern(Ddl.CLUSTER);
-        replicas.add(replica);
-        return replica;
-    }
+  /// Each write is a second after the last.
+  private Replica replica() {
+    Replica replica =
+        Replica.open(
+            ReplicaConfig.memory(new ActorId(1, replicas.size() + 1)),
+            new HybridClock(() -> seconds++ * 1_000_000_000L));
+    replica.govern(Ddl.CLUSTER);
+    replicas.add(replica);
+    return replica;
+  }
 
-    @AfterEach
-    void checkAndClose() {
-        Replicas.checkAndClose(replicas);
-    }
+  @AfterEach
+  void checkAndClose() {
+    Replicas.checkAndClose(replicas);
+  }
 
-    private static void run(Replica replica, String... statements) {
-        replica.transact(session -> {
-            for (String statement : statements) {
-                session.execute(statement);
-            }
-            return true;
+  private static void run(Replica replica, String... statements) {
+    replica.transact(
+        session -> {
+          for (String statement : statements) {
+            session.execute(statement);
+          }
+          return true;
         });
-    }
+  }
 
-    private void meet() {
-        tellWhatIsMissing(a, b);
-        tellWhatIsMissing(b, a);
-    }
+  private void meet() {
+    tellWhatIsMissing(a, b);
+    tellWhatIsMissing(b, a);
+  }
 
-    private static String rows(Replica replica, String sql) {
-        var rows = new ArrayList<String>();
-        try (var all = replica.connection().prepare(sql)) {
-            while (all.step()) {
-                var row = new ArrayList<String>();
-                for (int column = 0; column < all.columnCount(); column++) {
-                    row.add(String.valueOf(all.columnText(column)));
-                }
-                rows.add(String.join(",", row));
-            }
+  private static String rows(Replica replica, String sql) {
+    var rows = new ArrayList<String>();
+    try (var all = replica.connection().prepare(sql)) {
+      while (all.step()) {
+        var row = new ArrayList<String>();
+        for (int column = 0; column < all.columnCount(); column++) {
+          row.add(String.valueOf(all.columnText(column)));
         }
-        return String.join(" ", rows);
+        rows.add(String.join(",", row));
+      }
     }
+    return String.join(" ", rows);
+  }
 
-    private void onBoth(String sql, String expected) {
-        assertThat(rows(a, sql)).isEqualTo(expected);
-        assertThat(rows(b, sql)).isEqualTo(expected);
+  private void onBoth(String sql, String expected) {
+    assertThat(rows(a, sql)).isEqualTo(expected);
+    assertThat(rows(b, sql)).isEqualTo(expected);
+  }
+
+  private static final String CONFLICTS =
+      "SELECT \"key\", columns, value, other_key "
+          + "FROM verdigris_conflicts ORDER BY pk, columns";
+
+  private void begin() {
+    run(a, PERSON);
+    meet();
+  }
+
+  @Test
+  void aNodeRefusesWhatItKnowsToBeThere() {
+    begin();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    meet();
+    assertThatThrownBy(() -> run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)"))
+        .isInstanceOf(SqliteException.class)
+        .hasMessage("UNIQUE constraint failed: person.email");
+    run(
+        b,
+        "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2) "
+            + "ON CONFLICT (email) DO UPDATE SET login = excluded.login");
+    meet();
+    onBoth("SELECT * FROM person", "1,ida@x,ole,1");
+    onBoth(CONFLICTS, "");
+  }
+
+  @Test
+  void whoWroteAValueFirstHasIt() {
+    begin();
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 7)");
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 7)");
+    meet();
+    onBoth("SELECT id, email, login FROM person", "1,null,ida (conflict 1) 2,ida@x,ida");
+    onBoth("SELECT count(DISTINCT rank), min(rank) < 0, max(rank) FROM person", "2,1,7");
+    onBoth(CONFLICTS, "1,email,ida@x,2 1,login,ida,2 1,rank,7,2");
+    assertThat(a.digest()).isEqualTo(b.digest());
+  }
+
+  @Test
+  void aRowThatWaitsGetsItsValueWhenTheOtherLetsGoOfIt() {
+    begin();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
+    meet();
+    run(b, "UPDATE person SET email = 'i@x' WHERE id = 1");
+    assertThat(rows(b, "SELECT id, email FROM person")).isEqualTo("1,i@x 2,ida@x");
+    meet();
+    onBoth("SELECT id, email FROM person", "1,i@x 2,ida@x");
+    onBoth(CONFLICTS, "");
+  }
+
+  @Test
+  void aConflictIsSettledByAnotherValueOrWithTheRow() {
+    begin();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
+    meet();
+    run(a, "UPDATE person SET email = 'i@x' WHERE id = 2");
+    meet();
+    onBoth(CONFLICTS, "2,login,ida,1");
+    run(b, "DELETE FROM person WHERE id = 2");
+    meet();
+    onBoth(CONFLICTS, "");
+  }
+
+  @Test
+  void rowsMayExchangeTheirValues() {
+    begin();
+    run(a, "INSERT INTO person VALUES (1, 'a@x', 'a', 1), (2, 'b@x', 'b', 2)");
+    meet();
+    run(
+        a,
+        "UPDATE person SET login = '' WHERE id = 1",
+        "UPDATE person SET login = 'a' WHERE id = 2",
+        "UPDATE person SET login = 'b' WHERE id = 1");
+    meet();
+    onBoth("SELECT id, login FROM person ORDER BY id", "1,b 2,a");
+    onBoth(CONFLICTS, "");
+  }
+
+  /// Programs that write whole rows back write what they have read.
+  @Test
+  void aRowThatIsWrittenBackAsItWasReadStillWaits() {
+    begin();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
+    meet();
+    run(b, "UPDATE person SET email = NULL, login = 'ida (conflict 2)', rank = 3 WHERE id = 2");
+    run(a, "DELETE FROM person WHERE id = 1");
+    meet();
+    onBoth("SELECT * FROM person", "2,ida@x,ida,3");
+  }
+
+  @Test
+  void aStandInNeedNotPassTheChecksThatTheValueHasPassed() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, "
+            + "code TEXT NOT NULL UNIQUE CHECK (length(code) = 2))");
+    meet();
+    run(a, "INSERT INTO t VALUES (1, 'ab')");
+    run(b, "INSERT INTO t VALUES (2, 'ab')");
+    meet();
+    onBoth("SELECT * FROM t", "1,ab 2,ab (conflict 2)");
+    assertThatThrownBy(() -> run(a, "UPDATE t SET code = 'abc'"))
+        .hasMessageContaining("CHECK constraint failed");
+  }
+
+  @Test
+  void aTableBecomesUniqueWhereItHasNoDuplicatesAndTheOthersListTheirs() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL)",
+        "INSERT INTO t VALUES (1, 'x'), (2, 'y')");
+    meet();
+    run(b, "INSERT INTO t VALUES (3, 'x'), (4, 'y'), (5, 'y')");
+    assertThatThrownBy(() -> run(b, "CREATE UNIQUE INDEX t_code ON t(code)"))
+        .hasMessageContaining("3 rows with the same code");
+    assertThat(rows(b, "SELECT count(DISTINCT code) FROM t")).isEqualTo("2");
+    run(a, "CREATE UNIQUE INDEX t_code ON t(code)");
+    meet();
+    onBoth("SELECT * FROM t", "1,x 2,y 3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
+    onBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
+
+    run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // made anew
+    meet();
+    onBoth(
+        "SELECT id, code FROM t WHERE id > 2",
+        "3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
+    onBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
+
+    run(b, "DROP INDEX t_code");
+    meet();
+    onBoth("SELECT id, code FROM t", "1,x 2,y 3,x 4,y 5,y");
+    onBoth(CONFLICTS, "");
+  }
+
+  /// Two rows have the same default in a column that their writer did not know.
+  @Test
+  void whatNobodyHasWrittenIsADuplicateToo() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
+    meet();
+    run(
+        a,
+        "ALTER TABLE t ADD COLUMN code TEXT NOT NULL DEFAULT 'x'",
+        "CREATE UNIQUE INDEX t_code ON t(code)");
+    run(b, "INSERT INTO t VALUES (1), (2), (3)");
+    meet();
+    onBoth("SELECT * FROM t ORDER BY id", "1,x 2,x (conflict 2) 3,x (conflict 3)");
+    run(b, "DELETE FROM t WHERE id = 1");
+    meet();
+    onBoth("SELECT * FROM t ORDER BY id", "2,x 3,x (conflict 3)");
+    assertThat(Checker.check(a.connection(), CheckProgress.NONE).findings()).isEmpty();
+    run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // made anew
+    meet();
+    assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings()).isEmpty();
+    run(b, "DROP TABLE t");
+    meet();
+  }
+
+  @Test
+  void whatNobodyHasWrittenWaitsAsTheColumnHoldsIt() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
+    meet();
+    run(a, "ALTER TABLE t ADD COLUMN size REAL DEFAULT 2", "CREATE UNIQUE INDEX t_size ON t(size)");
+    run(b, "INSERT INTO t VALUES (1), (2)");
+    meet();
+    onBoth(CONFLICTS, "2,size,2.0,1");
+    assertThat(a.digest()).isEqualTo(b.digest());
+  }
+
+  @Test
+  void schemaFilesMakeATableUniqueOnlyIfItHasNoDuplicates() {
+    String plain = "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL)";
+    String unique = "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL UNIQUE)";
+    a.applySchema(List.of(plain));
+    run(a, "INSERT INTO t VALUES (1, 'x'), (2, 'x')");
+    assertThatThrownBy(
+            () -> a.applySchema(SchemaText.all("test", List.of(unique)), Permission.DESTRUCTIVE))
+        .isInstanceOf(SchemaRefused.class)
+        .hasMessageContaining("keys [2] and [1]");
+    run(a, "DELETE FROM t WHERE id = 2");
+    a.applySchema(SchemaText.all("test", List.of(unique)), Permission.DESTRUCTIVE);
+    assertThatThrownBy(() -> run(a, "INSERT INTO t VALUES (2, 'x')"))
+        .hasMessage("UNIQUE constraint failed: t.code");
+  }
+
+  @Test
+  void aClusterThatIsBegunAnewFromABackupStillKnowsWhatRowsWaitFor(@TempDir Path folder)
+      throws IOException {
+    begin();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
+    meet();
+    Path backup = folder.resolve("backup.db");
+    Files.write(backup, a.image());
+    SnapshotFile.beginAnew(backup, () -> false);
+    try (Replica anew =
+        Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)), new HybridClock(() -> 0))) {
+      assertThat(rows(anew, "SELECT id, email FROM person ORDER BY id"))
+          .isEqualTo("1,ida@x 2,null");
+      assertThat(rows(anew, CONFLICTS)).isEqualTo("2,email,ida@x,1");
+      run(anew, "DELETE FROM person WHERE id = 1");
+      assertThat(rows(anew, "SELECT email FROM person")).isEqualTo("ida@x");
+      assertThat(Checker.check(anew.connection(), CheckProgress.NONE).findings()).isEmpty();
     }
+  }
 
-    private static final String CONFLICTS = "SELECT \"key\", columns, value, other_key "
-            + "FROM verdigris_conflicts ORDER BY pk, columns";
+  @Test
+  void aCheckFindsRowsThatWaitUnseen() {
+    begin();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
+    meet();
+    String rename = "UPDATE verdigris_conflicts SET columns = '%s' WHERE columns = '%s'";
+    b.connection().exec(rename.formatted("rank", "email"));
+    assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings())
+        .extracting(Object::toString)
+        .containsExactly(
+            "row: table \"person\", key (2): the row does not show its email, and is "
+                + "not listed as waiting for it",
+            "row: table \"person\", key (2): the row is listed as waiting for rank, "
+                + "and shows what was written");
+    b.connection().exec(rename.formatted("email", "rank"));
+  }
 
-    private void begin() {
-        run(a, PERSON);
-        meet();
-    }
+  @Test
+  void nothingIsDueWhereNothingIsUnique() {
+    run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)");
+    assertThat(a.settleOrphans(Duration.ZERO)).isNull();
+  }
 
-    @Test
-    void aNodeRefusesWhatItKnowsToBeThere() {
-        begin();
-        run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
-        meet();
-        assertThatThrownBy(() -> run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)"))
-                .isInstanceOf(SqliteException.class)
-                .hasMessage("UNIQUE constraint failed: person.email");
-        run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2) "
-                + "ON CONFLICT (email) DO UPDATE SET login = excluded.login");
-        meet();
-        onBoth("SELECT * FROM person", "1,ida@x,ole,1");
-        onBoth(CONFLICTS, "");
-    }
+  /// The node that wrote the row deletes it, like a client of its own.
+  @Test
+  void aTableMaySayThatTheOtherRowGoes() {
+    run(
+        a,
+        "CREATE TABLE t(id INTEGER PRIMARY KEY, first UNIQUE ON CONFLICT IGNORE, "
+            + "latest, UNIQUE (latest) ON CONFLICT REPLACE)");
+    meet();
+    run(a, "INSERT INTO t VALUES (1, 'x', 1), (3, 'y', 3)");
+    run(b, "INSERT INTO t VALUES (2, 'x', 2), (4, 'z', 3)");
+    meet();
+    meet();
+    onBoth("SELECT * FROM t ORDER BY id", "1,x,1 4,z,3");
+    onBoth(CONFLICTS, "");
+    run(b, "INSERT INTO t VALUES (5, 'x', 1)", "INSERT INTO t VALUES (6, 'v', 3)");
+    meet();
+    onBoth("SELECT * FROM t ORDER BY id", "1,x,1 6,v,3");
+  }
 
-    @Test
-    void whoWroteAValueFirstHasIt() {
-        begin();
-        run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 7)");
-        run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 7)");
-        meet();
-        onBoth("SELECT id, email, login FROM person", "1,null,ida (conflict 1) 2,ida@x,ida");
-        onBoth("SELECT count(DISTINCT rank), min(rank) < 0, max(rank) FROM person", "2,1,7");
-        onBoth(CONFLICTS, "1,email,ida@x,2 1,login,ida,2 1,rank,7,2");
-        assertThat(a.digest()).isEqualTo(b.digest());
-    }
-
-    @Test
-    void aRowThatWaitsGetsItsValueWhenTheOtherLetsGoOfIt() {
-        begin();
-        run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
-        run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
-        meet();
-        run(b, "UPDATE person SET email = 'i@x' WHERE id = 1");
-        assertThat(rows(b, "SELECT id, email FROM person")).isEqualTo("1,i@x 2,ida@x");
-        meet();
-        onBoth("SELECT id, email FROM person", "1,i@x 2,ida@x");
-        onBoth(CONFLICTS, "");
-    }
-
-    @Test
-    void aConflictIsSettledByAnotherValueOrWithTheRow() {
-        begin();
-        run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
-        run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
-        meet();
-        run(a, "UPDATE person SET email = 'i@x' WHERE id = 2");
-        meet();
-        onBoth(CONFLICTS, "2,login,ida,1");
-        run(b, "DELETE FROM person WHERE id = 2");
-        meet();
-        onBoth(CONFLICTS, "");
-    }
-
-    @Test
-    void rowsMayExchangeTheirValues() {
-        begin();
-        run(a, "INSERT INTO person VALUES (1, 'a@x', 'a', 1), (2, 'b@x', 'b', 2)");
-        meet();
-        run(a, "UPDATE person SET login = '' WHERE id = 1",
-                "UPDATE person SET login = 'a' WHERE id = 2",
-                "UPDATE person SET login = 'b' WHERE id = 1");
-        meet();
-        onBoth("SELECT id, login FROM person ORDER BY id", "1,b 2,a");
-        onBoth(CONFLICTS, "");
-    }
-
-    /// Programs that write whole rows back write what they have read.
-    @Test
-    void aRowThatIsWrittenBackAsItWasReadStillWaits() {
-        begin();
-        run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
-        run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
-        meet();
-        run(b, "UPDATE person SET email = NULL, login = 'ida (conflict 2)', rank = 3 WHERE id = 2");
-        run(a, "DELETE FROM person WHERE id = 1");
-        meet();
-        onBoth("SELECT * FROM person", "2,ida@x,ida,3");
-    }
-
-    @Test
-    void aStandInNeedNotPassTheChecksThatTheValueHasPassed() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, "
-                + "code TEXT NOT NULL UNIQUE CHECK (length(code) = 2))");
-        meet();
-        run(a, "INSERT INTO t VALUES (1, 'ab')");
-        run(b, "INSERT INTO t VALUES (2, 'ab')");
-        meet();
-        onBoth("SELECT * FROM t", "1,ab 2,ab (conflict 2)");
-        assertThatThrownBy(() -> run(a, "UPDATE t SET code = 'abc'"))
-                .hasMessageContaining("CHECK constraint failed");
-    }
-
-    @Test
-    void aTableBecomesUniqueWhereItHasNoDuplicatesAndTheOthersListTheirs() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL)",
-                "INSERT INTO t VALUES (1, 'x'), (2, 'y')");
-        meet();
-        run(b, "INSERT INTO t VALUES (3, 'x'), (4, 'y'), (5, 'y')");
-        assertThatThrownBy(() -> run(b, "CREATE UNIQUE INDEX t_code ON t(code)"))
-                .hasMessageContaining("3 rows with the same code");
-        assertThat(rows(b, "SELECT count(DISTINCT code) FROM t")).isEqualTo("2");
-        run(a, "CREATE UNIQUE INDEX t_code ON t(code)");
-        meet();
-        onBoth("SELECT * FROM t", "1,x 2,y 3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
-        onBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
-
-        run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // made anew
-        meet();
-        onBoth("SELECT id, code FROM t WHERE id > 2",
-                "3,x (conflict 3) 4,y (conflict 4) 5,y (conflict 5)");
-        onBoth(CONFLICTS, "3,code,x,1 4,code,y,2 5,code,y,2");
-
-        run(b, "DROP INDEX t_code");
-        meet();
-        onBoth("SELECT id, code FROM t", "1,x 2,y 3,x 4,y 5,y");
-        onBoth(CONFLICTS, "");
-    }
-
-    /// Two rows have the same default in a column that their writer did not know.
-    @Test
-    void whatNobodyHasWrittenIsADuplicateToo() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
-        meet();
-        run(a, "ALTER TABLE t ADD COLUMN code TEXT NOT NULL DEFAULT 'x'",
-                "CREATE UNIQUE INDEX t_code ON t(code)");
-        run(b, "INSERT INTO t VALUES (1), (2), (3)");
-        meet();
-        onBoth("SELECT * FROM t ORDER BY id", "1,x 2,x (conflict 2) 3,x (conflict 3)");
-        run(b, "DELETE FROM t WHERE id = 1");
-        meet();
-        onBoth("SELECT * FROM t ORDER BY id", "2,x 3,x (conflict 3)");
-        assertThat(Checker.check(a.connection(), CheckProgress.NONE).findings()).isEmpty();
-        run(a, "ALTER TABLE t ADD COLUMN more TEXT DEFAULT (lower('M'))"); // made anew
-        meet();
-        assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings()).isEmpty();
-        run(b, "DROP TABLE t");
-        meet();
-    }
-
-    @Test
-    void whatNobodyHasWrittenWaitsAsTheColumnHoldsIt() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)");
-        meet();
-        run(a, "ALTER TABLE t ADD COLUMN size REAL DEFAULT 2",
-                "CREATE UNIQUE INDEX t_size ON t(size)");
-        run(b, "INSERT INTO t VALUES (1), (2)");
-        meet();
-        onBoth(CONFLICTS, "2,size,2.0,1");
-        assertThat(a.digest()).isEqualTo(b.digest());
-    }
-
-    @Test
-    void schemaFilesMakeATableUniqueOnlyIfItHasNoDuplicates() {
-        String plain = "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL)";
-        String unique = "CREATE TABLE t(id INTEGER PRIMARY KEY, code TEXT NOT NULL UNIQUE)";
-        a.applySchema(List.of(plain));
-        run(a, "INSERT INTO t VALUES (1, 'x'), (2, 'x')");
-        assertThatThrownBy(() -> a.applySchema(
-                SchemaText.all("test", List.of(unique)), Permission.DESTRUCTIVE))
-                .isInstanceOf(SchemaRefused.class).hasMessageContaining("keys [2] and [1]");
-        run(a, "DELETE FROM t WHERE id = 2");
-        a.applySchema(SchemaText.all("test", List.of(unique)), Permission.DESTRUCTIVE);
-        assertThatThrownBy(() -> run(a, "INSERT INTO t VALUES (2, 'x')"))
-                .hasMessage("UNIQUE constraint failed: t.code");
-    }
-
-    @Test
-    void aClusterThatIsBegunAnewFromABackupStillKnowsWhatRowsWaitFor(@TempDir Path folder)
-            throws IOException {
-        begin();
-        run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
-        run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
-        meet();
-        Path backup = folder.resolve("backup.db");
-        Files.write(backup, a.image());
-        SnapshotFile.beginAnew(backup, () -> false);
-        try (Replica anew = Replica.open(ReplicaConfig.file(backup, new ActorId(7, 7)),
-                new HybridClock(() -> 0))) {
-            assertThat(rows(anew, "SELECT id, email FROM person ORDER BY id"))
-                    .isEqualTo("1,ida@x 2,null");
-            assertThat(rows(anew, CONFLICTS)).isEqualTo("2,email,ida@x,1");
-            run(anew, "DELETE FROM person WHERE id = 1");
-            assertThat(rows(anew, "SELECT email FROM person")).isEqualTo("ida@x");
-            assertThat(Checker.check(anew.connection(), CheckProgress.NONE).findings()).isEmpty();
-        }
-    }
-
-    @Test
-    void aCheckFindsRowsThatWaitUnseen() {
-        begin();
-        run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
-        run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ida', 2)");
-        meet();
-        String rename = "UPDATE verdigris_conflicts SET columns = '%s' WHERE columns = '%s'";
-        b.connection().exec(rename.formatted("rank", "email"));
-        assertThat(Checker.check(b.connection(), CheckProgress.NONE).findings())
-                .extracting(Object::toString).containsExactly(
-                        "row: table \"person\", key (2): the row does not show its email, and is "
-                                + "not listed as waiting for it",
-                        "row: table \"person\", key (2): the row is listed as waiting for rank, "
-                                + "and shows what was written");
-        b.connection().exec(rename.formatted("email", "rank"));
-    }
-
-    @Test
-    void nothingIsDueWhereNothingIsUnique() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)");
-        assertThat(a.settleOrphans(Duration.ZERO)).isNull();
-    }
-
-    /// The node that wrote the row deletes it, like a client of its own.
-    @Test
-    void aTableMaySayThatTheOtherRowGoes() {
-        run(a, "CREATE TABLE t(id INTEGER PRIMARY KEY, first UNIQUE ON CONFLICT IGNORE, "
-                + "latest, UNIQUE (latest) ON CONFLICT REPLACE)");
-        meet();
-        run(a, "INSERT INTO t VALUES (1, 'x', 1), (3, 'y', 3)");
-        run(b, "INSERT INTO t VALUES (2, 'x', 2), (4, 'z', 3)");
-        meet();
-        meet();
-        onBoth("SELECT * FROM t ORDER BY id", "1,x,1 4,z,3");
-        onBoth(CONFLICTS, "");
-        run(b, "INSERT INTO t VALUES (5, 'x', 1)", "INSERT INTO t VALUES (6, 'v', 3)");
-        meet();
-        onBoth("SELECT * FROM t ORDER BY id", "1,x,1 6,v,3");
-    }
-
-    @Test
-    void whoJoinsLaterHasTheSameConflicts() {
-        begin();
-        run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
-        run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
-        meet();
-        Replica late = replica();
-        tellWhatIsMissing(a, late);
-        assertThat(rows(late, CONFLICTS)).isEqualTo("2,email,ida@x,1");
-        assertThat(late.digest()).isEqualTo(a.digest());
-    }
+  @Test
+  void whoJoinsLaterHasTheSameConflicts() {
+    begin();
+    run(a, "INSERT INTO person VALUES (1, 'ida@x', 'ida', 1)");
+    run(b, "INSERT INTO person VALUES (2, 'ida@x', 'ole', 2)");
+    meet();
+    Replica late = replica();
+    tellWhatIsMissing(a, late);
+    assertThat(rows(late, CONFLICTS)).isEqualTo("2,email,ida@x,1");
+    assertThat(late.digest()).isEqualTo(a.digest());
+  }
 }

@@ -15,121 +15,130 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Space that deleted rows have left goes back to the disk while the store is used.
 class VacuumTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
-    private static final int ROWS = 40;
-    private static final long ROW_BYTES = 50_000;
+  private static final Duration LONG = Duration.ofMinutes(1);
+  private static final int ROWS = 40;
+  private static final long ROW_BYTES = 50_000;
 
-    private final OneRowStore node;
+  private final OneRowStore node;
 
-    /// Every other row of a replicated table is gone, and the first of one without any key.
-    VacuumTest(@TempDir Path folder) {
-        node = new OneRowStore(folder);
-        for (int id = 2; id <= ROWS; id++) {
-            node.write(id, ROW_BYTES);
-        }
-        execute("CREATE TABLE plain(a)");
-        execute("INSERT INTO plain VALUES (1), (2), (3)");
-        execute("DELETE FROM plain WHERE a = 1");
-        execute("DELETE FROM t WHERE id % 2 = 0");
-        node.store.checkpoint(LONG);
+  /// Every other row of a replicated table is gone, and the first of one without any key.
+  VacuumTest(@TempDir Path folder) {
+    node = new OneRowStore(folder);
+    for (int id = 2; id <= ROWS; id++) {
+      node.write(id, ROW_BYTES);
     }
+    execute("CREATE TABLE plain(a)");
+    execute("INSERT INTO plain VALUES (1), (2), (3)");
+    execute("DELETE FROM plain WHERE a = 1");
+    execute("DELETE FROM t WHERE id % 2 = 0");
+    node.store.checkpoint(LONG);
+  }
 
-    @AfterEach
-    void close() {
-        node.close();
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private void execute(String sql) {
+    node.store.transact(Deadline.NONE, session -> session.execute(sql));
+  }
+
+  private long fileBytes() throws IOException {
+    return Files.size(node.file);
+  }
+
+  private static long number(Connection connection, String sql) {
+    try (Statement row = connection.prepare(sql)) {
+      row.step();
+      return row.columnLong(0);
     }
+  }
 
-    private void execute(String sql) {
-        node.store.transact(Deadline.NONE, session -> session.execute(sql));
-    }
+  @Test
+  void theFileGetsAsSmallAsItsRowsAndNothingElseChanges() throws IOException {
+    ContentDigest digest = node.store.digest();
+    long before = fileBytes();
+    assertThat(node.store.freePages().bytes()).isGreaterThan(ROWS / 2 * ROW_BYTES / 2);
 
-    private long fileBytes() throws IOException {
-        return Files.size(node.file);
-    }
+    assertThat(node.store.vacuum(LONG).run())
+        .isInstanceOfSatisfying(
+            Vacuum.Outcome.Done.class,
+            done -> {
+              assertThat(done.isCut()).isTrue();
+              assertThat(done.bytesBefore()).isEqualTo(before);
+              assertThat(done.bytesNow()).isLessThan(before * 2 / 3);
+            });
+    assertThat(fileBytes()).isLessThan(before * 2 / 3);
+    assertThat(node.store.freePages().bytes()).isZero();
+    assertThat(node.store.digest()).isEqualTo(digest);
+    node.assertSound();
+  }
 
-    private static long number(Connection connection, String sql) {
-        try (Statement row = connection.prepare(sql)) {
-            row.step();
-            return row.columnLong(0);
-        }
-    }
+  @Test
+  void whatIsWrittenAfterwardsIsTheNextVersion() {
+    DbVersion last = node.write(100, 10);
+    node.store.vacuum(LONG).run();
+    assertThat(node.write(101, 10)).isEqualTo(last.next());
+    execute("UPDATE t SET a = 7 WHERE id = 1");
+    node.assertSound();
+  }
 
-    @Test
-    void theFileGetsAsSmallAsItsRowsAndNothingElseChanges() throws IOException {
-        ContentDigest digest = node.store.digest();
-        long before = fileBytes();
-        assertThat(node.store.freePages().bytes()).isGreaterThan(ROWS / 2 * ROW_BYTES / 2);
+  @Test
+  void rowsWithoutAKeyKeepTheirNumbers() {
+    node.store.vacuum(LONG).run();
+    assertThat(
+            (long)
+                node.store.onWriter(
+                    replica -> number(replica.connection(), "SELECT min(rowid) FROM plain")))
+        .isEqualTo(2);
+  }
 
-        assertThat(node.store.vacuum(LONG).run()).isInstanceOfSatisfying(
-                Vacuum.Outcome.Done.class, done -> {
-                    assertThat(done.isCut()).isTrue();
-                    assertThat(done.bytesBefore()).isEqualTo(before);
-                    assertThat(done.bytesNow()).isLessThan(before * 2 / 3);
-                });
-        assertThat(fileBytes()).isLessThan(before * 2 / 3);
-        assertThat(node.store.freePages().bytes()).isZero();
-        assertThat(node.store.digest()).isEqualTo(digest);
-        node.assertSound();
-    }
+  @Test
+  void writersWaitNoLongerThanIsSaid() throws IOException {
+    long before = fileBytes();
+    assertThat(node.store.vacuum(Duration.ZERO).run()).isInstanceOf(Vacuum.Outcome.GivenUp.class);
+    assertThat(fileBytes()).isEqualTo(before);
+    assertThat(node.file.resolveSibling("state.db-vacuum")).doesNotExist();
+    node.write(100, 10);
+    node.assertSound();
+  }
 
-    @Test
-    void whatIsWrittenAfterwardsIsTheNextVersion() {
-        DbVersion last = node.write(100, 10);
-        node.store.vacuum(LONG).run();
-        assertThat(node.write(101, 10)).isEqualTo(last.next());
-        execute("UPDATE t SET a = 7 WHERE id = 1");
-        node.assertSound();
-    }
+  @Test
+  void aDiskWithoutRoomForTheCopyIsNotFilled() throws IOException {
+    long before = fileBytes();
+    Vacuum vacuum = node.store.vacuum(LONG, () -> new DiskSpace(1, 2));
+    assertThat(vacuum.run())
+        .isInstanceOfSatisfying(
+            Vacuum.Outcome.NoRoom.class,
+            refused -> assertThat(refused.neededBytes()).isGreaterThan(before));
+    assertThat(fileBytes()).isEqualTo(before);
+  }
 
-    @Test
-    void rowsWithoutAKeyKeepTheirNumbers() {
-        node.store.vacuum(LONG).run();
-        assertThat((long) node.store.onWriter(replica ->
-                number(replica.connection(), "SELECT min(rowid) FROM plain"))).isEqualTo(2);
-    }
-
-    @Test
-    void writersWaitNoLongerThanIsSaid() throws IOException {
-        long before = fileBytes();
-        assertThat(node.store.vacuum(Duration.ZERO).run())
-                .isInstanceOf(Vacuum.Outcome.GivenUp.class);
-        assertThat(fileBytes()).isEqualTo(before);
-        assertThat(node.file.resolveSibling("state.db-vacuum")).doesNotExist();
-        node.write(100, 10);
-        node.assertSound();
-    }
-
-    @Test
-    void aDiskWithoutRoomForTheCopyIsNotFilled() throws IOException {
-        long before = fileBytes();
-        Vacuum vacuum = node.store.vacuum(LONG, () -> new DiskSpace(1, 2));
-        assertThat(vacuum.run()).isInstanceOfSatisfying(Vacuum.Outcome.NoRoom.class,
-                refused -> assertThat(refused.neededBytes()).isGreaterThan(before));
-        assertThat(fileBytes()).isEqualTo(before);
-    }
-
-    @Test
-    void whoReadsGoesOnAndTheFileIsCutAfterwards() throws IOException {
-        long before = fileBytes();
-        node.store.query(Deadline.NONE, session -> {
-            String count = "SELECT count(*) FROM t";
-            try (Statement rows = session.prepare(count)) {
-                rows.step();
-                assertThat(node.store.vacuum(LONG).run()).isInstanceOfSatisfying(
-                        Vacuum.Outcome.Done.class, done -> assertThat(done.isCut()).isFalse());
-                assertThat(rows.columnLong(0)).isEqualTo(ROWS / 2);
-            }
-            return true;
+  @Test
+  void whoReadsGoesOnAndTheFileIsCutAfterwards() throws IOException {
+    long before = fileBytes();
+    node.store.query(
+        Deadline.NONE,
+        session -> {
+          String count = "SELECT count(*) FROM t";
+          try (Statement rows = session.prepare(count)) {
+            rows.step();
+            assertThat(node.store.vacuum(LONG).run())
+                .isInstanceOfSatisfying(
+                    Vacuum.Outcome.Done.class, done -> assertThat(done.isCut()).isFalse());
+            assertThat(rows.columnLong(0)).isEqualTo(ROWS / 2);
+          }
+          return true;
         });
-        Patience.await().until(() -> fileBytes() < before * 2 / 3);
-    }
+    Patience.await().until(() -> fileBytes() < before * 2 / 3);
+  }
 
-    @Test
-    void whatAKilledProcessHasLeftIsRemovedAtTheStart(@TempDir Path folder) throws IOException {
-        Path left = Files.createFile(folder.resolve("state.db-vacuum"));
-        try (var other = new OneRowStore(folder)) {
-            assertThat(other.rows()).isEqualTo(1);
-            assertThat(left).doesNotExist();
-        }
+  @Test
+  void whatAKilledProcessHasLeftIsRemovedAtTheStart(@TempDir Path folder) throws IOException {
+    Path left = Files.createFile(folder.resolve("state.db-vacuum"));
+    try (var other = new OneRowStore(folder)) {
+      assertThat(other.rows()).isEqualTo(1);
+      assertThat(left).doesNotExist();
     }
+  }
 }

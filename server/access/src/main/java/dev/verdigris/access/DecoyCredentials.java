@@ -12,21 +12,27 @@ import java.util.List;
 ///
 /// @param model what real ones look like
 record DecoyCredentials(PasswordHash model) {
-    private static final PasswordHash OF_NOBODY = new PasswordHash(PasswordHash.ITERATIONS,
-            PasswordHash.encode(new byte[PasswordHash.SALT_BYTES]),
-            PasswordHash.encode(new byte[32]), PasswordHash.encode(new byte[32]));
+  private static final PasswordHash OF_NOBODY =
+      new PasswordHash(
+          PasswordHash.ITERATIONS,
+          PasswordHash.encode(new byte[PasswordHash.SALT_BYTES]),
+          PasswordHash.encode(new byte[32]),
+          PasswordHash.encode(new byte[32]));
 
-    static DecoyCredentials among(List<User> users) {
-        return new DecoyCredentials(users.stream().flatMap(user -> user.passwords().stream()).findFirst()
-                .orElse(OF_NOBODY));
-    }
+  static DecoyCredentials among(List<User> users) {
+    return new DecoyCredentials(
+        users.stream().flatMap(user -> user.passwords().stream()).findFirst().orElse(OF_NOBODY));
+  }
 
-    PasswordHash hash(String name) {
-        byte[] secret = PasswordHash.decode(model.serverKey());
-        byte[] salt = Arrays.copyOf(PasswordHash.hmac(secret, "salt of " + name),
-                PasswordHash.decode(model.salt()).length);
-        return new PasswordHash(model.iterations(), PasswordHash.encode(salt),
-                PasswordHash.encode(PasswordHash.hmac(secret, "stored key of " + name)),
-                PasswordHash.encode(PasswordHash.hmac(secret, "server key of " + name)));
-    }
+  PasswordHash hash(String name) {
+    byte[] secret = PasswordHash.decode(model.serverKey());
+    byte[] salt =
+        Arrays.copyOf(
+            PasswordHash.hmac(secret, "salt of " + name), PasswordHash.decode(model.salt()).length);
+    return new PasswordHash(
+        model.iterations(),
+        PasswordHash.encode(salt),
+        PasswordHash.encode(PasswordHash.hmac(secret, "stored key of " + name)),
+        PasswordHash.encode(PasswordHash.hmac(secret, "server key of " + name)));
+  }
 }

@@ -4,7 +4,7 @@ package dev.verdigris.access;
 ///
 /// @param name as the configuration calls them
 public record Identity(String name, Role role) {
-    public boolean may(Role needed) {
-        return role.includes(needed);
-    }
+  public boolean may(Role needed) {
+    return role.includes(needed);
+  }
 }

@@ -2,14 +2,14 @@ package dev.verdigris.access;
 
 /// What somebody may do. Each role may also do what those before it may.
 public enum Role {
-    /// Read all tables and follow live queries.
-    READ,
-    /// Change rows.
-    WRITE,
-    /// Change the schema, and everything else.
-    ADMIN;
+  /// Read all tables and follow live queries.
+  READ,
+  /// Change rows.
+  WRITE,
+  /// Change the schema, and everything else.
+  ADMIN;
 
-    public boolean includes(Role other) {
-        return compareTo(other) >= 0;
-    }
+  public boolean includes(Role other) {
+    return compareTo(other) >= 0;
+  }
 }

@@ -8,65 +8,69 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class IdentitiesTest {
-    private static final User READER = new User("reader", Role.READ, List.of(),
-            List.of(TokenHash.of("one"), TokenHash.of("two")), List.of("reader.example"));
+  private static final User READER =
+      new User(
+          "reader",
+          Role.READ,
+          List.of(),
+          List.of(TokenHash.of("one"), TokenHash.of("two")),
+          List.of("reader.example"));
 
-    private final Identities identities =
-            new Identities(List.of(User.ofBearerToken("secret"), READER));
+  private final Identities identities =
+      new Identities(List.of(User.ofBearerToken("secret"), READER));
 
-    private Login login(String token) {
-        return Objects.requireNonNull(identities.byToken(token));
-    }
+  private Login login(String token) {
+    return Objects.requireNonNull(identities.byToken(token));
+  }
 
-    @Test
-    void aTokenTellsWhoAsks() {
-        assertThat(login("two").identity()).isEqualTo(READER.identity());
-        assertThat(login("secret").identity().role()).isEqualTo(Role.ADMIN);
-        assertThat(identities.byToken("")).isNull();
-        assertThat(identities.byToken("three")).isNull();
-    }
+  @Test
+  void aTokenTellsWhoAsks() {
+    assertThat(login("two").identity()).isEqualTo(READER.identity());
+    assertThat(login("secret").identity().role()).isEqualTo(Role.ADMIN);
+    assertThat(identities.byToken("")).isNull();
+    assertThat(identities.byToken("three")).isNull();
+  }
 
-    @Test
-    void aCertificateProvesOnlyWhoHasIt() {
-        assertThat(identities.byCertificate("reader", "reader.example")).isNotNull();
-        assertThat(identities.byCertificate("reader", "other.example")).isNull();
-        assertThat(identities.byCertificate("bearer-token", "reader.example")).isNull();
-    }
+  @Test
+  void aCertificateProvesOnlyWhoHasIt() {
+    assertThat(identities.byCertificate("reader", "reader.example")).isNotNull();
+    assertThat(identities.byCertificate("reader", "other.example")).isNull();
+    assertThat(identities.byCertificate("bearer-token", "reader.example")).isNull();
+  }
 
-    @Test
-    void whoHasLoggedInIsOutOnceTheProofIsNoLongerGood() {
-        Login one = login("one");
-        Login two = login("two");
+  @Test
+  void whoHasLoggedInIsOutOnceTheProofIsNoLongerGood() {
+    Login one = login("one");
+    Login two = login("two");
 
-        identities.use(List.of(new User("reader", Role.WRITE, List.of(),
-                List.of(TokenHash.of("two")), List.of())));
+    identities.use(
+        List.of(
+            new User("reader", Role.WRITE, List.of(), List.of(TokenHash.of("two")), List.of())));
 
-        assertThat(identities.now(one)).isNull();
-        assertThat(identities.now(two)).isEqualTo(new Identity("reader", Role.WRITE));
-    }
+    assertThat(identities.now(one)).isNull();
+    assertThat(identities.now(two)).isEqualTo(new Identity("reader", Role.WRITE));
+  }
 
-    @Test
-    void thoseWhoListenHearOfChangesAfterTheyAreInForce() {
-        var tokens = new AtomicInteger();
-        Runnable end = identities.onChange(() ->
-                tokens.addAndGet(identities.haveTokens() ? 1 : 10));
+  @Test
+  void thoseWhoListenHearOfChangesAfterTheyAreInForce() {
+    var tokens = new AtomicInteger();
+    Runnable end = identities.onChange(() -> tokens.addAndGet(identities.haveTokens() ? 1 : 10));
 
-        identities.use(List.of());
-        end.run();
-        identities.use(List.of(READER));
+    identities.use(List.of());
+    end.run();
+    identities.use(List.of(READER));
 
-        assertThat(tokens).hasValue(10);
-    }
+    assertThat(tokens).hasValue(10);
+  }
 
-    @Test
-    void whereNothingIsAskedAUserKeepsTheirRoleAndAnyoneElseMayDoAll() {
-        assertThat(identities.trust("reader").identity().role()).isEqualTo(Role.READ);
-        assertThat(identities.trust("anna").identity()).isEqualTo(new Identity("anna", Role.ADMIN));
-    }
+  @Test
+  void whereNothingIsAskedAUserKeepsTheirRoleAndAnyoneElseMayDoAll() {
+    assertThat(identities.trust("reader").identity().role()).isEqualTo(Role.READ);
+    assertThat(identities.trust("anna").identity()).isEqualTo(new Identity("anna", Role.ADMIN));
+  }
 
-    @Test
-    void whatIsKeptOfSecretsIsNotPrinted() {
-        assertThat(login("one").toString() + READER)
-                .doesNotContain(TokenHash.of("one").hex());
-    }
+  @Test
+  void whatIsKeptOfSecretsIsNotPrinted() {
+    assertThat(login("one").toString() + READER).doesNotContain(TokenHash.of("one").hex());
+  }
 }

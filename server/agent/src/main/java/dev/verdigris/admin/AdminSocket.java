@@ -42,243 +42,276 @@ import tools.jackson.core.JacksonException;
 /// it exists: it is made in a folder of mode 0700 and moved to its place. Whatever becomes of the
 /// mode, only our own user and root are answered.
 public final class AdminSocket implements AutoCloseable {
-    static final int COMMAND_BYTES_MAX = 1024 * 1024;
-    static final int CONNECTIONS_MAX = 64;
+  static final int COMMAND_BYTES_MAX = 1024 * 1024;
+  static final int CONNECTIONS_MAX = 64;
 
-    /// What Unix says in the mode of a file about its kind.
-    private static final int FILE_KIND = 0xF000;
-    private static final int SOCKET = 0xC000;
+  /// What Unix says in the mode of a file about its kind.
+  private static final int FILE_KIND = 0xF000;
 
-    /// Where the process has no file descriptors left, who waits to be accepted goes on waiting.
-    private static final long ACCEPT_PAUSE_NANOS = 1_000_000_000;
+  private static final int SOCKET = 0xC000;
 
-    private static final System.Logger LOG = System.getLogger(AdminSocket.class.getName());
+  /// Where the process has no file descriptors left, who waits to be accepted goes on waiting.
+  private static final long ACCEPT_PAUSE_NANOS = 1_000_000_000;
 
-    private final Path path;
-    private final @Nullable Object file;
-    private final UserPrincipal owner;
-    private final ServerSocketChannel server;
-    private final AdminHandler handler;
-    private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
-    private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+  private static final System.Logger LOG = System.getLogger(AdminSocket.class.getName());
 
-    private AdminSocket(Path path, @Nullable Object file, UserPrincipal owner,
-            ServerSocketChannel server, AdminHandler handler) {
-        this.path = path;
-        this.file = file;
-        this.owner = owner;
-        this.server = server;
-        this.handler = handler;
+  private final Path path;
+  private final @Nullable Object file;
+  private final UserPrincipal owner;
+  private final ServerSocketChannel server;
+  private final AdminHandler handler;
+  private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
+  private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+
+  private AdminSocket(
+      Path path,
+      @Nullable Object file,
+      UserPrincipal owner,
+      ServerSocketChannel server,
+      AdminHandler handler) {
+    this.path = path;
+    this.file = file;
+    this.owner = owner;
+    this.server = server;
+    this.handler = handler;
+  }
+
+  /// Listens at `path`, replacing a socket that a dead process left there.
+  ///
+  /// @throws IOException if the path cannot be used, or a living process listens there
+  public static AdminSocket open(Path path, AdminHandler handler) throws IOException {
+    Path place = path.toAbsolutePath();
+    ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+    @Nullable Object file;
+    UserPrincipal owner;
+    try {
+      requireFree(place);
+      file = listen(server, place);
+      owner = Files.getOwner(place);
+    } catch (IOException failure) {
+      server.close();
+      throw new IOException(
+          "cannot listen on the admin socket "
+              + place
+              + ": "
+              + FileProblem.named(failure)
+              + ". Set admin.uds_path to another path",
+          failure);
     }
+    var socket = new AdminSocket(place, file, owner, server, handler);
+    Thread.ofVirtual().name("admin-accept").start(socket::accept);
+    return socket;
+  }
 
-    /// Listens at `path`, replacing a socket that a dead process left there.
-    ///
-    /// @throws IOException if the path cannot be used, or a living process listens there
-    public static AdminSocket open(Path path, AdminHandler handler) throws IOException {
-        Path place = path.toAbsolutePath();
-        ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-        @Nullable Object file;
-        UserPrincipal owner;
-        try {
-            requireFree(place);
-            file = listen(server, place);
-            owner = Files.getOwner(place);
-        } catch (IOException failure) {
-            server.close();
-            throw new IOException("cannot listen on the admin socket " + place + ": "
-                    + FileProblem.named(failure) + ". Set admin.uds_path to another path", failure);
-        }
-        var socket = new AdminSocket(place, file, owner, server, handler);
-        Thread.ofVirtual().name("admin-accept").start(socket::accept);
-        return socket;
+  /// Only a socket that nobody listens on may be replaced.
+  private static void requireFree(Path place) throws IOException {
+    if (!Files.exists(place)) {
+      return;
     }
-
-    /// Only a socket that nobody listens on may be replaced.
-    private static void requireFree(Path place) throws IOException {
-        if (!Files.exists(place)) {
-            return;
-        }
-        if (((int) Files.getAttribute(place, "unix:mode") & FILE_KIND) != SOCKET) {
-            throw new FileAlreadyExistsException(place.toString()); // as /dev/null does
-        }
-        try (SocketPath way = SocketPath.to(place);
-                var _ = SocketChannel.open(way.address())) {
-            throw new IOException("another process listens there");
-        } catch (ConnectException _) {
-            // Refused: whoever made it is gone.
-        }
+    if (((int) Files.getAttribute(place, "unix:mode") & FILE_KIND) != SOCKET) {
+      throw new FileAlreadyExistsException(place.toString()); // as /dev/null does
     }
+    try (SocketPath way = SocketPath.to(place);
+        var _ = SocketChannel.open(way.address())) {
+      throw new IOException("another process listens there");
+    } catch (ConnectException _) {
+      // Refused: whoever made it is gone.
+    }
+  }
 
-    /// @return what tells the socket from any other that may come to be at its place
-    private static @Nullable Object listen(ServerSocketChannel server, Path place)
-            throws IOException {
-        Files.createDirectories(Objects.requireNonNull(place.getParent()));
-        String name = "." + Integer.toUnsignedString(new SecureRandom().nextInt(), 36);
-        Path folder = Files.createDirectory(place.resolveSibling(name),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path fresh = folder.resolve("s");
-        try (SocketPath way = SocketPath.to(fresh)) {
-            server.bind(way.address());
-            Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-------"));
-            Files.move(fresh, place, StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
-            return keyOf(place);
-        } finally {
-            Files.deleteIfExists(fresh);
-            Files.deleteIfExists(folder);
+  /// @return what tells the socket from any other that may come to be at its place
+  private static @Nullable Object listen(ServerSocketChannel server, Path place)
+      throws IOException {
+    Files.createDirectories(Objects.requireNonNull(place.getParent()));
+    String name = "." + Integer.toUnsignedString(new SecureRandom().nextInt(), 36);
+    Path folder =
+        Files.createDirectory(
+            place.resolveSibling(name),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Path fresh = folder.resolve("s");
+    try (SocketPath way = SocketPath.to(fresh)) {
+      server.bind(way.address());
+      Files.setPosixFilePermissions(fresh, PosixFilePermissions.fromString("rw-------"));
+      Files.move(fresh, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      return keyOf(place);
+    } finally {
+      Files.deleteIfExists(fresh);
+      Files.deleteIfExists(folder);
+    }
+  }
+
+  private static @Nullable Object keyOf(Path file) throws IOException {
+    return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+  }
+
+  private void accept() {
+    while (server.isOpen()) {
+      try {
+        SocketChannel client = server.accept();
+        if (!connections.tryAcquire()) {
+          client.close();
+          continue;
         }
-    }
-
-    private static @Nullable Object keyOf(Path file) throws IOException {
-        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-    }
-
-    private void accept() {
-        while (server.isOpen()) {
-            try {
-                SocketChannel client = server.accept();
-                if (!connections.tryAcquire()) {
-                    client.close();
-                    continue;
-                }
-                open.add(client);
-                Thread.ofVirtual().name("admin").start(() -> serve(client));
-            } catch (AsynchronousCloseException _) {
-                return;
-            } catch (IOException failure) {
-                if (server.isOpen()) {
-                    LOG.log(System.Logger.Level.WARNING, "admin socket accept failed", failure);
-                    LockSupport.parkNanos(ACCEPT_PAUSE_NANOS);
-                }
-            }
+        open.add(client);
+        Thread.ofVirtual().name("admin").start(() -> serve(client));
+      } catch (AsynchronousCloseException _) {
+        return;
+      } catch (IOException failure) {
+        if (server.isOpen()) {
+          LOG.log(System.Logger.Level.WARNING, "admin socket accept failed", failure);
+          LockSupport.parkNanos(ACCEPT_PAUSE_NANOS);
         }
+      }
     }
+  }
 
-    private void serve(SocketChannel client) {
-        try (client) {
-            UserPrincipal peer = userOf(client);
-            if (peer != null && !mayAsk(peer, owner)) {
-                error(client, "this node answers its own user and root, not " + peer.getName());
-                return;
-            }
-            while (true) {
-                byte[] frame = readFrame(client);
-                if (frame == null) {
-                    return;
-                }
-                Optional<AdminCommand> command = parse(frame);
-                if (command.isEmpty()) {
-                    error(client, "not a command this node knows");
-                    return;
-                }
-                answer(client, command.get());
-            }
-        } catch (ClosedChannelException | EOFException _) {
-            // The client left, or we are closing.
-        } catch (IOException failure) {
-            LOG.log(System.Logger.Level.DEBUG, "admin connection broke", failure);
-        } finally {
-            open.remove(client);
-            connections.release();
+  private void serve(SocketChannel client) {
+    try (client) {
+      UserPrincipal peer = userOf(client);
+      if (peer != null && !mayAsk(peer, owner)) {
+        error(client, "this node answers its own user and root, not " + peer.getName());
+        return;
+      }
+      while (true) {
+        byte[] frame = readFrame(client);
+        if (frame == null) {
+          return;
         }
-    }
-
-    /// Null where the system does not tell.
-    private static @Nullable UserPrincipal userOf(SocketChannel client) throws IOException {
-        return client.supportedOptions().contains(ExtendedSocketOptions.SO_PEERCRED)
-                ? client.getOption(ExtendedSocketOptions.SO_PEERCRED).user() : null;
-    }
-
-    static boolean mayAsk(UserPrincipal peer, UserPrincipal owner) {
-        return peer.equals(owner) || peer.getName().equals("root");
-    }
-
-    private static Optional<AdminCommand> parse(byte[] frame) {
-        try {
-            return AdminCommand.of(AdminJson.read(frame));
-        } catch (JacksonException _) {
-            return Optional.empty();
+        Optional<AdminCommand> command = parse(frame);
+        if (command.isEmpty()) {
+          error(client, "not a command this node knows");
+          return;
         }
+        answer(client, command.get());
+      }
+    } catch (ClosedChannelException | EOFException _) {
+      // The client left, or we are closing.
+    } catch (IOException failure) {
+      LOG.log(System.Logger.Level.DEBUG, "admin connection broke", failure);
+    } finally {
+      open.remove(client);
+      connections.release();
     }
+  }
 
-    private void answer(SocketChannel client, AdminCommand command) throws IOException {
-        try {
-            handler.handle(command, new Writer(client));
-        } catch (IOException gone) {
-            throw gone;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            error(client, "the node is stopping");
-            return;
-        } catch (Exception failure) {
-            error(client, String.valueOf(failure.getMessage()));
-            return;
-        }
-        writeFrame(client, "Success");
+  /// Null where the system does not tell.
+  private static @Nullable UserPrincipal userOf(SocketChannel client) throws IOException {
+    return client.supportedOptions().contains(ExtendedSocketOptions.SO_PEERCRED)
+        ? client.getOption(ExtendedSocketOptions.SO_PEERCRED).user()
+        : null;
+  }
+
+  static boolean mayAsk(UserPrincipal peer, UserPrincipal owner) {
+    return peer.equals(owner) || peer.getName().equals("root");
+  }
+
+  private static Optional<AdminCommand> parse(byte[] frame) {
+    try {
+      return AdminCommand.of(AdminJson.read(frame));
+    } catch (JacksonException _) {
+      return Optional.empty();
     }
+  }
 
-    private record Writer(SocketChannel client) implements AdminHandler.Replies {
-        @Override
-        public void log(String message) throws IOException {
-            ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
-            writeFrame(client, Map.of("Log", Map.of("level", "info", "msg", message,
-                    "ts", List.of(now.getYear(), now.getDayOfYear(), now.getHour(),
-                            now.getMinute(), now.getSecond(), now.getNano(), 0, 0, 0))));
-        }
-
-        @Override
-        public void json(@Nullable Object value) throws IOException {
-            var frame = new TreeMap<String, @Nullable Object>();
-            frame.put("Json", value);
-            writeFrame(client, frame);
-        }
+  private void answer(SocketChannel client, AdminCommand command) throws IOException {
+    try {
+      handler.handle(command, new Writer(client));
+    } catch (IOException gone) {
+      throw gone;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      error(client, "the node is stopping");
+      return;
+    } catch (Exception failure) {
+      error(client, String.valueOf(failure.getMessage()));
+      return;
     }
+    writeFrame(client, "Success");
+  }
 
-    private static void error(SocketChannel client, String message) throws IOException {
-        writeFrame(client, Map.of("Error", Map.of("msg", message)));
-    }
-
-    private static byte @Nullable [] readFrame(SocketChannel client) throws IOException {
-        ByteBuffer header = ByteBuffer.allocate(Integer.BYTES);
-        while (header.hasRemaining()) {
-            if (client.read(header) < 0) {
-                return null;
-            }
-        }
-        int length = header.flip().getInt();
-        if (length < 0 || length > COMMAND_BYTES_MAX) {
-            error(client, "a command of " + Integer.toUnsignedString(length)
-                    + " bytes; at most " + COMMAND_BYTES_MAX);
-            return null;
-        }
-        ByteBuffer body = ByteBuffer.allocate(length);
-        while (body.hasRemaining()) {
-            if (client.read(body) < 0) {
-                throw new EOFException();
-            }
-        }
-        return body.array();
-    }
-
-    private static void writeFrame(SocketChannel client, Object value) throws IOException {
-        byte[] json = AdminJson.write(value);
-        ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + json.length)
-                .putInt(json.length).put(json).flip();
-        while (frame.hasRemaining()) {
-            client.write(frame);
-        }
-    }
-
-    /// Stops listening, ends every connection and removes the socket file, unless another process
-    /// has put its own there.
+  private record Writer(SocketChannel client) implements AdminHandler.Replies {
     @Override
-    public void close() throws IOException {
-        server.close();
-        for (SocketChannel client : open) {
-            client.close();
-        }
-        if (Files.exists(path) && Objects.equals(keyOf(path), file)) {
-            Files.deleteIfExists(path);
-        }
+    public void log(String message) throws IOException {
+      ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
+      writeFrame(
+          client,
+          Map.of(
+              "Log",
+              Map.of(
+                  "level",
+                  "info",
+                  "msg",
+                  message,
+                  "ts",
+                  List.of(
+                      now.getYear(),
+                      now.getDayOfYear(),
+                      now.getHour(),
+                      now.getMinute(),
+                      now.getSecond(),
+                      now.getNano(),
+                      0,
+                      0,
+                      0))));
     }
+
+    @Override
+    public void json(@Nullable Object value) throws IOException {
+      var frame = new TreeMap<String, @Nullable Object>();
+      frame.put("Json", value);
+      writeFrame(client, frame);
+    }
+  }
+
+  private static void error(SocketChannel client, String message) throws IOException {
+    writeFrame(client, Map.of("Error", Map.of("msg", message)));
+  }
+
+  private static byte @Nullable [] readFrame(SocketChannel client) throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(Integer.BYTES);
+    while (header.hasRemaining()) {
+      if (client.read(header) < 0) {
+        return null;
+      }
+    }
+    int length = header.flip().getInt();
+    if (length < 0 || length > COMMAND_BYTES_MAX) {
+      error(
+          client,
+          "a command of "
+              + Integer.toUnsignedString(length)
+              + " bytes; at most "
+              + COMMAND_BYTES_MAX);
+      return null;
+    }
+    ByteBuffer body = ByteBuffer.allocate(length);
+    while (body.hasRemaining()) {
+      if (client.read(body) < 0) {
+        throw new EOFException();
+      }
+    }
+    return body.array();
+  }
+
+  private static void writeFrame(SocketChannel client, Object value) throws IOException {
+    byte[] json = AdminJson.write(value);
+    ByteBuffer frame =
+        ByteBuffer.allocate(Integer.BYTES + json.length).putInt(json.length).put(json).flip();
+    while (frame.hasRemaining()) {
+      client.write(frame);
+    }
+  }
+
+  /// Stops listening, ends every connection and removes the socket file, unless another process
+  /// has put its own there.
+  @Override
+  public void close() throws IOException {
+    server.close();
+    for (SocketChannel client : open) {
+      client.close();
+    }
+    if (Files.exists(path) && Objects.equals(keyOf(path), file)) {
+      Files.deleteIfExists(path);
+    }
+  }
 }

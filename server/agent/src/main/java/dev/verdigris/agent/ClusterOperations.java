@@ -5,11 +5,11 @@ import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.statemachine.NodeStateMachine;
-import dev.verdigris.statemachine.Unreached;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
+import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.statemachine.Unreached;
 import dev.verdigris.store.Store;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.PeerLag;
@@ -26,105 +26,107 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param memberId which part of every cluster we belong to; gives null unless it is configured
 record ClusterOperations(
-        LoopCaller node, Inbox inbox, Store store, Supplier<@Nullable Integer> memberId) {
-    void handle(AdminCommand.Cluster command, Replies replies)
-            throws IOException, InterruptedException {
-        switch (command) {
-            case AdminCommand.Members _ -> {
-                SortedMap<ActorId, Timestamp> syncs = node.ask(NodeStateMachine::lastSyncs);
-                for (MemberView member : node.ask(NodeStateMachine::members)) {
-                    if (member.liveness().isActive()) {
-                        replies.json(member(member, syncs.get(member.identity().actor())));
-                    }
-                }
-            }
-            case AdminCommand.MembershipStates _ -> {
-                replies.log("gathering membership states");
-                for (MemberView member : node.ask(NodeStateMachine::members)) {
-                    replies.json(membershipState(member));
-                }
-            }
-            case AdminCommand.ClusterLag _ -> {
-                replies.json(SyncOperations.lag(node.lag(), node.ask(NodeStateMachine::stats).peers()));
-                for (PeerBehind peer : node.peersBehind()) {
-                    replies.json(lagOf(peer));
-                }
-            }
-            case AdminCommand.Unreached _ -> {
-                for (Unreached peer : node.unreached()) {
-                    replies.json(unreached(peer));
-                }
-            }
-            case AdminCommand.Rejoin _ -> {
-                inbox.put(new Inbox.Item.ForNode(new Input.Rejoin()));
-                replies.log("rejoining with a new identity");
-            }
-            case AdminCommand.SetId(var id) -> {
-                store.setClusterId(id);
-                inbox.put(new Inbox.Item.ForNode(
-                        new Input.MoveTo(new ClusterId(id, memberId.get()))));
-                replies.log("moved to cluster " + id);
-            }
+    LoopCaller node, Inbox inbox, Store store, Supplier<@Nullable Integer> memberId) {
+  void handle(AdminCommand.Cluster command, Replies replies)
+      throws IOException, InterruptedException {
+    switch (command) {
+      case AdminCommand.Members _ -> {
+        SortedMap<ActorId, Timestamp> syncs = node.ask(NodeStateMachine::lastSyncs);
+        for (MemberView member : node.ask(NodeStateMachine::members)) {
+          if (member.liveness().isActive()) {
+            replies.json(member(member, syncs.get(member.identity().actor())));
+          }
         }
+      }
+      case AdminCommand.MembershipStates _ -> {
+        replies.log("gathering membership states");
+        for (MemberView member : node.ask(NodeStateMachine::members)) {
+          replies.json(membershipState(member));
+        }
+      }
+      case AdminCommand.ClusterLag _ -> {
+        replies.json(SyncOperations.lag(node.lag(), node.ask(NodeStateMachine::stats).peers()));
+        for (PeerBehind peer : node.peersBehind()) {
+          replies.json(lagOf(peer));
+        }
+      }
+      case AdminCommand.Unreached _ -> {
+        for (Unreached peer : node.unreached()) {
+          replies.json(unreached(peer));
+        }
+      }
+      case AdminCommand.Rejoin _ -> {
+        inbox.put(new Inbox.Item.ForNode(new Input.Rejoin()));
+        replies.log("rejoining with a new identity");
+      }
+      case AdminCommand.SetId(var id) -> {
+        store.setClusterId(id);
+        inbox.put(new Inbox.Item.ForNode(new Input.MoveTo(new ClusterId(id, memberId.get()))));
+        replies.log("moved to cluster " + id);
+      }
     }
+  }
 
-    private static Map<String, @Nullable Object> member(
-            MemberView member, @Nullable Timestamp lastSync) {
-        var state = new TreeMap<String, @Nullable Object>();
-        state.put("addr", member.identity().address().toString());
-        state.put("cluster_id", member.identity().cluster().value());
-        state.put("last_sync_ts", lastSync == null ? null : lastSync.ntp64());
-        state.put("member_id", member.identity().cluster().memberId());
-        state.put("ring", member.ring());
-        state.put("ts", member.identity().birth().ntp64());
-        var json = new TreeMap<String, @Nullable Object>();
-        json.put("id", member.identity().actor().toUuidString());
-        json.put("rtts", member.roundTrips().isEmpty() ? null
-                : member.roundTrips().stream().map(Duration::toMillis).toList());
-        json.put("state", state);
-        return json;
-    }
+  private static Map<String, @Nullable Object> member(
+      MemberView member, @Nullable Timestamp lastSync) {
+    var state = new TreeMap<String, @Nullable Object>();
+    state.put("addr", member.identity().address().toString());
+    state.put("cluster_id", member.identity().cluster().value());
+    state.put("last_sync_ts", lastSync == null ? null : lastSync.ntp64());
+    state.put("member_id", member.identity().cluster().memberId());
+    state.put("ring", member.ring());
+    state.put("ts", member.identity().birth().ntp64());
+    var json = new TreeMap<String, @Nullable Object>();
+    json.put("id", member.identity().actor().toUuidString());
+    json.put(
+        "rtts",
+        member.roundTrips().isEmpty()
+            ? null
+            : member.roundTrips().stream().map(Duration::toMillis).toList());
+    json.put("state", state);
+    return json;
+  }
 
-    private static Map<String, Object> unreached(Unreached peer) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("addr", peer.whom());
-        json.put("why", peer.why());
-        json.put("seconds", peer.since().toSeconds());
-        return json;
-    }
+  private static Map<String, Object> unreached(Unreached peer) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("addr", peer.whom());
+    json.put("why", peer.why());
+    json.put("seconds", peer.since().toSeconds());
+    return json;
+  }
 
-    /// What is not known yet is null.
-    private static Map<String, @Nullable Object> lagOf(PeerBehind peer) {
-        PeerLag.Behind behind = peer.behind();
-        var json = new LinkedHashMap<String, @Nullable Object>();
-        json.put("id", peer.actor().toUuidString());
-        json.put("addr", peer.address().toString());
-        json.put("versions", behind == null ? null : behind.versions());
-        json.put("seconds", behind == null ? null : behind.age().toMillis() / 1e3);
-        json.put("told_seconds_ago", behind == null ? null : behind.told().toMillis() / 1e3);
-        return json;
-    }
+  /// What is not known yet is null.
+  private static Map<String, @Nullable Object> lagOf(PeerBehind peer) {
+    PeerLag.Behind behind = peer.behind();
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("id", peer.actor().toUuidString());
+    json.put("addr", peer.address().toString());
+    json.put("versions", behind == null ? null : behind.versions());
+    json.put("seconds", behind == null ? null : behind.age().toMillis() / 1e3);
+    json.put("told_seconds_ago", behind == null ? null : behind.told().toMillis() / 1e3);
+    return json;
+  }
 
-    private static Map<String, @Nullable Object> membershipState(MemberView member) {
-        Identity identity = member.identity();
-        var id = new TreeMap<String, @Nullable Object>();
-        id.put("addr", identity.address().toString());
-        id.put("cluster_id", identity.cluster().value());
-        id.put("id", identity.actor().toUuidString());
-        id.put("member_id", identity.cluster().memberId());
-        id.put("ts", identity.birth().ntp64());
-        var json = new TreeMap<String, @Nullable Object>();
-        json.put("id", id);
-        json.put("incarnation", member.incarnation());
-        json.put("state", name(member.liveness()));
-        return json;
-    }
+  private static Map<String, @Nullable Object> membershipState(MemberView member) {
+    Identity identity = member.identity();
+    var id = new TreeMap<String, @Nullable Object>();
+    id.put("addr", identity.address().toString());
+    id.put("cluster_id", identity.cluster().value());
+    id.put("id", identity.actor().toUuidString());
+    id.put("member_id", identity.cluster().memberId());
+    id.put("ts", identity.birth().ntp64());
+    var json = new TreeMap<String, @Nullable Object>();
+    json.put("id", id);
+    json.put("incarnation", member.incarnation());
+    json.put("state", name(member.liveness()));
+    return json;
+  }
 
-    private static String name(Liveness liveness) {
-        return switch (liveness) {
-            case ALIVE -> "Alive";
-            case SUSPECT -> "Suspect";
-            case DOWN -> "Down";
-        };
-    }
+  private static String name(Liveness liveness) {
+    return switch (liveness) {
+      case ALIVE -> "Alive";
+      case SUSPECT -> "Suspect";
+      case DOWN -> "Down";
+    };
+  }
 }

@@ -14,42 +14,45 @@ import org.jspecify.annotations.Nullable;
 
 /// What operators are told of conflicts; `docs/admin.md` describes it.
 final class ConflictReport {
-    /// Conflicts in one answer.
-    private static final int SHOWN_MAX = 1_000;
+  /// Conflicts in one answer.
+  private static final int SHOWN_MAX = 1_000;
 
-    private ConflictReport() {}
+  private ConflictReport() {}
 
-    static void reply(Store store, Replies replies) throws IOException {
-        List<ListedConflict> shown = store.conflicts(SHOWN_MAX);
-        long all = store.conflictCount();
-        if (all > shown.size()) {
-            replies.log("the first " + shown.size() + " of " + all
-                    + " conflicts; SELECT * FROM verdigris_conflicts has all of them");
-        }
-        replies.json(shown.stream().map(ConflictReport::json).toList());
+  static void reply(Store store, Replies replies) throws IOException {
+    List<ListedConflict> shown = store.conflicts(SHOWN_MAX);
+    long all = store.conflictCount();
+    if (all > shown.size()) {
+      replies.log(
+          "the first "
+              + shown.size()
+              + " of "
+              + all
+              + " conflicts; SELECT * FROM verdigris_conflicts has all of them");
     }
+    replies.json(shown.stream().map(ConflictReport::json).toList());
+  }
 
-    private static Map<String, @Nullable Object> json(ListedConflict conflict) {
-        var json = new LinkedHashMap<String, @Nullable Object>();
-        json.put("kind", conflict.kind());
-        json.put("table_name", conflict.table());
-        json.put("key", json(conflict.key()));
-        json.put("columns", conflict.columns());
-        json.put("value", json(conflict.value()));
-        json.put("other_table", conflict.otherTable());
-        json.put("other_key", json(conflict.otherKey()));
-        json.put("since", conflict.since());
-        return json;
-    }
+  private static Map<String, @Nullable Object> json(ListedConflict conflict) {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("kind", conflict.kind());
+    json.put("table_name", conflict.table());
+    json.put("key", json(conflict.key()));
+    json.put("columns", conflict.columns());
+    json.put("value", json(conflict.value()));
+    json.put("other_table", conflict.otherTable());
+    json.put("other_key", json(conflict.otherKey()));
+    json.put("since", conflict.since());
+    return json;
+  }
 
-    private static @Nullable Object json(SqlValue value) {
-        return switch (value) {
-            case SqlValue.Null _ -> null;
-            case SqlValue.Int(var number) -> number;
-            case SqlValue.Real(var number) -> number;
-            case SqlValue.Text(var utf8) ->
-                    new String(utf8, StandardCharsets.UTF_8);
-            case SqlValue.Blob(var bytes) -> HexFormat.of().formatHex(bytes);
-        };
-    }
+  private static @Nullable Object json(SqlValue value) {
+    return switch (value) {
+      case SqlValue.Null _ -> null;
+      case SqlValue.Int(var number) -> number;
+      case SqlValue.Real(var number) -> number;
+      case SqlValue.Text(var utf8) -> new String(utf8, StandardCharsets.UTF_8);
+      case SqlValue.Blob(var bytes) -> HexFormat.of().formatHex(bytes);
+    };
+  }
 }

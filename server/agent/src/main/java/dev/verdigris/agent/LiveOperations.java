@@ -15,50 +15,53 @@ import org.jspecify.annotations.Nullable;
 
 /// What operators see of live queries.
 record LiveOperations(LiveQueries live) {
-    void handle(AdminCommand.Subs command, Replies replies) throws IOException {
-        switch (command) {
-            case AdminCommand.SubsList _ -> replies.json(list());
-            case AdminCommand.SubsInfo(var hash, var id) -> replies.json(info(hash, id));
-        }
+  void handle(AdminCommand.Subs command, Replies replies) throws IOException {
+    switch (command) {
+      case AdminCommand.SubsList _ -> replies.json(list());
+      case AdminCommand.SubsInfo(var hash, var id) -> replies.json(info(hash, id));
     }
+  }
 
-    private List<Map<String, @Nullable Object>> list() {
-        return live.list().stream().map(query -> {
-            Map<String, @Nullable Object> json = common(query);
-            json.put("sql", query.sql().lines().map(String::strip)
-                    .collect(Collectors.joining(" ")));
-            return json;
-        }).toList();
-    }
+  private List<Map<String, @Nullable Object>> list() {
+    return live.list().stream()
+        .map(
+            query -> {
+              Map<String, @Nullable Object> json = common(query);
+              json.put(
+                  "sql", query.sql().lines().map(String::strip).collect(Collectors.joining(" ")));
+              return json;
+            })
+        .toList();
+  }
 
-    /// Of one, by the hash of its text or else by its id.
-    ///
-    /// @throws IllegalArgumentException if neither is given, or there is none
-    private Map<String, @Nullable Object> info(@Nullable String hash, @Nullable String id) {
-        if (hash == null && id == null) {
-            throw new IllegalArgumentException("specify hash or id for subscription");
-        }
-        LiveInfo query = hash != null ? live.info(hash) : live.info(UUID.fromString(id));
-        if (query == null) {
-            throw new IllegalArgumentException("unknown subscription hash or id");
-        }
-        Map<String, @Nullable Object> json = common(query);
-        json.put("original_query", query.sql());
-        json.put("last_change_id", query.lastChange());
-        json.put("tables", query.tables());
-        json.put("reason", query.reason().isEmpty() ? null : query.reason());
-        json.put("pause_ms", query.pauseMillis());
-        return json;
+  /// Of one, by the hash of its text or else by its id.
+  ///
+  /// @throws IllegalArgumentException if neither is given, or there is none
+  private Map<String, @Nullable Object> info(@Nullable String hash, @Nullable String id) {
+    if (hash == null && id == null) {
+      throw new IllegalArgumentException("specify hash or id for subscription");
     }
+    LiveInfo query = hash != null ? live.info(hash) : live.info(UUID.fromString(id));
+    if (query == null) {
+      throw new IllegalArgumentException("unknown subscription hash or id");
+    }
+    Map<String, @Nullable Object> json = common(query);
+    json.put("original_query", query.sql());
+    json.put("last_change_id", query.lastChange());
+    json.put("tables", query.tables());
+    json.put("reason", query.reason().isEmpty() ? null : query.reason());
+    json.put("pause_ms", query.pauseMillis());
+    return json;
+  }
 
-    private static Map<String, @Nullable Object> common(LiveInfo query) {
-        var json = new TreeMap<String, @Nullable Object>();
-        json.put("id", query.id().toString());
-        json.put("hash", query.hash());
-        json.put("rows", query.rows());
-        json.put("followers", query.followers());
-        json.put("strategy", query.strategy().name().toLowerCase(Locale.ROOT));
-        json.put("ms_per_sec_cost", query.costMillisPerSecond());
-        return json;
-    }
+  private static Map<String, @Nullable Object> common(LiveInfo query) {
+    var json = new TreeMap<String, @Nullable Object>();
+    json.put("id", query.id().toString());
+    json.put("hash", query.hash());
+    json.put("rows", query.rows());
+    json.put("followers", query.followers());
+    json.put("strategy", query.strategy().name().toLowerCase(Locale.ROOT));
+    json.put("ms_per_sec_cost", query.costMillisPerSecond());
+    return json;
+  }
 }

@@ -16,115 +16,120 @@ import org.jspecify.annotations.Nullable;
 /// read back before the first peer is up, as when the first node of a cluster is filled: who comes
 /// later syncs.
 final class LocalChangePublisher {
-    /// Commits that may wait to be read back. Beyond it the oldest is not broadcast; sync brings
-    /// it.
-    static final int COMMITS_WAITING_MAX = 8_192;
+  /// Commits that may wait to be read back. Beyond it the oldest is not broadcast; sync brings
+  /// it.
+  static final int COMMITS_WAITING_MAX = 8_192;
 
-    private static final System.Logger LOG = System.getLogger(LocalChangePublisher.class.getName());
+  private static final System.Logger LOG = System.getLogger(LocalChangePublisher.class.getName());
 
-    private final AtomicReference<@Nullable Store> store;
-    private final Inbox inbox;
-    private final ArrayBlockingQueue<Job> waiting =
-            new ArrayBlockingQueue<>(COMMITS_WAITING_MAX);
-    private final LongAdder skipped = new LongAdder();
-    private final Thread thread;
-    private volatile boolean hasHadPeer;
+  private final AtomicReference<@Nullable Store> store;
+  private final Inbox inbox;
+  private final ArrayBlockingQueue<Job> waiting = new ArrayBlockingQueue<>(COMMITS_WAITING_MAX);
+  private final LongAdder skipped = new LongAdder();
+  private final Thread thread;
+  private volatile boolean hasHadPeer;
 
-    /// @param onlyEnd whether all but the last chunk is left out
-    private record Job(DbVersion version, boolean onlyEnd) {}
+  /// @param onlyEnd whether all but the last chunk is left out
+  private record Job(DbVersion version, boolean onlyEnd) {}
 
-    /// @param store set before the first commit
-    LocalChangePublisher(AtomicReference<@Nullable Store> store, Inbox inbox) {
-        this.store = store;
-        this.inbox = inbox;
-        this.thread = Thread.ofVirtual().name("producer").unstarted(this::run);
+  /// @param store set before the first commit
+  LocalChangePublisher(AtomicReference<@Nullable Store> store, Inbox inbox) {
+    this.store = store;
+    this.inbox = inbox;
+    this.thread = Thread.ofVirtual().name("producer").unstarted(this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /// There is somebody to tell.
+  void peerIsUp() {
+    hasHadPeer = true;
+  }
+
+  /// Takes a commit on the writer's thread, in the order of commits. Waits if the loop is far
+  /// behind: then writers wait too.
+  void committed(Commit commit) {
+    Changeset.Full all = commit.changes();
+    try {
+      inbox.committed(commit.book(), all);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt(); // The store is closing: nobody is to be told.
     }
-
-    void start() {
-        thread.start();
+    if (all == null && hasHadPeer) {
+      enqueue(new Job(commit.version(), false));
     }
+  }
 
-    /// There is somebody to tell.
-    void peerIsUp() {
-        hasHadPeer = true;
+  /// Hands the last chunk of a version to the loop once more.
+  void again(DbVersion version) {
+    enqueue(new Job(version, true));
+  }
+
+  private void enqueue(Job job) {
+    while (!waiting.offer(job)) {
+      if (waiting.poll() != null) {
+        skipped.increment();
+      }
     }
+  }
 
-    /// Takes a commit on the writer's thread, in the order of commits. Waits if the loop is far
-    /// behind: then writers wait too.
-    void committed(Commit commit) {
-        Changeset.Full all = commit.changes();
-        try {
-            inbox.committed(commit.book(), all);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt(); // The store is closing: nobody is to be told.
-        }
-        if (all == null && hasHadPeer) {
-            enqueue(new Job(commit.version(), false));
-        }
+  private void run() {
+    try {
+      while (true) {
+        read(waiting.take());
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (Stopped _) {
+      // The node is stopping; peers get the rest by sync.
     }
+  }
 
-    /// Hands the last chunk of a version to the loop once more.
-    void again(DbVersion version) {
-        enqueue(new Job(version, true));
+  private void read(Job job) {
+    try {
+      produce(job);
+    } catch (Stopped stopping) {
+      throw stopping;
+    } catch (RuntimeException failure) { // it shall not keep the next ones from being broadcast
+      skipped.increment();
+      LOG.log(
+          Level.WARNING,
+          "own version not broadcast, sync will bring it version={0}" + " reason={1}",
+          job.version(),
+          failure);
     }
+  }
 
-    private void enqueue(Job job) {
-        while (!waiting.offer(job)) {
-            if (waiting.poll() != null) {
-                skipped.increment();
-            }
-        }
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                read(waiting.take());
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (Stopped _) {
-            // The node is stopping; peers get the rest by sync.
-        }
-    }
-
-    private void read(Job job) {
-        try {
-            produce(job);
-        } catch (Stopped stopping) {
-            throw stopping;
-        } catch (RuntimeException failure) { // it shall not keep the next ones from being broadcast
-            skipped.increment();
-            LOG.log(Level.WARNING, "own version not broadcast, sync will bring it version={0}"
-                    + " reason={1}", job.version(), failure);
-        }
-    }
-
-    private void produce(Job job) {
-        Objects.requireNonNull(store.get()).readVersion(job.version(), changeset -> {
-            if (changeset instanceof Changeset.Full chunk
-                    && (!job.onlyEnd() || chunk.seqs().last().equals(chunk.lastSeq()))) {
+  private void produce(Job job) {
+    Objects.requireNonNull(store.get())
+        .readVersion(
+            job.version(),
+            changeset -> {
+              if (changeset instanceof Changeset.Full chunk
+                  && (!job.onlyEnd() || chunk.seqs().last().equals(chunk.lastSeq()))) {
                 try {
-                    inbox.produced(chunk);
+                  inbox.produced(chunk);
                 } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt();
-                    throw new Stopped();
+                  Thread.currentThread().interrupt();
+                  throw new Stopped();
                 }
-            }
-        });
-    }
+              }
+            });
+  }
 
-    /// How many commits were not broadcast because too many waited or they could not be read.
-    long skipped() {
-        return skipped.sum();
-    }
+  /// How many commits were not broadcast because too many waited or they could not be read.
+  long skipped() {
+    return skipped.sum();
+  }
 
-    void close() throws InterruptedException {
-        thread.interrupt();
-        thread.join();
-    }
+  void close() throws InterruptedException {
+    thread.interrupt();
+    thread.join();
+  }
 
-    private static final class Stopped extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
+  private static final class Stopped extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
 }

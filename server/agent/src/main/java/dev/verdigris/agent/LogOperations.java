@@ -11,29 +11,31 @@ import java.util.function.Supplier;
 ///
 /// @param configured what a reset goes back to
 record LogOperations(Supplier<LogFilter> configured) {
-    void handle(AdminCommand.Log command, Replies replies) throws IOException {
-        switch (command) {
-            case AdminCommand.SetLog(var text) -> set(LogFilter.parse(text), replies);
-            case AdminCommand.ResetLog _ -> {
-                Logging.set(configured.get());
-                replies.log("the log filter is " + configured.get());
-            }
-        }
+  void handle(AdminCommand.Log command, Replies replies) throws IOException {
+    switch (command) {
+      case AdminCommand.SetLog(var text) -> set(LogFilter.parse(text), replies);
+      case AdminCommand.ResetLog _ -> {
+        Logging.set(configured.get());
+        replies.log("the log filter is " + configured.get());
+      }
     }
+  }
 
-    /// Differs from upstream, which reports what is invalid before it applies the rest: its clients
-    /// stop reading there.
-    private static void set(LogFilter filter, Replies replies) throws IOException {
-        if (filter.text().isEmpty()) {
-            throw new IllegalArgumentException("nothing has changed: " + (filter.invalid().isEmpty()
-                    ? "the filter is empty; write a level, such as info"
-                    : String.join("; ", filter.invalid())));
-        }
-        Logging.set(filter);
-        replies.log("the log filter is " + filter);
-        if (!filter.invalid().isEmpty()) {
-            throw new IllegalArgumentException("left out of the filter: "
-                    + String.join("; ", filter.invalid()));
-        }
+  /// Differs from upstream, which reports what is invalid before it applies the rest: its clients
+  /// stop reading there.
+  private static void set(LogFilter filter, Replies replies) throws IOException {
+    if (filter.text().isEmpty()) {
+      throw new IllegalArgumentException(
+          "nothing has changed: "
+              + (filter.invalid().isEmpty()
+                  ? "the filter is empty; write a level, such as info"
+                  : String.join("; ", filter.invalid())));
     }
+    Logging.set(filter);
+    replies.log("the log filter is " + filter);
+    if (!filter.invalid().isEmpty()) {
+      throw new IllegalArgumentException(
+          "left out of the filter: " + String.join("; ", filter.invalid()));
+    }
+  }
 }

@@ -13,30 +13,40 @@ import org.jspecify.annotations.Nullable;
 
 /// Asks the store whether it can write, and the node how it does among the others.
 record NodeHealthProvider(Store store, Loop loop, RecentLag lag) implements HealthStatus.Source {
-    /// Of those that are behind us, so many are named.
-    private static final int PEERS_MAX = 100;
+  /// Of those that are behind us, so many are named.
+  private static final int PEERS_MAX = 100;
 
-    @Override
-    public @Nullable HealthStatus take() throws InterruptedException {
-        LagView behind = loop.askNow(NodeStateMachine::lag);
-        ProtocolStats stats = loop.ask(NodeStateMachine::stats);
-        List<PeerBehind> peers = loop.askNow(LoopCaller::peersBehind);
-        return behind == null || stats == null || peers == null ? null
-                : new HealthStatus(store.health(), store.room(), behind.versions(), behind.age(),
-                        stats.swim().alive(), lag.p99(), stats.intake().waiting(), worst(peers));
-    }
+  @Override
+  public @Nullable HealthStatus take() throws InterruptedException {
+    LagView behind = loop.askNow(NodeStateMachine::lag);
+    ProtocolStats stats = loop.ask(NodeStateMachine::stats);
+    List<PeerBehind> peers = loop.askNow(LoopCaller::peersBehind);
+    return behind == null || stats == null || peers == null
+        ? null
+        : new HealthStatus(
+            store.health(),
+            store.room(),
+            behind.versions(),
+            behind.age(),
+            stats.swim().alive(),
+            lag.p99(),
+            stats.intake().waiting(),
+            worst(peers));
+  }
 
-    private static List<HealthStatus.Peer> worst(List<PeerBehind> peers) {
-        return peers.stream()
-                .flatMap(NodeHealthProvider::named)
-                .sorted(Comparator.comparingLong(HealthStatus.Peer::versions).reversed())
-                .limit(PEERS_MAX).toList();
-    }
+  private static List<HealthStatus.Peer> worst(List<PeerBehind> peers) {
+    return peers.stream()
+        .flatMap(NodeHealthProvider::named)
+        .sorted(Comparator.comparingLong(HealthStatus.Peer::versions).reversed())
+        .limit(PEERS_MAX)
+        .toList();
+  }
 
-    private static Stream<HealthStatus.Peer> named(PeerBehind peer) {
-        PeerLag.Behind behind = peer.behind();
-        return behind == null || behind.versions() == 0 ? Stream.of()
-                : Stream.of(new HealthStatus.Peer(
-                        peer.actor().toUuidString(), behind.versions(), behind.age()));
-    }
+  private static Stream<HealthStatus.Peer> named(PeerBehind peer) {
+    PeerLag.Behind behind = peer.behind();
+    return behind == null || behind.versions() == 0
+        ? Stream.of()
+        : Stream.of(
+            new HealthStatus.Peer(peer.actor().toUuidString(), behind.versions(), behind.age()));
+  }
 }

@@ -10,53 +10,66 @@ import java.util.stream.Collectors;
 
 /// Gives each operator's command to the handler of its area; `docs/admin.md` describes them.
 final class Operations implements AdminHandler {
-    private final ClusterOperations cluster;
-    private final SyncOperations sync;
-    private final SchemaOperations schema;
-    private final LiveOperations live;
-    private final StatsOperations stats;
-    private final LogOperations log;
-    private final VersionOperations books;
-    private final LifecycleOperations life;
-    private final TemplateFiles templates;
-    private final ConfigReloader config;
-    private final Store store;
+  private final ClusterOperations cluster;
+  private final SyncOperations sync;
+  private final SchemaOperations schema;
+  private final LiveOperations live;
+  private final StatsOperations stats;
+  private final LogOperations log;
+  private final VersionOperations books;
+  private final LifecycleOperations life;
+  private final TemplateFiles templates;
+  private final ConfigReloader config;
+  private final Store store;
 
-    Operations(Loop loop, Inbox inbox, Store store, LiveQueries live, SchemaReconciler schema,
-            QuicTransport transport, LocalChangePublisher producer, Backups backups, TemplateFiles templates,
-            ConfigReloader config, LifecycleOperations.Whereabouts where, StopRequest stop) {
-        var node = new LoopCaller(loop);
-        this.cluster = new ClusterOperations(node, inbox, store,
-                () -> config.config().gossip().memberId());
-        this.sync = new SyncOperations(node, store);
-        this.schema = new SchemaOperations(config, schema, store);
-        this.live = new LiveOperations(live);
-        this.stats = new StatsOperations(node, inbox, store, transport, producer, backups);
-        this.log = new LogOperations(() -> config.config().log().filter());
-        this.books = new VersionOperations(node, inbox, store);
-        this.templates = templates;
-        this.config = config;
-        this.store = store;
-        this.life = new LifecycleOperations(node, store, live, where, stop);
-    }
+  Operations(
+      Loop loop,
+      Inbox inbox,
+      Store store,
+      LiveQueries live,
+      SchemaReconciler schema,
+      QuicTransport transport,
+      LocalChangePublisher producer,
+      Backups backups,
+      TemplateFiles templates,
+      ConfigReloader config,
+      LifecycleOperations.Whereabouts where,
+      StopRequest stop) {
+    var node = new LoopCaller(loop);
+    this.cluster =
+        new ClusterOperations(node, inbox, store, () -> config.config().gossip().memberId());
+    this.sync = new SyncOperations(node, store);
+    this.schema = new SchemaOperations(config, schema, store);
+    this.live = new LiveOperations(live);
+    this.stats = new StatsOperations(node, inbox, store, transport, producer, backups);
+    this.log = new LogOperations(() -> config.config().log().filter());
+    this.books = new VersionOperations(node, inbox, store);
+    this.templates = templates;
+    this.config = config;
+    this.store = store;
+    this.life = new LifecycleOperations(node, store, live, where, stop);
+  }
 
-    @Override
-    public void handle(AdminCommand command, Replies replies) throws Exception {
-        switch (command) {
-            case AdminCommand.Ping _ -> { }
-            case AdminCommand.Stats _ -> replies.json(stats.all());
-            case AdminCommand.Digest _ -> replies.json(stats.digest());
-            case AdminCommand.Conflicts _ -> ConflictReport.reply(store, replies);
-            case AdminCommand.Configuration _ -> replies.json(config.inForce().stream()
-                    .map(Effective::toml).collect(Collectors.joining("\n", "", "\n")));
-            case AdminCommand.TemplatesStatus _ -> replies.json(templates.status());
-            case AdminCommand.Cluster about -> cluster.handle(about, replies);
-            case AdminCommand.Sync about -> sync.handle(about, replies);
-            case AdminCommand.Schema about -> schema.handle(about, replies);
-            case AdminCommand.Subs about -> live.handle(about, replies);
-            case AdminCommand.Log about -> log.handle(about, replies);
-            case AdminCommand.Books about -> books.handle(about, replies);
-            case AdminCommand.Life about -> life.handle(about, replies);
-        }
+  @Override
+  public void handle(AdminCommand command, Replies replies) throws Exception {
+    switch (command) {
+      case AdminCommand.Ping _ -> {}
+      case AdminCommand.Stats _ -> replies.json(stats.all());
+      case AdminCommand.Digest _ -> replies.json(stats.digest());
+      case AdminCommand.Conflicts _ -> ConflictReport.reply(store, replies);
+      case AdminCommand.Configuration _ ->
+          replies.json(
+              config.inForce().stream()
+                  .map(Effective::toml)
+                  .collect(Collectors.joining("\n", "", "\n")));
+      case AdminCommand.TemplatesStatus _ -> replies.json(templates.status());
+      case AdminCommand.Cluster about -> cluster.handle(about, replies);
+      case AdminCommand.Sync about -> sync.handle(about, replies);
+      case AdminCommand.Schema about -> schema.handle(about, replies);
+      case AdminCommand.Subs about -> live.handle(about, replies);
+      case AdminCommand.Log about -> log.handle(about, replies);
+      case AdminCommand.Books about -> books.handle(about, replies);
+      case AdminCommand.Life about -> life.handle(about, replies);
     }
+  }
 }

@@ -3,9 +3,9 @@ package dev.verdigris.agent;
 /// A part of the node cannot go by what the configuration says now, and goes on as before. The
 /// message says which one, and why.
 final class ReloadFailedException extends Exception {
-    private static final long serialVersionUID = 1;
+  private static final long serialVersionUID = 1;
 
-    ReloadFailedException(String message, Throwable cause) {
-        super(message, cause);
-    }
+  ReloadFailedException(String message, Throwable cause) {
+    super(message, cause);
+  }
 }

@@ -9,44 +9,48 @@ import java.io.IOException;
 
 /// What the schema is, and reading its files and the configuration again.
 record SchemaOperations(ConfigReloader config, SchemaReconciler schema, Store store) {
-    void handle(AdminCommand.Schema command, Replies replies) throws IOException {
-        switch (command) {
-            case AdminCommand.Reload(var allowDestructive) -> reload(
-                    allowDestructive ? Permission.DESTRUCTIVE : Permission.ADDITIVE, replies);
-            case AdminCommand.SchemaState _ -> replies.json(SchemaReport.of(
-                    schema, store.schemaStock(), store.schemaView()));
-            case AdminCommand.SchemaSql _ -> replies.json(
-                    SchemaReport.sql(schema, store.schemaView()));
-        }
+  void handle(AdminCommand.Schema command, Replies replies) throws IOException {
+    switch (command) {
+      case AdminCommand.Reload(var allowDestructive) ->
+          reload(allowDestructive ? Permission.DESTRUCTIVE : Permission.ADDITIVE, replies);
+      case AdminCommand.SchemaState _ ->
+          replies.json(SchemaReport.of(schema, store.schemaStock(), store.schemaView()));
+      case AdminCommand.SchemaSql _ -> replies.json(SchemaReport.sql(schema, store.schemaView()));
     }
+  }
 
-    private void reload(Permission permission, Replies replies) throws IOException {
-        ConfigReloader.Outcome outcome = config.read();
-        for (String line : outcome.lines()) {
-            replies.log(line);
-        }
-        replies.log("reading the schema files");
-        apply(permission, replies);
-        if (!outcome.refused().isEmpty()) {
-            throw new IllegalStateException(String.join("; ", outcome.refused()));
-        }
+  private void reload(Permission permission, Replies replies) throws IOException {
+    ConfigReloader.Outcome outcome = config.read();
+    for (String line : outcome.lines()) {
+      replies.log(line);
     }
+    replies.log("reading the schema files");
+    apply(permission, replies);
+    if (!outcome.refused().isEmpty()) {
+      throw new IllegalStateException(String.join("; ", outcome.refused()));
+    }
+  }
 
-    private void apply(Permission permission, Replies replies) throws IOException {
-        SchemaReconciler.Applied applied = schema.apply(permission);
-        for (String path : applied.unreadable()) {
-            replies.log("schema file left out: " + path);
-        }
-        SchemaResult result = applied.result();
-        if (result == null) {
-            replies.log("there are no schema files; nothing has changed");
-            return;
-        }
-        for (String table : result.outcome().unnamed()) {
-            replies.log("table " + table + " is in no schema file and stays; to drop it: verdigris "
-                    + "reload --allow-destructive");
-        }
-        replies.log(result.changed().isEmpty() ? "the schema is in force already"
-                : "schema applied, changed: " + String.join(", ", result.changed()));
+  private void apply(Permission permission, Replies replies) throws IOException {
+    SchemaReconciler.Applied applied = schema.apply(permission);
+    for (String path : applied.unreadable()) {
+      replies.log("schema file left out: " + path);
     }
+    SchemaResult result = applied.result();
+    if (result == null) {
+      replies.log("there are no schema files; nothing has changed");
+      return;
+    }
+    for (String table : result.outcome().unnamed()) {
+      replies.log(
+          "table "
+              + table
+              + " is in no schema file and stays; to drop it: verdigris "
+              + "reload --allow-destructive");
+    }
+    replies.log(
+        result.changed().isEmpty()
+            ? "the schema is in force already"
+            : "schema applied, changed: " + String.join(", ", result.changed()));
+  }
 }

@@ -5,10 +5,10 @@ import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.intake.PeerClocks;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportStats;
-import dev.verdigris.statemachine.NodeStateMachine;
-import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.stability.Blocker;
 import dev.verdigris.stability.Stability;
+import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.ContentDigest;
 import dev.verdigris.store.DiskSpace;
 import dev.verdigris.store.Health;
@@ -24,178 +24,185 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Figures of all parts of the node.
-record StatsOperations(LoopCaller node, Inbox inbox, Store store, QuicTransport transport,
-        LocalChangePublisher producer, Backups backups) {
-    Map<String, Object> all() throws InterruptedException {
-        ProtocolStats node = this.node.ask(NodeStateMachine::stats);
-        var json = new LinkedHashMap<String, Object>();
-        json.put("peers", node.peers());
-        json.put("membership", membership(node.swim()));
-        json.put("clocks", clocks(this.node.ask(NodeStateMachine::clocks)));
-        json.put("lag", SyncOperations.lag(this.node.lag(), node.peers()));
-        json.put("broadcast", broadcast(node.broadcast(), producer.skipped()));
-        json.put("intake", intake(node.intake(), inbox.dropped()));
-        json.put("sync", sync(node.sync()));
-        json.put("transport", transport(transport.stats()));
-        json.put("store", store(store.stats()));
-        Map<String, @Nullable Object> backup = backups.stats();
-        if (backup != null) {
-            json.put("backup", backup);
-        }
-        json.put("deletions", this.node.ask(asked -> deletions(
-                asked.stability(), store.stats().reaper(), node.pushesBehind())));
-        return json;
+record StatsOperations(
+    LoopCaller node,
+    Inbox inbox,
+    Store store,
+    QuicTransport transport,
+    LocalChangePublisher producer,
+    Backups backups) {
+  Map<String, Object> all() throws InterruptedException {
+    ProtocolStats node = this.node.ask(NodeStateMachine::stats);
+    var json = new LinkedHashMap<String, Object>();
+    json.put("peers", node.peers());
+    json.put("membership", membership(node.swim()));
+    json.put("clocks", clocks(this.node.ask(NodeStateMachine::clocks)));
+    json.put("lag", SyncOperations.lag(this.node.lag(), node.peers()));
+    json.put("broadcast", broadcast(node.broadcast(), producer.skipped()));
+    json.put("intake", intake(node.intake(), inbox.dropped()));
+    json.put("sync", sync(node.sync()));
+    json.put("transport", transport(transport.stats()));
+    json.put("store", store(store.stats()));
+    Map<String, @Nullable Object> backup = backups.stats();
+    if (backup != null) {
+      json.put("backup", backup);
     }
+    json.put(
+        "deletions",
+        this.node.ask(
+            asked -> deletions(asked.stability(), store.stats().reaper(), node.pushesBehind())));
+    return json;
+  }
 
-    private static Map<String, @Nullable Object> store(StoreStats stats) {
-        var json = new LinkedHashMap<String, @Nullable Object>(
-                health(stats.health(), stats.room()));
-        json.put("transactions", stats.transactions());
-        json.put("commit_groups", stats.groups());
-        json.put("wal_bytes", stats.wal().bytes());
-        json.put("checkpoints", stats.wal().checkpoints());
-        json.put("wal_restarts", stats.wal().restarts());
-        json.put("wal_restarts_hindered", stats.wal().restartsHindered());
-        json.put("long_readers", stats.wal().longReaders());
-        json.put("readers_reported", stats.wal().readersReported());
-        json.put("readers_ended", stats.wal().readersEnded());
-        json.put("log_pruned_bytes", stats.logPrunedBytes());
-        return json;
-    }
+  private static Map<String, @Nullable Object> store(StoreStats stats) {
+    var json = new LinkedHashMap<String, @Nullable Object>(health(stats.health(), stats.room()));
+    json.put("transactions", stats.transactions());
+    json.put("commit_groups", stats.groups());
+    json.put("wal_bytes", stats.wal().bytes());
+    json.put("checkpoints", stats.wal().checkpoints());
+    json.put("wal_restarts", stats.wal().restarts());
+    json.put("wal_restarts_hindered", stats.wal().restartsHindered());
+    json.put("long_readers", stats.wal().longReaders());
+    json.put("readers_reported", stats.wal().readersReported());
+    json.put("readers_ended", stats.wal().readersEnded());
+    json.put("log_pruned_bytes", stats.logPrunedBytes());
+    return json;
+  }
 
-    /// Whether the database is well, and if not, since when and why; and what room it has.
-    static Map<String, Object> health(Health health, DiskSpace room) {
-        var json = new LinkedHashMap<String, Object>();
-        switch (health) {
-            case Health.Well() -> json.put("health", "well");
-            case Health.Unwell(var since, var reason) -> {
-                json.put("health", "unwell");
-                json.put("unwell_since", since.toString());
-                json.put("unwell_reason", reason);
-            }
-        }
-        json.put("disk_free_bytes", room.freeBytes());
-        json.put("disk_nearly_full", room.isNearlyFull());
-        return json;
+  /// Whether the database is well, and if not, since when and why; and what room it has.
+  static Map<String, Object> health(Health health, DiskSpace room) {
+    var json = new LinkedHashMap<String, Object>();
+    switch (health) {
+      case Health.Well() -> json.put("health", "well");
+      case Health.Unwell(var since, var reason) -> {
+        json.put("health", "unwell");
+        json.put("unwell_since", since.toString());
+        json.put("unwell_reason", reason);
+      }
     }
+    json.put("disk_free_bytes", room.freeBytes());
+    json.put("disk_nearly_full", room.isNearlyFull());
+    return json;
+  }
 
-    private static Map<String, Object> clocks(PeerClocks.View clocks) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("ahead", clocks.ahead());
-        json.put("behind", clocks.behind());
-        json.put("ours_wrong", clocks.oursIsWrong());
-        json.put("ours_unset", clocks.oursIsUnset());
-        return json;
-    }
+  private static Map<String, Object> clocks(PeerClocks.View clocks) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("ahead", clocks.ahead());
+    json.put("behind", clocks.behind());
+    json.put("ours_wrong", clocks.oursIsWrong());
+    json.put("ours_unset", clocks.oursIsUnset());
+    return json;
+  }
 
-    /// On the loop's thread.
-    private static Map<String, @Nullable Object> deletions(
-            Stability stability, ReaperStats reaper, long pushesBehind) {
-        var json = new LinkedHashMap<String, @Nullable Object>();
-        json.put("remembered", reaper.held() < 0 ? null : reaper.held());
-        json.put("forgotten", reaper.removed());
-        json.put("known_before", stability.forgettable() == 0 ? null
-                : Instant.ofEpochSecond(stability.forgettable()).toString());
-        Blocker blocker = stability.blocker();
-        json.put("waits_for", blocker == null ? null : blocker.member().toString());
-        json.put("waits_why", blocker == null ? null
-                : blocker.why().name().toLowerCase(Locale.ROOT));
-        json.put("waits_away_seconds", blocker == null ? null : blocker.absent().toSeconds());
-        json.put("pushes_refused", pushesBehind);
-        return json;
-    }
+  /// On the loop's thread.
+  private static Map<String, @Nullable Object> deletions(
+      Stability stability, ReaperStats reaper, long pushesBehind) {
+    var json = new LinkedHashMap<String, @Nullable Object>();
+    json.put("remembered", reaper.held() < 0 ? null : reaper.held());
+    json.put("forgotten", reaper.removed());
+    json.put(
+        "known_before",
+        stability.forgettable() == 0
+            ? null
+            : Instant.ofEpochSecond(stability.forgettable()).toString());
+    Blocker blocker = stability.blocker();
+    json.put("waits_for", blocker == null ? null : blocker.member().toString());
+    json.put("waits_why", blocker == null ? null : blocker.why().name().toLowerCase(Locale.ROOT));
+    json.put("waits_away_seconds", blocker == null ? null : blocker.absent().toSeconds());
+    json.put("pushes_refused", pushesBehind);
+    return json;
+  }
 
-    private static Map<String, Object> membership(SwimStats stats) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("alive", stats.alive());
-        json.put("suspected", stats.suspected());
-        json.put("down", stats.down());
-        json.put("missed", stats.missed());
-        json.put("ups", stats.ups());
-        json.put("suspicions", stats.suspicions());
-        json.put("accusations", stats.accusations());
-        json.put("downs", stats.downs());
-        json.put("verdicts", stats.verdicts());
-        json.put("refutations", stats.refutations());
-        json.put("rejoins", stats.rejoins());
-        json.put("pauses", stats.pauses());
-        json.put("health", stats.health());
-        json.put("news_waiting", stats.newsWaiting());
-        json.put("news_dropped", stats.newsDropped());
-        json.put("news_held_back", stats.newsHeldBack());
-        json.put("members_refused", stats.membersRefused());
-        json.put("other_cluster", stats.otherCluster());
-        json.put("implausible", stats.implausible());
-        return json;
-    }
+  private static Map<String, Object> membership(SwimStats stats) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("alive", stats.alive());
+    json.put("suspected", stats.suspected());
+    json.put("down", stats.down());
+    json.put("missed", stats.missed());
+    json.put("ups", stats.ups());
+    json.put("suspicions", stats.suspicions());
+    json.put("accusations", stats.accusations());
+    json.put("downs", stats.downs());
+    json.put("verdicts", stats.verdicts());
+    json.put("refutations", stats.refutations());
+    json.put("rejoins", stats.rejoins());
+    json.put("pauses", stats.pauses());
+    json.put("health", stats.health());
+    json.put("news_waiting", stats.newsWaiting());
+    json.put("news_dropped", stats.newsDropped());
+    json.put("news_held_back", stats.newsHeldBack());
+    json.put("members_refused", stats.membersRefused());
+    json.put("other_cluster", stats.otherCluster());
+    json.put("implausible", stats.implausible());
+    return json;
+  }
 
-    /// @param commitsSkipped commits of our own that never reached the node to be broadcast
-    private static Map<String, Object> broadcast(BroadcastStats stats, long commitsSkipped) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("originated", stats.originated());
-        json.put("relayed", stats.relayed());
-        json.put("duplicates", stats.duplicates());
-        json.put("rumors_sent", stats.rumorsSent());
-        json.put("bytes_sent", stats.bytesSent());
-        json.put("messages_sent", stats.messagesSent());
-        json.put("dropped", stats.dropped());
-        json.put("pending", stats.pending());
-        json.put("asked", stats.asked());
-        json.put("answered", stats.answered());
-        json.put("refused", stats.refused());
-        json.put("missing", stats.missing());
-        json.put("missing_refused", stats.missingRefused());
-        json.put("kept", stats.kept());
-        json.put("kept_bytes", stats.keptBytes());
-        json.put("commits_skipped", commitsSkipped);
-        return json;
-    }
+  /// @param commitsSkipped commits of our own that never reached the node to be broadcast
+  private static Map<String, Object> broadcast(BroadcastStats stats, long commitsSkipped) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("originated", stats.originated());
+    json.put("relayed", stats.relayed());
+    json.put("duplicates", stats.duplicates());
+    json.put("rumors_sent", stats.rumorsSent());
+    json.put("bytes_sent", stats.bytesSent());
+    json.put("messages_sent", stats.messagesSent());
+    json.put("dropped", stats.dropped());
+    json.put("pending", stats.pending());
+    json.put("asked", stats.asked());
+    json.put("answered", stats.answered());
+    json.put("refused", stats.refused());
+    json.put("missing", stats.missing());
+    json.put("missing_refused", stats.missingRefused());
+    json.put("kept", stats.kept());
+    json.put("kept_bytes", stats.keptBytes());
+    json.put("commits_skipped", commitsSkipped);
+    return json;
+  }
 
-    /// @param droppedBefore messages that were dropped before they reached the node
-    private static Map<String, Object> intake(IntakeStats stats, long droppedBefore) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("queued", stats.queued());
-        json.put("duplicates", stats.duplicates());
-        json.put("dropped", stats.dropped() + droppedBefore);
-        json.put("batches_failed", stats.batchesFailed());
-        json.put("waiting", stats.waiting());
-        json.put("actors_refused", stats.actorsRefused());
-        return json;
-    }
+  /// @param droppedBefore messages that were dropped before they reached the node
+  private static Map<String, Object> intake(IntakeStats stats, long droppedBefore) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("queued", stats.queued());
+    json.put("duplicates", stats.duplicates());
+    json.put("dropped", stats.dropped() + droppedBefore);
+    json.put("batches_failed", stats.batchesFailed());
+    json.put("waiting", stats.waiting());
+    json.put("actors_refused", stats.actorsRefused());
+    return json;
+  }
 
-    private static Map<String, Object> sync(SyncStats stats) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("rounds", stats.rounds());
-        json.put("sessions", stats.clientSessions());
-        json.put("changesets_received", stats.changesetsReceived());
-        json.put("served", stats.served());
-        json.put("turned_away", stats.turnedAway());
-        json.put("malformed", stats.malformed());
-        return json;
-    }
+  private static Map<String, Object> sync(SyncStats stats) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("rounds", stats.rounds());
+    json.put("sessions", stats.clientSessions());
+    json.put("changesets_received", stats.changesetsReceived());
+    json.put("served", stats.served());
+    json.put("turned_away", stats.turnedAway());
+    json.put("malformed", stats.malformed());
+    return json;
+  }
 
-    private static Map<String, Object> transport(TransportStats stats) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("datagrams_sent", stats.datagramsSent());
-        json.put("datagrams_received", stats.datagramsReceived());
-        json.put("datagrams_dropped", stats.datagramsDropped());
-        json.put("uni_sent", stats.uniSent());
-        json.put("uni_sent_bytes", stats.uniSentBytes());
-        json.put("uni_dropped", stats.uniDropped());
-        json.put("open_outgoing", stats.openOutgoing());
-        json.put("open_inbound", stats.openInbound());
-        json.put("open_streams", stats.openStreams());
-        json.put("malformed", stats.malformed().values().stream()
-                .mapToLong(Long::longValue).sum());
-        return json;
-    }
+  private static Map<String, Object> transport(TransportStats stats) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("datagrams_sent", stats.datagramsSent());
+    json.put("datagrams_received", stats.datagramsReceived());
+    json.put("datagrams_dropped", stats.datagramsDropped());
+    json.put("uni_sent", stats.uniSent());
+    json.put("uni_sent_bytes", stats.uniSentBytes());
+    json.put("uni_dropped", stats.uniDropped());
+    json.put("open_outgoing", stats.openOutgoing());
+    json.put("open_inbound", stats.openInbound());
+    json.put("open_streams", stats.openStreams());
+    json.put("malformed", stats.malformed().values().stream().mapToLong(Long::longValue).sum());
+    return json;
+  }
 
-    Map<String, Object> digest() {
-        ContentDigest digest = store.digest();
-        var json = new LinkedHashMap<String, Object>();
-        json.put("row_count", digest.rowCount());
-        json.put("rows", "%016x".formatted(digest.rows()));
-        json.put("clocks", "%016x".formatted(digest.clocks() + digest.tombstones()));
-        return json;
-    }
+  Map<String, Object> digest() {
+    ContentDigest digest = store.digest();
+    var json = new LinkedHashMap<String, Object>();
+    json.put("row_count", digest.rowCount());
+    json.put("rows", "%016x".formatted(digest.rows()));
+    json.put("clocks", "%016x".formatted(digest.clocks() + digest.tombstones()));
+    return json;
+  }
 }

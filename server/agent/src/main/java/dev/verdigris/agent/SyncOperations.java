@@ -2,11 +2,11 @@ package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.RangeSet;
-import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.protocol.SyncState;
+import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.Store;
 import dev.verdigris.sync.LagView;
 import java.io.IOException;
@@ -20,77 +20,77 @@ import org.jspecify.annotations.Nullable;
 
 /// What the node holds of every actor, and what it misses.
 record SyncOperations(LoopCaller node, Store store) {
-    void handle(AdminCommand.Sync command, Replies replies)
-            throws IOException, InterruptedException {
-        switch (command) {
-            case AdminCommand.SyncState _ -> {
-                replies.log("generating the sync state");
-                replies.json(syncState(store.actor(), node.ask(NodeStateMachine::syncState)));
-            }
-            case AdminCommand.Lag _ -> {
-                LagView lag = node.lag();
-                replies.json(lag(lag, node.ask(NodeStateMachine::stats).peers()));
-                for (LagView.OfActor actor : lag.actors()) {
-                    replies.json(lagOf(actor));
-                }
-            }
+  void handle(AdminCommand.Sync command, Replies replies) throws IOException, InterruptedException {
+    switch (command) {
+      case AdminCommand.SyncState _ -> {
+        replies.log("generating the sync state");
+        replies.json(syncState(store.actor(), node.ask(NodeStateMachine::syncState)));
+      }
+      case AdminCommand.Lag _ -> {
+        LagView lag = node.lag();
+        replies.json(lag(lag, node.ask(NodeStateMachine::stats).peers()));
+        for (LagView.OfActor actor : lag.actors()) {
+          replies.json(lagOf(actor));
         }
+      }
     }
+  }
 
-    /// @param peers whoever hears nobody does not know what it misses
-    static Map<String, Object> lag(LagView lag, int peers) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("versions", lag.versions());
-        json.put("seconds", seconds(lag.age()));
-        json.put("actors", lag.actors().size());
-        json.put("peers", peers);
-        return json;
-    }
+  /// @param peers whoever hears nobody does not know what it misses
+  static Map<String, Object> lag(LagView lag, int peers) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("versions", lag.versions());
+    json.put("seconds", seconds(lag.age()));
+    json.put("actors", lag.actors().size());
+    json.put("peers", peers);
+    return json;
+  }
 
-    private static Map<String, Object> lagOf(LagView.OfActor actor) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put("actor_id", actor.actor().toUuidString());
-        json.put("versions", actor.versions());
-        json.put("seconds", seconds(actor.age()));
-        return json;
-    }
+  private static Map<String, Object> lagOf(LagView.OfActor actor) {
+    var json = new LinkedHashMap<String, Object>();
+    json.put("actor_id", actor.actor().toUuidString());
+    json.put("versions", actor.versions());
+    json.put("seconds", seconds(actor.age()));
+    return json;
+  }
 
-    private static double seconds(Duration duration) {
-        return duration.toMillis() / 1e3;
-    }
+  private static double seconds(Duration duration) {
+    return duration.toMillis() / 1e3;
+  }
 
-    private static Map<String, @Nullable Object> syncState(ActorId self, SyncState state) {
-        var heads = new LinkedHashMap<String, Object>();
-        var need = new LinkedHashMap<String, Object>();
-        var partialNeed = new LinkedHashMap<String, Object>();
-        for (Map.Entry<ActorId, ActorVersions> entry : state.books().entrySet()) {
-            String actor = entry.getKey().toUuidString();
-            ActorVersions book = entry.getValue();
-            heads.put(actor, book.head().value());
-            if (!book.gaps().isEmpty()) {
-                need.put(actor, ranges(book.gaps()));
-            }
-            if (!book.partials().isEmpty()) {
-                var versions = new LinkedHashMap<String, Object>();
-                book.partials().forEach((version, partial) ->
-                        versions.put(version.toString(), ranges(partial.missing())));
-                partialNeed.put(actor, versions);
-            }
-        }
-        var json = new TreeMap<String, @Nullable Object>();
-        json.put("actor_id", self.toUuidString());
-        json.put("heads", heads);
-        json.put("last_cleared_ts", null);
-        json.put("need", need);
-        json.put("partial_need", partialNeed);
-        return json;
+  private static Map<String, @Nullable Object> syncState(ActorId self, SyncState state) {
+    var heads = new LinkedHashMap<String, Object>();
+    var need = new LinkedHashMap<String, Object>();
+    var partialNeed = new LinkedHashMap<String, Object>();
+    for (Map.Entry<ActorId, ActorVersions> entry : state.books().entrySet()) {
+      String actor = entry.getKey().toUuidString();
+      ActorVersions book = entry.getValue();
+      heads.put(actor, book.head().value());
+      if (!book.gaps().isEmpty()) {
+        need.put(actor, ranges(book.gaps()));
+      }
+      if (!book.partials().isEmpty()) {
+        var versions = new LinkedHashMap<String, Object>();
+        book.partials()
+            .forEach(
+                (version, partial) -> versions.put(version.toString(), ranges(partial.missing())));
+        partialNeed.put(actor, versions);
+      }
     }
+    var json = new TreeMap<String, @Nullable Object>();
+    json.put("actor_id", self.toUuidString());
+    json.put("heads", heads);
+    json.put("last_cleared_ts", null);
+    json.put("need", need);
+    json.put("partial_need", partialNeed);
+    return json;
+  }
 
-    private static List<Map<String, Long>> ranges(RangeSet set) {
-        var ranges = new ArrayList<Map<String, Long>>();
-        for (RangeSet.Range range : set.ranges()) {
-            ranges.add(new TreeMap<>(Map.of("start", range.first(), "end", range.last())));
-        }
-        return ranges;
+  private static List<Map<String, Long>> ranges(RangeSet set) {
+    var ranges = new ArrayList<Map<String, Long>>();
+    for (RangeSet.Range range : set.ranges()) {
+      ranges.add(new TreeMap<>(Map.of("start", range.first(), "end", range.last())));
     }
+    return ranges;
+  }
 }

@@ -3,16 +3,15 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.crr.merge.ParkedVersion;
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Partial;
-import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Need;
+import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Store;
 import java.io.IOException;
@@ -27,157 +26,183 @@ import org.jspecify.annotations.Nullable;
 /// The book of versions: whether the protocols know it as the database has it, and what is held or
 /// waits of a single version.
 record VersionOperations(LoopCaller node, Inbox inbox, Store store) {
-    /// How often what moves while it is compared is read again.
-    private static final int READINGS_MAX = 20;
+  /// How often what moves while it is compared is read again.
+  private static final int READINGS_MAX = 20;
 
-    void handle(AdminCommand.Books command, Replies replies)
-            throws IOException, InterruptedException {
-        switch (command) {
-            case AdminCommand.CheckBooks _ -> check(replies);
-            case AdminCommand.ReconcileGaps _ -> reconcile(replies);
-            case AdminCommand.ProcessBuffered(var actor, var version) ->
-                process(actor, version, replies);
-            case AdminCommand.ActorVersion(var actor, var version) ->
-                replies.json(state(known(actor), actor, version));
-        }
+  void handle(AdminCommand.Books command, Replies replies)
+      throws IOException, InterruptedException {
+    switch (command) {
+      case AdminCommand.CheckBooks _ -> check(replies);
+      case AdminCommand.ReconcileGaps _ -> reconcile(replies);
+      case AdminCommand.ProcessBuffered(var actor, var version) -> process(actor, version, replies);
+      case AdminCommand.ActorVersion(var actor, var version) ->
+          replies.json(state(known(actor), actor, version));
     }
+  }
 
-    /// What the protocols know, what the database has, and the actors of whom that differs.
-    private record Comparison(SortedMap<ActorId, ActorVersions> known,
-            SortedMap<ActorId, ActorVersions> stored, List<ActorId> different) {}
+  /// What the protocols know, what the database has, and the actors of whom that differs.
+  private record Comparison(
+      SortedMap<ActorId, ActorVersions> known,
+      SortedMap<ActorId, ActorVersions> stored,
+      List<ActorId> different) {}
 
-    private Comparison compare() throws InterruptedException {
-        SortedMap<ActorId, ActorVersions> stored = store.storedBooks();
-        var different = new ArrayList<ActorId>();
-        for (int reading = 0; ; reading++) {
-            SortedMap<ActorId, ActorVersions> known = node.ask(NodeStateMachine::syncState).books();
-            SortedMap<ActorId, ActorVersions> before = stored;
-            stored = store.storedBooks();
-            var actors = new TreeSet<>(known.keySet());
-            actors.addAll(stored.keySet());
-            actors.remove(store.actor()); // of our own, the protocols hear a moment later
-            boolean moves = false;
-            different.clear();
-            for (ActorId actor : actors) {
-                ActorVersions now = of(stored, actor);
-                if (!of(known, actor).equals(now)) {
-                    boolean moved = !of(before, actor).equals(now);
-                    moves |= moved;
-                    if (!moved) {
-                        different.add(actor);
-                    }
-                }
+  private Comparison compare() throws InterruptedException {
+    SortedMap<ActorId, ActorVersions> stored = store.storedBooks();
+    var different = new ArrayList<ActorId>();
+    for (int reading = 0; ; reading++) {
+      SortedMap<ActorId, ActorVersions> known = node.ask(NodeStateMachine::syncState).books();
+      SortedMap<ActorId, ActorVersions> before = stored;
+      stored = store.storedBooks();
+      var actors = new TreeSet<>(known.keySet());
+      actors.addAll(stored.keySet());
+      actors.remove(store.actor()); // of our own, the protocols hear a moment later
+      boolean moves = false;
+      different.clear();
+      for (ActorId actor : actors) {
+        ActorVersions now = of(stored, actor);
+        if (!of(known, actor).equals(now)) {
+          boolean moved = !of(before, actor).equals(now);
+          moves |= moved;
+          if (!moved) {
+            different.add(actor);
+          }
+        }
+      }
+      if (!moves || reading == READINGS_MAX) {
+        return new Comparison(known, stored, different);
+      }
+    }
+  }
+
+  private static ActorVersions of(SortedMap<ActorId, ActorVersions> books, ActorId actor) {
+    return books.getOrDefault(actor, ActorVersions.EMPTY);
+  }
+
+  private void check(Replies replies) throws IOException, InterruptedException {
+    Comparison found = compare();
+    List<ActorId> onlyKnown =
+        found.different().stream().filter(actor -> !found.stored().containsKey(actor)).toList();
+    List<ActorId> onlyStored =
+        found.different().stream().filter(actor -> !found.known().containsKey(actor)).toList();
+    List<ActorId> others =
+        found.different().stream()
+            .filter(actor -> found.known().containsKey(actor) && found.stored().containsKey(actor))
+            .toList();
+    var json = new LinkedHashMap<String, Object>();
+    json.put("ok", found.different().isEmpty());
+    json.put("in_memory_actors", found.known().size());
+    json.put("db_actors", found.stored().size());
+    json.put("value_mismatch_actors", ids(others));
+    json.put("only_in_memory_actors", ids(onlyKnown));
+    json.put("only_in_db_actors", ids(onlyStored));
+    replies.json(json);
+    if (!found.different().isEmpty()) {
+      throw new IllegalStateException(
+          "the node takes the versions of "
+              + found.different().size()
+              + " actors for others than its database has:"
+              + " `sync reconcile-gaps` mends that");
+    }
+  }
+
+  private static List<String> ids(List<ActorId> actors) {
+    return actors.stream().map(ActorId::toUuidString).toList();
+  }
+
+  private void reconcile(Replies replies) throws IOException, InterruptedException {
+    int different = compare().different().size();
+    if (different > 0) {
+      // Between two transactions, so that whatever is written later is also learnt later.
+      store.storedBooks(
+          stored -> {
+            stored.remove(store.actor());
+            try {
+              inbox.put(new Inbox.Item.ForNode(new Input.BooksRead(stored)));
+            } catch (InterruptedException _) {
+              Thread.currentThread().interrupt(); // the node stops
             }
-            if (!moves || reading == READINGS_MAX) {
-                return new Comparison(known, stored, different);
-            }
-        }
+          });
     }
+    replies.log(
+        "compared the versions of all actors with the database: "
+            + (different == 0 ? "none differ" : different + " differed and were mended"));
+  }
 
-    private static ActorVersions of(SortedMap<ActorId, ActorVersions> books, ActorId actor) {
-        return books.getOrDefault(actor, ActorVersions.EMPTY);
+  private ActorVersions known(ActorId actor) throws InterruptedException {
+    ActorVersions book = node.ask(asked -> asked.book(actor));
+    if (book.equals(ActorVersions.EMPTY)) {
+      throw new IllegalArgumentException("unknown actor " + actor.toUuidString());
     }
+    return book;
+  }
 
-    private void check(Replies replies) throws IOException, InterruptedException {
-        Comparison found = compare();
-        List<ActorId> onlyKnown = found.different().stream()
-                .filter(actor -> !found.stored().containsKey(actor)).toList();
-        List<ActorId> onlyStored = found.different().stream()
-                .filter(actor -> !found.known().containsKey(actor)).toList();
-        List<ActorId> others = found.different().stream().filter(actor ->
-                found.known().containsKey(actor) && found.stored().containsKey(actor)).toList();
-        var json = new LinkedHashMap<String, Object>();
-        json.put("ok", found.different().isEmpty());
-        json.put("in_memory_actors", found.known().size());
-        json.put("db_actors", found.stored().size());
-        json.put("value_mismatch_actors", ids(others));
-        json.put("only_in_memory_actors", ids(onlyKnown));
-        json.put("only_in_db_actors", ids(onlyStored));
-        replies.json(json);
-        if (!found.different().isEmpty()) {
-            throw new IllegalStateException("the node takes the versions of "
-                    + found.different().size() + " actors for others than its database has:"
-                    + " `sync reconcile-gaps` mends that");
-        }
+  private void process(ActorId actor, DbVersion version, Replies replies)
+      throws IOException, InterruptedException {
+    ActorVersions book = known(actor);
+    Partial partial = book.partials().get(version);
+    if (partial != null) {
+      throw new IllegalArgumentException(
+          "of version "
+              + version
+              + " the positions "
+              + partial.missing()
+              + " are missing: the node asks its peers for them");
     }
-
-    private static List<String> ids(List<ActorId> actors) {
-        return actors.stream().map(ActorId::toUuidString).toList();
+    if (!book.holds(version)) {
+      throw new IllegalArgumentException("nothing has come of version " + version);
     }
-
-    private void reconcile(Replies replies) throws IOException, InterruptedException {
-        int different = compare().different().size();
-        if (different > 0) {
-            // Between two transactions, so that whatever is written later is also learnt later.
-            store.storedBooks(stored -> {
-                stored.remove(store.actor());
-                try {
-                    inbox.put(new Inbox.Item.ForNode(new Input.BooksRead(stored)));
-                } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt(); // the node stops
-                }
-            });
-        }
-        replies.log("compared the versions of all actors with the database: "
-                + (different == 0 ? "none differ" : different + " differed and were mended"));
+    RemoteResult retried = store.retryParked();
+    for (ParkedVersion parked : retried.parked()) {
+      if (parked.actor().equals(actor) && parked.version().equals(version)) {
+        throw new IllegalStateException("version " + version + " waits still: " + parked.reason());
+      }
     }
+    replies.log(
+        "version "
+            + version
+            + " is merged (rows changed by all that waited: "
+            + retried.touched().rows()
+            + ")");
+  }
 
-    private ActorVersions known(ActorId actor) throws InterruptedException {
-        ActorVersions book = node.ask(asked -> asked.book(actor));
-        if (book.equals(ActorVersions.EMPTY)) {
-            throw new IllegalArgumentException("unknown actor " + actor.toUuidString());
-        }
-        return book;
+  /// In upstream's words.
+  private @Nullable Object state(ActorVersions book, ActorId actor, DbVersion version) {
+    Partial partial = book.partials().get(version);
+    if (partial != null) {
+      return Map.of(
+          "partial",
+          Map.of(
+              "seqs",
+                  partial.held().ranges().stream()
+                      .map(range -> List.of(range.first(), range.last()))
+                      .toList(),
+              "last_seq", partial.lastSeq().value(),
+              "ts",
+                  stored(new Need.Part(actor, version, partial.held()))
+                      .getFirst()
+                      .timestamp()
+                      .ntp64()));
     }
-
-    private void process(ActorId actor, DbVersion version, Replies replies)
-            throws IOException, InterruptedException {
-        ActorVersions book = known(actor);
-        Partial partial = book.partials().get(version);
-        if (partial != null) {
-            throw new IllegalArgumentException("of version " + version + " the positions "
-                    + partial.missing() + " are missing: the node asks its peers for them");
-        }
-        if (!book.holds(version)) {
-            throw new IllegalArgumentException("nothing has come of version " + version);
-        }
-        RemoteResult retried = store.retryParked();
-        for (ParkedVersion parked : retried.parked()) {
-            if (parked.actor().equals(actor) && parked.version().equals(version)) {
-                throw new IllegalStateException("version " + version + " waits still: "
-                        + parked.reason());
-            }
-        }
-        replies.log("version " + version + " is merged (rows changed by all that waited: "
-                + retried.touched().rows() + ")");
+    if (!book.holds(version)) {
+      return null;
     }
+    List<Changeset.Full> chunks = stored(new Need.Whole(actor, VersionRange.single(version)));
+    return chunks.isEmpty()
+        ? "cleared or unkown"
+        : Map.of(
+            "current",
+            Map.of("db_version", version.value(), "last_seq", chunks.getFirst().lastSeq().value()));
+  }
 
-    /// In upstream's words.
-    private @Nullable Object state(ActorVersions book, ActorId actor, DbVersion version) {
-        Partial partial = book.partials().get(version);
-        if (partial != null) {
-            return Map.of("partial", Map.of(
-                    "seqs", partial.held().ranges().stream()
-                            .map(range -> List.of(range.first(), range.last())).toList(),
-                    "last_seq", partial.lastSeq().value(),
-                    "ts", stored(new Need.Part(actor, version, partial.held())).getFirst()
-                            .timestamp().ntp64()));
-        }
-        if (!book.holds(version)) {
-            return null;
-        }
-        List<Changeset.Full> chunks = stored(new Need.Whole(actor, VersionRange.single(version)));
-        return chunks.isEmpty() ? "cleared or unkown" : Map.of("current", Map.of(
-                "db_version", version.value(), "last_seq", chunks.getFirst().lastSeq().value()));
-    }
-
-    private List<Changeset.Full> stored(Need need) {
-        var chunks = new ArrayList<Changeset.Full>();
-        store.read(List.of(need), changeset -> {
-            if (changeset instanceof Changeset.Full full) {
-                chunks.add(full);
-            }
+  private List<Changeset.Full> stored(Need need) {
+    var chunks = new ArrayList<Changeset.Full>();
+    store.read(
+        List.of(need),
+        changeset -> {
+          if (changeset instanceof Changeset.Full full) {
+            chunks.add(full);
+          }
         });
-        return chunks;
-    }
+    return chunks;
+  }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 ///
 /// @param users also the one who has `api.authorization.bearer-token`
 public record AccessConfig(List<User> users) {
-    public AccessConfig {
-        users = List.copyOf(users);
-    }
+  public AccessConfig {
+    users = List.copyOf(users);
+  }
 }

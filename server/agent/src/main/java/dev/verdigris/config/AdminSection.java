@@ -5,21 +5,21 @@ import java.util.List;
 
 /// `[admin]`: the admin socket.
 final class AdminSection implements Section<Config.Admin> {
-    private static final Key<Path> UDS_PATH = Key.of("admin.uds_path", Types.PATH)
-            .or("admin.path").orElse(Config.Admin.UDS_PATH);
+  private static final Key<Path> UDS_PATH =
+      Key.of("admin.uds_path", Types.PATH).or("admin.path").orElse(Config.Admin.UDS_PATH);
 
-    @Override
-    public Class<Config.Admin> type() {
-        return Config.Admin.class;
-    }
+  @Override
+  public Class<Config.Admin> type() {
+    return Config.Admin.class;
+  }
 
-    @Override
-    public List<Key<?>> keys() {
-        return List.of(UDS_PATH);
-    }
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(UDS_PATH);
+  }
 
-    @Override
-    public Config.Admin read(Values values) {
-        return new Config.Admin(values.get(UDS_PATH));
-    }
+  @Override
+  public Config.Admin read(Values values) {
+    return new Config.Admin(values.get(UDS_PATH));
+  }
 }

@@ -14,20 +14,27 @@ import org.jspecify.annotations.Nullable;
 /// @param node what the rows call this host; null for its name
 /// @param services names of those that are wanted; empty for all
 /// @param tags of which a service must have one; empty if it need not
-public record ConsulConfig(boolean isWanted, String address, @Nullable Tls tls,
-        @Nullable String token, @Nullable String namespace, @Nullable String partition,
-        @Nullable String datacenter, @Nullable String node, List<String> services,
-        List<String> tags) {
-    public static final String ADDRESS = "127.0.0.1:8501";
-    public static final String UNIX = "unix://";
+public record ConsulConfig(
+    boolean isWanted,
+    String address,
+    @Nullable Tls tls,
+    @Nullable String token,
+    @Nullable String namespace,
+    @Nullable String partition,
+    @Nullable String datacenter,
+    @Nullable String node,
+    List<String> services,
+    List<String> tags) {
+  public static final String ADDRESS = "127.0.0.1:8501";
+  public static final String UNIX = "unix://";
 
-    /// @param caFile null for the authorities that Java knows
-    /// @param own null if Consul asks for none
-    public record Tls(@Nullable Path caFile, @Nullable KeyFiles own) {}
+  /// @param caFile null for the authorities that Java knows
+  /// @param own null if Consul asks for none
+  public record Tls(@Nullable Path caFile, @Nullable KeyFiles own) {}
 
-    /// Keeps the token out of logs.
-    @Override
-    public String toString() {
-        return "ConsulConfig[address=" + address + ", node=" + node + "]";
-    }
+  /// Keeps the token out of logs.
+  @Override
+  public String toString() {
+    return "ConsulConfig[address=" + address + ", node=" + node + "]";
+  }
 }

@@ -20,125 +20,141 @@ import org.tomlj.TomlParseResult;
 /// Corrosion has them, count if they begin with one of its sections, and are warned of: any
 /// program may have a variable `LOG__LEVEL`.
 final class Environment {
-    static final String PREFIX = "VERDIGRIS__";
+  static final String PREFIX = "VERDIGRIS__";
 
-    /// The later one wins.
-    private static final List<String> PREFIXES = List.of("CORROSION__", PREFIX);
-    private static final Set<String> CORROSIONS_SECTIONS = Set.of("admin", "api", "consul", "db",
-            "gossip", "log", "perf", "reaper", "telemetry");
-    private static final Pattern ELEMENT = Pattern.compile("(.*)\\[(.*)]");
+  /// The later one wins.
+  private static final List<String> PREFIXES = List.of("CORROSION__", PREFIX);
 
-    /// Say how much is logged; the later one wins. The first is what every program in Rust reads.
-    private static final List<String> LOG_LEVEL = List.of("RUST_LOG", "VERDIGRIS_LOG");
+  private static final Set<String> CORROSIONS_SECTIONS =
+      Set.of("admin", "api", "consul", "db", "gossip", "log", "perf", "reaper", "telemetry");
+  private static final Pattern ELEMENT = Pattern.compile("(.*)\\[(.*)]");
 
-    private final Settings settings;
-    private final List<String> warnings = new ArrayList<>();
+  /// Say how much is logged; the later one wins. The first is what every program in Rust reads.
+  private static final List<String> LOG_LEVEL = List.of("RUST_LOG", "VERDIGRIS_LOG");
 
-    Environment(Settings settings) {
-        this.settings = settings;
+  private final Settings settings;
+  private final List<String> warnings = new ArrayList<>();
+
+  Environment(Settings settings) {
+    this.settings = settings;
+  }
+
+  /// The name of the variable for a key.
+  static String variable(String path) {
+    return PREFIX + path.replace(".", "__").replace('-', '_').toUpperCase(Locale.ROOT);
+  }
+
+  /// Those of `variables` that have a prefix, or say how much is logged.
+  static Map<String, String> prefixed(Map<String, String> variables) {
+    var some = new TreeMap<>(variables);
+    some.keySet()
+        .removeIf(
+            name ->
+                !LOG_LEVEL.contains(name)
+                    && PREFIXES.stream().noneMatch(name.toUpperCase(Locale.ROOT)::startsWith));
+    return some;
+  }
+
+  /// @return what is odd about them
+  List<String> add(Map<String, String> variables) {
+    for (String name : LOG_LEVEL) {
+      String value = variables.getOrDefault(name, "");
+      if (!value.isBlank()) {
+        settings.override(
+            new Setting(value, "log.level", "environment " + name, 0), List.of("log", "level"));
+      }
     }
-
-    /// The name of the variable for a key.
-    static String variable(String path) {
-        return PREFIX + path.replace(".", "__").replace('-', '_').toUpperCase(Locale.ROOT);
-    }
-
-    /// Those of `variables` that have a prefix, or say how much is logged.
-    static Map<String, String> prefixed(Map<String, String> variables) {
-        var some = new TreeMap<>(variables);
-        some.keySet().removeIf(name -> !LOG_LEVEL.contains(name)
-                && PREFIXES.stream().noneMatch(name.toUpperCase(Locale.ROOT)::startsWith));
-        return some;
-    }
-
-    /// @return what is odd about them
-    List<String> add(Map<String, String> variables) {
-        for (String name : LOG_LEVEL) {
-            String value = variables.getOrDefault(name, "");
-            if (!value.isBlank()) {
-                settings.override(new Setting(value, "log.level", "environment " + name, 0),
-                        List.of("log", "level"));
-            }
-        }
-        var sorted = new TreeMap<>(variables);
-        sorted.forEach((name, value) -> {
-            String path = name.toLowerCase(Locale.ROOT);
-            int end = path.indexOf("__");
-            if (end > 0 && CORROSIONS_SECTIONS.contains(path.substring(0, end))) {
-                warnings.add("environment " + name + " is read as a setting of this node: call it "
-                        + PREFIX + name.toUpperCase(Locale.ROOT)
-                        + ", as other programs may use the short name");
-                set(name, name, value);
-            }
+    var sorted = new TreeMap<>(variables);
+    sorted.forEach(
+        (name, value) -> {
+          String path = name.toLowerCase(Locale.ROOT);
+          int end = path.indexOf("__");
+          if (end > 0 && CORROSIONS_SECTIONS.contains(path.substring(0, end))) {
+            warnings.add(
+                "environment "
+                    + name
+                    + " is read as a setting of this node: call it "
+                    + PREFIX
+                    + name.toUpperCase(Locale.ROOT)
+                    + ", as other programs may use the short name");
+            set(name, name, value);
+          }
         });
-        for (String prefix : PREFIXES) {
-            sorted.forEach((name, value) -> {
-                if (name.toUpperCase(Locale.ROOT).startsWith(prefix)) {
-                    set(name, name.substring(prefix.length()), value);
-                }
-            });
-        }
-        return warnings;
-    }
-
-    private void set(String variable, String name, String value) {
-        String origin = "environment " + variable;
-        Matcher element = ELEMENT.matcher(name);
-        if (element.matches()) {
-            List<String> path = path(element.group(1));
-            setElement(path, element.group(2),
-                    new Setting(value, String.join(".", path), origin, 0));
-            return;
-        }
-        List<String> path = path(name);
-        var setting = new Setting(value, String.join(".", path), origin, 0);
-        boolean isList = !variable.equals(name) // As Corrosion reads it, the value is never a list.
-                && Keys.at(path).filter(place -> place.key().type().isList()).isPresent();
-        settings.override(isList ? list(setting, value) : setting, path);
-    }
-
-    private static List<String> path(String name) {
-        return Arrays.asList(name.toLowerCase(Locale.ROOT).split("__", -1));
-    }
-
-    /// Separated by commas; or as TOML and JSON have it, for values with a comma.
-    private static Setting list(Setting setting, String text) {
-        var elements = new ArrayList<Setting>();
-        if (text.strip().startsWith("[")) {
-            TomlParseResult toml = Toml.parse("list = " + text.strip());
-            if (!toml.hasErrors() && toml.get("list") instanceof TomlArray array) {
-                array.toList().forEach(value -> elements.add(with(setting, value)));
-                return with(setting, List.copyOf(elements));
+    for (String prefix : PREFIXES) {
+      sorted.forEach(
+          (name, value) -> {
+            if (name.toUpperCase(Locale.ROOT).startsWith(prefix)) {
+              set(name, name.substring(prefix.length()), value);
             }
-        }
-        for (String element : text.split(",", -1)) {
-            if (!element.isBlank()) {
-                elements.add(with(setting, element.strip()));
-            }
-        }
+          });
+    }
+    return warnings;
+  }
+
+  private void set(String variable, String name, String value) {
+    String origin = "environment " + variable;
+    Matcher element = ELEMENT.matcher(name);
+    if (element.matches()) {
+      List<String> path = path(element.group(1));
+      setElement(path, element.group(2), new Setting(value, String.join(".", path), origin, 0));
+      return;
+    }
+    List<String> path = path(name);
+    var setting = new Setting(value, String.join(".", path), origin, 0);
+    boolean isList =
+        !variable.equals(name) // As Corrosion reads it, the value is never a list.
+            && Keys.at(path).filter(place -> place.key().type().isList()).isPresent();
+    settings.override(isList ? list(setting, value) : setting, path);
+  }
+
+  private static List<String> path(String name) {
+    return Arrays.asList(name.toLowerCase(Locale.ROOT).split("__", -1));
+  }
+
+  /// Separated by commas; or as TOML and JSON have it, for values with a comma.
+  private static Setting list(Setting setting, String text) {
+    var elements = new ArrayList<Setting>();
+    if (text.strip().startsWith("[")) {
+      TomlParseResult toml = Toml.parse("list = " + text.strip());
+      if (!toml.hasErrors() && toml.get("list") instanceof TomlArray array) {
+        array.toList().forEach(value -> elements.add(with(setting, value)));
         return with(setting, List.copyOf(elements));
+      }
     }
+    for (String element : text.split(",", -1)) {
+      if (!element.isBlank()) {
+        elements.add(with(setting, element.strip()));
+      }
+    }
+    return with(setting, List.copyOf(elements));
+  }
 
-    private static Setting with(Setting setting, Object value) {
-        return new Setting(value, setting.name(), setting.origin(), 0);
-    }
+  private static Setting with(Setting setting, Object value) {
+    return new Setting(value, setting.name(), setting.origin(), 0);
+  }
 
-    /// `GOSSIP__BOOTSTRAP[0]`, which shells refuse and `env` allows.
-    private void setElement(List<String> path, String index, Setting value) {
-        Place place = Keys.at(path).orElse(null);
-        Setting before = place == null ? null : settings.at(place);
-        var list = new ArrayList<Setting>(before == null ? List.of() : before.elements());
-        int at = index.matches("\\d{1,4}") ? Integer.parseInt(index) : -1;
-        if (at < 0 || at > list.size()) {
-            settings.refuse(value, value.origin() + ": the list has " + list.size()
-                    + " elements, so the number in [" + index + "] must be one from 0 to "
-                    + list.size());
-        } else if (at == list.size()) {
-            list.add(value);
-            settings.override(with(value, List.copyOf(list)), path);
-        } else {
-            list.set(at, value);
-            settings.override(with(value, List.copyOf(list)), path);
-        }
+  /// `GOSSIP__BOOTSTRAP[0]`, which shells refuse and `env` allows.
+  private void setElement(List<String> path, String index, Setting value) {
+    Place place = Keys.at(path).orElse(null);
+    Setting before = place == null ? null : settings.at(place);
+    var list = new ArrayList<Setting>(before == null ? List.of() : before.elements());
+    int at = index.matches("\\d{1,4}") ? Integer.parseInt(index) : -1;
+    if (at < 0 || at > list.size()) {
+      settings.refuse(
+          value,
+          value.origin()
+              + ": the list has "
+              + list.size()
+              + " elements, so the number in ["
+              + index
+              + "] must be one from 0 to "
+              + list.size());
+    } else if (at == list.size()) {
+      list.add(value);
+      settings.override(with(value, List.copyOf(list)), path);
+    } else {
+      list.set(at, value);
+      settings.override(with(value, List.copyOf(list)), path);
     }
+  }
 }

@@ -16,123 +16,167 @@ import org.jspecify.annotations.Nullable;
 
 /// `[gossip]`: how nodes find and trust each other, and what they send.
 final class GossipSection implements Section<Gossip> {
-    private static final Key<InetSocketAddress> BIND_ADDR =
-            Key.of("gossip.bind_addr", ADDRESS).or("gossip.addr").required();
-    private static final Key<InetSocketAddress> EXTERNAL_ADDR =
-            Key.of("gossip.external_addr", ADDRESS);
-    private static final Key<InetSocketAddress> CLIENT_ADDR = Key.of("gossip.client_addr", ADDRESS);
-    private static final Key<List<String>> BOOTSTRAP =
-            Key.of("gossip.bootstrap", Types.listOf(Types.TEXT)).orElse(List.of()).live();
-    private static final Key<Boolean> PLAINTEXT =
-            Key.of("gossip.plaintext", FLAG).orElse(false).live();
-    private static final Key<Long> MAX_MTU =
-            Key.of("gossip.max_mtu", number(Gossip.MTU_MIN_BYTES, 65_527)).live();
-    private static final Key<Duration> IDLE_TIMEOUT =
-            Key.of("gossip.idle_timeout_secs", Types.seconds(1, 86_400))
-                    .orElse(Gossip.IDLE_TIMEOUT).live();
-    private static final Key<Long> MEMBER_ID = Key.of("gossip.member_id", number(0, 65_535)).live();
-    private static final Key<Gossip.Broadcast> BROADCAST =
-            Key.of("gossip.broadcast", Types.choice(Gossip.Broadcast.class))
-                    .orElse(Gossip.Broadcast.PLUMTREE).live();
-    private static final Key<Boolean> COMPRESSION =
-            Key.of("gossip.compression", FLAG).or("gossip.compression.enabled").orElse(false)
-                    .live();
+  private static final Key<InetSocketAddress> BIND_ADDR =
+      Key.of("gossip.bind_addr", ADDRESS).or("gossip.addr").required();
+  private static final Key<InetSocketAddress> EXTERNAL_ADDR =
+      Key.of("gossip.external_addr", ADDRESS);
+  private static final Key<InetSocketAddress> CLIENT_ADDR = Key.of("gossip.client_addr", ADDRESS);
+  private static final Key<List<String>> BOOTSTRAP =
+      Key.of("gossip.bootstrap", Types.listOf(Types.TEXT)).orElse(List.of()).live();
+  private static final Key<Boolean> PLAINTEXT =
+      Key.of("gossip.plaintext", FLAG).orElse(false).live();
+  private static final Key<Long> MAX_MTU =
+      Key.of("gossip.max_mtu", number(Gossip.MTU_MIN_BYTES, 65_527)).live();
+  private static final Key<Duration> IDLE_TIMEOUT =
+      Key.of("gossip.idle_timeout_secs", Types.seconds(1, 86_400))
+          .orElse(Gossip.IDLE_TIMEOUT)
+          .live();
+  private static final Key<Long> MEMBER_ID = Key.of("gossip.member_id", number(0, 65_535)).live();
+  private static final Key<Gossip.Broadcast> BROADCAST =
+      Key.of("gossip.broadcast", Types.choice(Gossip.Broadcast.class))
+          .orElse(Gossip.Broadcast.PLUMTREE)
+          .live();
+  private static final Key<Boolean> COMPRESSION =
+      Key.of("gossip.compression", FLAG).or("gossip.compression.enabled").orElse(false).live();
 
-    private static final String TLS = "gossip.tls";
-    private static final Key<Path> CERT_FILE = Key.of("gossip.tls.cert_file", PATH).live();
-    private static final Key<Path> KEY_FILE = Key.of("gossip.tls.key_file", PATH).live();
-    private static final Key<String> KEY_PASSWORD =
-            Key.of("gossip.tls.key_password", Types.TEXT).secret().live();
-    private static final Key<Path> CA_FILE = Key.of("gossip.tls.ca_file", PATH).live();
-    private static final Key<List<Path>> CRL_FILE =
-            Key.of("gossip.tls.crl_file", Types.listOf(PATH)).orElse(List.of()).live();
-    private static final Key<Boolean> INSECURE =
-            Key.of("gossip.tls.insecure", FLAG).orElse(false).live();
-    private static final String TLS_CLIENT = "gossip.tls.client";
-    private static final Key<Path> CLIENT_CERT_FILE =
-            Key.of("gossip.tls.client.cert_file", PATH).live();
-    private static final Key<Path> CLIENT_KEY_FILE =
-            Key.of("gossip.tls.client.key_file", PATH).live();
-    private static final Key<String> CLIENT_KEY_PASSWORD =
-            Key.of("gossip.tls.client.key_password", Types.TEXT).secret().live();
+  private static final String TLS = "gossip.tls";
+  private static final Key<Path> CERT_FILE = Key.of("gossip.tls.cert_file", PATH).live();
+  private static final Key<Path> KEY_FILE = Key.of("gossip.tls.key_file", PATH).live();
+  private static final Key<String> KEY_PASSWORD =
+      Key.of("gossip.tls.key_password", Types.TEXT).secret().live();
+  private static final Key<Path> CA_FILE = Key.of("gossip.tls.ca_file", PATH).live();
+  private static final Key<List<Path>> CRL_FILE =
+      Key.of("gossip.tls.crl_file", Types.listOf(PATH)).orElse(List.of()).live();
+  private static final Key<Boolean> INSECURE =
+      Key.of("gossip.tls.insecure", FLAG).orElse(false).live();
+  private static final String TLS_CLIENT = "gossip.tls.client";
+  private static final Key<Path> CLIENT_CERT_FILE =
+      Key.of("gossip.tls.client.cert_file", PATH).live();
+  private static final Key<Path> CLIENT_KEY_FILE =
+      Key.of("gossip.tls.client.key_file", PATH).live();
+  private static final Key<String> CLIENT_KEY_PASSWORD =
+      Key.of("gossip.tls.client.key_password", Types.TEXT).secret().live();
 
-    @Override
-    public Class<Gossip> type() {
-        return Gossip.class;
+  @Override
+  public Class<Gossip> type() {
+    return Gossip.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(
+        BIND_ADDR,
+        EXTERNAL_ADDR,
+        CLIENT_ADDR,
+        BOOTSTRAP,
+        PLAINTEXT,
+        MAX_MTU,
+        IDLE_TIMEOUT,
+        MEMBER_ID,
+        BROADCAST,
+        COMPRESSION,
+        CERT_FILE,
+        KEY_FILE,
+        KEY_PASSWORD,
+        CA_FILE,
+        CRL_FILE,
+        INSECURE,
+        CLIENT_CERT_FILE,
+        CLIENT_KEY_FILE,
+        CLIENT_KEY_PASSWORD);
+  }
+
+  @Override
+  public void check(Values values) {
+    for (String peer : values.find(BOOTSTRAP).orElse(List.of())) {
+      try {
+        BootstrapPeer.parse(peer);
+      } catch (IllegalArgumentException wrong) {
+        values.warn(
+            "gossip.bootstrap ("
+                + values.origin(BOOTSTRAP)
+                + ") names \""
+                + peer
+                + "\", which is left out: "
+                + wrong.getMessage());
+      }
     }
-
-    @Override
-    public List<Key<?>> keys() {
-        return List.of(BIND_ADDR, EXTERNAL_ADDR, CLIENT_ADDR, BOOTSTRAP, PLAINTEXT, MAX_MTU,
-                IDLE_TIMEOUT, MEMBER_ID, BROADCAST, COMPRESSION, CERT_FILE, KEY_FILE,
-                KEY_PASSWORD, CA_FILE, CRL_FILE, INSECURE, CLIENT_CERT_FILE, CLIENT_KEY_FILE,
-                CLIENT_KEY_PASSWORD);
+    if (values.get(PLAINTEXT)) {
+      if (values.has(TLS)) {
+        values.warn(
+            "gossip.tls has no effect, as gossip.plaintext ("
+                + values.origin(PLAINTEXT)
+                + ") is true: peers do not check each other");
+      }
+      return;
     }
-
-    @Override
-    public void check(Values values) {
-        for (String peer : values.find(BOOTSTRAP).orElse(List.of())) {
-            try {
-                BootstrapPeer.parse(peer);
-            } catch (IllegalArgumentException wrong) {
-                values.warn("gossip.bootstrap (" + values.origin(BOOTSTRAP) + ") names \"" + peer
-                        + "\", which is left out: " + wrong.getMessage());
-            }
-        }
-        if (values.get(PLAINTEXT)) {
-            if (values.has(TLS)) {
-                values.warn("gossip.tls has no effect, as gossip.plaintext ("
-                        + values.origin(PLAINTEXT) + ") is true: peers do not check each other");
-            }
-            return;
-        }
-        if (!values.has(TLS)) {
-            values.refuse("gossip.tls is missing: name certificates made with"
-                    + " `verdigris tls`, or set gossip.plaintext = true for a cluster whose members"
-                    + " do not check each other");
-            return;
-        }
-        values.require(CERT_FILE);
-        values.require(KEY_FILE);
-        if (values.has(TLS_CLIENT)) {
-            values.require(CLIENT_CERT_FILE);
-            values.require(CLIENT_KEY_FILE);
-            if (!values.isSet(CA_FILE)) {
-                values.refuse("gossip.tls.client needs gossip.tls.ca_file, against which peers'"
-                        + " client certificates are checked");
-            }
-        } else if (!values.isSet(CA_FILE) && !values.get(INSECURE)) {
-            values.refuse("gossip.tls.ca_file is missing: without it peers cannot be"
-                    + " checked; set gossip.tls.insecure = true to accept any certificate");
-        }
-        if (values.isSet(CA_FILE) && values.get(INSECURE)) {
-            values.warn("gossip.tls.insecure (" + values.origin(INSECURE) + ") has no effect beside"
-                    + " gossip.tls.ca_file: certificates of peers are checked");
-        }
-        if (values.isSet(CRL_FILE) && !values.isSet(CA_FILE)) {
-            values.refuse("gossip.tls.crl_file needs gossip.tls.ca_file: without an authority any"
-                    + " certificate is accepted, also one that is revoked");
-        }
+    if (!values.has(TLS)) {
+      values.refuse(
+          "gossip.tls is missing: name certificates made with"
+              + " `verdigris tls`, or set gossip.plaintext = true for a cluster whose members"
+              + " do not check each other");
+      return;
     }
-
-    @Override
-    public Gossip read(Values values) {
-        return new Gossip(values.get(BIND_ADDR), values.find(EXTERNAL_ADDR).orElse(null),
-                values.find(CLIENT_ADDR).orElse(null), values.get(BOOTSTRAP), tls(values),
-                values.get(PLAINTEXT), values.find(MAX_MTU).map(Long::intValue).orElse(null),
-                values.get(IDLE_TIMEOUT), values.find(MEMBER_ID).map(Long::intValue).orElse(null),
-                values.get(BROADCAST), values.get(COMPRESSION));
+    values.require(CERT_FILE);
+    values.require(KEY_FILE);
+    if (values.has(TLS_CLIENT)) {
+      values.require(CLIENT_CERT_FILE);
+      values.require(CLIENT_KEY_FILE);
+      if (!values.isSet(CA_FILE)) {
+        values.refuse(
+            "gossip.tls.client needs gossip.tls.ca_file, against which peers'"
+                + " client certificates are checked");
+      }
+    } else if (!values.isSet(CA_FILE) && !values.get(INSECURE)) {
+      values.refuse(
+          "gossip.tls.ca_file is missing: without it peers cannot be"
+              + " checked; set gossip.tls.insecure = true to accept any certificate");
     }
-
-    private static @Nullable TlsFiles tls(Values values) {
-        if (values.get(PLAINTEXT)) {
-            return null;
-        }
-        return new TlsFiles(new KeyFiles(values.get(CERT_FILE), values.get(KEY_FILE),
-                        values.find(KEY_PASSWORD).orElse(null)),
-                values.find(CA_FILE).orElse(null), values.get(CRL_FILE), values.get(INSECURE),
-                values.has(TLS_CLIENT) ? new KeyFiles(values.get(CLIENT_CERT_FILE),
-                        values.get(CLIENT_KEY_FILE),
-                        values.find(CLIENT_KEY_PASSWORD).orElse(null)) : null);
+    if (values.isSet(CA_FILE) && values.get(INSECURE)) {
+      values.warn(
+          "gossip.tls.insecure ("
+              + values.origin(INSECURE)
+              + ") has no effect beside"
+              + " gossip.tls.ca_file: certificates of peers are checked");
     }
+    if (values.isSet(CRL_FILE) && !values.isSet(CA_FILE)) {
+      values.refuse(
+          "gossip.tls.crl_file needs gossip.tls.ca_file: without an authority any"
+              + " certificate is accepted, also one that is revoked");
+    }
+  }
+
+  @Override
+  public Gossip read(Values values) {
+    return new Gossip(
+        values.get(BIND_ADDR),
+        values.find(EXTERNAL_ADDR).orElse(null),
+        values.find(CLIENT_ADDR).orElse(null),
+        values.get(BOOTSTRAP),
+        tls(values),
+        values.get(PLAINTEXT),
+        values.find(MAX_MTU).map(Long::intValue).orElse(null),
+        values.get(IDLE_TIMEOUT),
+        values.find(MEMBER_ID).map(Long::intValue).orElse(null),
+        values.get(BROADCAST),
+        values.get(COMPRESSION));
+  }
+
+  private static @Nullable TlsFiles tls(Values values) {
+    if (values.get(PLAINTEXT)) {
+      return null;
+    }
+    return new TlsFiles(
+        new KeyFiles(
+            values.get(CERT_FILE), values.get(KEY_FILE), values.find(KEY_PASSWORD).orElse(null)),
+        values.find(CA_FILE).orElse(null),
+        values.get(CRL_FILE),
+        values.get(INSECURE),
+        values.has(TLS_CLIENT)
+            ? new KeyFiles(
+                values.get(CLIENT_CERT_FILE),
+                values.get(CLIENT_KEY_FILE),
+                values.find(CLIENT_KEY_PASSWORD).orElse(null))
+            : null);
+  }
 }

@@ -8,34 +8,55 @@ import java.util.Optional;
 ///
 /// @param keys a table stands for all that is in it
 record IgnoredCorrosionKeys(List<String> keys, String why) {
-    static final List<IgnoredCorrosionKeys> ALL = List.of(
-            new IgnoredCorrosionKeys(List.of("gossip.broadcast.plumtree"),
-                    "the tree is computed from round trips and has nothing to tune"),
-            new IgnoredCorrosionKeys(List.of("gossip.compression.level", "gossip.compression.dict_dir",
-                    "gossip.compression.dict_file"),
-                    "one level serves, and there are no dictionaries"),
-            new IgnoredCorrosionKeys(List.of("gossip.disable_gso"), "segmentation offload is not used"),
-            new IgnoredCorrosionKeys(List.of("perf.apply_channel_len", "perf.bcast_channel_len",
-                    "perf.changes_channel_len", "perf.clearbuf_channel_len",
-                    "perf.empties_channel_len", "perf.foca_channel_len",
-                    "perf.notifications_channel_len", "perf.processing_queue_len",
-                    "perf.schedule_channel_len", "perf.to_send_channel_len"),
-                    "queues have fixed limits"),
-            new IgnoredCorrosionKeys(List.of("perf.apply_queue_batch_threshold_ratio",
-                    "perf.apply_queue_max_batch_size", "perf.apply_queue_min_batch_size",
-                    "perf.apply_queue_step_base", "perf.apply_queue_timeout"),
-                    "what waits is merged in batches of a fixed size"),
-            new IgnoredCorrosionKeys(List.of("perf.max_sync_backoff", "perf.min_sync_backoff",
-                    "perf.partial_retry_backoff"),
-                    "how soon the next sync comes follows from what is missing"),
-            new IgnoredCorrosionKeys(List.of("perf.sql_tx_timeout"),
-                    "the node's own transactions are short; clients set a timeout per request"),
-            new IgnoredCorrosionKeys(List.of("reaper.check_orphaned_pks"),
-                    "keys are not kept apart from what is known of their rows"));
+  static final List<IgnoredCorrosionKeys> ALL =
+      List.of(
+          new IgnoredCorrosionKeys(
+              List.of("gossip.broadcast.plumtree"),
+              "the tree is computed from round trips and has nothing to tune"),
+          new IgnoredCorrosionKeys(
+              List.of(
+                  "gossip.compression.level",
+                  "gossip.compression.dict_dir",
+                  "gossip.compression.dict_file"),
+              "one level serves, and there are no dictionaries"),
+          new IgnoredCorrosionKeys(
+              List.of("gossip.disable_gso"), "segmentation offload is not used"),
+          new IgnoredCorrosionKeys(
+              List.of(
+                  "perf.apply_channel_len",
+                  "perf.bcast_channel_len",
+                  "perf.changes_channel_len",
+                  "perf.clearbuf_channel_len",
+                  "perf.empties_channel_len",
+                  "perf.foca_channel_len",
+                  "perf.notifications_channel_len",
+                  "perf.processing_queue_len",
+                  "perf.schedule_channel_len",
+                  "perf.to_send_channel_len"),
+              "queues have fixed limits"),
+          new IgnoredCorrosionKeys(
+              List.of(
+                  "perf.apply_queue_batch_threshold_ratio",
+                  "perf.apply_queue_max_batch_size",
+                  "perf.apply_queue_min_batch_size",
+                  "perf.apply_queue_step_base",
+                  "perf.apply_queue_timeout"),
+              "what waits is merged in batches of a fixed size"),
+          new IgnoredCorrosionKeys(
+              List.of(
+                  "perf.max_sync_backoff", "perf.min_sync_backoff", "perf.partial_retry_backoff"),
+              "how soon the next sync comes follows from what is missing"),
+          new IgnoredCorrosionKeys(
+              List.of("perf.sql_tx_timeout"),
+              "the node's own transactions are short; clients set a timeout per request"),
+          new IgnoredCorrosionKeys(
+              List.of("reaper.check_orphaned_pks"),
+              "keys are not kept apart from what is known of their rows"));
 
-    static Optional<String> why(String path) {
-        return ALL.stream()
-                .filter(unused -> unused.keys().stream().anyMatch(key -> Keys.isIn(key, path)))
-                .map(IgnoredCorrosionKeys::why).findFirst();
-    }
+  static Optional<String> why(String path) {
+    return ALL.stream()
+        .filter(unused -> unused.keys().stream().anyMatch(key -> Keys.isIn(key, path)))
+        .map(IgnoredCorrosionKeys::why)
+        .findFirst();
+  }
 }

@@ -2,17 +2,17 @@ package dev.verdigris.config;
 
 /// A value that its key cannot have. The message says what is allowed, to follow "must be".
 final class InvalidValueException extends Exception {
-    private static final long serialVersionUID = 1;
+  private static final long serialVersionUID = 1;
 
-    private final transient Setting setting;
+  private final transient Setting setting;
 
-    /// @param setting the value itself, which may be an element of a list
-    InvalidValueException(Setting setting, String allowed) {
-        super(allowed);
-        this.setting = setting;
-    }
+  /// @param setting the value itself, which may be an element of a list
+  InvalidValueException(Setting setting, String allowed) {
+    super(allowed);
+    this.setting = setting;
+  }
 
-    Setting setting() {
-        return setting;
-    }
+  Setting setting() {
+    return setting;
+  }
 }

@@ -5,42 +5,43 @@ import java.util.List;
 
 /// `[log]`: which events are written, and how.
 final class LogSection implements Section<Config.Log> {
-    private enum Format {
-        PLAINTEXT,
-        JSON
+  private enum Format {
+    PLAINTEXT,
+    JSON
+  }
+
+  private static final Key<Format> FORMAT =
+      Key.of("log.format", Types.choice(Format.class)).orElse(Format.PLAINTEXT).live();
+
+  /// Differs from upstream, where files get colours if there is any `[log]`.
+  private static final Key<Boolean> COLORS = Key.of("log.colors", Types.FLAG).live();
+
+  private static final Key<String> LEVEL =
+      Key.of("log.level", Types.TEXT).orElse(LogFilter.DEFAULT.text()).live();
+
+  @Override
+  public Class<Config.Log> type() {
+    return Config.Log.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(FORMAT, COLORS, LEVEL);
+  }
+
+  @Override
+  public void check(Values values) {
+    for (String directive : LogFilter.parse(values.get(LEVEL)).invalid()) {
+      values.warn(
+          "log.level (" + values.origin(LEVEL) + ") is applied without a part of it: " + directive);
     }
+  }
 
-    private static final Key<Format> FORMAT =
-            Key.of("log.format", Types.choice(Format.class)).orElse(Format.PLAINTEXT).live();
-
-    /// Differs from upstream, where files get colours if there is any `[log]`.
-    private static final Key<Boolean> COLORS = Key.of("log.colors", Types.FLAG).live();
-
-    private static final Key<String> LEVEL =
-            Key.of("log.level", Types.TEXT).orElse(LogFilter.DEFAULT.text()).live();
-
-    @Override
-    public Class<Config.Log> type() {
-        return Config.Log.class;
-    }
-
-    @Override
-    public List<Key<?>> keys() {
-        return List.of(FORMAT, COLORS, LEVEL);
-    }
-
-    @Override
-    public void check(Values values) {
-        for (String directive : LogFilter.parse(values.get(LEVEL)).invalid()) {
-            values.warn("log.level (" + values.origin(LEVEL) + ") is applied without a part of it: "
-                    + directive);
-        }
-    }
-
-    @Override
-    public Config.Log read(Values values) {
-        return new Config.Log(values.get(FORMAT) == Format.JSON,
-                values.find(COLORS).orElse(null),
-                LogFilter.parse(values.get(LEVEL)));
-    }
+  @Override
+  public Config.Log read(Values values) {
+    return new Config.Log(
+        values.get(FORMAT) == Format.JSON,
+        values.find(COLORS).orElse(null),
+        LogFilter.parse(values.get(LEVEL)));
+  }
 }

@@ -5,22 +5,23 @@ import java.util.List;
 
 /// `[paths]`: where the relative paths of all sections begin. [RelativePaths] sees to it.
 final class PathsSection implements Section<PathsConfig> {
-    static final Key<RelativeTo> RELATIVE_TO =
-            Key.of("paths.relative_to", Types.choice(RelativeTo.class))
-                    .orElse(RelativeTo.WORKING_FOLDER).live();
+  static final Key<RelativeTo> RELATIVE_TO =
+      Key.of("paths.relative_to", Types.choice(RelativeTo.class))
+          .orElse(RelativeTo.WORKING_FOLDER)
+          .live();
 
-    @Override
-    public Class<PathsConfig> type() {
-        return PathsConfig.class;
-    }
+  @Override
+  public Class<PathsConfig> type() {
+    return PathsConfig.class;
+  }
 
-    @Override
-    public List<Key<?>> keys() {
-        return List.of(RELATIVE_TO);
-    }
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(RELATIVE_TO);
+  }
 
-    @Override
-    public PathsConfig read(Values values) {
-        return new PathsConfig(values.get(RELATIVE_TO));
-    }
+  @Override
+  public PathsConfig read(Values values) {
+    return new PathsConfig(values.get(RELATIVE_TO));
+  }
 }

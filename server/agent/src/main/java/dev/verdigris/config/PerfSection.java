@@ -6,22 +6,23 @@ import java.util.List;
 
 /// `[perf]`: limits of resources.
 final class PerfSection implements Section<Config.Perf> {
-    private static final Key<Long> WAL_THRESHOLD =
-            Key.of("perf.wal_threshold_mb", number(1, 1 << 20))
-                    .orElse(Config.Perf.WAL_THRESHOLD_MIB).live();
+  private static final Key<Long> WAL_THRESHOLD =
+      Key.of("perf.wal_threshold_mb", number(1, 1 << 20))
+          .orElse(Config.Perf.WAL_THRESHOLD_MIB)
+          .live();
 
-    @Override
-    public Class<Config.Perf> type() {
-        return Config.Perf.class;
-    }
+  @Override
+  public Class<Config.Perf> type() {
+    return Config.Perf.class;
+  }
 
-    @Override
-    public List<Key<?>> keys() {
-        return List.of(WAL_THRESHOLD);
-    }
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(WAL_THRESHOLD);
+  }
 
-    @Override
-    public Config.Perf read(Values values) {
-        return new Config.Perf(values.get(WAL_THRESHOLD));
-    }
+  @Override
+  public Config.Perf read(Values values) {
+    return new Config.Perf(values.get(WAL_THRESHOLD));
+  }
 }

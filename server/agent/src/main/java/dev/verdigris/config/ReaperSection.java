@@ -15,74 +15,91 @@ import java.util.regex.Pattern;
 
 /// `[reaper]`: for how long deleted rows are remembered.
 final class ReaperSection implements Section<Reaper> {
-    private static final String TABLES = "reaper.tables";
-    private static final Map<String, Duration> UNITS = Map.of("s", Duration.ofSeconds(1),
-            "m", Duration.ofMinutes(1), "h", Duration.ofHours(1), "d", Duration.ofDays(1),
-            "w", Duration.ofDays(7), "y", Duration.ofDays(365));
-    private static final Pattern RETENTION_TEXT = Pattern.compile("(\\d{1,18})([smhdwy])");
-    private static final Duration RETENTION_MAX = Duration.ofDays(100 * 365);
+  private static final String TABLES = "reaper.tables";
+  private static final Map<String, Duration> UNITS =
+      Map.of(
+          "s",
+          Duration.ofSeconds(1),
+          "m",
+          Duration.ofMinutes(1),
+          "h",
+          Duration.ofHours(1),
+          "d",
+          Duration.ofDays(1),
+          "w",
+          Duration.ofDays(7),
+          "y",
+          Duration.ofDays(365));
+  private static final Pattern RETENTION_TEXT = Pattern.compile("(\\d{1,18})([smhdwy])");
+  private static final Duration RETENTION_MAX = Duration.ofDays(100 * 365);
 
-    private static final Key<Duration> RETENTION =
-            Key.of("reaper.retention", ReaperSection::retention).live();
-    private static final Key<Duration> TABLE_RETENTION =
-            Key.of(TABLES + ".*.retention", ReaperSection::retention).required().live();
-    private static final Key<String> MATCH_FILTER =
-            Key.of(TABLES + ".*.match_filter", Types.TEXT).live();
-    private static final Key<Duration> CHECK_INTERVAL =
-            Key.of("reaper.check_interval", Types.seconds(1, 31_536_000))
-                    .orElse(Reaper.CHECK_INTERVAL).live();
-    private static final Key<Long> ROW_LIMIT =
-            Key.of("reaper.row_limit", number(1, 1_000_000)).orElse(Reaper.ROW_LIMIT).live();
+  private static final Key<Duration> RETENTION =
+      Key.of("reaper.retention", ReaperSection::retention).live();
+  private static final Key<Duration> TABLE_RETENTION =
+      Key.of(TABLES + ".*.retention", ReaperSection::retention).required().live();
+  private static final Key<String> MATCH_FILTER =
+      Key.of(TABLES + ".*.match_filter", Types.TEXT).live();
+  private static final Key<Duration> CHECK_INTERVAL =
+      Key.of("reaper.check_interval", Types.seconds(1, 31_536_000))
+          .orElse(Reaper.CHECK_INTERVAL)
+          .live();
+  private static final Key<Long> ROW_LIMIT =
+      Key.of("reaper.row_limit", number(1, 1_000_000)).orElse(Reaper.ROW_LIMIT).live();
 
-    @Override
-    public Class<Reaper> type() {
-        return Reaper.class;
+  @Override
+  public Class<Reaper> type() {
+    return Reaper.class;
+  }
+
+  @Override
+  public List<Key<?>> keys() {
+    return List.of(RETENTION, TABLE_RETENTION, MATCH_FILTER, CHECK_INTERVAL, ROW_LIMIT);
+  }
+
+  private static Duration retention(Setting setting) throws InvalidValueException {
+    Matcher text = RETENTION_TEXT.matcher(setting.value().toString().strip());
+    if (text.matches()) {
+      BigInteger seconds =
+          new BigInteger(text.group(1))
+              .multiply(
+                  BigInteger.valueOf(Objects.requireNonNull(UNITS.get(text.group(2))).toSeconds()));
+      if (seconds.signum() > 0
+          && seconds.compareTo(BigInteger.valueOf(RETENTION_MAX.toSeconds())) <= 0) {
+        return Duration.ofSeconds(seconds.longValueExact());
+      }
     }
+    throw new InvalidValueException(
+        setting, "a number and a unit of s, m, h, d, w or y, as \"30d\", up to" + " 100 years");
+  }
 
-    @Override
-    public List<Key<?>> keys() {
-        return List.of(RETENTION, TABLE_RETENTION, MATCH_FILTER, CHECK_INTERVAL, ROW_LIMIT);
+  @Override
+  public void check(Values values) {
+    warnIfShort("reaper.retention", values.find(RETENTION), values);
+    for (String name : values.names(TABLES)) {
+      warnIfShort(TABLES + "." + name + ".retention", values.find(TABLE_RETENTION, name), values);
     }
+  }
 
-    private static Duration retention(Setting setting) throws InvalidValueException {
-        Matcher text = RETENTION_TEXT.matcher(setting.value().toString().strip());
-        if (text.matches()) {
-            BigInteger seconds = new BigInteger(text.group(1))
-                    .multiply(BigInteger.valueOf(
-                            Objects.requireNonNull(UNITS.get(text.group(2))).toSeconds()));
-            if (seconds.signum() > 0
-                    && seconds.compareTo(BigInteger.valueOf(RETENTION_MAX.toSeconds())) <= 0) {
-                return Duration.ofSeconds(seconds.longValueExact());
-            }
-        }
-        throw new InvalidValueException(setting, "a number and a unit of s, m, h, d, w or y, as \"30d\", up to"
-                + " 100 years");
+  private static void warnIfShort(String key, Optional<Duration> retention, Values values) {
+    if (retention.filter(time -> time.compareTo(Reaper.RETENTION_MIN) < 0).isPresent()) {
+      values.warn(
+          key + " is less than a day: deletions are remembered for a day all the" + " same");
     }
+  }
 
-    @Override
-    public void check(Values values) {
-        warnIfShort("reaper.retention", values.find(RETENTION), values);
-        for (String name : values.names(TABLES)) {
-            warnIfShort(TABLES + "." + name + ".retention", values.find(TABLE_RETENTION, name),
-                    values);
-        }
+  @Override
+  public Reaper read(Values values) {
+    var tables = new TreeMap<String, Reaper.Table>();
+    for (String name : values.names(TABLES)) {
+      tables.put(
+          name,
+          new Reaper.Table(
+              values.get(TABLE_RETENTION, name), values.find(MATCH_FILTER, name).orElse(null)));
     }
-
-    private static void warnIfShort(String key, Optional<Duration> retention, Values values) {
-        if (retention.filter(time -> time.compareTo(Reaper.RETENTION_MIN) < 0).isPresent()) {
-            values.warn(key + " is less than a day: deletions are remembered for a day all the"
-                    + " same");
-        }
-    }
-
-    @Override
-    public Reaper read(Values values) {
-        var tables = new TreeMap<String, Reaper.Table>();
-        for (String name : values.names(TABLES)) {
-            tables.put(name, new Reaper.Table(values.get(TABLE_RETENTION, name),
-                    values.find(MATCH_FILTER, name).orElse(null)));
-        }
-        return new Reaper(values.find(RETENTION).orElse(null), tables, values.get(CHECK_INTERVAL),
-                values.get(ROW_LIMIT).intValue());
-    }
+    return new Reaper(
+        values.find(RETENTION).orElse(null),
+        tables,
+        values.get(CHECK_INTERVAL),
+        values.get(ROW_LIMIT).intValue());
+  }
 }

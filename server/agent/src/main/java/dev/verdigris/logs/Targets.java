@@ -9,55 +9,64 @@ import java.util.Map;
 /// A part is called as its package is (`http`, `dev.verdigris.http`), or as the module of Corrosion
 /// that did the same (`corro_agent::api::public`), or is any other logger by its full name.
 final class Targets {
-    private static final String OURS = "dev.verdigris";
-    /// Who is in the cluster, and who syncs with whom.
-    private static final String CLUSTER = "verdigris.cluster";
-    private static final List<String> ALL = List.of(OURS, CLUSTER);
+  private static final String OURS = "dev.verdigris";
 
-    /// What they are called here.
-    private static final Map<String, List<String>> PARTS = Map.ofEntries(
-            Map.entry("verdigris", ALL),
-            Map.entry(OURS, ALL),
-            Map.entry("cluster", List.of(CLUSTER)),
-            Map.entry("admin", List.of(OURS + ".admin")),
-            Map.entry("agent", List.of(OURS + ".agent")),
-            Map.entry("consul", List.of(OURS + ".consul")),
-            Map.entry("http", List.of(OURS + ".http")),
-            Map.entry("live", List.of(OURS + ".live")),
-            Map.entry("net", List.of(OURS + ".net")),
-            Map.entry("sqlite", List.of(OURS + ".sqlite")),
-            Map.entry("store", List.of(OURS + ".store")));
+  /// Who is in the cluster, and who syncs with whom.
+  private static final String CLUSTER = "verdigris.cluster";
 
-    /// Modules of Corrosion and of what it is made of, by the start of their names.
-    private static final Map<String, List<String>> MODULES = Map.ofEntries(
-            Map.entry("corro", ALL),
-            Map.entry("corro_admin", List.of(OURS + ".admin")),
-            Map.entry("corro_agent::api::peer", List.of(CLUSTER, OURS + ".agent")),
-            Map.entry("corro_agent::api::public", List.of(OURS + ".http")),
-            Map.entry("corro_agent::api::public::pubsub", List.of(OURS + ".http", OURS + ".live")),
-            Map.entry("corro_agent::broadcast", List.of(CLUSTER)),
-            Map.entry("corro_agent::transport", List.of(OURS + ".net")),
-            Map.entry("corro_types::pubsub", List.of(OURS + ".live")),
-            Map.entry("corro_types::schema", List.of(OURS + ".store")),
-            Map.entry("corro_types::sqlite", List.of(OURS + ".sqlite", OURS + ".store")),
-            Map.entry("foca", List.of(CLUSTER)),
-            Map.entry("quinn", List.of(OURS + ".net", "io.netty.handler.codec.quic")),
-            Map.entry("rusqlite", List.of(OURS + ".sqlite")));
+  private static final List<String> ALL = List.of(OURS, CLUSTER);
 
-    private Targets() {}
+  /// What they are called here.
+  private static final Map<String, List<String>> PARTS =
+      Map.ofEntries(
+          Map.entry("verdigris", ALL),
+          Map.entry(OURS, ALL),
+          Map.entry("cluster", List.of(CLUSTER)),
+          Map.entry("admin", List.of(OURS + ".admin")),
+          Map.entry("agent", List.of(OURS + ".agent")),
+          Map.entry("consul", List.of(OURS + ".consul")),
+          Map.entry("http", List.of(OURS + ".http")),
+          Map.entry("live", List.of(OURS + ".live")),
+          Map.entry("net", List.of(OURS + ".net")),
+          Map.entry("sqlite", List.of(OURS + ".sqlite")),
+          Map.entry("store", List.of(OURS + ".store")));
 
-    /// Whether it is more than a word that may be a misspelled level.
-    static boolean isKnown(String target) {
-        return target.contains(".") || target.contains("::") || PARTS.containsKey(target)
-                || !loggers(target).equals(List.of(target));
-    }
+  /// Modules of Corrosion and of what it is made of, by the start of their names.
+  private static final Map<String, List<String>> MODULES =
+      Map.ofEntries(
+          Map.entry("corro", ALL),
+          Map.entry("corro_admin", List.of(OURS + ".admin")),
+          Map.entry("corro_agent::api::peer", List.of(CLUSTER, OURS + ".agent")),
+          Map.entry("corro_agent::api::public", List.of(OURS + ".http")),
+          Map.entry("corro_agent::api::public::pubsub", List.of(OURS + ".http", OURS + ".live")),
+          Map.entry("corro_agent::broadcast", List.of(CLUSTER)),
+          Map.entry("corro_agent::transport", List.of(OURS + ".net")),
+          Map.entry("corro_types::pubsub", List.of(OURS + ".live")),
+          Map.entry("corro_types::schema", List.of(OURS + ".store")),
+          Map.entry("corro_types::sqlite", List.of(OURS + ".sqlite", OURS + ".store")),
+          Map.entry("foca", List.of(CLUSTER)),
+          Map.entry("quinn", List.of(OURS + ".net", "io.netty.handler.codec.quic")),
+          Map.entry("rusqlite", List.of(OURS + ".sqlite")));
 
-    /// The loggers that `target` stands for, each with all below.
-    static List<String> loggers(String target) {
-        List<String> part = PARTS.get(target);
-        return part != null ? part : MODULES.entrySet().stream()
-                .filter(module -> target.startsWith(module.getKey()))
-                .max(Comparator.comparingInt(module -> module.getKey().length()))
-                .map(Map.Entry::getValue).orElse(List.of(target.replace("::", ".")));
-    }
+  private Targets() {}
+
+  /// Whether it is more than a word that may be a misspelled level.
+  static boolean isKnown(String target) {
+    return target.contains(".")
+        || target.contains("::")
+        || PARTS.containsKey(target)
+        || !loggers(target).equals(List.of(target));
+  }
+
+  /// The loggers that `target` stands for, each with all below.
+  static List<String> loggers(String target) {
+    List<String> part = PARTS.get(target);
+    return part != null
+        ? part
+        : MODULES.entrySet().stream()
+            .filter(module -> target.startsWith(module.getKey()))
+            .max(Comparator.comparingInt(module -> module.getKey().length()))
+            .map(Map.Entry::getValue)
+            .orElse(List.of(target.replace("::", ".")));
+  }
 }

@@ -26,197 +26,205 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AdminSocketTest {
-    @TempDir
-    Path folder;
+  @TempDir Path folder;
 
-    private AdminSocket socket;
-    private final List<String> said = new ArrayList<>();
+  private AdminSocket socket;
+  private final List<String> said = new ArrayList<>();
 
-    private final AdminClient.Replies replies = new AdminClient.Replies() {
+  private final AdminClient.Replies replies =
+      new AdminClient.Replies() {
         @Override
         public void log(String message) {
-            said.add("log " + message);
+          said.add("log " + message);
         }
 
         @Override
         public void json(@Nullable Object value) {
-            said.add("json " + value);
+          said.add("json " + value);
         }
-    };
+      };
 
-    private Path path() {
-        return folder.resolve("run").resolve("admin.sock");
-    }
+  private Path path() {
+    return folder.resolve("run").resolve("admin.sock");
+  }
 
-    @BeforeEach
-    void open() throws IOException {
-        socket = AdminSocket.open(path(), (command, out) -> {
-            switch (command) {
+  @BeforeEach
+  void open() throws IOException {
+    socket =
+        AdminSocket.open(
+            path(),
+            (command, out) -> {
+              switch (command) {
                 case AdminCommand.Members _ -> {
-                    out.log("gathering");
-                    out.json(Map.of("id", 1L));
-                    out.json(null);
+                  out.log("gathering");
+                  out.json(Map.of("id", 1L));
+                  out.json(null);
                 }
                 case AdminCommand.SetId(var cluster) -> out.log("cluster " + cluster);
                 case AdminCommand.Rejoin _ -> throw new IllegalStateException("not now");
-                default -> { }
-            }
-        });
-    }
+                default -> {}
+              }
+            });
+  }
 
-    @AfterEach
-    void close() throws IOException {
-        socket.close();
-    }
+  @AfterEach
+  void close() throws IOException {
+    socket.close();
+  }
 
-    @Test
-    void aPathMayBeLongerThanThoseOfSocketsMayBe() throws IOException {
-        int bytesMax = 103; // on macOS
-        int left = bytesMax - (folder + "//admin.sock").length();
-        for (int length : new int[] {left, left + 1, 255}) {
-            Path place = folder.resolve("x".repeat(length)).resolve("admin.sock");
-            try (var _ = AdminSocket.open(place, (_, _) -> { });
-                    AdminClient client = AdminClient.connect(place)) {
-                client.ask("\"Ping\"", replies);
-                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(place)))
-                        .isEqualTo("rw-------");
-                assertThatThrownBy(() -> AdminSocket.open(place, (_, _) -> { }))
-                        .hasMessageContaining("another process listens");
-            }
-            assertThat(place.getParent()).isEmptyDirectory();
-        }
+  @Test
+  void aPathMayBeLongerThanThoseOfSocketsMayBe() throws IOException {
+    int bytesMax = 103; // on macOS
+    int left = bytesMax - (folder + "//admin.sock").length();
+    for (int length : new int[] {left, left + 1, 255}) {
+      Path place = folder.resolve("x".repeat(length)).resolve("admin.sock");
+      try (var _ = AdminSocket.open(place, (_, _) -> {});
+          AdminClient client = AdminClient.connect(place)) {
+        client.ask("\"Ping\"", replies);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(place)))
+            .isEqualTo("rw-------");
+        assertThatThrownBy(() -> AdminSocket.open(place, (_, _) -> {}))
+            .hasMessageContaining("another process listens");
+      }
+      assertThat(place.getParent()).isEmptyDirectory();
     }
+  }
 
-    @Test
-    void aNodeThatStopsLeavesTheSocketOfAnotherWhereItIs() throws IOException {
-        Files.delete(path()); // as those do who clean up in /tmp
-        try (var _ = AdminSocket.open(path(), (_, _) -> { })) {
-            socket.close();
-            try (AdminClient client = AdminClient.connect(path())) {
-                client.ask("\"Ping\"", replies);
-            }
-        }
-        assertThat(path()).doesNotExist();
+  @Test
+  void aNodeThatStopsLeavesTheSocketOfAnotherWhereItIs() throws IOException {
+    Files.delete(path()); // as those do who clean up in /tmp
+    try (var _ = AdminSocket.open(path(), (_, _) -> {})) {
+      socket.close();
+      try (AdminClient client = AdminClient.connect(path())) {
+        client.ask("\"Ping\"", replies);
+      }
     }
+    assertThat(path()).doesNotExist();
+  }
 
-    @Test
-    void whatIsNoSocketStays() throws Exception {
-        Path pipe = folder.resolve("pipe"); // stands for /dev/null, where no test may go
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-        Object kind = Files.getAttribute(pipe, "unix:mode");
-        assertThatThrownBy(() -> AdminSocket.open(pipe, (_, _) -> { }))
-                .hasMessageContaining(pipe + " is there already, as something else");
-        assertThat(Files.getAttribute(pipe, "unix:mode")).isEqualTo(kind);
+  @Test
+  void whatIsNoSocketStays() throws Exception {
+    Path pipe = folder.resolve("pipe"); // stands for /dev/null, where no test may go
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Object kind = Files.getAttribute(pipe, "unix:mode");
+    assertThatThrownBy(() -> AdminSocket.open(pipe, (_, _) -> {}))
+        .hasMessageContaining(pipe + " is there already, as something else");
+    assertThat(Files.getAttribute(pipe, "unix:mode")).isEqualTo(kind);
 
-        Path file = Files.writeString(folder.resolve("state.db"), "rows");
-        for (Path place : List.of(file, file.resolve("admin.sock"))) {
-            assertThatThrownBy(() -> AdminSocket.open(place, (_, _) -> { }))
-                    .hasMessageContaining("Set admin.uds_path")
-                    .hasMessageContaining(file + " is there already, as something else");
-        }
-        assertThat(file).hasContent("rows");
+    Path file = Files.writeString(folder.resolve("state.db"), "rows");
+    for (Path place : List.of(file, file.resolve("admin.sock"))) {
+      assertThatThrownBy(() -> AdminSocket.open(place, (_, _) -> {}))
+          .hasMessageContaining("Set admin.uds_path")
+          .hasMessageContaining(file + " is there already, as something else");
     }
+    assertThat(file).hasContent("rows");
+  }
 
-    @Test
-    void onlyAReloadThatSaysSoMayDestroy() {
-        assertThat(AdminCommand.of("Reload")).contains(new AdminCommand.Reload(false));
-        assertThat(AdminCommand.of(Map.of("Reload", Map.of())))
-                .contains(new AdminCommand.Reload(false));
-        assertThat(AdminCommand.of(Map.of("Reload", Map.of("allow_destructive", "yes"))))
-                .contains(new AdminCommand.Reload(false));
-        assertThat(AdminCommand.of(Map.of("Reload", Map.of("allow_destructive", true))))
-                .contains(new AdminCommand.Reload(true));
-        assertThat(AdminCommand.of("Vacuum"))
-                .contains(new AdminCommand.Vacuum(Duration.ofSeconds(30)));
-        assertThat(AdminCommand.of(Map.of("Vacuum", Map.of("max_wait_seconds", 5L))))
-                .contains(new AdminCommand.Vacuum(Duration.ofSeconds(5)));
-        assertThat(AdminCommand.of(Map.of("Vacuum", Map.of("max_wait_seconds", 0L)))).isEmpty();
-    }
+  @Test
+  void onlyAReloadThatSaysSoMayDestroy() {
+    assertThat(AdminCommand.of("Reload")).contains(new AdminCommand.Reload(false));
+    assertThat(AdminCommand.of(Map.of("Reload", Map.of())))
+        .contains(new AdminCommand.Reload(false));
+    assertThat(AdminCommand.of(Map.of("Reload", Map.of("allow_destructive", "yes"))))
+        .contains(new AdminCommand.Reload(false));
+    assertThat(AdminCommand.of(Map.of("Reload", Map.of("allow_destructive", true))))
+        .contains(new AdminCommand.Reload(true));
+    assertThat(AdminCommand.of("Vacuum")).contains(new AdminCommand.Vacuum(Duration.ofSeconds(30)));
+    assertThat(AdminCommand.of(Map.of("Vacuum", Map.of("max_wait_seconds", 5L))))
+        .contains(new AdminCommand.Vacuum(Duration.ofSeconds(5)));
+    assertThat(AdminCommand.of(Map.of("Vacuum", Map.of("max_wait_seconds", 0L)))).isEmpty();
+  }
 
-    @Test
-    void aClusterIdOutOfRangeIsNoCommand() {
-        try (AdminClient client = AdminClient.connect(path())) {
-            client.ask("{\"Cluster\":{\"SetId\":65535}}", replies);
-            assertThatThrownBy(() ->
-                    client.ask("{\"Cluster\":{\"SetId\":65536}}", replies))
-                    .hasMessageContaining("not a command");
-        }
-        assertThat(said).containsExactly("log cluster 65535");
+  @Test
+  void aClusterIdOutOfRangeIsNoCommand() {
+    try (AdminClient client = AdminClient.connect(path())) {
+      client.ask("{\"Cluster\":{\"SetId\":65535}}", replies);
+      assertThatThrownBy(() -> client.ask("{\"Cluster\":{\"SetId\":65536}}", replies))
+          .hasMessageContaining("not a command");
     }
+    assertThat(said).containsExactly("log cluster 65535");
+  }
 
-    @Test
-    void commandsFollowEachOtherOnOneConnection() {
-        try (AdminClient client = AdminClient.connect(path())) {
-            client.ask("\"Ping\"", replies);
-            client.ask("{\"Cluster\":\"Members\"}", replies);
-            client.ask("\"Ping\"", replies);
-        }
-        assertThat(said).containsExactly("log gathering", "json {id=1}", "json null");
+  @Test
+  void commandsFollowEachOtherOnOneConnection() {
+    try (AdminClient client = AdminClient.connect(path())) {
+      client.ask("\"Ping\"", replies);
+      client.ask("{\"Cluster\":\"Members\"}", replies);
+      client.ask("\"Ping\"", replies);
     }
+    assertThat(said).containsExactly("log gathering", "json {id=1}", "json null");
+  }
 
-    @Test
-    void aFailureIsToldAndTheConnectionGoesOn() {
-        try (AdminClient client = AdminClient.connect(path())) {
-            assertThatThrownBy(() -> client.ask("{\"Cluster\":\"Rejoin\"}", replies))
-                    .isInstanceOf(ClientException.class).hasMessage("not now");
-            client.ask("\"Ping\"", replies);
-        }
+  @Test
+  void aFailureIsToldAndTheConnectionGoesOn() {
+    try (AdminClient client = AdminClient.connect(path())) {
+      assertThatThrownBy(() -> client.ask("{\"Cluster\":\"Rejoin\"}", replies))
+          .isInstanceOf(ClientException.class)
+          .hasMessage("not now");
+      client.ask("\"Ping\"", replies);
     }
+  }
 
-    @Test
-    void whatIsNoCommandIsAnswered() {
-        for (String nonsense : List.of("\"Dance\"", "{", "[1]", "{\"Cluster\":\"Nope\"}")) {
-            try (AdminClient client = AdminClient.connect(path())) {
-                assertThatThrownBy(() -> client.ask(nonsense, replies)).as(nonsense)
-                        .hasMessage("not a command this node knows");
-            }
-        }
+  @Test
+  void whatIsNoCommandIsAnswered() {
+    for (String nonsense : List.of("\"Dance\"", "{", "[1]", "{\"Cluster\":\"Nope\"}")) {
+      try (AdminClient client = AdminClient.connect(path())) {
+        assertThatThrownBy(() -> client.ask(nonsense, replies))
+            .as(nonsense)
+            .hasMessage("not a command this node knows");
+      }
     }
+  }
 
-    @Test
-    void aLengthBeyondTheLimitIsRefusedWithoutBeingRead() throws IOException {
-        try (SocketChannel raw = SocketChannel.open(UnixDomainSocketAddress.of(path()))) {
-            raw.write(ByteBuffer.allocate(4).putInt(Integer.MAX_VALUE).flip());
-            var answer = ByteBuffer.allocate(1_000);
-            while (raw.read(answer) >= 0) {
-                // Until the node hangs up.
-            }
-            assertThat(new String(answer.array(), 4, answer.position() - 4,
-                    java.nio.charset.StandardCharsets.UTF_8)).contains("at most");
-        }
+  @Test
+  void aLengthBeyondTheLimitIsRefusedWithoutBeingRead() throws IOException {
+    try (SocketChannel raw = SocketChannel.open(UnixDomainSocketAddress.of(path()))) {
+      raw.write(ByteBuffer.allocate(4).putInt(Integer.MAX_VALUE).flip());
+      var answer = ByteBuffer.allocate(1_000);
+      while (raw.read(answer) >= 0) {
+        // Until the node hangs up.
+      }
+      assertThat(
+              new String(
+                  answer.array(),
+                  4,
+                  answer.position() - 4,
+                  java.nio.charset.StandardCharsets.UTF_8))
+          .contains("at most");
     }
+  }
 
-    @Test
-    void onlyTheOwnerMayConnectAndNothingElseIsLeft() throws IOException {
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path())))
-                .isEqualTo("rw-------");
-        try (var entries = Files.list(path().getParent())) {
-            assertThat(entries).containsExactly(path());
-        }
-        socket.close();
-        assertThat(path()).doesNotExist();
+  @Test
+  void onlyTheOwnerMayConnectAndNothingElseIsLeft() throws IOException {
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path())))
+        .isEqualTo("rw-------");
+    try (var entries = Files.list(path().getParent())) {
+      assertThat(entries).containsExactly(path());
     }
+    socket.close();
+    assertThat(path()).doesNotExist();
+  }
 
-    @Test
-    void aSocketInUseIsNotTakenButADeadOneIs() throws IOException {
-        assertThatThrownBy(() -> AdminSocket.open(path(), (_, _) -> { }))
-                .hasMessageContaining("another process listens");
-        Path dead = folder.resolve("dead.sock");
-        try (var former = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            former.bind(UnixDomainSocketAddress.of(dead));
-        }
-        try (AdminSocket second = AdminSocket.open(dead, (_, _) -> { });
-                AdminClient client = AdminClient.connect(dead)) {
-            client.ask("\"Ping\"", replies);
-            assertThat(second).isNotNull();
-        }
+  @Test
+  void aSocketInUseIsNotTakenButADeadOneIs() throws IOException {
+    assertThatThrownBy(() -> AdminSocket.open(path(), (_, _) -> {}))
+        .hasMessageContaining("another process listens");
+    Path dead = folder.resolve("dead.sock");
+    try (var former = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      former.bind(UnixDomainSocketAddress.of(dead));
     }
+    try (AdminSocket second = AdminSocket.open(dead, (_, _) -> {});
+        AdminClient client = AdminClient.connect(dead)) {
+      client.ask("\"Ping\"", replies);
+      assertThat(second).isNotNull();
+    }
+  }
 
-    @Test
-    void onlyTheNodesOwnUserAndRootAreAnswered() {
-        UserPrincipal owner = () -> "verdigris";
-        assertThat(AdminSocket.mayAsk(owner, owner)).isTrue();
-        assertThat(AdminSocket.mayAsk(() -> "root", owner)).isTrue();
-        assertThat(AdminSocket.mayAsk(() -> "somebody", owner)).isFalse();
-    }
+  @Test
+  void onlyTheNodesOwnUserAndRootAreAnswered() {
+    UserPrincipal owner = () -> "verdigris";
+    assertThat(AdminSocket.mayAsk(owner, owner)).isTrue();
+    assertThat(AdminSocket.mayAsk(() -> "root", owner)).isTrue();
+    assertThat(AdminSocket.mayAsk(() -> "somebody", owner)).isFalse();
+  }
 }

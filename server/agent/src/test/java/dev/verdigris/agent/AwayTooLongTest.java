@@ -22,78 +22,107 @@ import org.junit.jupiter.api.io.TempDir;
 /// Peers have forgotten deletions while a node was away.
 @Timeout(120)
 class AwayTooLongTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
+  private static final Duration SOON = Duration.ofSeconds(30);
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    private static void write(Agent agent, String sql) {
-        agent.store().transact(Deadline.NONE, session -> session.execute(sql));
+  private static void write(Agent agent, String sql) {
+    agent.store().transact(Deadline.NONE, session -> session.execute(sql));
+  }
+
+  private static void awaitRows(Agent agent, String rows) {
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        agent
+                            .store()
+                            .<String, RuntimeException>query(
+                                Deadline.after(SOON),
+                                session -> {
+                                  try (Statement row =
+                                      session.prepare(
+                                          "SELECT ifnull(group_concat(id || a), '')"
+                                              + " FROM (SELECT id, a FROM t ORDER BY id)")) {
+                                    row.step();
+                                    return String.valueOf(row.columnText(0));
+                                  }
+                                }))
+                    .isEqualTo(rows));
+  }
+
+  /// While the node is stopped.
+  private void change(int node, Consumer<Replica> change) {
+    try (Replica replica =
+        Replica.open(
+            ReplicaConfig.file(folder.resolve(node + "/db.sqlite"), null),
+            new HybridClock(() -> 0))) {
+      change.accept(replica);
     }
+  }
 
-    private static void awaitRows(Agent agent, String rows) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(
-                agent.store().<String, RuntimeException>query(Deadline.after(SOON), session -> {
-                    try (Statement row = session.prepare("SELECT ifnull(group_concat(id || a), '')"
-                            + " FROM (SELECT id, a FROM t ORDER BY id)")) {
-                        row.step();
-                        return String.valueOf(row.columnText(0));
+  /// As a node does that knows that all members have heard of its deletions.
+  private static void forget(Replica replica) {
+    for (int look = 0; look < 2; look++) { // lives begin later after the first
+      replica.reap(_ -> new Reaper.Rule(Long.MAX_VALUE, null));
+    }
+    long now = System.currentTimeMillis() / 1_000;
+    replica.keep(
+        new TombstoneGcState(
+            now,
+            now - 1,
+            0,
+            replica.firstLife(),
+            false,
+            Duration.ofDays(9),
+            Collections.emptySortedMap()));
+  }
+
+  @Test
+  void theNodeBeginsAnewAndWritesItsOwnAgain() throws Exception {
+    try (var cluster =
+        new TestCluster(3, folder, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);")) {
+      write(cluster.agent(0), "INSERT INTO t VALUES (1, 'a'), (2, 'a'), (3, 'a')");
+      awaitRows(cluster.agent(2), "1a,2a,3a");
+      ActorId former = cluster.agent(2).actor();
+      cluster.stop(2);
+      change(
+          2,
+          replica ->
+              replica.transact(
+                  session ->
+                      session.execute("INSERT INTO t VALUES (4, 'b')")
+                          + session.execute("UPDATE t SET a = 'b' WHERE id > 1")));
+      write(cluster.agent(0), "DELETE FROM t WHERE id = 2");
+      awaitRows(cluster.agent(1), "1a,3a");
+      for (int node = 0; node < 2; node++) {
+        cluster.stop(node);
+        change(node, AwayTooLongTest::forget);
+        cluster.start(node);
+      }
+
+      cluster.start(2);
+      Agent back = cluster.agent(2);
+      Thread process =
+          Thread.ofPlatform()
+              .daemon()
+              .start(
+                  () -> {
+                    try {
+                      back.awaitFailure();
+                    } catch (InterruptedException _) {
+                      Thread.currentThread().interrupt();
                     }
-                })).isEqualTo(rows));
+                  });
+      await().atMost(SOON).until(back::actor, actor -> !actor.equals(former));
+      for (int node = 0; node < 3; node++) {
+        awaitRows(cluster.agent(node), "1a,3b,4b");
+      }
+      assertThat(process.isAlive()).as("the node has not failed").isTrue();
+      await()
+          .atMost(SOON)
+          .until(() -> folder.resolve("2/db.sqlite-behind-1-done").toFile().exists());
     }
-
-    /// While the node is stopped.
-    private void change(int node, Consumer<Replica> change) {
-        try (Replica replica = Replica.open(ReplicaConfig.file(
-                folder.resolve(node + "/db.sqlite"), null), new HybridClock(() -> 0))) {
-            change.accept(replica);
-        }
-    }
-
-    /// As a node does that knows that all members have heard of its deletions.
-    private static void forget(Replica replica) {
-        for (int look = 0; look < 2; look++) { // lives begin later after the first
-            replica.reap(_ -> new Reaper.Rule(Long.MAX_VALUE, null));
-        }
-        long now = System.currentTimeMillis() / 1_000;
-        replica.keep(new TombstoneGcState(now, now - 1, 0, replica.firstLife(), false, Duration.ofDays(9),
-                Collections.emptySortedMap()));
-    }
-
-    @Test
-    void theNodeBeginsAnewAndWritesItsOwnAgain() throws Exception {
-        try (var cluster = new TestCluster(3, folder,
-                "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);")) {
-            write(cluster.agent(0), "INSERT INTO t VALUES (1, 'a'), (2, 'a'), (3, 'a')");
-            awaitRows(cluster.agent(2), "1a,2a,3a");
-            ActorId former = cluster.agent(2).actor();
-            cluster.stop(2);
-            change(2, replica -> replica.transact(session ->
-                    session.execute("INSERT INTO t VALUES (4, 'b')")
-                            + session.execute("UPDATE t SET a = 'b' WHERE id > 1")));
-            write(cluster.agent(0), "DELETE FROM t WHERE id = 2");
-            awaitRows(cluster.agent(1), "1a,3a");
-            for (int node = 0; node < 2; node++) {
-                cluster.stop(node);
-                change(node, AwayTooLongTest::forget);
-                cluster.start(node);
-            }
-
-            cluster.start(2);
-            Agent back = cluster.agent(2);
-            Thread process = Thread.ofPlatform().daemon().start(() -> {
-                try {
-                    back.awaitFailure();
-                } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt();
-                }
-            });
-            await().atMost(SOON).until(back::actor, actor -> !actor.equals(former));
-            for (int node = 0; node < 3; node++) {
-                awaitRows(cluster.agent(node), "1a,3b,4b");
-            }
-            assertThat(process.isAlive()).as("the node has not failed").isTrue();
-            await().atMost(SOON).until(() -> folder.resolve("2/db.sqlite-behind-1-done").toFile()
-                    .exists());
-        }
-    }
+  }
 }

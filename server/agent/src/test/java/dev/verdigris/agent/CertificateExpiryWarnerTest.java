@@ -11,34 +11,35 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CertificateExpiryWarnerTest {
-    @Test
-    void certificatesAreToldOfAMonthBeforeTheyEndAndAfterwards() {
-        Instant made = Instant.parse("2026-01-01T00:00:00Z");
-        CertificateAuthority authority = CertificateAuthority.create(made);
-        var server = authority.issueServer(
-                List.of(InetAddress.getLoopbackAddress()), List.of(), made);
-        var client = authority.issueClient(made.plus(Duration.ofDays(100)));
-        var root = authority.credentials().certificate();
-        var identity = new TlsIdentity(server, List.of(root), client);
+  @Test
+  void certificatesAreToldOfAMonthBeforeTheyEndAndAfterwards() {
+    Instant made = Instant.parse("2026-01-01T00:00:00Z");
+    CertificateAuthority authority = CertificateAuthority.create(made);
+    var server = authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), made);
+    var client = authority.issueClient(made.plus(Duration.ofDays(100)));
+    var root = authority.credentials().certificate();
+    var identity = new TlsIdentity(server, List.of(root), client);
 
-        Instant end = made.plus(CertificateAuthority.CERTIFICATE_LIFETIME);
-        assertThat(CertificateExpiryWarner.ending(identity, end.minus(Duration.ofDays(31)))).isEmpty();
-        assertThat(CertificateExpiryWarner.ending(identity, end.minus(Duration.ofDays(29))))
-                .containsExactly(server.certificate());
-        assertThat(CertificateExpiryWarner.ending(identity, made.plus(CertificateAuthority.AUTHORITY_LIFETIME)))
-                .containsExactly(server.certificate(), client.certificate(), root);
-    }
+    Instant end = made.plus(CertificateAuthority.CERTIFICATE_LIFETIME);
+    assertThat(CertificateExpiryWarner.ending(identity, end.minus(Duration.ofDays(31)))).isEmpty();
+    assertThat(CertificateExpiryWarner.ending(identity, end.minus(Duration.ofDays(29))))
+        .containsExactly(server.certificate());
+    assertThat(
+            CertificateExpiryWarner.ending(
+                identity, made.plus(CertificateAuthority.AUTHORITY_LIFETIME)))
+        .containsExactly(server.certificate(), client.certificate(), root);
+  }
 
-    @Test
-    void certificatesThatAreNotValidYetAreToldOfAtOnce() {
-        Instant made = Instant.parse("2026-01-01T00:00:00Z");
-        CertificateAuthority authority = CertificateAuthority.create(made);
-        var server = authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(),
-                made.plus(Duration.ofDays(1)));
-        var identity = new TlsIdentity(
-                server, List.of(authority.credentials().certificate()), null);
+  @Test
+  void certificatesThatAreNotValidYetAreToldOfAtOnce() {
+    Instant made = Instant.parse("2026-01-01T00:00:00Z");
+    CertificateAuthority authority = CertificateAuthority.create(made);
+    var server =
+        authority.issueServer(
+            List.of(InetAddress.getLoopbackAddress()), List.of(), made.plus(Duration.ofDays(1)));
+    var identity = new TlsIdentity(server, List.of(authority.credentials().certificate()), null);
 
-        assertThat(CertificateExpiryWarner.early(identity, made)).containsExactly(server.certificate());
-        assertThat(CertificateExpiryWarner.early(identity, made.plus(Duration.ofDays(1)))).isEmpty();
-    }
+    assertThat(CertificateExpiryWarner.early(identity, made)).containsExactly(server.certificate());
+    assertThat(CertificateExpiryWarner.early(identity, made.plus(Duration.ofDays(1)))).isEmpty();
+  }
 }

@@ -28,77 +28,82 @@ import org.junit.jupiter.api.io.TempDir;
 /// A node as companies run it: its keys need a password, and certificates are revoked.
 @Timeout(120)
 class CompanyTlsTest {
-    private static final String CONFIG = """
-            db.path = '%1$s/state.db'
-            api.bind_addr = '127.0.0.1:0'
-            gossip.bind_addr = '127.0.0.1:0'
-            admin.uds_path = '%1$s/admin.sock'
-            access.users = [ { name = 'app', role = 'read', certificates = ['good', 'stolen'] } ]
-            [gossip.tls]
-            cert_file = '%1$s/node.pem'
-            key_file = '%1$s/node.key'
-            key_password-file = '%1$s/password'
-            ca_file = '%1$s/ca.pem'
-            crl_file = '%1$s/crl.pem'
-            [api.pg]
-            addr = '127.0.0.1:0'
-            [api.pg.tls]
-            cert_file = '%1$s/node.pem'
-            key_file = '%1$s/node.key'
-            key_password-file = '%1$s/password'
-            ca_file = '%1$s/ca.pem'
-            crl_file = ['%1$s/crl.pem']
-            verify_client = true
-            """;
+  private static final String CONFIG =
+      """
+      db.path = '%1$s/state.db'
+      api.bind_addr = '127.0.0.1:0'
+      gossip.bind_addr = '127.0.0.1:0'
+      admin.uds_path = '%1$s/admin.sock'
+      access.users = [ { name = 'app', role = 'read', certificates = ['good', 'stolen'] } ]
+      [gossip.tls]
+      cert_file = '%1$s/node.pem'
+      key_file = '%1$s/node.key'
+      key_password-file = '%1$s/password'
+      ca_file = '%1$s/ca.pem'
+      crl_file = '%1$s/crl.pem'
+      [api.pg]
+      addr = '127.0.0.1:0'
+      [api.pg.tls]
+      cert_file = '%1$s/node.pem'
+      key_file = '%1$s/node.key'
+      key_password-file = '%1$s/password'
+      ca_file = '%1$s/ca.pem'
+      crl_file = ['%1$s/crl.pem']
+      verify_client = true
+      """;
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @Test
-    void aClientWhoseCertificateWasRevokedIsNotLetIn() throws Exception {
-        Instant now = Instant.now();
-        CertificateAuthority authority = CertificateAuthority.create(now);
-        authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
-        Credentials node = authority.issueServer(
-                List.of(InetAddress.getLoopbackAddress()), List.of(), now);
-        CertificateFiles.writeCertificates(file("node.pem"), node.chain(), Existing.REFUSE);
-        Files.write(file("node.key"), encrypted(node.key(), "s3cret"));
-        Files.writeString(file("password"), "s3cret\n");
-        client(authority, "good");
-        CertificateFiles.writeRevocations(file("crl.pem"),
-                authority.revoke(null, client(authority, "stolen").chain(), now));
+  @Test
+  void aClientWhoseCertificateWasRevokedIsNotLetIn() throws Exception {
+    Instant now = Instant.now();
+    CertificateAuthority authority = CertificateAuthority.create(now);
+    authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
+    Credentials node =
+        authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), now);
+    CertificateFiles.writeCertificates(file("node.pem"), node.chain(), Existing.REFUSE);
+    Files.write(file("node.key"), encrypted(node.key(), "s3cret"));
+    Files.writeString(file("password"), "s3cret\n");
+    client(authority, "good");
+    CertificateFiles.writeRevocations(
+        file("crl.pem"), authority.revoke(null, client(authority, "stolen").chain(), now));
 
-        try (Agent agent = Agent.start(
-                Config.parse(CONFIG.formatted(folder), "test", Map.of()))) {
-            logIn(agent, "good").close();
-            assertThatThrownBy(() -> logIn(agent, "stolen")).isInstanceOf(SQLException.class);
-        }
+    try (Agent agent = Agent.start(Config.parse(CONFIG.formatted(folder), "test", Map.of()))) {
+      logIn(agent, "good").close();
+      assertThatThrownBy(() -> logIn(agent, "stolen")).isInstanceOf(SQLException.class);
     }
+  }
 
-    private Credentials client(CertificateAuthority authority, String name) throws Exception {
-        Credentials client = authority.issueClient(name, Instant.now());
-        CertificateFiles.writeCertificates(
-                file(name + ".pem"), client.chain(), Existing.REFUSE);
-        Files.write(file(name + ".pk8"), client.key().getEncoded());
-        return client;
-    }
+  private Credentials client(CertificateAuthority authority, String name) throws Exception {
+    Credentials client = authority.issueClient(name, Instant.now());
+    CertificateFiles.writeCertificates(file(name + ".pem"), client.chain(), Existing.REFUSE);
+    Files.write(file(name + ".pk8"), client.key().getEncoded());
+    return client;
+  }
 
-    private Connection logIn(Agent agent, String name) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:"
-                + agent.postgresAddresses().getFirst().getPort()
-                + "/verdigris?user=app&sslmode=verify-ca&sslrootcert=" + file("ca.pem")
-                + "&sslcert=" + file(name + ".pem") + "&sslkey=" + file(name + ".pk8"));
-    }
+  private Connection logIn(Agent agent, String name) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:"
+            + agent.postgresAddresses().getFirst().getPort()
+            + "/verdigris?user=app&sslmode=verify-ca&sslrootcert="
+            + file("ca.pem")
+            + "&sslcert="
+            + file(name + ".pem")
+            + "&sslkey="
+            + file(name + ".pk8"));
+  }
 
-    private static byte[] encrypted(PrivateKey key, String password) throws Exception {
-        String kind = "PBEWithSHA1AndDESede";
-        Cipher cipher = Cipher.getInstance(kind);
-        cipher.init(Cipher.ENCRYPT_MODE, SecretKeyFactory.getInstance(kind)
-                .generateSecret(new PBEKeySpec(password.toCharArray())));
-        byte[] encrypted = cipher.doFinal(key.getEncoded());
-        return new EncryptedPrivateKeyInfo(cipher.getParameters(), encrypted).getEncoded();
-    }
+  private static byte[] encrypted(PrivateKey key, String password) throws Exception {
+    String kind = "PBEWithSHA1AndDESede";
+    Cipher cipher = Cipher.getInstance(kind);
+    cipher.init(
+        Cipher.ENCRYPT_MODE,
+        SecretKeyFactory.getInstance(kind).generateSecret(new PBEKeySpec(password.toCharArray())));
+    byte[] encrypted = cipher.doFinal(key.getEncoded());
+    return new EncryptedPrivateKeyInfo(cipher.getParameters(), encrypted).getEncoded();
+  }
 
-    private Path file(String name) {
-        return folder.resolve(name);
-    }
+  private Path file(String name) {
+    return folder.resolve(name);
+  }
 }

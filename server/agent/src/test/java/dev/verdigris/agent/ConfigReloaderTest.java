@@ -31,246 +31,274 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConfigReloaderTest {
-    @TempDir
-    private Path folder;
+  @TempDir private Path folder;
 
-    private Path file;
-    private final List<String> levels = new ArrayList<>();
+  private Path file;
+  private final List<String> levels = new ArrayList<>();
 
-    @BeforeEach
-    void write() throws IOException {
-        file = folder.resolve("node.toml");
-        write("log.level = 'warn'");
+  @BeforeEach
+  void write() throws IOException {
+    file = folder.resolve("node.toml");
+    write("log.level = 'warn'");
+  }
+
+  private void write(String more) throws IOException {
+    Path next =
+        Files.writeString(
+            folder.resolve("next"),
+            """
+            db.path = '%1$s/state.db'
+            api.bind_addr = '127.0.0.1:0'
+            gossip.bind_addr = '127.0.0.1:0'
+            gossip.plaintext = true
+            admin.uds_path = '%1$s/admin.sock'
+            """
+                    .formatted(folder)
+                + more);
+    Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  private ConfigReloader reloading(Store store) {
+    Config config = Config.load(file, Map.of());
+    var reloading = new ConfigReloader(config, new SchemaReconciler(store, config.db()));
+    reloading.on(List.of("log"), next -> levels.add(next.log().filter().text()));
+    return reloading;
+  }
+
+  private Store store() throws IOException {
+    Config config = Config.load(file, Map.of());
+    return Stores.open(
+        config.db(), config.perf(), ReaperConfig.OFF, new HybridClock(() -> 1), _ -> {});
+  }
+
+  @Test
+  void whatCanChangeIsTakenUpAndTheRestNamedUntilTheNextStart() throws IOException {
+    try (Store store = store()) {
+      ConfigReloader reloading = reloading(store);
+      assertThat(reloading.read().lines()).containsExactly("the configuration is in force already");
+
+      write("log.level = 'debug'\ngossip.client_addr = '127.0.0.1:9'\nlog.levle = 'x'");
+      ConfigReloader.Outcome outcome = reloading.read();
+      assertThat(outcome.changed()).containsExactly("log.level");
+      assertThat(outcome.left()).containsExactly("gossip.client_addr");
+      assertThat(outcome.oddities()).singleElement().asString().contains("log.level meant");
+      assertThat(levels).containsExactly("debug");
+      assertThat(reloading.inForce().stream().map(Effective::toml))
+          .anyMatch(line -> line.startsWith("log.level = \"debug\" "))
+          .anyMatch(line -> line.equals("# gossip.client_addr is not set"));
+
+      outcome = reloading.read();
+      assertThat(outcome.changed()).isEmpty();
+      assertThat(outcome.left()).containsExactly("gossip.client_addr");
+      assertThat(outcome.oddities()).isEmpty();
+      assertThat(levels).containsExactly("debug");
     }
+  }
 
-    private void write(String more) throws IOException {
-        Path next = Files.writeString(folder.resolve("next"), """
-                db.path = '%1$s/state.db'
-                api.bind_addr = '127.0.0.1:0'
-                gossip.bind_addr = '127.0.0.1:0'
-                gossip.plaintext = true
-                admin.uds_path = '%1$s/admin.sock'
-                """.formatted(folder) + more);
-        Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
-    }
-
-    private ConfigReloader reloading(Store store) {
-        Config config = Config.load(file, Map.of());
-        var reloading = new ConfigReloader(config, new SchemaReconciler(store, config.db()));
-        reloading.on(List.of("log"), next -> levels.add(next.log().filter().text()));
-        return reloading;
-    }
-
-    private Store store() throws IOException {
-        Config config = Config.load(file, Map.of());
-        return Stores.open(config.db(), config.perf(), ReaperConfig.OFF,
-                new HybridClock(() -> 1), _ -> { });
-    }
-
-    @Test
-    void whatCanChangeIsTakenUpAndTheRestNamedUntilTheNextStart() throws IOException {
-        try (Store store = store()) {
-            ConfigReloader reloading = reloading(store);
-            assertThat(reloading.read().lines())
-                    .containsExactly("the configuration is in force already");
-
-            write("log.level = 'debug'\ngossip.client_addr = '127.0.0.1:9'\nlog.levle = 'x'");
-            ConfigReloader.Outcome outcome = reloading.read();
-            assertThat(outcome.changed()).containsExactly("log.level");
-            assertThat(outcome.left()).containsExactly("gossip.client_addr");
-            assertThat(outcome.oddities()).singleElement().asString().contains("log.level meant");
-            assertThat(levels).containsExactly("debug");
-            assertThat(reloading.inForce().stream().map(Effective::toml))
-                    .anyMatch(line -> line.startsWith("log.level = \"debug\" "))
-                    .anyMatch(line -> line.equals("# gossip.client_addr is not set"));
-
-            outcome = reloading.read();
-            assertThat(outcome.changed()).isEmpty();
-            assertThat(outcome.left()).containsExactly("gossip.client_addr");
-            assertThat(outcome.oddities()).isEmpty();
-            assertThat(levels).containsExactly("debug");
-        }
-    }
-
-    @Test
-    void whatAPartCannotGoByIsSaidAndTriedAgain() throws IOException {
-        try (Store store = store()) {
-            ConfigReloader reloading = reloading(store);
-            var taken = new AtomicBoolean(true);
-            reloading.on(List.of("telemetry"), _ -> {
-                if (taken.get()) {
-                    throw new ReloadFailedException("the port is taken", new IOException());
-                }
-            });
-            write("log.level = 'debug'\ntelemetry.prometheus.addr = '127.0.0.1:1'");
-            ConfigReloader.Outcome outcome = reloading.read();
-            assertThat(outcome.changed()).containsExactly("log.level");
-            assertThat(outcome.refused()).containsExactly("the port is taken");
-
-            taken.set(false);
-            outcome = reloading.read();
-            assertThat(outcome.changed()).containsExactly("telemetry.prometheus.bind_addr");
-            assertThat(outcome.refused()).isEmpty();
-        }
-    }
-
-    @Test
-    void aMistakeChangesNothing() throws IOException {
-        try (Store store = store()) {
-            ConfigReloader reloading = reloading(store);
-            write("log.level = 'debug'\nperf.wal_threshold_mb = 0");
-            assertThatThrownBy(reloading::read).isInstanceOf(ConfigException.class)
-                    .hasMessageContaining("node.toml line 7");
-            Files.delete(file);
-            assertThatThrownBy(reloading::read).isInstanceOf(ConfigException.class)
-                    .hasMessageContaining("node.toml does not exist");
-            assertThat(levels).isEmpty();
-            assertThat(reloading.config().log().filter().text()).isEqualTo("warn");
-        }
-    }
-
-    @Test
-    void aFileThatHasChangedIsReadOnceItRestsAndItsNewTablesAreMade() throws IOException {
-        try (Store store = store()) {
-            ConfigReloader reloading = reloading(store);
-            reloading.look();
-            Path schema = Files.writeString(folder.resolve("t.sql"),
-                    "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
-            write("log.level = 'debug'\ndb.schema_paths = '" + schema + "'");
-            reloading.look();
-            assertThat(levels).isEmpty();
-            reloading.look();
-            assertThat(levels).containsExactly("debug");
-            assertThat(store.schemaStock().tables()).containsExactly("t");
-
-            write("log.level = ");
-            reloading.look();
-            reloading.look();
-            write("log.level = 'info'");
-            reloading.look();
-            reloading.look();
-            assertThat(levels).as("after a mistake, too").containsExactly("debug", "info");
-        }
-    }
-
-    @Test
-    void whatAFileLacksIsTakenUpWhenItComes() throws IOException {
-        try (Store store = store()) {
-            ConfigReloader reloading = reloading(store);
-            reloading.look();
-            Path token = folder.resolve("token");
-            write("log.level = 'debug'\napi.authorization.bearer-token-file = '" + token + "'");
-            for (int i = 0; i < 3; i++) {
-                reloading.look();
+  @Test
+  void whatAPartCannotGoByIsSaidAndTriedAgain() throws IOException {
+    try (Store store = store()) {
+      ConfigReloader reloading = reloading(store);
+      var taken = new AtomicBoolean(true);
+      reloading.on(
+          List.of("telemetry"),
+          _ -> {
+            if (taken.get()) {
+              throw new ReloadFailedException("the port is taken", new IOException());
             }
-            assertThat(levels).isEmpty();
-            Files.writeString(token, "one");
-            reloading.look();
-            assertThat(levels).containsExactly("debug");
-        }
-    }
+          });
+      write("log.level = 'debug'\ntelemetry.prometheus.addr = '127.0.0.1:1'");
+      ConfigReloader.Outcome outcome = reloading.read();
+      assertThat(outcome.changed()).containsExactly("log.level");
+      assertThat(outcome.refused()).containsExactly("the port is taken");
 
-    @Test
-    void aNodeThatBeginsAnewGoesOnWithWhatItHasTakenUp() throws IOException {
-        try (Store store = store(); ConfigReloader again = reloading(store)) {
-            again.on(List.of("api", "backup", "consul", "db", "gossip", "perf", "reaper",
-                    "telemetry"), _ -> { });
-            write("log.level = 'debug'");
-            again.start(Config.load(file, Map.of()));
-            assertThat(levels).containsExactly("debug");
-        }
+      taken.set(false);
+      outcome = reloading.read();
+      assertThat(outcome.changed()).containsExactly("telemetry.prometheus.bind_addr");
+      assertThat(outcome.refused()).isEmpty();
     }
+  }
 
-    @Test
-    void aTokenIsReplacedWhileTheNodeRuns() throws Exception {
-        Path token = Files.writeString(folder.resolve("token"), "one");
-        write("api.authorization.bearer-token-file = '" + token + "'");
-        try (Agent agent = Agent.start(Config.load(file, Map.of()));
-                HttpClient client = HttpClient.newHttpClient()) {
-            assertThat(statusWith("one", agent, client)).isEqualTo(200);
-            Files.writeString(token, "two");
-            agent.reload();
-            assertThat(statusWith("one", agent, client)).isEqualTo(401);
-            assertThat(statusWith("two", agent, client)).isEqualTo(200);
-            Files.delete(token);
-            agent.reload();
-            assertThat(statusWith("none", agent, client)).isEqualTo(401);
-            assertThat(statusWith("two", agent, client)).isEqualTo(200);
-        }
+  @Test
+  void aMistakeChangesNothing() throws IOException {
+    try (Store store = store()) {
+      ConfigReloader reloading = reloading(store);
+      write("log.level = 'debug'\nperf.wal_threshold_mb = 0");
+      assertThatThrownBy(reloading::read)
+          .isInstanceOf(ConfigException.class)
+          .hasMessageContaining("node.toml line 7");
+      Files.delete(file);
+      assertThatThrownBy(reloading::read)
+          .isInstanceOf(ConfigException.class)
+          .hasMessageContaining("node.toml does not exist");
+      assertThat(levels).isEmpty();
+      assertThat(reloading.config().log().filter().text()).isEqualTo("warn");
     }
+  }
 
-    @Test
-    void usersComeAndGoWhileTheNodeRuns() throws Exception {
-        write("");
-        try (Agent agent = Agent.start(Config.load(file, Map.of()));
-                HttpClient client = HttpClient.newHttpClient()) {
-            assertThat(statusWith("any", agent, client)).isEqualTo(200);
-            write("""
-                    [[access.users]]
-                    name = 'anna'
-                    role = 'read'
-                    tokens = '%s'
-                    """.formatted(TokenHash.of("one").text()));
-            agent.reload();
-            assertThat(statusWith("one", agent, client)).isEqualTo(200);
-            assertThat(statusWith("any", agent, client)).isEqualTo(401);
-        }
+  @Test
+  void aFileThatHasChangedIsReadOnceItRestsAndItsNewTablesAreMade() throws IOException {
+    try (Store store = store()) {
+      ConfigReloader reloading = reloading(store);
+      reloading.look();
+      Path schema =
+          Files.writeString(
+              folder.resolve("t.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
+      write("log.level = 'debug'\ndb.schema_paths = '" + schema + "'");
+      reloading.look();
+      assertThat(levels).isEmpty();
+      reloading.look();
+      assertThat(levels).containsExactly("debug");
+      assertThat(store.schemaStock().tables()).containsExactly("t");
+
+      write("log.level = ");
+      reloading.look();
+      reloading.look();
+      write("log.level = 'info'");
+      reloading.look();
+      reloading.look();
+      assertThat(levels).as("after a mistake, too").containsExactly("debug", "info");
     }
+  }
 
-    @Test
-    void clientsOfPostgresWhoConnectAfterAChangeFollowTheNewRules() throws Exception {
-        String listener = "api.pg = { addr = '127.0.0.1:0', trust = true, connections_max = 1";
-        write(listener + " }");
-        try (Agent agent = Agent.start(Config.load(file, Map.of()));
-                Connection former = logIn(agent, "verdigris")) {
-            assertThatThrownBy(() -> logIn(agent, "verdigris")).hasMessageContaining("too many");
-            write(listener + "0, databases = ['other'] }");
-            agent.reload();
-            assertThatThrownBy(() -> logIn(agent, "verdigris")).hasMessageContaining("not exist");
-            logIn(agent, "other").close();
-            assertThat(former.isValid(0)).isTrue();
-        }
+  @Test
+  void whatAFileLacksIsTakenUpWhenItComes() throws IOException {
+    try (Store store = store()) {
+      ConfigReloader reloading = reloading(store);
+      reloading.look();
+      Path token = folder.resolve("token");
+      write("log.level = 'debug'\napi.authorization.bearer-token-file = '" + token + "'");
+      for (int i = 0; i < 3; i++) {
+        reloading.look();
+      }
+      assertThat(levels).isEmpty();
+      Files.writeString(token, "one");
+      reloading.look();
+      assertThat(levels).containsExactly("debug");
     }
+  }
 
-    private static Connection logIn(Agent agent, String database) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:"
-                + agent.postgresAddresses().getFirst().getPort() + "/" + database, "anyone", "");
+  @Test
+  void aNodeThatBeginsAnewGoesOnWithWhatItHasTakenUp() throws IOException {
+    try (Store store = store();
+        ConfigReloader again = reloading(store)) {
+      again.on(
+          List.of("api", "backup", "consul", "db", "gossip", "perf", "reaper", "telemetry"),
+          _ -> {});
+      write("log.level = 'debug'");
+      again.start(Config.load(file, Map.of()));
+      assertThat(levels).containsExactly("debug");
     }
+  }
 
-    @Test
-    void aRunningNodeBeginsAndEndsToMakeBackupsAndToShowMetrics() throws Exception {
-        write("");
-        try (Agent agent = Agent.start(Config.load(file, Map.of()))) {
-            assertThat(agent.metricsAddress()).isNull();
-            Path backups = folder.resolve("backups");
-            write("""
-                    gossip.broadcast = 'gossip'
-                    gossip.compression = true
-                    gossip.max_mtu = 1300
-                    gossip.idle_timeout_secs = 9
-                    reaper.retention = '30d'
-                    telemetry.prometheus.addr = '127.0.0.1:0'
-                    backup.folder = '%s'
-                    """.formatted(backups));
-            Files.writeString(file, Files.readString(file).replace("/state.db", "/next.db"));
-            agent.reload();
-            assertThat(agent.metricsAddress()).isNotNull();
-            await().untilAsserted(() -> assertThat(backups).as("of the database that is open")
-                    .isDirectoryContaining("glob:**/state-*.db"));
-
-            write("");
-            agent.reload();
-            assertThat(agent.metricsAddress()).isNull();
-        }
+  @Test
+  void aTokenIsReplacedWhileTheNodeRuns() throws Exception {
+    Path token = Files.writeString(folder.resolve("token"), "one");
+    write("api.authorization.bearer-token-file = '" + token + "'");
+    try (Agent agent = Agent.start(Config.load(file, Map.of()));
+        HttpClient client = HttpClient.newHttpClient()) {
+      assertThat(statusWith("one", agent, client)).isEqualTo(200);
+      Files.writeString(token, "two");
+      agent.reload();
+      assertThat(statusWith("one", agent, client)).isEqualTo(401);
+      assertThat(statusWith("two", agent, client)).isEqualTo(200);
+      Files.delete(token);
+      agent.reload();
+      assertThat(statusWith("none", agent, client)).isEqualTo(401);
+      assertThat(statusWith("two", agent, client)).isEqualTo(200);
     }
+  }
 
-    private static int statusWith(String token, Agent agent, HttpClient client)
-            throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:"
-                + agent.apiAddresses().getFirst().getPort() + "/v1/queries"))
-                .header("Authorization", "Bearer " + token)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("\"SELECT 1\"")).build();
-        return client.send(request, BodyHandlers.discarding()).statusCode();
+  @Test
+  void usersComeAndGoWhileTheNodeRuns() throws Exception {
+    write("");
+    try (Agent agent = Agent.start(Config.load(file, Map.of()));
+        HttpClient client = HttpClient.newHttpClient()) {
+      assertThat(statusWith("any", agent, client)).isEqualTo(200);
+      write(
+          """
+          [[access.users]]
+          name = 'anna'
+          role = 'read'
+          tokens = '%s'
+          """
+              .formatted(TokenHash.of("one").text()));
+      agent.reload();
+      assertThat(statusWith("one", agent, client)).isEqualTo(200);
+      assertThat(statusWith("any", agent, client)).isEqualTo(401);
     }
+  }
+
+  @Test
+  void clientsOfPostgresWhoConnectAfterAChangeFollowTheNewRules() throws Exception {
+    String listener = "api.pg = { addr = '127.0.0.1:0', trust = true, connections_max = 1";
+    write(listener + " }");
+    try (Agent agent = Agent.start(Config.load(file, Map.of()));
+        Connection former = logIn(agent, "verdigris")) {
+      assertThatThrownBy(() -> logIn(agent, "verdigris")).hasMessageContaining("too many");
+      write(listener + "0, databases = ['other'] }");
+      agent.reload();
+      assertThatThrownBy(() -> logIn(agent, "verdigris")).hasMessageContaining("not exist");
+      logIn(agent, "other").close();
+      assertThat(former.isValid(0)).isTrue();
+    }
+  }
+
+  private static Connection logIn(Agent agent, String database) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:"
+            + agent.postgresAddresses().getFirst().getPort()
+            + "/"
+            + database,
+        "anyone",
+        "");
+  }
+
+  @Test
+  void aRunningNodeBeginsAndEndsToMakeBackupsAndToShowMetrics() throws Exception {
+    write("");
+    try (Agent agent = Agent.start(Config.load(file, Map.of()))) {
+      assertThat(agent.metricsAddress()).isNull();
+      Path backups = folder.resolve("backups");
+      write(
+          """
+          gossip.broadcast = 'gossip'
+          gossip.compression = true
+          gossip.max_mtu = 1300
+          gossip.idle_timeout_secs = 9
+          reaper.retention = '30d'
+          telemetry.prometheus.addr = '127.0.0.1:0'
+          backup.folder = '%s'
+          """
+              .formatted(backups));
+      Files.writeString(file, Files.readString(file).replace("/state.db", "/next.db"));
+      agent.reload();
+      assertThat(agent.metricsAddress()).isNotNull();
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(backups)
+                      .as("of the database that is open")
+                      .isDirectoryContaining("glob:**/state-*.db"));
+
+      write("");
+      agent.reload();
+      assertThat(agent.metricsAddress()).isNull();
+    }
+  }
+
+  private static int statusWith(String token, Agent agent, HttpClient client)
+      throws IOException, InterruptedException {
+    var request =
+        HttpRequest.newBuilder(
+                URI.create(
+                    "http://127.0.0.1:"
+                        + agent.apiAddresses().getFirst().getPort()
+                        + "/v1/queries"))
+            .header("Authorization", "Bearer " + token)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString("\"SELECT 1\""))
+            .build();
+    return client.send(request, BodyHandlers.discarding()).statusCode();
+  }
 }

@@ -30,119 +30,138 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConsulTest {
-    private static final Map<String, String> ANSWERS = Map.of(
-            "/v1/agent/services", """
-                    {"web-1": {"ID": "web-1", "Service": "web", "Tags": ["a"], "Port": 80,
-                        "Meta": {"app_id": "7"}, "Address": "10.0.0.1"}}""",
-            "/v1/agent/checks", """
-                    {"up": {"CheckID": "up", "Name": "is up", "Status": "passing",
-                        "Output": "ok", "ServiceID": "web-1", "ServiceName": "web"}}""");
-    private static final String SCHEMA = """
-            CREATE TABLE consul_services (node TEXT NOT NULL, id TEXT NOT NULL, name TEXT,
-                tags TEXT, meta TEXT, port INTEGER, address TEXT, updated_at INTEGER, source TEXT,
-                app_id INTEGER AS (CAST(meta ->> 'app_id' AS INTEGER)), PRIMARY KEY (node, id));
-            CREATE TABLE consul_checks (node TEXT NOT NULL, id TEXT NOT NULL, service_id TEXT,
-                service_name TEXT, name TEXT, status TEXT, output TEXT, updated_at INTEGER,
-                source TEXT, PRIMARY KEY (node, id));
-            """;
+  private static final Map<String, String> ANSWERS =
+      Map.of(
+          "/v1/agent/services",
+              """
+              {"web-1": {"ID": "web-1", "Service": "web", "Tags": ["a"], "Port": 80,
+                  "Meta": {"app_id": "7"}, "Address": "10.0.0.1"}}\
+              """,
+          "/v1/agent/checks",
+              """
+              {"up": {"CheckID": "up", "Name": "is up", "Status": "passing",
+                  "Output": "ok", "ServiceID": "web-1", "ServiceName": "web"}}\
+              """);
+  private static final String SCHEMA =
+      """
+      CREATE TABLE consul_services (node TEXT NOT NULL, id TEXT NOT NULL, name TEXT,
+          tags TEXT, meta TEXT, port INTEGER, address TEXT, updated_at INTEGER, source TEXT,
+          app_id INTEGER AS (CAST(meta ->> 'app_id' AS INTEGER)), PRIMARY KEY (node, id));
+      CREATE TABLE consul_checks (node TEXT NOT NULL, id TEXT NOT NULL, service_id TEXT,
+          service_name TEXT, name TEXT, status TEXT, output TEXT, updated_at INTEGER,
+          source TEXT, PRIMARY KEY (node, id));
+      """;
 
-    private static final String NODE = """
-            db = { path = '%1$s/state.db', schema_paths = ['%1$s/schema.sql'] }
-            api.bind_addr = '127.0.0.1:0'
-            gossip = { bind_addr = '127.0.0.1:0', plaintext = true }
-            admin.uds_path = '%1$s/admin.sock'
-            """;
-    private static final String CONSUL = """
-            [consul]
-            node = 'n1'
-            [consul.client]
-            address = '127.0.0.1:%2$d'
-            tls.ca_file = '%1$s/ca.pem'
-            tls.cert_file = '%1$s/client.pem'
-            tls.key_file = '%1$s/client.key'
-            """;
+  private static final String NODE =
+      """
+      db = { path = '%1$s/state.db', schema_paths = ['%1$s/schema.sql'] }
+      api.bind_addr = '127.0.0.1:0'
+      gossip = { bind_addr = '127.0.0.1:0', plaintext = true }
+      admin.uds_path = '%1$s/admin.sock'
+      """;
+  private static final String CONSUL =
+      """
+      [consul]
+      node = 'n1'
+      [consul.client]
+      address = '127.0.0.1:%2$d'
+      tls.ca_file = '%1$s/ca.pem'
+      tls.cert_file = '%1$s/client.pem'
+      tls.key_file = '%1$s/client.key'
+      """;
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @Test
-    void aNodeThatKnowsItsConsulReplicatesWhatThatHas() throws Exception {
-        HttpsServer consul = consul();
-        write(NODE + CONSUL, consul);
-        try (Agent agent = Agent.start(Config.load(file("node.toml"), Map.of()))) {
-            var rows = new ConsulRows(agent.store());
-            awaitCheck(rows);
-            assertThat(rows.query(Statement.of("SELECT node, id, tags, app_id FROM"
-                    + " consul_services"))).containsExactly(List.of("n1", "web-1", "[\"a\"]", 7L));
-            assertThat(head(agent)).isOne();
-        } finally {
-            consul.stop(0);
-        }
+  @Test
+  void aNodeThatKnowsItsConsulReplicatesWhatThatHas() throws Exception {
+    HttpsServer consul = consul();
+    write(NODE + CONSUL, consul);
+    try (Agent agent = Agent.start(Config.load(file("node.toml"), Map.of()))) {
+      var rows = new ConsulRows(agent.store());
+      awaitCheck(rows);
+      assertThat(
+              rows.query(Statement.of("SELECT node, id, tags, app_id FROM" + " consul_services")))
+          .containsExactly(List.of("n1", "web-1", "[\"a\"]", 7L));
+      assertThat(head(agent)).isOne();
+    } finally {
+      consul.stop(0);
     }
+  }
 
-    @Test
-    void aConsulThatIsNamedLaterCountsFromThenOn() throws Exception {
-        HttpsServer consul = consul();
-        write(NODE, consul);
-        try (Agent agent = Agent.start(Config.load(file("node.toml"), Map.of()))) {
-            write(NODE + CONSUL, consul);
-            agent.reload();
-            awaitCheck(new ConsulRows(agent.store()));
-        } finally {
-            consul.stop(0);
-        }
+  @Test
+  void aConsulThatIsNamedLaterCountsFromThenOn() throws Exception {
+    HttpsServer consul = consul();
+    write(NODE, consul);
+    try (Agent agent = Agent.start(Config.load(file("node.toml"), Map.of()))) {
+      write(NODE + CONSUL, consul);
+      agent.reload();
+      awaitCheck(new ConsulRows(agent.store()));
+    } finally {
+      consul.stop(0);
     }
+  }
 
-    private void write(String config, HttpsServer consul) throws IOException {
-        Files.writeString(file("schema.sql"), SCHEMA);
-        Files.writeString(file("node.toml"),
-                config.formatted(folder, consul.getAddress().getPort()));
-    }
+  private void write(String config, HttpsServer consul) throws IOException {
+    Files.writeString(file("schema.sql"), SCHEMA);
+    Files.writeString(file("node.toml"), config.formatted(folder, consul.getAddress().getPort()));
+  }
 
-    private static void awaitCheck(ConsulRows rows) {
-        await().atMost(Duration.ofMinutes(1)).until(() ->
-                !rows.query(Statement.of("SELECT 1 FROM consul_checks")).isEmpty());
-    }
+  private static void awaitCheck(ConsulRows rows) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> !rows.query(Statement.of("SELECT 1 FROM consul_checks")).isEmpty());
+  }
 
-    private void certificates() throws Exception {
-        CertificateAuthority authority = CertificateAuthority.create(Instant.now());
-        authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
-        authority.issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())
-                .save(file("server.pem"), file("server.key"), Existing.REFUSE);
-        authority.issueClient(Instant.now())
-                .save(file("client.pem"), file("client.key"), Existing.REFUSE);
-    }
+  private void certificates() throws Exception {
+    CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+    authority.credentials().save(file("ca.pem"), file("ca.key"), Existing.REFUSE);
+    authority
+        .issueServer(List.of(InetAddress.ofLiteral("127.0.0.1")), List.of(), Instant.now())
+        .save(file("server.pem"), file("server.key"), Existing.REFUSE);
+    authority
+        .issueClient(Instant.now())
+        .save(file("client.pem"), file("client.key"), Existing.REFUSE);
+  }
 
-    private Path file(String name) {
-        return folder.resolve(name);
-    }
+  private Path file(String name) {
+    return folder.resolve(name);
+  }
 
-    /// Talks only to who has a certificate.
-    private HttpsServer consul() throws Exception {
-        certificates();
-        SSLContext tls = Objects.requireNonNull(ConsulSetup.tls(new ConsulConfig.Tls(
-                file("ca.pem"), new KeyFiles(file("server.pem"), file("server.key")))));
-        HttpsServer server = HttpsServer.create(
-                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(tls) {
-            @Override
-            public void configure(HttpsParameters parameters) {
-                SSLParameters strict = tls.getDefaultSSLParameters();
-                strict.setNeedClientAuth(true);
-                parameters.setSSLParameters(strict);
-            }
+  /// Talks only to who has a certificate.
+  private HttpsServer consul() throws Exception {
+    certificates();
+    SSLContext tls =
+        Objects.requireNonNull(
+            ConsulSetup.tls(
+                new ConsulConfig.Tls(
+                    file("ca.pem"), new KeyFiles(file("server.pem"), file("server.key")))));
+    HttpsServer server =
+        HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(tls) {
+          @Override
+          public void configure(HttpsParameters parameters) {
+            SSLParameters strict = tls.getDefaultSSLParameters();
+            strict.setNeedClientAuth(true);
+            parameters.setSSLParameters(strict);
+          }
         });
-        ANSWERS.forEach((path, answer) -> server.createContext(path, exchange -> {
-            byte[] body = answer.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        }));
-        server.start();
-        return server;
-    }
+    ANSWERS.forEach(
+        (path, answer) ->
+            server.createContext(
+                path,
+                exchange -> {
+                  byte[] body = answer.getBytes(StandardCharsets.UTF_8);
+                  exchange.sendResponseHeaders(200, body.length);
+                  exchange.getResponseBody().write(body);
+                  exchange.close();
+                }));
+    server.start();
+    return server;
+  }
 
-    /// The last version that the node has written.
-    private static long head(Agent agent) {
-        return agent.store().books().getOrDefault(agent.actor(), ActorVersions.EMPTY).head().value();
-    }
+  /// The last version that the node has written.
+  private static long head(Agent agent) {
+    return agent.store().books().getOrDefault(agent.actor(), ActorVersions.EMPTY).head().value();
+  }
 }

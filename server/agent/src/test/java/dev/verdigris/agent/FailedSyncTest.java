@@ -16,52 +16,56 @@ import org.junit.jupiter.api.io.TempDir;
 /// A disk that refuses a sync may have lost transactions that peers have heard of.
 @Timeout(60)
 class FailedSyncTest {
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    private Agent start() throws AgentException, InterruptedException {
-        return Agent.start(Config.parse("""
-                db.path = '%1$s/state.db'
-                db.schema_paths = ['%1$s/schema.sql']
-                api.bind_addr = '127.0.0.1:0'
-                gossip.bind_addr = '127.0.0.1:0'
-                gossip.plaintext = true
-                admin.uds_path = '%1$s/admin.sock'
-                """.formatted(folder), "test", Map.of()));
-    }
+  private Agent start() throws AgentException, InterruptedException {
+    return Agent.start(
+        Config.parse(
+            """
+            db.path = '%1$s/state.db'
+            db.schema_paths = ['%1$s/schema.sql']
+            api.bind_addr = '127.0.0.1:0'
+            gossip.bind_addr = '127.0.0.1:0'
+            gossip.plaintext = true
+            admin.uds_path = '%1$s/admin.sock'
+            """
+                .formatted(folder),
+            "test",
+            Map.of()));
+  }
 
-    private ActorId failSync(boolean atTheEnd)
-            throws AgentException, InterruptedException, IOException {
-        Files.writeString(folder.resolve("schema.sql"),
-                "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
-        try (Agent agent = start()) {
-            agent.store().transact(Deadline.NONE,
-                    session -> session.execute("INSERT INTO t VALUES (1)"));
-            LostWrites.begin(folder.resolve("state.db-wal"));
-            if (!atTheEnd) {
-                agent.awaitFailure();
-            }
-            return agent.actor();
-        }
+  private ActorId failSync(boolean atTheEnd)
+      throws AgentException, InterruptedException, IOException {
+    Files.writeString(
+        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);");
+    try (Agent agent = start()) {
+      agent.store().transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
+      LostWrites.begin(folder.resolve("state.db-wal"));
+      if (!atTheEnd) {
+        agent.awaitFailure();
+      }
+      return agent.actor();
     }
+  }
 
-    private void assertReplacedOnce(ActorId former) throws AgentException, InterruptedException {
-        ActorId fresh;
-        try (Agent agent = start()) {
-            fresh = agent.actor();
-            assertThat(fresh).isNotEqualTo(former);
-        }
-        try (Agent agent = start()) {
-            assertThat(agent.actor()).isEqualTo(fresh);
-        }
+  private void assertReplacedOnce(ActorId former) throws AgentException, InterruptedException {
+    ActorId fresh;
+    try (Agent agent = start()) {
+      fresh = agent.actor();
+      assertThat(fresh).isNotEqualTo(former);
     }
+    try (Agent agent = start()) {
+      assertThat(agent.actor()).isEqualTo(fresh);
+    }
+  }
 
-    @Test
-    void endsTheNodeAndItsActor() throws Exception {
-        assertReplacedOnce(failSync(false));
-    }
+  @Test
+  void endsTheNodeAndItsActor() throws Exception {
+    assertReplacedOnce(failSync(false));
+  }
 
-    @Test
-    void endsTheActorAlsoIfItIsTheLastOfANodeThatIsStopped() throws Exception {
-        assertReplacedOnce(failSync(true));
-    }
+  @Test
+  void endsTheActorAlsoIfItIsTheLastOfANodeThatIsStopped() throws Exception {
+    assertReplacedOnce(failSync(true));
+  }
 }

@@ -29,71 +29,73 @@ import org.junit.jupiter.api.io.TempDir;
 /// Live queries of real agents, followed by the Java client.
 @Timeout(120)
 class LiveClusterTest {
-    private static final String SCHEMA =
-            "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);";
-    private static final Statement QUERY = Statement.of("SELECT id, a FROM t");
+  private static final String SCHEMA = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a TEXT);";
+  private static final Statement QUERY = Statement.of("SELECT id, a FROM t");
 
-    @TempDir
-    Path folder;
+  @TempDir Path folder;
 
-    private static URI uri(Agent agent) {
-        InetSocketAddress api = agent.apiAddresses().getFirst();
-        return URI.create("http://" + api.getAddress().getHostAddress() + ":" + api.getPort());
+  private static URI uri(Agent agent) {
+    InetSocketAddress api = agent.apiAddresses().getFirst();
+    return URI.create("http://" + api.getAddress().getHostAddress() + ":" + api.getPort());
+  }
+
+  private static void write(Agent agent, String sql) {
+    new VerdigrisClient(uri(agent), null).transact(List.of(Statement.of(sql)), null);
+  }
+
+  private static List<LiveEvent> take(Subscription subscription, int count) {
+    var events = new ArrayList<LiveEvent>();
+    while (events.size() < count) {
+      events.add(subscription.iterator().next());
     }
+    return events;
+  }
 
-    private static void write(Agent agent, String sql) {
-        new VerdigrisClient(uri(agent), null).transact(List.of(Statement.of(sql)), null);
+  private static String health(Agent agent) throws Exception {
+    try (InputStream answer = uri(agent).resolve("/v1/health").toURL().openStream()) {
+      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
 
-    private static List<LiveEvent> take(Subscription subscription, int count) {
-        var events = new ArrayList<LiveEvent>();
-        while (events.size() < count) {
-            events.add(subscription.iterator().next());
-        }
-        return events;
+  @Test
+  void cases86And94WritesOfPeersAreToldAndARestartLosesNone() throws Exception {
+    try (var cluster = new TestCluster(2, folder, SCHEMA)) {
+      Position kept;
+      try (Subscription live = new VerdigrisClient(uri(cluster.agent(0)), null).subscribe(QUERY)) {
+        assertThat(take(live, 2)).containsExactly(new Start(List.of("id", "a")), new Complete(0));
+        write(cluster.agent(1), "INSERT INTO t VALUES (1, 'x')");
+        assertThat(take(live, 1)).containsExactly(new Change(Kind.INSERT, 1, List.of(1L, "x"), 1));
+        kept = Objects.requireNonNull(live.position());
+      }
+      cluster.stop(0);
+      write(cluster.agent(1), "INSERT INTO t VALUES (2, 'meanwhile')");
+      cluster.start(0);
+      URI back = uri(cluster.agent(0));
+      try (Subscription live =
+          new VerdigrisClient(back, null)
+              .subscribe(
+                  QUERY, StreamOptions.DEFAULT.from(new Position(back, kept.subscription(), 1)))) {
+        assertThat(take(live, 1))
+            .containsExactly(new Change(Kind.INSERT, 2, List.of(2L, "meanwhile"), 2));
+      }
     }
+  }
 
-    private static String health(Agent agent) throws Exception {
-        try (InputStream answer = uri(agent).resolve("/v1/health").toURL().openStream()) {
-            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-        }
+  @Test
+  void case123HealthCountsMembersAndTheLagOfTheirChanges() throws Exception {
+    try (var cluster = new TestCluster(2, folder, SCHEMA)) {
+      write(cluster.agent(1), "INSERT INTO t VALUES (1, 'x')");
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(
+              () ->
+                  assertThat(health(cluster.agent(0)))
+                      .matches(
+                          "\\{\"response\":\\{"
+                              + "\"health\":\"well\",\"gaps\":0,\"members\":1,"
+                              + "\"p99_lag\":[0-9.e-]+,\"queue_size\":0,"
+                              + "\"behind_seconds\":0.0,\"peers_behind\":\\[.*],"
+                              + "\"disk_free_bytes\":\\d+,\"disk_nearly_full\":(true|false)}}\n"));
     }
-
-    @Test
-    void cases86And94WritesOfPeersAreToldAndARestartLosesNone() throws Exception {
-        try (var cluster = new TestCluster(2, folder, SCHEMA)) {
-            Position kept;
-            try (Subscription live =
-                    new VerdigrisClient(uri(cluster.agent(0)), null).subscribe(QUERY)) {
-                assertThat(take(live, 2)).containsExactly(
-                        new Start(List.of("id", "a")), new Complete(0));
-                write(cluster.agent(1), "INSERT INTO t VALUES (1, 'x')");
-                assertThat(take(live, 1)).containsExactly(
-                        new Change(Kind.INSERT, 1, List.of(1L, "x"), 1));
-                kept = Objects.requireNonNull(live.position());
-            }
-            cluster.stop(0);
-            write(cluster.agent(1), "INSERT INTO t VALUES (2, 'meanwhile')");
-            cluster.start(0);
-            URI back = uri(cluster.agent(0));
-            try (Subscription live = new VerdigrisClient(back, null).subscribe(QUERY,
-                    StreamOptions.DEFAULT.from(new Position(back, kept.subscription(), 1)))) {
-                assertThat(take(live, 1)).containsExactly(
-                        new Change(Kind.INSERT, 2, List.of(2L, "meanwhile"), 2));
-            }
-        }
-    }
-
-    @Test
-    void case123HealthCountsMembersAndTheLagOfTheirChanges() throws Exception {
-        try (var cluster = new TestCluster(2, folder, SCHEMA)) {
-            write(cluster.agent(1), "INSERT INTO t VALUES (1, 'x')");
-            await().atMost(Duration.ofSeconds(60)).untilAsserted(() ->
-                    assertThat(health(cluster.agent(0))).matches("\\{\"response\":\\{"
-                            + "\"health\":\"well\",\"gaps\":0,\"members\":1,"
-                            + "\"p99_lag\":[0-9.e-]+,\"queue_size\":0,"
-                            + "\"behind_seconds\":0.0,\"peers_behind\":\\[.*],"
-                            + "\"disk_free_bytes\":\\d+,\"disk_nearly_full\":(true|false)}}\n"));
-        }
-    }
+  }
 }

@@ -16,54 +16,55 @@ import java.util.stream.Stream;
 /// Has a file that this process holds open lose what is written to it from now on, and fail each
 /// sync, as a disk does that is about to die. On Linux; needs no rights.
 final class LostWrites {
-    private static final Path OPEN_FILES = Path.of("/proc/self/fd");
-    private static final MethodHandle DUP2 = dup2();
+  private static final Path OPEN_FILES = Path.of("/proc/self/fd");
+  private static final MethodHandle DUP2 = dup2();
 
-    private LostWrites() {}
+  private LostWrites() {}
 
-    static void begin(Path file) throws IOException {
-        try (var nowhere = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE)) {
-            if (!nowhere.isOpen()) {
-                throw new AssertionError("there is no /dev/null");
-            }
-            int from = opened(Path.of("/dev/null")).getFirst();
-            for (int descriptor : opened(file)) {
-                replace(from, descriptor);
-            }
-        }
+  static void begin(Path file) throws IOException {
+    try (var nowhere = FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE)) {
+      if (!nowhere.isOpen()) {
+        throw new AssertionError("there is no /dev/null");
+      }
+      int from = opened(Path.of("/dev/null")).getFirst();
+      for (int descriptor : opened(file)) {
+        replace(from, descriptor);
+      }
     }
+  }
 
-    private static List<Integer> opened(Path file) throws IOException {
-        Path real = file.toRealPath();
-        try (Stream<Path> all = Files.list(OPEN_FILES)) {
-            return all.filter(descriptor -> leadsTo(descriptor, real))
-                    .map(descriptor -> Integer.valueOf(descriptor.getFileName().toString()))
-                    .toList();
-        }
+  private static List<Integer> opened(Path file) throws IOException {
+    Path real = file.toRealPath();
+    try (Stream<Path> all = Files.list(OPEN_FILES)) {
+      return all.filter(descriptor -> leadsTo(descriptor, real))
+          .map(descriptor -> Integer.valueOf(descriptor.getFileName().toString()))
+          .toList();
     }
+  }
 
-    private static boolean leadsTo(Path descriptor, Path file) {
-        try {
-            return Files.readSymbolicLink(descriptor).equals(file);
-        } catch (IOException _) { // closed meanwhile
-            return false;
-        }
+  private static boolean leadsTo(Path descriptor, Path file) {
+    try {
+      return Files.readSymbolicLink(descriptor).equals(file);
+    } catch (IOException _) { // closed meanwhile
+      return false;
     }
+  }
 
-    private static void replace(int from, int to) {
-        try {
-            if ((int) DUP2.invokeExact(from, to) != to) {
-                throw new AssertionError("the file cannot be replaced");
-            }
-        } catch (Throwable e) {
-            throw new AssertionError(e);
-        }
+  private static void replace(int from, int to) {
+    try {
+      if ((int) DUP2.invokeExact(from, to) != to) {
+        throw new AssertionError("the file cannot be replaced");
+      }
+    } catch (Throwable e) {
+      throw new AssertionError(e);
     }
+  }
 
-    @SuppressWarnings("restricted")
-    private static MethodHandle dup2() {
-        var linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow("dup2"),
-                FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
-    }
+  @SuppressWarnings("restricted")
+  private static MethodHandle dup2() {
+    var linker = Linker.nativeLinker();
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow("dup2"),
+        FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
+  }
 }

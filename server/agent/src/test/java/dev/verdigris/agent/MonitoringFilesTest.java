@@ -19,68 +19,80 @@ import tools.jackson.core.json.JsonFactory;
 /// The dashboard and the alerts ask for metrics that there are. `TelemetryServiceTest` holds the page that
 /// names them against a node.
 class MonitoringFilesTest {
-    private static final Path DOCS = Path.of("../..", "docs");
-    private static final Pattern DESCRIBED =
-            Pattern.compile("^\\| `(\\w+)` \\| (\\w+) \\|", Pattern.MULTILINE);
+  private static final Path DOCS = Path.of("../..", "docs");
+  private static final Pattern DESCRIBED =
+      Pattern.compile("^\\| `(\\w+)` \\| (\\w+) \\|", Pattern.MULTILINE);
 
-    /// What is in an expression beside names of metrics and functions: texts, labels, times.
-    private static final Pattern NO_NAMES = Pattern.compile("\"[^\"]*\"|\\{[^}]*}|\\[[^]]*]"
-            + "|\\b(by|on|without|ignoring)\\s*\\([^)]*\\)|\\b(and|or|unless|bool)\\b");
-    private static final Pattern NAME = Pattern.compile("\\b[a-zA-Z_]\\w*+(?!\\s*\\()");
+  /// What is in an expression beside names of metrics and functions: texts, labels, times.
+  private static final Pattern NO_NAMES =
+      Pattern.compile(
+          "\"[^\"]*\"|\\{[^}]*}|\\[[^]]*]"
+              + "|\\b(by|on|without|ignoring)\\s*\\([^)]*\\)|\\b(and|or|unless|bool)\\b");
 
-    private final Set<String> series = new TreeSet<>();
+  private static final Pattern NAME = Pattern.compile("\\b[a-zA-Z_]\\w*+(?!\\s*\\()");
 
-    MonitoringFilesTest() throws IOException {
-        DESCRIBED.matcher(Files.readString(DOCS.resolve("metrics.md"))).results().forEach(row -> {
-            series.add(row.group(1));
-            if (row.group(2).equals("histogram") || row.group(2).equals("summary")) {
+  private final Set<String> series = new TreeSet<>();
+
+  MonitoringFilesTest() throws IOException {
+    DESCRIBED
+        .matcher(Files.readString(DOCS.resolve("metrics.md")))
+        .results()
+        .forEach(
+            row -> {
+              series.add(row.group(1));
+              if (row.group(2).equals("histogram") || row.group(2).equals("summary")) {
                 List.of("_bucket", "_count", "_sum", "_max")
-                        .forEach(suffix -> series.add(row.group(1) + suffix));
-            }
-        });
-    }
+                    .forEach(suffix -> series.add(row.group(1) + suffix));
+              }
+            });
+  }
 
-    @Test
-    void theDashboardAsksForWhatThereIs() throws IOException {
-        assertThat(names(expressions("dashboard.json"))).hasSizeGreaterThan(20)
-                .isSubsetOf(series);
-    }
+  @Test
+  void theDashboardAsksForWhatThereIs() throws IOException {
+    assertThat(names(expressions("dashboard.json"))).hasSizeGreaterThan(20).isSubsetOf(series);
+  }
 
-    @Test
-    void theAlertsAskForWhatThereIs() throws IOException {
-        List<String> rules = Pattern.compile("^ +expr: (.+)$", Pattern.MULTILINE)
-                .matcher(Files.readString(DOCS.resolve("monitoring/alerts.yml"))).results()
-                .map(rule -> rule.group(1)).toList();
-        assertThat(names(rules)).hasSizeGreaterThan(5).isSubsetOf(series);
-    }
+  @Test
+  void theAlertsAskForWhatThereIs() throws IOException {
+    List<String> rules =
+        Pattern.compile("^ +expr: (.+)$", Pattern.MULTILINE)
+            .matcher(Files.readString(DOCS.resolve("monitoring/alerts.yml")))
+            .results()
+            .map(rule -> rule.group(1))
+            .toList();
+    assertThat(names(rules)).hasSizeGreaterThan(5).isSubsetOf(series);
+  }
 
-    @Test
-    void aNameThatIsWrongIsFound() {
-        assertThat(names(List.of("sum by (x) (rate(corro_nothing{a=\"b\"}[5m])) > 2 and up")))
-                .containsExactly("corro_nothing", "up");
-    }
+  @Test
+  void aNameThatIsWrongIsFound() {
+    assertThat(names(List.of("sum by (x) (rate(corro_nothing{a=\"b\"}[5m])) > 2 and up")))
+        .containsExactly("corro_nothing", "up");
+  }
 
-    private static List<String> expressions(String file) throws IOException {
-        var found = new ArrayList<String>();
-        try (JsonParser json = JsonFactory.builder().build().createParser(
+  private static List<String> expressions(String file) throws IOException {
+    var found = new ArrayList<String>();
+    try (JsonParser json =
+        JsonFactory.builder()
+            .build()
+            .createParser(
                 ObjectReadContext.empty(),
                 Files.readString(DOCS.resolve("monitoring").resolve(file)))) {
-            while (json.nextToken() != null) {
-                if (json.currentToken() == JsonToken.VALUE_STRING
-                        && "expr".equals(json.currentName())) {
-                    found.add(json.getString());
-                }
-            }
+      while (json.nextToken() != null) {
+        if (json.currentToken() == JsonToken.VALUE_STRING && "expr".equals(json.currentName())) {
+          found.add(json.getString());
         }
-        return found;
+      }
     }
+    return found;
+  }
 
-    private static Set<String> names(List<String> expressions) {
-        var names = new TreeSet<String>();
-        for (String expression : expressions) {
-            NAME.matcher(NO_NAMES.matcher(expression).replaceAll(" ")).results()
-                    .forEach(name -> names.add(name.group()));
-        }
-        return names;
+  private static Set<String> names(List<String> expressions) {
+    var names = new TreeSet<String>();
+    for (String expression : expressions) {
+      NAME.matcher(NO_NAMES.matcher(expression).replaceAll(" "))
+          .results()
+          .forEach(name -> names.add(name.group()));
     }
+    return names;
+  }
 }

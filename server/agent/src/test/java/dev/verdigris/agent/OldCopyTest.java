@@ -19,67 +19,79 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Somebody has put a database back to an earlier state and told nobody.
 @Timeout(120)
 class OldCopyTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
+  private static final Duration SOON = Duration.ofSeconds(30);
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    private static void insert(Agent agent, int id) {
-        agent.store().transact(Deadline.NONE,
-                session -> session.execute("INSERT INTO t VALUES (" + id + ")"));
+  private static void insert(Agent agent, int id) {
+    agent
+        .store()
+        .transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (" + id + ")"));
+  }
+
+  private static void awaitFailure(Agent agent) {
+    try {
+      agent.awaitFailure();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
+  }
 
-    private static void awaitFailure(Agent agent) {
-        try {
-            agent.awaitFailure();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+  private static void awaitRows(Agent agent, String ids) {
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        agent
+                            .store()
+                            .<String, RuntimeException>query(
+                                Deadline.after(SOON),
+                                session -> {
+                                  try (Statement row =
+                                      session.prepare(
+                                          "SELECT ifnull(group_concat(id), '')"
+                                              + " FROM (SELECT id FROM t ORDER BY id)")) {
+                                    row.step();
+                                    return String.valueOf(row.columnText(0));
+                                  }
+                                }))
+                    .isEqualTo(ids));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 7}) // fewer transactions than were lost, and more
+  void whatIsWrittenOnAnOldCopyBeforeItIsNoticedIsNotLost(int last) throws Exception {
+    try (var cluster =
+        new TestCluster(2, folder, "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);")) {
+      Path database = folder.resolve("0/db.sqlite");
+      insert(cluster.agent(0), 1);
+      cluster.stop(0);
+      Path copy = Files.copy(database, folder.resolve("copy"));
+      cluster.start(0);
+      insert(cluster.agent(0), 2);
+      insert(cluster.agent(0), 3);
+      awaitRows(cluster.agent(1), "1,2,3");
+      cluster.stop(0);
+
+      Files.copy(copy, database, StandardCopyOption.REPLACE_EXISTING);
+      cluster.cut(List.of(0), List.of(1));
+      cluster.start(0);
+      ActorId former = cluster.agent(0).actor();
+      for (int id = 4; id <= last; id++) {
+        insert(cluster.agent(0), id);
+      }
+      Agent restored = cluster.agent(0);
+      Thread process = Thread.ofPlatform().daemon().start(() -> awaitFailure(restored));
+      cluster.heal();
+      await().atMost(SOON).until(restored::actor, actor -> !actor.equals(former));
+      insert(restored, 8);
+      String all = last == 4 ? "1,2,3,4,8" : "1,2,3,4,5,6,7,8";
+      awaitRows(cluster.agent(1), all);
+      awaitRows(restored, all);
+      insert(cluster.agent(1), 9);
+      awaitRows(restored, all + ",9");
+      assertThat(process.isAlive()).as("the node has not failed").isTrue();
     }
-
-    private static void awaitRows(Agent agent, String ids) {
-        await().atMost(SOON).untilAsserted(() -> assertThat(
-                agent.store().<String, RuntimeException>query(Deadline.after(SOON), session -> {
-                    try (Statement row = session.prepare("SELECT ifnull(group_concat(id), '')"
-                            + " FROM (SELECT id FROM t ORDER BY id)")) {
-                        row.step();
-                        return String.valueOf(row.columnText(0));
-                    }
-                })).isEqualTo(ids));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {4, 7}) // fewer transactions than were lost, and more
-    void whatIsWrittenOnAnOldCopyBeforeItIsNoticedIsNotLost(int last) throws Exception {
-        try (var cluster = new TestCluster(2, folder,
-                "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY);")) {
-            Path database = folder.resolve("0/db.sqlite");
-            insert(cluster.agent(0), 1);
-            cluster.stop(0);
-            Path copy = Files.copy(database, folder.resolve("copy"));
-            cluster.start(0);
-            insert(cluster.agent(0), 2);
-            insert(cluster.agent(0), 3);
-            awaitRows(cluster.agent(1), "1,2,3");
-            cluster.stop(0);
-
-            Files.copy(copy, database, StandardCopyOption.REPLACE_EXISTING);
-            cluster.cut(List.of(0), List.of(1));
-            cluster.start(0);
-            ActorId former = cluster.agent(0).actor();
-            for (int id = 4; id <= last; id++) {
-                insert(cluster.agent(0), id);
-            }
-            Agent restored = cluster.agent(0);
-            Thread process = Thread.ofPlatform().daemon().start(() -> awaitFailure(restored));
-            cluster.heal();
-            await().atMost(SOON).until(restored::actor, actor -> !actor.equals(former));
-            insert(restored, 8);
-            String all = last == 4 ? "1,2,3,4,8" : "1,2,3,4,5,6,7,8";
-            awaitRows(cluster.agent(1), all);
-            awaitRows(restored, all);
-            insert(cluster.agent(1), 9);
-            awaitRows(restored, all + ",9");
-            assertThat(process.isAlive()).as("the node has not failed").isTrue();
-        }
-    }
+  }
 }

@@ -39,206 +39,240 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What operators ask a node on its admin socket, of a single node.
 class OperationsTest {
-    private static final ActorId OTHER = new ActorId(7, 9);
-    private static final String VERSION = "{\"actor_id\":\"%s\",\"version\":%d}";
+  private static final ActorId OTHER = new ActorId(7, 9);
+  private static final String VERSION = "{\"actor_id\":\"%s\",\"version\":%d}";
 
-    @TempDir private Path folder;
-    private Agent agent;
-    private AdminClient admin;
+  @TempDir private Path folder;
+  private Agent agent;
+  private AdminClient admin;
 
-    @BeforeEach
-    void start() throws Exception {
-        Files.writeString(folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER NOT NULL"
-                + " PRIMARY KEY, a TEXT CHECK (a <> 'odd'));"
-                + "CREATE TABLE person (id INTEGER PRIMARY KEY, a TEXT UNIQUE);");
-        agent = Agent.start(Config.parse("""
+  @BeforeEach
+  void start() throws Exception {
+    Files.writeString(
+        folder.resolve("schema.sql"),
+        "CREATE TABLE t (id INTEGER NOT NULL"
+            + " PRIMARY KEY, a TEXT CHECK (a <> 'odd'));"
+            + "CREATE TABLE person (id INTEGER PRIMARY KEY, a TEXT UNIQUE);");
+    agent =
+        Agent.start(
+            Config.parse(
+                """
                 db.path = '%1$s/state.db'
                 db.schema_paths = ['%1$s/schema.sql']
                 api.bind_addr = '127.0.0.1:0'
                 gossip.bind_addr = '127.0.0.1:0'
                 gossip.plaintext = true
                 admin.uds_path = '%1$s/admin.sock'
-                """.formatted(folder), "test", Map.of()));
-        admin = AdminClient.connect(folder.resolve("admin.sock"));
-    }
+                """
+                    .formatted(folder),
+                "test",
+                Map.of()));
+    admin = AdminClient.connect(folder.resolve("admin.sock"));
+  }
 
-    @AfterEach
-    void stop() {
-        admin.close();
-        agent.close();
-    }
+  @AfterEach
+  void stop() {
+    admin.close();
+    agent.close();
+  }
 
-    /// What the node says, lines as texts and values as they are.
-    private List<@Nullable Object> ask(String command) {
-        var answers = new ArrayList<@Nullable Object>();
-        admin.ask(command, new AdminClient.Replies() {
-            @Override
-            public void log(String message) {
-                answers.add(message);
-            }
+  /// What the node says, lines as texts and values as they are.
+  private List<@Nullable Object> ask(String command) {
+    var answers = new ArrayList<@Nullable Object>();
+    admin.ask(
+        command,
+        new AdminClient.Replies() {
+          @Override
+          public void log(String message) {
+            answers.add(message);
+          }
 
-            @Override
-            public void json(@Nullable Object value) {
-                answers.add(value);
-            }
+          @Override
+          public void json(@Nullable Object value) {
+            answers.add(value);
+          }
         });
-        return answers;
-    }
+    return answers;
+  }
 
-    private Map<?, ?> askOne(String command) {
-        return (Map<?, ?>) Objects.requireNonNull(ask(command).getFirst());
-    }
+  private Map<?, ?> askOne(String command) {
+    return (Map<?, ?>) Objects.requireNonNull(ask(command).getFirst());
+  }
 
-    private void write(String sql) throws InterruptedException {
-        agent.store().transact(Deadline.NONE, session -> {
-            try (var statement = session.prepare(sql)) {
+  private void write(String sql) throws InterruptedException {
+    agent
+        .store()
+        .transact(
+            Deadline.NONE,
+            session -> {
+              try (var statement = session.prepare(sql)) {
                 statement.run();
-            }
-            return true;
-        });
-    }
+              }
+              return true;
+            });
+  }
 
-    /// A row, at the first position of a transaction of somebody else's.
-    private void receive(long version, String value, int lastSeq) throws Exception {
-        receive("t", version, value, lastSeq);
-    }
+  /// A row, at the first position of a transaction of somebody else's.
+  private void receive(long version, String value, int lastSeq) throws Exception {
+    receive("t", version, value, lastSeq);
+  }
 
-    private void receive(String table, long version, String value, int lastSeq) throws Exception {
-        var key = new PackedKey(new byte[] {1, 9, 1});
-        var row = new Change(table, key, "a", SqlValue.of(value), 1, 1, new Seq(0));
-        var chunk = new Changeset.Full(OTHER, new DbVersion(version), List.of(row),
-                new SeqRange(new Seq(0), new Seq(0)), new Seq(lastSeq), new Timestamp(5L << 32));
-        var done = new CompletableFuture<Boolean>();
-        agent.store().apply(List.of(chunk), result -> done.complete(result != null));
-        assertThat(done.get()).isTrue();
-    }
+  private void receive(String table, long version, String value, int lastSeq) throws Exception {
+    var key = new PackedKey(new byte[] {1, 9, 1});
+    var row = new Change(table, key, "a", SqlValue.of(value), 1, 1, new Seq(0));
+    var chunk =
+        new Changeset.Full(
+            OTHER,
+            new DbVersion(version),
+            List.of(row),
+            new SeqRange(new Seq(0), new Seq(0)),
+            new Seq(lastSeq),
+            new Timestamp(5L << 32));
+    var done = new CompletableFuture<Boolean>();
+    agent.store().apply(List.of(chunk), result -> done.complete(result != null));
+    assertThat(done.get()).isTrue();
+  }
 
-    @Test
-    void theNodeSaysWhoAndWhereItIsAndHowItDoes() {
-        assertThat(askOne("\"Version\"").get("version")).isInstanceOf(String.class);
-        Map<?, ?> status = askOne("\"Status\"");
-        assertThat(status.get("actor_id")).isEqualTo(agent.actor().toUuidString());
-        assertThat(status.get("pid")).isEqualTo(ProcessHandle.current().pid());
-        assertThat(status.get("database")).isEqualTo(folder.resolve("state.db").toString());
-        assertThat(status.get("health")).isEqualTo("well");
-        assertThat(askOne("\"Health\"").get("behind")).asInstanceOf(
-                InstanceOfAssertFactories.MAP).containsEntry("versions", 0L);
-        assertThat(askOne("{\"Cluster\":\"Lag\"}").get("versions")).isEqualTo(0L);
-    }
+  @Test
+  void theNodeSaysWhoAndWhereItIsAndHowItDoes() {
+    assertThat(askOne("\"Version\"").get("version")).isInstanceOf(String.class);
+    Map<?, ?> status = askOne("\"Status\"");
+    assertThat(status.get("actor_id")).isEqualTo(agent.actor().toUuidString());
+    assertThat(status.get("pid")).isEqualTo(ProcessHandle.current().pid());
+    assertThat(status.get("database")).isEqualTo(folder.resolve("state.db").toString());
+    assertThat(status.get("health")).isEqualTo("well");
+    assertThat(askOne("\"Health\"").get("behind"))
+        .asInstanceOf(InstanceOfAssertFactories.MAP)
+        .containsEntry("versions", 0L);
+    assertThat(askOne("{\"Cluster\":\"Lag\"}").get("versions")).isEqualTo(0L);
+  }
 
-    @Test
-    void whatNodesHaveBrokenTogetherIsListed() throws Exception {
-        assertThat(ask("\"Conflicts\"")).containsExactly(List.of());
-        assertThat(askOne("\"Status\"").get("conflicts")).isNull();
-        write("INSERT INTO person VALUES (17, 'ida')");
-        receive("person", 1, "ida", 0);
-        assertThat((List<?>) ask("\"Conflicts\"").getFirst()).singleElement()
-                .asInstanceOf(InstanceOfAssertFactories.MAP)
-                .containsEntry("kind", "unique").containsEntry("table_name", "person")
-                .containsEntry("key", 17L).containsEntry("columns", "a")
-                .containsEntry("value", "ida").containsEntry("other_key", 1L);
-        assertThat(askOne("\"Status\"").get("conflicts")).isEqualTo(1L);
-    }
+  @Test
+  void whatNodesHaveBrokenTogetherIsListed() throws Exception {
+    assertThat(ask("\"Conflicts\"")).containsExactly(List.of());
+    assertThat(askOne("\"Status\"").get("conflicts")).isNull();
+    write("INSERT INTO person VALUES (17, 'ida')");
+    receive("person", 1, "ida", 0);
+    assertThat((List<?>) ask("\"Conflicts\"").getFirst())
+        .singleElement()
+        .asInstanceOf(InstanceOfAssertFactories.MAP)
+        .containsEntry("kind", "unique")
+        .containsEntry("table_name", "person")
+        .containsEntry("key", 17L)
+        .containsEntry("columns", "a")
+        .containsEntry("value", "ida")
+        .containsEntry("other_key", 1L);
+    assertThat(askOne("\"Status\"").get("conflicts")).isEqualTo(1L);
+  }
 
-    @Test
-    void theConfigurationThatIsInForceIsShown() {
-        assertThat(ask("\"Config\"")).singleElement().asString()
-                .contains("gossip.plaintext = true ", "# test line 5\n", "# db.ddl is not set\n");
-    }
+  @Test
+  void theConfigurationThatIsInForceIsShown() {
+    assertThat(ask("\"Config\""))
+        .singleElement()
+        .asString()
+        .contains("gossip.plaintext = true ", "# test line 5\n", "# db.ddl is not set\n");
+  }
 
-    @Test
-    void aCheckpointEmptiesTheWriteAheadLog() throws Exception {
-        write("INSERT INTO t VALUES (1, 'a')");
-        assertThat(folder.resolve("state.db-wal")).isNotEmptyFile();
-        assertThat(ask("\"Checkpoint\"").toString()).contains("emptied");
-        assertThat(folder.resolve("state.db-wal")).isEmptyFile();
-    }
+  @Test
+  void aCheckpointEmptiesTheWriteAheadLog() throws Exception {
+    write("INSERT INTO t VALUES (1, 'a')");
+    assertThat(folder.resolve("state.db-wal")).isNotEmptyFile();
+    assertThat(ask("\"Checkpoint\"").toString()).contains("emptied");
+    assertThat(folder.resolve("state.db-wal")).isEmptyFile();
+  }
 
-    @Test
-    void theFileShrinksWhileALiveQueryGoesOn() throws Exception {
-        write("INSERT INTO t SELECT value, hex(zeroblob(1000)) FROM generate_series(1, 3000)");
-        URI api = URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort());
-        try (Subscription ids = new VerdigrisClient(api, null)
-                .subscribe(Statement.of("SELECT id FROM t WHERE id > 3000"))) {
-            Iterator<LiveEvent> events = ids.iterator();
-            assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
-            assertThat(events.next()).isInstanceOf(LiveEvent.Complete.class);
-            write("DELETE FROM t WHERE id > 100");
-            assertThat(askOne("\"Status\"").get("database_free_bytes"))
-                    .asInstanceOf(InstanceOfAssertFactories.LONG).isGreaterThan(4 << 20);
-            var shrunk = "the database's file had \\d+ MiB and now has 1 MiB; writes .* s";
-            await().untilAsserted(() -> // the live query may still read the old rows
-                    assertThat(ask("{\"Vacuum\":{\"max_wait_seconds\":60}}").getLast())
-                            .asString().matches(shrunk));
-            assertThat(askOne("\"Status\"").get("database_free_bytes")).isEqualTo(0L);
-            write("INSERT INTO t VALUES (5000, 'new')");
-            assertThat(events.next()).isInstanceOfSatisfying(LiveEvent.Change.class,
-                    change -> assertThat(change.values()).containsExactly(5000L));
-        }
+  @Test
+  void theFileShrinksWhileALiveQueryGoesOn() throws Exception {
+    write("INSERT INTO t SELECT value, hex(zeroblob(1000)) FROM generate_series(1, 3000)");
+    URI api = URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort());
+    try (Subscription ids =
+        new VerdigrisClient(api, null)
+            .subscribe(Statement.of("SELECT id FROM t WHERE id > 3000"))) {
+      Iterator<LiveEvent> events = ids.iterator();
+      assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
+      assertThat(events.next()).isInstanceOf(LiveEvent.Complete.class);
+      write("DELETE FROM t WHERE id > 100");
+      assertThat(askOne("\"Status\"").get("database_free_bytes"))
+          .asInstanceOf(InstanceOfAssertFactories.LONG)
+          .isGreaterThan(4 << 20);
+      var shrunk = "the database's file had \\d+ MiB and now has 1 MiB; writes .* s";
+      await()
+          .untilAsserted(
+              () -> // the live query may still read the old rows
+              assertThat(ask("{\"Vacuum\":{\"max_wait_seconds\":60}}").getLast())
+                      .asString()
+                      .matches(shrunk));
+      assertThat(askOne("\"Status\"").get("database_free_bytes")).isEqualTo(0L);
+      write("INSERT INTO t VALUES (5000, 'new')");
+      assertThat(events.next())
+          .isInstanceOfSatisfying(
+              LiveEvent.Change.class, change -> assertThat(change.values()).containsExactly(5000L));
     }
+  }
 
-    @Test
-    void theBookIsComparedWithTheDatabase() throws Exception {
-        write("INSERT INTO t VALUES (1, 'a')");
-        assertThat(askOne("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
-        // Behind the back of the node, so that its protocols do not hear of it.
-        receive(3, "b", 0);
-        assertThatThrownBy(() -> ask("{\"Sync\":\"CheckBookieConsistency\"}"))
-                .isInstanceOf(ClientException.class).hasMessageContaining("reconcile-gaps");
-        assertThat(ask("{\"Sync\":\"ReconcileGaps\"}").toString()).contains("1 differed");
-        assertThat(askOne("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
-        assertThat(ask("{\"Sync\":\"ReconcileGaps\"}").toString()).contains("none differ");
-    }
+  @Test
+  void theBookIsComparedWithTheDatabase() throws Exception {
+    write("INSERT INTO t VALUES (1, 'a')");
+    assertThat(askOne("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
+    // Behind the back of the node, so that its protocols do not hear of it.
+    receive(3, "b", 0);
+    assertThatThrownBy(() -> ask("{\"Sync\":\"CheckBookieConsistency\"}"))
+        .isInstanceOf(ClientException.class)
+        .hasMessageContaining("reconcile-gaps");
+    assertThat(ask("{\"Sync\":\"ReconcileGaps\"}").toString()).contains("1 differed");
+    assertThat(askOne("{\"Sync\":\"CheckBookieConsistency\"}").get("ok")).isEqualTo(true);
+    assertThat(ask("{\"Sync\":\"ReconcileGaps\"}").toString()).contains("none differ");
+  }
 
-    @Test
-    void aVersionIsWholeOrPartialOrUnknown() throws Exception {
-        write("INSERT INTO t VALUES (1, 'a')");
-        assertThat(String.valueOf(version(agent.actor(), 1)))
-                .contains("db_version=1", "last_seq=");
-        assertThat(version(agent.actor(), 2)).isNull();
-        assertThatThrownBy(() -> version(OTHER, 1)).hasMessageContaining("unknown actor");
-        receive(2, "b", 1);
-        ask("{\"Sync\":\"ReconcileGaps\"}");
-        assertThat(version(OTHER, 1)).isNull();
-        assertThat(version(OTHER, 2)).isEqualTo(Map.of("partial", Map.of(
-                "last_seq", 1L, "seqs", List.of(List.of(0L, 0L)), "ts", 5L << 32)));
-    }
+  @Test
+  void aVersionIsWholeOrPartialOrUnknown() throws Exception {
+    write("INSERT INTO t VALUES (1, 'a')");
+    assertThat(String.valueOf(version(agent.actor(), 1))).contains("db_version=1", "last_seq=");
+    assertThat(version(agent.actor(), 2)).isNull();
+    assertThatThrownBy(() -> version(OTHER, 1)).hasMessageContaining("unknown actor");
+    receive(2, "b", 1);
+    ask("{\"Sync\":\"ReconcileGaps\"}");
+    assertThat(version(OTHER, 1)).isNull();
+    assertThat(version(OTHER, 2))
+        .isEqualTo(
+            Map.of(
+                "partial",
+                Map.of("last_seq", 1L, "seqs", List.of(List.of(0L, 0L)), "ts", 5L << 32)));
+  }
 
-    private @Nullable Object version(ActorId actor, long version) {
-        return ask("{\"Actor\":{\"Version\":" + VERSION.formatted(actor, version) + "}}")
-                .getFirst();
-    }
+  private @Nullable Object version(ActorId actor, long version) {
+    return ask("{\"Actor\":{\"Version\":" + VERSION.formatted(actor, version) + "}}").getFirst();
+  }
 
-    @Test
-    void whatWaitsIsMergedOrSaysWhatItWaitsFor() throws Exception {
-        receive(1, "b", 0);
-        receive(2, "b", 1);
-        receive(4, "odd", 0);
-        ask("{\"Sync\":\"ReconcileGaps\"}");
-        assertThat(process(1)).contains("is merged");
-        assertThatThrownBy(() -> process(2)).hasMessageContaining("missing");
-        assertThatThrownBy(() -> process(3)).hasMessageContaining("nothing has come");
-        assertThatThrownBy(() -> process(4)).hasMessageContaining("CHECK");
-    }
+  @Test
+  void whatWaitsIsMergedOrSaysWhatItWaitsFor() throws Exception {
+    receive(1, "b", 0);
+    receive(2, "b", 1);
+    receive(4, "odd", 0);
+    ask("{\"Sync\":\"ReconcileGaps\"}");
+    assertThat(process(1)).contains("is merged");
+    assertThatThrownBy(() -> process(2)).hasMessageContaining("missing");
+    assertThatThrownBy(() -> process(3)).hasMessageContaining("nothing has come");
+    assertThatThrownBy(() -> process(4)).hasMessageContaining("CHECK");
+  }
 
-    private String process(long version) {
-        return ask("{\"Sync\":{\"ProcessBufferedChanges\":" + VERSION.formatted(OTHER, version)
-                + "}}").toString();
-    }
+  private String process(long version) {
+    return ask("{\"Sync\":{\"ProcessBufferedChanges\":" + VERSION.formatted(OTHER, version) + "}}")
+        .toString();
+  }
 
-    @Test
-    void onlyAProcessThatAgreesIsEnded() throws Exception {
-        assertThatThrownBy(() -> ask("\"Shutdown\"")).hasMessageContaining("another program");
-        var told = new CompletableFuture<Boolean>();
-        agent.whenToldToStop(() -> told.complete(true));
-        ask("\"Shutdown\"");
-        assertThat(told.get()).isTrue();
-    }
+  @Test
+  void onlyAProcessThatAgreesIsEnded() throws Exception {
+    assertThatThrownBy(() -> ask("\"Shutdown\"")).hasMessageContaining("another program");
+    var told = new CompletableFuture<Boolean>();
+    agent.whenToldToStop(() -> told.complete(true));
+    ask("\"Shutdown\"");
+    assertThat(told.get()).isTrue();
+  }
 
-    @Test
-    void whatIsNotOursIsAnsweredAllTheSame() {
-        assertThat(ask("\"ReloadDicts\"").toString()).contains("nothing to reload");
-        assertThatThrownBy(() -> ask("{\"Plumtree\":\"Stats\"}"))
-                .hasMessageContaining("cluster stats");
-    }
+  @Test
+  void whatIsNotOursIsAnsweredAllTheSame() {
+    assertThat(ask("\"ReloadDicts\"").toString()).contains("nothing to reload");
+    assertThatThrownBy(() -> ask("{\"Plumtree\":\"Stats\"}")).hasMessageContaining("cluster stats");
+  }
 }

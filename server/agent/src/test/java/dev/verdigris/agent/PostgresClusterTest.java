@@ -34,162 +34,184 @@ import org.junit.jupiter.api.io.TempDir;
 /// Clients of PostgreSQL at two nodes of a cluster.
 @Timeout(120)
 class PostgresClusterTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
+  private static final Duration SOON = Duration.ofSeconds(60);
 
-    @TempDir
-    private static Path folder;
+  @TempDir private static Path folder;
 
-    private static Agent one;
-    private static Agent other;
+  private static Agent one;
+  private static Agent other;
 
-    @BeforeAll
-    static void start() throws Exception {
-        Files.writeString(folder.resolve("schema.sql"),
-                "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, a TEXT);");
-        one = start("one", "[]");
-        other = start("other", "['127.0.0.1:" + one.gossipAddress().getPort() + "']");
+  @BeforeAll
+  static void start() throws Exception {
+    Files.writeString(
+        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, a TEXT);");
+    one = start("one", "[]");
+    other = start("other", "['127.0.0.1:" + one.gossipAddress().getPort() + "']");
+  }
+
+  private static Agent start(String name, String peers) throws Exception {
+    return Agent.start(
+        Config.parse(
+            """
+            db.path = '%1$s/%2$s/state.db'
+            db.schema_paths = ['%1$s/schema.sql']
+            api.bind_addr = '127.0.0.1:0'
+            api.pg = { addr = '127.0.0.1:0', trust = true }
+            gossip = { bind_addr = '127.0.0.1:0', plaintext = true, bootstrap = %3$s }
+            admin.uds_path = '%1$s/%2$s/admin.sock'
+            telemetry.prometheus.addr = '127.0.0.1:0'
+            access.users = [
+                { name = 'reader', role = 'read' }, { name = 'writer', role = 'write' }]
+            """
+                .formatted(folder, name, peers),
+            name,
+            Map.of()));
+  }
+
+  @AfterAll
+  static void stop() {
+    other.close();
+    one.close();
+  }
+
+  private static Connection logIn(Agent agent, String user) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:"
+            + agent.postgresAddresses().getFirst().getPort()
+            + "/verdigris",
+        user,
+        "");
+  }
+
+  private static void run(Agent agent, String sql) throws SQLException {
+    try (Connection connection = logIn(agent, "writer")) {
+      connection.createStatement().execute(sql);
     }
+  }
 
-    private static Agent start(String name, String peers) throws Exception {
-        return Agent.start(Config.parse("""
-                db.path = '%1$s/%2$s/state.db'
-                db.schema_paths = ['%1$s/schema.sql']
-                api.bind_addr = '127.0.0.1:0'
-                api.pg = { addr = '127.0.0.1:0', trust = true }
-                gossip = { bind_addr = '127.0.0.1:0', plaintext = true, bootstrap = %3$s }
-                admin.uds_path = '%1$s/%2$s/admin.sock'
-                telemetry.prometheus.addr = '127.0.0.1:0'
-                access.users = [
-                    { name = 'reader', role = 'read' }, { name = 'writer', role = 'write' }]
-                """.formatted(folder, name, peers), name, Map.of()));
-    }
-
-    @AfterAll
-    static void stop() {
-        other.close();
-        one.close();
-    }
-
-    private static Connection logIn(Agent agent, String user) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:"
-                + agent.postgresAddresses().getFirst().getPort() + "/verdigris", user, "");
-    }
-
-    private static void run(Agent agent, String sql) throws SQLException {
-        try (Connection connection = logIn(agent, "writer")) {
-            connection.createStatement().execute(sql);
-        }
-    }
-
-    private static void awaitRead(Connection connection, String query, String expected) {
-        await().atMost(SOON).untilAsserted(() -> {
-            try (var statement = connection.createStatement();
-                    ResultSet rows = statement.executeQuery(query)) {
+  private static void awaitRead(Connection connection, String query, String expected) {
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () -> {
+              try (var statement = connection.createStatement();
+                  ResultSet rows = statement.executeQuery(query)) {
                 assertThat(rows.next() ? rows.getString(1) : "none").isEqualTo(expected);
-            }
-        });
-    }
+              }
+            });
+  }
 
-    private static VerdigrisClient http(Agent agent) {
-        return new VerdigrisClient(
-                URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort()), null);
-    }
+  private static VerdigrisClient http(Agent agent) {
+    return new VerdigrisClient(
+        URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort()), null);
+  }
 
-    private static List<List<Object>> readOverHttp(Agent agent, String query) {
-        var answer = new ArrayList<List<Object>>();
-        http(agent).query(Statement.of(query), null, new RowSink() {
-            @Override
-            public void columns(List<String> names) {}
+  private static List<List<Object>> readOverHttp(Agent agent, String query) {
+    var answer = new ArrayList<List<Object>>();
+    http(agent)
+        .query(
+            Statement.of(query),
+            null,
+            new RowSink() {
+              @Override
+              public void columns(List<String> names) {}
 
-            @Override
-            public void row(List<Object> values) {
+              @Override
+              public void row(List<Object> values) {
                 answer.add(values);
-            }
-        });
-        return answer;
-    }
+              }
+            });
+    return answer;
+  }
 
-    private static String metrics(Agent agent) throws Exception {
-        int port = Objects.requireNonNull(agent.metricsAddress()).getPort();
-        try (InputStream answer =
-                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-        }
+  private static String metrics(Agent agent) throws Exception {
+    int port = Objects.requireNonNull(agent.metricsAddress()).getPort();
+    try (InputStream answer =
+        URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
 
-    @BeforeEach
-    void empty() throws SQLException {
-        run(one, "DELETE FROM t");
-        try (Connection there = logIn(other, "reader")) {
-            awaitRead(there, "SELECT count(*) FROM t", "0");
-        }
+  @BeforeEach
+  void empty() throws SQLException {
+    run(one, "DELETE FROM t");
+    try (Connection there = logIn(other, "reader")) {
+      awaitRead(there, "SELECT count(*) FROM t", "0");
     }
+  }
 
-    @Test
-    void aRowThatAClientInsertsIsReadElsewhereInEveryWayAndIsAnEventThere() throws Exception {
-        try (Subscription live = http(other).subscribe(Statement.of("SELECT id, a FROM t"));
-                Connection here = logIn(one, "writer");
-                Connection there = logIn(other, "reader")) {
-            var events = live.iterator();
-            assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
-            assertThat(events.next()).isInstanceOf(LiveEvent.Complete.class);
-            try (var insert = here.prepareStatement("INSERT INTO t VALUES (?, ?)")) {
-                insert.setInt(1, 7);
-                insert.setString(2, "seven");
-                assertThat(insert.executeUpdate()).isEqualTo(1);
-            }
-            assertThat(events.next()).isInstanceOfSatisfying(LiveEvent.Change.class, change -> {
+  @Test
+  void aRowThatAClientInsertsIsReadElsewhereInEveryWayAndIsAnEventThere() throws Exception {
+    try (Subscription live = http(other).subscribe(Statement.of("SELECT id, a FROM t"));
+        Connection here = logIn(one, "writer");
+        Connection there = logIn(other, "reader")) {
+      var events = live.iterator();
+      assertThat(events.next()).isInstanceOf(LiveEvent.Start.class);
+      assertThat(events.next()).isInstanceOf(LiveEvent.Complete.class);
+      try (var insert = here.prepareStatement("INSERT INTO t VALUES (?, ?)")) {
+        insert.setInt(1, 7);
+        insert.setString(2, "seven");
+        assertThat(insert.executeUpdate()).isEqualTo(1);
+      }
+      assertThat(events.next())
+          .isInstanceOfSatisfying(
+              LiveEvent.Change.class,
+              change -> {
                 assertThat(change.kind()).isEqualTo(LiveEvent.Kind.INSERT);
                 assertThat(change.values()).isEqualTo(List.of(7L, "seven"));
-            });
-            awaitRead(there, "SELECT a FROM t WHERE id = 7", "seven");
-            assertThat(readOverHttp(other, "SELECT id, a FROM t"))
-                    .containsExactly(List.of(7L, "seven"));
-        }
+              });
+      awaitRead(there, "SELECT a FROM t WHERE id = 7", "seven");
+      assertThat(readOverHttp(other, "SELECT id, a FROM t")).containsExactly(List.of(7L, "seven"));
     }
+  }
 
-    @Test
-    void aTransactionIsSeenElsewhereAsAWholeAndOnlyOnceItIsCommitted() throws Exception {
-        try (Connection here = logIn(one, "writer"); Connection there = logIn(other, "reader")) {
-            here.setAutoCommit(false);
-            here.createStatement().execute("INSERT INTO t VALUES (1, 'not yet')");
-            run(one, "INSERT INTO t VALUES (2, 'meanwhile')");
-            awaitRead(there, "SELECT a FROM t WHERE id = 2", "meanwhile");
-            awaitRead(there, "SELECT count(*) FROM t", "1");
-            here.createStatement().execute("INSERT INTO t VALUES (3, 'as well')");
-            here.commit();
-            awaitRead(there, "SELECT count(*) FROM t WHERE id = 3", "1");
-            awaitRead(there, "SELECT group_concat(id) FROM (SELECT id FROM t ORDER BY id)",
-                    "1,2,3");
-        }
+  @Test
+  void aTransactionIsSeenElsewhereAsAWholeAndOnlyOnceItIsCommitted() throws Exception {
+    try (Connection here = logIn(one, "writer");
+        Connection there = logIn(other, "reader")) {
+      here.setAutoCommit(false);
+      here.createStatement().execute("INSERT INTO t VALUES (1, 'not yet')");
+      run(one, "INSERT INTO t VALUES (2, 'meanwhile')");
+      awaitRead(there, "SELECT a FROM t WHERE id = 2", "meanwhile");
+      awaitRead(there, "SELECT count(*) FROM t", "1");
+      here.createStatement().execute("INSERT INTO t VALUES (3, 'as well')");
+      here.commit();
+      awaitRead(there, "SELECT count(*) FROM t WHERE id = 3", "1");
+      awaitRead(there, "SELECT group_concat(id) FROM (SELECT id FROM t ORDER BY id)", "1,2,3");
     }
+  }
 
-    @Test
-    void whoMayOnlyReadWritesNowhere() throws Exception {
-        for (Agent agent : List.of(one, other)) {
-            try (Connection reader = logIn(agent, "reader")) {
-                assertThatThrownBy(() ->
-                        reader.createStatement().execute("INSERT INTO t VALUES (1, 'x')"))
-                        .isInstanceOfSatisfying(SQLException.class, refusal ->
-                                assertThat(refusal.getSQLState()).isEqualTo("42501"));
-            }
-        }
+  @Test
+  void whoMayOnlyReadWritesNowhere() throws Exception {
+    for (Agent agent : List.of(one, other)) {
+      try (Connection reader = logIn(agent, "reader")) {
+        assertThatThrownBy(() -> reader.createStatement().execute("INSERT INTO t VALUES (1, 'x')"))
+            .isInstanceOfSatisfying(
+                SQLException.class,
+                refusal -> assertThat(refusal.getSQLState()).isEqualTo("42501"));
+      }
     }
+  }
 
-    @Test
-    void metricsCountTheClientsAndWhatTheyDo() throws Exception {
-        try (Connection here = logIn(one, "writer")) {
-            here.createStatement().execute("INSERT INTO t VALUES (1, 'x')");
-            awaitRead(here, "SELECT a FROM t", "x");
-            await().atMost(SOON).untilAsserted(() -> assertThat(metrics(one)).contains(
-                    "\ncorro_api_active_streams{protocol=\"pg\",source=\"postgres\"} 1"));
-            assertThat(metrics(one))
-                    .containsPattern("\ncorro_api_connection_count\\{protocol=\"pg\"} [1-9]")
-                    .contains("\ncorro_api_connection_count{protocol=\"http\"} 0")
-                    .containsPattern("\ncorro_agent_changes_processing_time_seconds_count"
-                            + "\\{source=\"local\"} [1-9]")
-                    .containsPattern("\ncorro_api_queries_processing_time_seconds_count"
-                            + "\\{result=\"success\"} [1-9]");
-        }
+  @Test
+  void metricsCountTheClientsAndWhatTheyDo() throws Exception {
+    try (Connection here = logIn(one, "writer")) {
+      here.createStatement().execute("INSERT INTO t VALUES (1, 'x')");
+      awaitRead(here, "SELECT a FROM t", "x");
+      await()
+          .atMost(SOON)
+          .untilAsserted(
+              () ->
+                  assertThat(metrics(one))
+                      .contains(
+                          "\ncorro_api_active_streams{protocol=\"pg\",source=\"postgres\"} 1"));
+      assertThat(metrics(one))
+          .containsPattern("\ncorro_api_connection_count\\{protocol=\"pg\"} [1-9]")
+          .contains("\ncorro_api_connection_count{protocol=\"http\"} 0")
+          .containsPattern(
+              "\ncorro_agent_changes_processing_time_seconds_count" + "\\{source=\"local\"} [1-9]")
+          .containsPattern(
+              "\ncorro_api_queries_processing_time_seconds_count" + "\\{result=\"success\"} [1-9]");
     }
+  }
 }

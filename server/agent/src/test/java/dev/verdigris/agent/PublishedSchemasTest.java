@@ -38,132 +38,155 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Order(1)
 @Timeout(300)
 class PublishedSchemasTest {
-    private static final Duration SOON = Duration.ofSeconds(60);
-    private static final String TABLES = """
-            SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite%'
-                AND name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\' AND name <> 'verdigris_conflicts'
-            ORDER BY rowid""";
+  private static final Duration SOON = Duration.ofSeconds(60);
+  private static final String TABLES =
+      """
+      SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite%'
+          AND name NOT LIKE '%\\_\\_vg\\_%' ESCAPE '\\' AND name <> 'verdigris_conflicts'
+      ORDER BY rowid\
+      """;
 
-    @TempDir
-    private static Path folder;
+  @TempDir private static Path folder;
 
-    private static Agent one;
-    private static Agent other;
+  private static Agent one;
+  private static Agent other;
 
-    @BeforeAll
-    static void start() throws Exception {
-        one = start("one", "[]");
-        other = start("other", "['127.0.0.1:" + one.gossipAddress().getPort() + "']");
+  @BeforeAll
+  static void start() throws Exception {
+    one = start("one", "[]");
+    other = start("other", "['127.0.0.1:" + one.gossipAddress().getPort() + "']");
+  }
+
+  private static Agent start(String name, String peers) throws Exception {
+    return Agent.start(
+        Config.parse(
+            """
+            db.path = '%1$s/%2$s/state.db'
+            api.bind_addr = '127.0.0.1:0'
+            api.pg = { addr = '127.0.0.1:0', trust = true }
+            gossip = { bind_addr = '127.0.0.1:0', plaintext = true, bootstrap = %3$s }
+            admin.uds_path = '%1$s/%2$s/admin.sock'
+            access.users = [{ name = 'app', role = 'admin' }]
+            """
+                .formatted(folder, name, peers),
+            name,
+            Map.of()));
+  }
+
+  @AfterAll
+  static void stop() {
+    other.close();
+    one.close();
+  }
+
+  /// How a client sends its statements.
+  private interface Way {
+    void send(Agent agent, List<String> statements) throws Exception;
+  }
+
+  static List<Path> schemas() throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("src/test/resources/schemas"))) {
+      return files.sorted().toList();
     }
+  }
 
-    private static Agent start(String name, String peers) throws Exception {
-        return Agent.start(Config.parse("""
-                db.path = '%1$s/%2$s/state.db'
-                api.bind_addr = '127.0.0.1:0'
-                api.pg = { addr = '127.0.0.1:0', trust = true }
-                gossip = { bind_addr = '127.0.0.1:0', plaintext = true, bootstrap = %3$s }
-                admin.uds_path = '%1$s/%2$s/admin.sock'
-                access.users = [{ name = 'app', role = 'admin' }]
-                """.formatted(folder, name, peers), name, Map.of()));
+  @ParameterizedTest
+  @MethodSource("schemas")
+  void aPublishedSchemaWorksOverHttp(Path schema) throws Exception {
+    work(
+        schema,
+        (agent, statements) ->
+            http(agent).transact(statements.stream().map(Statement::of).toList(), null));
+  }
+
+  @ParameterizedTest
+  @MethodSource("schemas")
+  void aPublishedSchemaWorksOverPostgresql(Path schema) throws Exception {
+    work(schema, PublishedSchemasTest::sendOverPostgresql);
+  }
+
+  private static void sendOverPostgresql(Agent agent, List<String> statements) throws SQLException {
+    try (Connection connection =
+        DriverManager.getConnection(
+            "jdbc:postgresql://127.0.0.1:"
+                + agent.postgresAddresses().getFirst().getPort()
+                + "/verdigris",
+            "app",
+            "")) {
+      connection.setAutoCommit(false);
+      for (String statement : statements) {
+        connection.createStatement().execute(statement);
+      }
+      connection.commit();
     }
+  }
 
-    @AfterAll
-    static void stop() {
-        other.close();
-        one.close();
+  private static void work(Path schema, Way way) throws Exception {
+    String[] parts = Files.readString(schema).split("\n-- (?=one|other|then)");
+    way.send(one, statements(parts[0]));
+    for (String part : Arrays.asList(parts).subList(1, parts.length - 1)) {
+      awaitEqual();
+      way.send(part.startsWith("one") ? one : other, statements(part));
     }
+    awaitEqual();
+    String[] end = parts[parts.length - 1].strip().split("\n");
+    assertThat(read(one, end[1])).containsExactly(end[2]);
+    assertThat(read(other, end[1])).containsExactly(end[2]);
+    dropAll(way);
+  }
 
-    /// How a client sends its statements.
-    private interface Way {
-        void send(Agent agent, List<String> statements) throws Exception;
-    }
+  /// Without the first line, which says what it is.
+  private static List<String> statements(String part) {
+    return Arrays.stream(part.substring(part.indexOf('\n')).split(";\\s*\n|;$"))
+        .map(String::strip)
+        .filter(statement -> !statement.isEmpty())
+        .toList();
+  }
 
-    static List<Path> schemas() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("src/test/resources/schemas"))) {
-            return files.sorted().toList();
-        }
-    }
+  private static void awaitEqual() {
+    await()
+        .atMost(SOON)
+        .pollInterval(Duration.ofMillis(20))
+        .ignoreException(ClientException.class) // a table has gone meanwhile
+        .untilAsserted(() -> assertThat(content(other)).isEqualTo(content(one)));
+  }
 
-    @ParameterizedTest
-    @MethodSource("schemas")
-    void aPublishedSchemaWorksOverHttp(Path schema) throws Exception {
-        work(schema, (agent, statements) -> http(agent).transact(
-                statements.stream().map(Statement::of).toList(), null));
-    }
-
-    @ParameterizedTest
-    @MethodSource("schemas")
-    void aPublishedSchemaWorksOverPostgresql(Path schema) throws Exception {
-        work(schema, PublishedSchemasTest::sendOverPostgresql);
-    }
-
-    private static void sendOverPostgresql(Agent agent, List<String> statements)
-            throws SQLException {
-        try (Connection connection = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:"
-                + agent.postgresAddresses().getFirst().getPort() + "/verdigris", "app", "")) {
-            connection.setAutoCommit(false);
-            for (String statement : statements) {
-                connection.createStatement().execute(statement);
-            }
-            connection.commit();
-        }
-    }
-
-    private static void work(Path schema, Way way) throws Exception {
-        String[] parts = Files.readString(schema).split("\n-- (?=one|other|then)");
-        way.send(one, statements(parts[0]));
-        for (String part : Arrays.asList(parts).subList(1, parts.length - 1)) {
-            awaitEqual();
-            way.send(part.startsWith("one") ? one : other, statements(part));
-        }
-        awaitEqual();
-        String[] end = parts[parts.length - 1].strip().split("\n");
-        assertThat(read(one, end[1])).containsExactly(end[2]);
-        assertThat(read(other, end[1])).containsExactly(end[2]);
-        dropAll(way);
-    }
-
-    /// Without the first line, which says what it is.
-    private static List<String> statements(String part) {
-        return Arrays.stream(part.substring(part.indexOf('\n')).split(";\\s*\n|;$"))
-                .map(String::strip).filter(statement -> !statement.isEmpty()).toList();
-    }
-
-    private static void awaitEqual() {
-        await().atMost(SOON).pollInterval(Duration.ofMillis(20))
-                .ignoreException(ClientException.class) // a table has gone meanwhile
-                .untilAsserted(() -> assertThat(content(other)).isEqualTo(content(one)));
-    }
-
-    private static Map<String, List<String>> content(Agent agent) {
-        return read(agent, TABLES).stream().collect(Collectors.toMap(table -> table,
+  private static Map<String, List<String>> content(Agent agent) {
+    return read(agent, TABLES).stream()
+        .collect(
+            Collectors.toMap(
+                table -> table,
                 table -> read(agent, "SELECT * FROM \"" + table + "\" ORDER BY 1, 2")));
-    }
+  }
 
-    private static void dropAll(Way way) throws Exception {
-        var tables = new ArrayList<String>(read(one, TABLES));
-        Collections.reverse(tables);
-        way.send(one, tables.stream().map(table -> "DROP TABLE \"" + table + '"').toList());
-        awaitEqual();
-        assertThat(read(other, TABLES)).isEmpty();
-    }
+  private static void dropAll(Way way) throws Exception {
+    var tables = new ArrayList<String>(read(one, TABLES));
+    Collections.reverse(tables);
+    way.send(one, tables.stream().map(table -> "DROP TABLE \"" + table + '"').toList());
+    awaitEqual();
+    assertThat(read(other, TABLES)).isEmpty();
+  }
 
-    private static VerdigrisClient http(Agent agent) {
-        return new VerdigrisClient(
-                URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort()), null);
-    }
+  private static VerdigrisClient http(Agent agent) {
+    return new VerdigrisClient(
+        URI.create("http://127.0.0.1:" + agent.apiAddresses().getFirst().getPort()), null);
+  }
 
-    private static List<String> read(Agent agent, String query) {
-        var rows = new ArrayList<String>();
-        http(agent).query(Statement.of(query), null, new RowSink() {
-            @Override
-            public void columns(List<String> names) {}
+  private static List<String> read(Agent agent, String query) {
+    var rows = new ArrayList<String>();
+    http(agent)
+        .query(
+            Statement.of(query),
+            null,
+            new RowSink() {
+              @Override
+              public void columns(List<String> names) {}
 
-            @Override
-            public void row(List<Object> values) {
+              @Override
+              public void row(List<Object> values) {
                 rows.add(values.stream().map(String::valueOf).collect(Collectors.joining("|")));
-            }
-        });
-        return rows;
-    }
+              }
+            });
+    return rows;
+  }
 }

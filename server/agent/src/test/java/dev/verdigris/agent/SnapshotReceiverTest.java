@@ -26,120 +26,125 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class SnapshotReceiverTest {
-    private static final ActorId PEER = new ActorId(0, 1);
-    private static final String TABLE = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);";
-    private static final long LARGE = 1L << 30;
+  private static final ActorId PEER = new ActorId(0, 1);
+  private static final String TABLE = "CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY, a);";
+  private static final long LARGE = 1L << 30;
 
-    private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
-    private final ShutdownStack parts = new ShutdownStack();
-    private final AtomicInteger begunAnew = new AtomicInteger();
-    @TempDir private Path folder;
-    private Config.Db config;
-    private Store store;
-    private SnapshotReceiver taker;
+  private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
+  private final ShutdownStack parts = new ShutdownStack();
+  private final AtomicInteger begunAnew = new AtomicInteger();
+  @TempDir private Path folder;
+  private Config.Db config;
+  private Store store;
+  private SnapshotReceiver taker;
 
-    @BeforeEach
-    void aNewNode() throws Exception {
-        Path schema = Files.writeString(folder.resolve("schema.sql"), TABLE);
-        config = new Config.Db(folder.resolve("state.db"), List.of(schema), false, -2_000);
-        store = parts.add("store", Stores.open(
-                config, new Config.Perf(64), ReaperConfig.OFF, clock, _ -> { }));
-        var keeper = new SchemaReconciler(store, config);
-        keeper.start();
-        taker = new SnapshotReceiver(config, keeper, clock, true, begunAnew::incrementAndGet);
+  @BeforeEach
+  void aNewNode() throws Exception {
+    Path schema = Files.writeString(folder.resolve("schema.sql"), TABLE);
+    config = new Config.Db(folder.resolve("state.db"), List.of(schema), false, -2_000);
+    store =
+        parts.add(
+            "store", Stores.open(config, new Config.Perf(64), ReaperConfig.OFF, clock, _ -> {}));
+    var keeper = new SchemaReconciler(store, config);
+    keeper.start();
+    taker = new SnapshotReceiver(config, keeper, clock, true, begunAnew::incrementAndGet);
+  }
+
+  @AfterEach
+  void stop() {
+    parts.close();
+  }
+
+  private byte[] snapshot(String schema) throws IOException {
+    Path database = folder.resolve("peer.db");
+    try (Replica peer = Replica.open(ReplicaConfig.file(database, PEER), clock)) {
+      peer.applySchema(List.of(schema));
+      peer.transact(session -> session.execute("INSERT INTO t VALUES (1, 'of the peer')"));
     }
+    Path made = folder.resolve("made.db");
+    PeerSnapshot.make(database, made, () -> false);
+    return Files.readAllBytes(made);
+  }
 
-    @AfterEach
-    void stop() {
-        parts.close();
+  private static void add(SnapshotReceiver.Arrival arrival, byte[] bytes) throws Exception {
+    try (var packer = new FrameCompressor()) {
+      for (int at = 0; at < bytes.length; at += 1 << 19) {
+        arrival.add(
+            packer.packPart(
+                Arrays.copyOfRange(bytes, at, at + (1 << 19)),
+                Math.min(bytes.length - at, 1 << 19)));
+      }
     }
+  }
 
-    private byte[] snapshot(String schema) throws IOException {
-        Path database = folder.resolve("peer.db");
-        try (Replica peer = Replica.open(ReplicaConfig.file(database, PEER), clock)) {
-            peer.applySchema(List.of(schema));
-            peer.transact(session -> session.execute("INSERT INTO t VALUES (1, 'of the peer')"));
-        }
-        Path made = folder.resolve("made.db");
-        PeerSnapshot.make(database, made, () -> false);
-        return Files.readAllBytes(made);
+  @Test
+  void aSnapshotThatIsWholeBecomesTheDatabaseOnceTheNodeIsClosed() throws Exception {
+    byte[] bytes = snapshot(TABLE);
+    assertThat(taker.wants(LARGE)).isTrue();
+    try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
+      add(arrival, bytes);
+      assertThat(arrival.end(bytes.length)).isTrue();
     }
-
-    private static void add(SnapshotReceiver.Arrival arrival, byte[] bytes) throws Exception {
-        try (var packer = new FrameCompressor()) {
-            for (int at = 0; at < bytes.length; at += 1 << 19) {
-                arrival.add(packer.packPart(Arrays.copyOfRange(bytes, at, at + (1 << 19)),
-                        Math.min(bytes.length - at, 1 << 19)));
-            }
-        }
+    assertThat(begunAnew).hasValue(1);
+    assertThat(taker.wants(LARGE)).as("there is one").isFalse();
+    store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (2, 'own')"));
+    parts.close();
+    taker.close();
+    assertThat(taker.putInPlace()).isTrue();
+    try (Replica fresh = Replica.open(ReplicaConfig.file(config.path(), null), clock)) {
+      assertThat(fresh.actor()).isNotEqualTo(store.actor());
+      assertThat(fresh.books()).containsOnlyKeys(PEER, store.actor());
     }
+    assertThat(folder.resolve("state.db.taking")).doesNotExist();
+  }
 
-    @Test
-    void aSnapshotThatIsWholeBecomesTheDatabaseOnceTheNodeIsClosed() throws Exception {
-        byte[] bytes = snapshot(TABLE);
-        assertThat(taker.wants(LARGE)).isTrue();
-        try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
-            add(arrival, bytes);
-            assertThat(arrival.end(bytes.length)).isTrue();
-        }
-        assertThat(begunAnew).hasValue(1);
-        assertThat(taker.wants(LARGE)).as("there is one").isFalse();
-        store.transact(Deadline.NONE,
-                session -> session.execute("INSERT INTO t VALUES (2, 'own')"));
-        parts.close();
-        taker.close();
-        assertThat(taker.putInPlace()).isTrue();
-        try (Replica fresh = Replica.open(ReplicaConfig.file(config.path(), null), clock)) {
-            assertThat(fresh.actor()).isNotEqualTo(store.actor());
-            assertThat(fresh.books()).containsOnlyKeys(PEER, store.actor());
-        }
-        assertThat(folder.resolve("state.db.taking")).doesNotExist();
+  @Test
+  void halfASnapshotLeavesNothing() throws Exception {
+    byte[] bytes = snapshot(TABLE);
+    try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
+      add(arrival, bytes);
+      assertThat(arrival.end(bytes.length + 1)).isFalse();
     }
+    assertThat(folder.resolve("state.db.taking")).doesNotExist();
+    assertThat(taker.wants(LARGE)).as("another may be whole").isTrue();
+    assertThat(begunAnew).hasValue(0);
+  }
 
-    @Test
-    void halfASnapshotLeavesNothing() throws Exception {
-        byte[] bytes = snapshot(TABLE);
-        try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
-            add(arrival, bytes);
-            assertThat(arrival.end(bytes.length + 1)).isFalse();
-        }
-        assertThat(folder.resolve("state.db.taking")).doesNotExist();
-        assertThat(taker.wants(LARGE)).as("another may be whole").isTrue();
-        assertThat(begunAnew).hasValue(0);
-    }
-
-    @Test
-    void moreThanWasSaidIsCutOff() throws Exception {
-        try (SnapshotReceiver.Arrival arrival = taker.new Arrival(1)) {
-            assertThatThrownBy(() -> {
+  @Test
+  void moreThanWasSaidIsCutOff() throws Exception {
+    try (SnapshotReceiver.Arrival arrival = taker.new Arrival(1)) {
+      assertThatThrownBy(
+              () -> {
                 for (int part = 0; part < 200; part++) {
-                    add(arrival, new byte[1 << 19]);
+                  add(arrival, new byte[1 << 19]);
                 }
-            }).isInstanceOf(IOException.class).hasMessageContaining("larger");
-        }
-        assertThat(folder.resolve("state.db.taking")).doesNotExist();
+              })
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("larger");
     }
+    assertThat(folder.resolve("state.db.taking")).doesNotExist();
+  }
 
-    @Test
-    void tablesThatNoFileHereNamesStayWhereTheyAre() throws Exception {
-        byte[] bytes = snapshot(TABLE + " CREATE TABLE other (id INTEGER NOT NULL PRIMARY KEY);");
-        try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
-            add(arrival, bytes);
-            assertThat(arrival.end(bytes.length)).isFalse();
-        }
-        assertThat(taker.wants(LARGE)).as("the next one would have them too").isFalse();
-        assertThat(begunAnew).hasValue(0);
+  @Test
+  void tablesThatNoFileHereNamesStayWhereTheyAre() throws Exception {
+    byte[] bytes = snapshot(TABLE + " CREATE TABLE other (id INTEGER NOT NULL PRIMARY KEY);");
+    try (SnapshotReceiver.Arrival arrival = taker.new Arrival(LARGE)) {
+      add(arrival, bytes);
+      assertThat(arrival.end(bytes.length)).isFalse();
     }
+    assertThat(taker.wants(LARGE)).as("the next one would have them too").isFalse();
+    assertThat(begunAnew).hasValue(0);
+  }
 
-    @Test
-    void whatOnlyThisNodeHasIsWorthMoreThanASnapshot() throws Exception {
-        store.transact(Deadline.NONE,
-                session -> session.execute("CREATE VIEW seen AS SELECT * FROM t"));
-        assertThat(taker.wants(LARGE)).isFalse();
-    }
+  @Test
+  void whatOnlyThisNodeHasIsWorthMoreThanASnapshot() throws Exception {
+    store.transact(
+        Deadline.NONE, session -> session.execute("CREATE VIEW seen AS SELECT * FROM t"));
+    assertThat(taker.wants(LARGE)).isFalse();
+  }
 
-    @Test
-    void whoHoldsMuchDoesNotBeginAnew() throws Exception {
-        assertThat(taker.wants(config.path().toFile().length() * 3)).isFalse();
-    }
+  @Test
+  void whoHoldsMuchDoesNotBeginAnew() throws Exception {
+    assertThat(taker.wants(config.path().toFile().length() * 3)).isFalse();
+  }
 }

@@ -33,176 +33,219 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What Prometheus and an OpenTelemetry collector get from two nodes, one of which has written.
 class TelemetryServiceTest {
-    private static final Path PAGE = Path.of("../..", "docs", "metrics.md");
-    private static final Pattern DESCRIBED = Pattern.compile(
-            "^\\| `(\\w+)` \\| (counter|gauge|histogram|summary) \\| ([^|]+) \\| (.+) \\|$",
-            Pattern.MULTILINE);
-    private static final Pattern EXPORTED = Pattern.compile(
-            "^# HELP (\\w+) (.+)\n# TYPE \\1 (\\w+)$", Pattern.MULTILINE);
+  private static final Path PAGE = Path.of("../..", "docs", "metrics.md");
+  private static final Pattern DESCRIBED =
+      Pattern.compile(
+          "^\\| `(\\w+)` \\| (counter|gauge|histogram|summary) \\| ([^|]+) \\| (.+) \\|$",
+          Pattern.MULTILINE);
+  private static final Pattern EXPORTED =
+      Pattern.compile("^# HELP (\\w+) (.+)\n# TYPE \\1 (\\w+)$", Pattern.MULTILINE);
 
-    /// Only there once the collector has done something.
-    private static final Pattern LATE = Pattern.compile("jvm_gc_(pause|concurrent_phase_time).*");
+  /// Only there once the collector has done something.
+  private static final Pattern LATE = Pattern.compile("jvm_gc_(pause|concurrent_phase_time).*");
 
-    /// The trace, the span, its parent if it has one, and its name, as OTLP's protobuf has them.
-    private static final Pattern SPAN = Pattern.compile("\\n\\x10(.{16})\\x12\\x08(.{8})"
-            + "(?:\"\\x08(.{8}))?\\*.(POST /v1/transactions|commit|merge)", Pattern.DOTALL);
-    private static final String CLIENTS_TRACE = "0af7651916cd43dd8448eb211c80319c";
-    private static final String CLIENTS_SPAN = "b7ad6b7169203331";
+  /// The trace, the span, its parent if it has one, and its name, as OTLP's protobuf has them.
+  private static final Pattern SPAN =
+      Pattern.compile(
+          "\\n\\x10(.{16})\\x12\\x08(.{8})"
+              + "(?:\"\\x08(.{8}))?\\*.(POST /v1/transactions|commit|merge)",
+          Pattern.DOTALL);
 
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static final String CLIENTS_TRACE = "0af7651916cd43dd8448eb211c80319c";
+  private static final String CLIENTS_SPAN = "b7ad6b7169203331";
 
-    @TempDir
-    private static Path folder;
+  private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-    private static final List<Span> SPANS = new CopyOnWriteArrayList<>();
+  @TempDir private static Path folder;
 
-    private static HttpServer collector;
-    private static Agent writer;
-    private static Agent reader;
+  private static final List<Span> SPANS = new CopyOnWriteArrayList<>();
 
-    /// All but the name in hexadecimal digits; the parent may be empty.
-    private record Span(String trace, String id, String parent, String name) {}
+  private static HttpServer collector;
+  private static Agent writer;
+  private static Agent reader;
 
-    @BeforeAll
-    static void write() throws Exception {
-        collector = HttpServer.create(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        collector.createContext("/v1/traces", TelemetryServiceTest::collect);
-        collector.start();
-        Files.writeString(folder.resolve("schema.sql"),
-                "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, x TEXT);");
-        writer = start("writer", "[]");
-        reader = start("reader", "['127.0.0.1:" + writer.gossipAddress().getPort() + "']");
-        post("/v1/transactions", "[\"INSERT INTO t VALUES (1, 'x')\"]");
-        post("/v1/transactions", "[\"INSERT INTO t VALUES (2, 'y')\"]",
-                "traceparent", "00-" + CLIENTS_TRACE + "-" + CLIENTS_SPAN + "-01");
-        post("/v1/transactions", "[\"INSERT INTO nowhere VALUES (1)\"]");
-        post("/v1/queries", "\"SELECT * FROM t\"");
-    }
+  /// All but the name in hexadecimal digits; the parent may be empty.
+  private record Span(String trace, String id, String parent, String name) {}
 
-    private static Agent start(String name, String peers) throws Exception {
-        return Agent.start(Config.parse("""
-                db.path = '%1$s/%2$s/state.db'
-                db.schema_paths = ['%1$s/schema.sql']
-                api.bind_addr = '127.0.0.1:0'
-                gossip.bind_addr = '127.0.0.1:0'
-                gossip.plaintext = true
-                gossip.bootstrap = %3$s
-                admin.uds_path = '%1$s/%2$s/admin.sock'
-                telemetry.prometheus.addr = '127.0.0.1:0'
-                telemetry.open-telemetry.exporter.endpoint = 'http://127.0.0.1:%4$d'
-                """.formatted(folder, name, peers, collector.getAddress().getPort()), name,
-                Map.of()));
-    }
+  @BeforeAll
+  static void write() throws Exception {
+    collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    collector.createContext("/v1/traces", TelemetryServiceTest::collect);
+    collector.start();
+    Files.writeString(
+        folder.resolve("schema.sql"), "CREATE TABLE t (id INTEGER PRIMARY KEY NOT NULL, x TEXT);");
+    writer = start("writer", "[]");
+    reader = start("reader", "['127.0.0.1:" + writer.gossipAddress().getPort() + "']");
+    post("/v1/transactions", "[\"INSERT INTO t VALUES (1, 'x')\"]");
+    post(
+        "/v1/transactions",
+        "[\"INSERT INTO t VALUES (2, 'y')\"]",
+        "traceparent",
+        "00-" + CLIENTS_TRACE + "-" + CLIENTS_SPAN + "-01");
+    post("/v1/transactions", "[\"INSERT INTO nowhere VALUES (1)\"]");
+    post("/v1/queries", "\"SELECT * FROM t\"");
+  }
 
-    private static void collect(HttpExchange exchange) throws IOException {
-        String body = new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1);
-        SPAN.matcher(body).results().forEach(span -> SPANS.add(new Span(hex(span.group(1)),
-                hex(span.group(2)), hex(span.group(3)), span.group(4))));
-        exchange.sendResponseHeaders(200, -1);
-        exchange.close();
-    }
+  private static Agent start(String name, String peers) throws Exception {
+    return Agent.start(
+        Config.parse(
+            """
+            db.path = '%1$s/%2$s/state.db'
+            db.schema_paths = ['%1$s/schema.sql']
+            api.bind_addr = '127.0.0.1:0'
+            gossip.bind_addr = '127.0.0.1:0'
+            gossip.plaintext = true
+            gossip.bootstrap = %3$s
+            admin.uds_path = '%1$s/%2$s/admin.sock'
+            telemetry.prometheus.addr = '127.0.0.1:0'
+            telemetry.open-telemetry.exporter.endpoint = 'http://127.0.0.1:%4$d'
+            """
+                .formatted(folder, name, peers, collector.getAddress().getPort()),
+            name,
+            Map.of()));
+  }
 
-    private static String hex(String bytes) {
-        return bytes == null ? "" : HexFormat.of().formatHex(bytes.getBytes(ISO_8859_1));
-    }
+  private static void collect(HttpExchange exchange) throws IOException {
+    String body = new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1);
+    SPAN.matcher(body)
+        .results()
+        .forEach(
+            span ->
+                SPANS.add(
+                    new Span(
+                        hex(span.group(1)),
+                        hex(span.group(2)),
+                        hex(span.group(3)),
+                        span.group(4))));
+    exchange.sendResponseHeaders(200, -1);
+    exchange.close();
+  }
 
-    private static void post(String path, String body, String... header) throws Exception {
-        ask(HttpRequest.newBuilder(uri(writer.apiAddresses().getFirst(), path))
-                .headers(header.length > 0 ? header : new String[] {"accept", "*/*"})
-                .header("content-type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body)));
-    }
+  private static String hex(String bytes) {
+    return bytes == null ? "" : HexFormat.of().formatHex(bytes.getBytes(ISO_8859_1));
+  }
 
-    private static URI uri(InetSocketAddress address, String path) {
-        return URI.create("http://127.0.0.1:" + address.getPort() + path);
-    }
+  private static void post(String path, String body, String... header) throws Exception {
+    ask(
+        HttpRequest.newBuilder(uri(writer.apiAddresses().getFirst(), path))
+            .headers(header.length > 0 ? header : new String[] {"accept", "*/*"})
+            .header("content-type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(body)));
+  }
 
-    private static HttpResponse<String> ask(HttpRequest.Builder request)
-            throws IOException, InterruptedException {
-        return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    }
+  private static URI uri(InetSocketAddress address, String path) {
+    return URI.create("http://127.0.0.1:" + address.getPort() + path);
+  }
 
-    private static HttpResponse<String> ask(Agent agent, String path, String method)
-            throws IOException, InterruptedException {
-        var address = Objects.requireNonNull(agent.metricsAddress());
-        return ask(HttpRequest.newBuilder(uri(address, path))
-                .method(method, HttpRequest.BodyPublishers.noBody()));
-    }
+  private static HttpResponse<String> ask(HttpRequest.Builder request)
+      throws IOException, InterruptedException {
+    return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
 
-    private static String scrape(Agent agent) throws IOException, InterruptedException {
-        HttpResponse<String> answer = ask(agent, "/metrics", "GET");
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("content-type"))
-                .contains("text/plain; version=0.0.4; charset=utf-8");
-        return answer.body();
-    }
+  private static HttpResponse<String> ask(Agent agent, String path, String method)
+      throws IOException, InterruptedException {
+    var address = Objects.requireNonNull(agent.metricsAddress());
+    return ask(
+        HttpRequest.newBuilder(uri(address, path))
+            .method(method, HttpRequest.BodyPublishers.noBody()));
+  }
 
-    @AfterAll
-    static void stop() {
-        reader.close();
-        writer.close();
-        collector.stop(0);
-    }
+  private static String scrape(Agent agent) throws IOException, InterruptedException {
+    HttpResponse<String> answer = ask(agent, "/metrics", "GET");
+    assertThat(answer.statusCode()).isEqualTo(200);
+    assertThat(answer.headers().firstValue("content-type"))
+        .contains("text/plain; version=0.0.4; charset=utf-8");
+    return answer.body();
+  }
 
-    @Test
-    void theWriterTellsOfRequestsAndTheOtherOfWhatCame() throws Exception {
-        assertThat(scrape(writer)).contains(
-                "\ncorro_api_connection_count{protocol=\"http\"} 3",
-                "\ncorro_agent_changes_processing_time_seconds_count{source=\"local\"} 2",
-                "\ncorro_api_queries_processing_time_seconds_count{result=\"success\"} 1",
-                "\nverdigris_transactions_total 2",
-                "\nverdigris_healthy 1");
-        await().untilAsserted(() -> assertThat(scrape(reader)).contains(
-                "\ncorro_gossip_members 1",
-                "\ncorro_agent_changes_commit_lag_seconds_count 2",
-                "\ncorro_agent_changes_processing_time_seconds_count{source=\"remote\"} "));
-    }
+  @AfterAll
+  static void stop() {
+    reader.close();
+    writer.close();
+    collector.stop(0);
+  }
 
-    @Test
-    void aWriteAndItsMergeElsewhereAreOneTrace() {
-        Span write = span("POST /v1/transactions", "");
-        Span merge = span("merge", write.id());
-        assertThat(merge.trace()).isEqualTo(write.trace());
-    }
+  @Test
+  void theWriterTellsOfRequestsAndTheOtherOfWhatCame() throws Exception {
+    assertThat(scrape(writer))
+        .contains(
+            "\ncorro_api_connection_count{protocol=\"http\"} 3",
+            "\ncorro_agent_changes_processing_time_seconds_count{source=\"local\"} 2",
+            "\ncorro_api_queries_processing_time_seconds_count{result=\"success\"} 1",
+            "\nverdigris_transactions_total 2",
+            "\nverdigris_healthy 1");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(scrape(reader))
+                    .contains(
+                        "\ncorro_gossip_members 1",
+                        "\ncorro_agent_changes_commit_lag_seconds_count 2",
+                        "\ncorro_agent_changes_processing_time_seconds_count{source=\"remote\"} "));
+  }
 
-    @Test
-    void aClientsTraceHasTheWriteAndTheVersionsOwnItsMerge() {
-        Span write = span("POST /v1/transactions", CLIENTS_SPAN);
-        assertThat(write.trace()).isEqualTo(CLIENTS_TRACE);
-        Span commit = span("commit", "");
-        assertThat(span("merge", commit.id()).trace()).isEqualTo(commit.trace());
-    }
+  @Test
+  void aWriteAndItsMergeElsewhereAreOneTrace() {
+    Span write = span("POST /v1/transactions", "");
+    Span merge = span("merge", write.id());
+    assertThat(merge.trace()).isEqualTo(write.trace());
+  }
 
-    private static Span span(String name, String parent) {
-        return await().until(() -> SPANS.stream().filter(span -> span.name().equals(name)
-                && span.parent().equals(parent)).findFirst(), Optional::isPresent).orElseThrow();
-    }
+  @Test
+  void aClientsTraceHasTheWriteAndTheVersionsOwnItsMerge() {
+    Span write = span("POST /v1/transactions", CLIENTS_SPAN);
+    assertThat(write.trace()).isEqualTo(CLIENTS_TRACE);
+    Span commit = span("commit", "");
+    assertThat(span("merge", commit.id()).trace()).isEqualTo(commit.trace());
+  }
 
-    /// Its words are those that the page has, so that neither can be forgotten.
-    @Test
-    void everyMetricIsDescribedAndEveryDescribedMetricIsThere() throws Exception {
-        Map<String, String> described = DESCRIBED.matcher(Files.readString(PAGE)).results()
-                .collect(Collectors.toMap(row -> row.group(1),
-                        row -> row.group(2) + ": " + row.group(4)));
-        var exported = new TreeMap<>(EXPORTED.matcher(scrape(writer)).results()
+  private static Span span(String name, String parent) {
+    return await()
+        .until(
+            () ->
+                SPANS.stream()
+                    .filter(span -> span.name().equals(name) && span.parent().equals(parent))
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  /// Its words are those that the page has, so that neither can be forgotten.
+  @Test
+  void everyMetricIsDescribedAndEveryDescribedMetricIsThere() throws Exception {
+    Map<String, String> described =
+        DESCRIBED
+            .matcher(Files.readString(PAGE))
+            .results()
+            .collect(
+                Collectors.toMap(row -> row.group(1), row -> row.group(2) + ": " + row.group(4)));
+    var exported =
+        new TreeMap<>(
+            EXPORTED
+                .matcher(scrape(writer))
+                .results()
                 .collect(Collectors.toMap(metric -> metric.group(1), TelemetryServiceTest::words)));
-        exported.keySet().removeIf(name -> name.endsWith("_max") // of a histogram
-                && exported.containsKey(name.substring(0, name.length() - "_max".length())));
-        described.keySet().removeIf(name ->
-                LATE.matcher(name).matches() && !exported.containsKey(name));
-        assertThat(described).containsExactlyInAnyOrderEntriesOf(exported);
-    }
+    exported
+        .keySet()
+        .removeIf(
+            name ->
+                name.endsWith("_max") // of a histogram
+                    && exported.containsKey(name.substring(0, name.length() - "_max".length())));
+    described
+        .keySet()
+        .removeIf(name -> LATE.matcher(name).matches() && !exported.containsKey(name));
+    assertThat(described).containsExactlyInAnyOrderEntriesOf(exported);
+  }
 
-    private static String words(MatchResult metric) {
-        return metric.group(3) + ": " + metric.group(2);
-    }
+  private static String words(MatchResult metric) {
+    return metric.group(3) + ": " + metric.group(2);
+  }
 
-    @Test
-    void everyPathHasTheMetricsButThatOfTheHealth() throws Exception {
-        assertThat(ask(writer, "/", "GET").body()).contains("\ncorro_build_info{version=");
-        assertThat(ask(writer, "/health", "GET").body()).isEqualTo("OK");
-        assertThat(ask(writer, "/metrics", "HEAD").statusCode()).isEqualTo(200);
-        assertThat(ask(writer, "/metrics", "POST").statusCode()).isEqualTo(405);
-    }
+  @Test
+  void everyPathHasTheMetricsButThatOfTheHealth() throws Exception {
+    assertThat(ask(writer, "/", "GET").body()).contains("\ncorro_build_info{version=");
+    assertThat(ask(writer, "/health", "GET").body()).isEqualTo("OK");
+    assertThat(ask(writer, "/metrics", "HEAD").statusCode()).isEqualTo(200);
+    assertThat(ask(writer, "/metrics", "POST").statusCode()).isEqualTo(405);
+  }
 }

@@ -25,130 +25,149 @@ import org.jspecify.annotations.Nullable;
 /// Agents in this process with real sockets, mTLS and files. Node i lives on 127.0.0.(i + 2), and
 /// its peers reach it through a wire that can be cut. Every other node packs what it sends.
 final class TestCluster implements AutoCloseable {
-    private final Path folder;
-    private final boolean hasSchema;
-    private final List<@Nullable Agent> agents = new ArrayList<>();
-    private final List<UdpProxy> wires = new ArrayList<>();
-    private final List<InetSocketAddress> gossip = new ArrayList<>();
+  private final Path folder;
+  private final boolean hasSchema;
+  private final List<@Nullable Agent> agents = new ArrayList<>();
+  private final List<UdpProxy> wires = new ArrayList<>();
+  private final List<InetSocketAddress> gossip = new ArrayList<>();
 
-    /// @param schema of a file that all have; if it is empty, they have none
-    TestCluster(int nodes, Path folder, String schema)
-            throws IOException, TlsException, AgentException, InterruptedException {
-        this.folder = folder;
-        this.hasSchema = !schema.isEmpty();
-        Files.writeString(folder.resolve("schema.sql"), schema);
-        certificates(nodes);
-        for (int i = 0; i < nodes; i++) {
-            gossip.add(new InetSocketAddress(host(i), freePort(host(i))));
-            wires.add(new UdpProxy(new InetSocketAddress(wireHost(i), 0), gossip.get(i)));
-        }
-        agents.addAll(Collections.nCopies(nodes, null));
-        for (int i = 0; i < nodes; i++) {
-            start(i);
-        }
+  /// @param schema of a file that all have; if it is empty, they have none
+  TestCluster(int nodes, Path folder, String schema)
+      throws IOException, TlsException, AgentException, InterruptedException {
+    this.folder = folder;
+    this.hasSchema = !schema.isEmpty();
+    Files.writeString(folder.resolve("schema.sql"), schema);
+    certificates(nodes);
+    for (int i = 0; i < nodes; i++) {
+      gossip.add(new InetSocketAddress(host(i), freePort(host(i))));
+      wires.add(new UdpProxy(new InetSocketAddress(wireHost(i), 0), gossip.get(i)));
     }
-
-    private void certificates(int nodes) throws TlsException {
-        CertificateAuthority authority = CertificateAuthority.create(Instant.now());
-        authority.credentials().save(folder.resolve("ca.pem"), folder.resolve("ca.key"),
-                CertificateFiles.Existing.REFUSE);
-        List<InetAddress> hosts =
-                IntStream.range(0, nodes).mapToObj(TestCluster::wireHost).toList();
-        authority.issueServer(hosts, List.of(), Instant.now()).save(folder.resolve("server.pem"),
-                folder.resolve("server.key"), CertificateFiles.Existing.REFUSE);
-        authority.issueClient(Instant.now()).save(folder.resolve("client.pem"),
-                folder.resolve("client.key"), CertificateFiles.Existing.REFUSE);
+    agents.addAll(Collections.nCopies(nodes, null));
+    for (int i = 0; i < nodes; i++) {
+      start(i);
     }
+  }
 
-    private static InetAddress host(int node) {
-        return InetAddress.ofLiteral("127.0.0." + (node + 2));
+  private void certificates(int nodes) throws TlsException {
+    CertificateAuthority authority = CertificateAuthority.create(Instant.now());
+    authority
+        .credentials()
+        .save(folder.resolve("ca.pem"), folder.resolve("ca.key"), CertificateFiles.Existing.REFUSE);
+    List<InetAddress> hosts = IntStream.range(0, nodes).mapToObj(TestCluster::wireHost).toList();
+    authority
+        .issueServer(hosts, List.of(), Instant.now())
+        .save(
+            folder.resolve("server.pem"),
+            folder.resolve("server.key"),
+            CertificateFiles.Existing.REFUSE);
+    authority
+        .issueClient(Instant.now())
+        .save(
+            folder.resolve("client.pem"),
+            folder.resolve("client.key"),
+            CertificateFiles.Existing.REFUSE);
+  }
+
+  private static InetAddress host(int node) {
+    return InetAddress.ofLiteral("127.0.0." + (node + 2));
+  }
+
+  private static InetAddress wireHost(int node) {
+    return InetAddress.ofLiteral("127.0.1." + (node + 2));
+  }
+
+  /// Not one of those that systems give to whoever asks for any: it must stay free until its node
+  /// starts, and while it is stopped.
+  private static int freePort(InetAddress host) throws SocketException {
+    while (true) {
+      int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
+      try (var socket = new DatagramSocket(port, host)) {
+        return socket.getLocalPort();
+      } catch (BindException _) {
+        // Another one, then.
+      }
     }
+  }
 
-    private static InetAddress wireHost(int node) {
-        return InetAddress.ofLiteral("127.0.1." + (node + 2));
-    }
+  private static String text(InetSocketAddress address) {
+    return address.getAddress().getHostAddress() + ":" + address.getPort();
+  }
 
-    /// Not one of those that systems give to whoever asks for any: it must stay free until its node
-    /// starts, and while it is stopped.
-    private static int freePort(InetAddress host) throws SocketException {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(10_000, 32_768);
-            try (var socket = new DatagramSocket(port, host)) {
-                return socket.getLocalPort();
-            } catch (BindException _) {
-                // Another one, then.
-            }
-        }
-    }
-
-    private static String text(InetSocketAddress address) {
-        return address.getAddress().getHostAddress() + ":" + address.getPort();
-    }
-
-    void start(int node) throws AgentException, InterruptedException {
-        String peers = wires.stream().filter(wire -> wire != wires.get(node))
-                .map(wire -> '"' + text(wire.address()) + '"').collect(Collectors.joining(", "));
-        String config = """
-                [db]
-                path = "%1$s/%2$d/db.sqlite"
-                schema_paths = [%8$s]
-                [api]
-                bind_addr = "%3$s:0"
-                [gossip]
-                bind_addr = "%4$s"
-                external_addr = "%5$s"
-                client_addr = "%3$s:0"
-                bootstrap = [%6$s]
-                compression = %7$s
-                [gossip.tls]
-                cert_file = "%1$s/server.pem"
-                key_file = "%1$s/server.key"
-                ca_file = "%1$s/ca.pem"
-                client = { cert_file = "%1$s/client.pem", key_file = "%1$s/client.key" }
-                [admin]
-                uds_path = "%1$s/%2$d/admin.sock"
-                """.formatted(folder, node, host(node).getHostAddress(), text(gossip.get(node)),
-                text(wires.get(node).address()), peers, node % 2 == 0,
+  void start(int node) throws AgentException, InterruptedException {
+    String peers =
+        wires.stream()
+            .filter(wire -> wire != wires.get(node))
+            .map(wire -> '"' + text(wire.address()) + '"')
+            .collect(Collectors.joining(", "));
+    String config =
+        """
+        [db]
+        path = "%1$s/%2$d/db.sqlite"
+        schema_paths = [%8$s]
+        [api]
+        bind_addr = "%3$s:0"
+        [gossip]
+        bind_addr = "%4$s"
+        external_addr = "%5$s"
+        client_addr = "%3$s:0"
+        bootstrap = [%6$s]
+        compression = %7$s
+        [gossip.tls]
+        cert_file = "%1$s/server.pem"
+        key_file = "%1$s/server.key"
+        ca_file = "%1$s/ca.pem"
+        client = { cert_file = "%1$s/client.pem", key_file = "%1$s/client.key" }
+        [admin]
+        uds_path = "%1$s/%2$d/admin.sock"
+        """
+            .formatted(
+                folder,
+                node,
+                host(node).getHostAddress(),
+                text(gossip.get(node)),
+                text(wires.get(node).address()),
+                peers,
+                node % 2 == 0,
                 hasSchema ? '"' + folder.resolve("schema.sql").toString() + '"' : "");
-        agents.set(node, Agent.start(Config.parse(config, "node " + node, Map.of())));
-    }
+    agents.set(node, Agent.start(Config.parse(config, "node " + node, Map.of())));
+  }
 
-    Agent agent(int node) {
-        Agent agent = agents.get(node);
-        if (agent == null) {
-            throw new IllegalStateException("node " + node + " is stopped");
-        }
-        return agent;
+  Agent agent(int node) {
+    Agent agent = agents.get(node);
+    if (agent == null) {
+      throw new IllegalStateException("node " + node + " is stopped");
     }
+    return agent;
+  }
 
-    void stop(int node) {
-        agent(node).close();
-        agents.set(node, null);
-    }
+  void stop(int node) {
+    agent(node).close();
+    agents.set(node, null);
+  }
 
-    /// Cuts every wire between the two groups.
-    void cut(List<Integer> some, List<Integer> others) {
-        for (int one : some) {
-            for (int other : others) {
-                wires.get(one).cut(host(other));
-                wires.get(other).cut(host(one));
-            }
-        }
+  /// Cuts every wire between the two groups.
+  void cut(List<Integer> some, List<Integer> others) {
+    for (int one : some) {
+      for (int other : others) {
+        wires.get(one).cut(host(other));
+        wires.get(other).cut(host(one));
+      }
     }
+  }
 
-    void heal() {
-        wires.forEach(UdpProxy::heal);
-    }
+  void heal() {
+    wires.forEach(UdpProxy::heal);
+  }
 
-    @Override
-    public void close() throws IOException {
-        for (Agent agent : agents) {
-            if (agent != null) {
-                agent.close();
-            }
-        }
-        for (UdpProxy wire : wires) {
-            wire.close();
-        }
+  @Override
+  public void close() throws IOException {
+    for (Agent agent : agents) {
+      if (agent != null) {
+        agent.close();
+      }
     }
+    for (UdpProxy wire : wires) {
+      wire.close();
+    }
+  }
 }

@@ -16,306 +16,360 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigTest {
-    private static final String LEAST = """
+  private static final String LEAST =
+      """
+      [db]
+      path = "/var/lib/verdigris/db.sqlite"
+      [api]
+      addr = "127.0.0.1:8080"
+      [gossip]
+      addr = "127.0.0.1:8787"
+      plaintext = true
+      """;
+
+  private static Config parse(String text) {
+    return Config.parse(text, "verdigris.toml", Map.of());
+  }
+
+  @Test
+  void whatSwitchesCertificatesOffIsNamed() {
+    String tls = "[gossip.tls]\ncert_file = 'c'\nkey_file = 'k'\nca_file = 'a'\n";
+    assertThat(parse(LEAST + tls).warnings())
+        .singleElement()
+        .asString()
+        .startsWith("gossip.tls has no effect, as gossip.plaintext (verdigris.toml");
+    String checked = LEAST.replace("plaintext = true", "") + tls;
+    assertThat(parse(checked).warnings()).isEmpty();
+    assertThat(parse(checked + "insecure = true").warnings())
+        .singleElement()
+        .asString()
+        .startsWith("gossip.tls.insecure (verdigris.toml line 12) has no effect beside");
+  }
+
+  @Test
+  void aPeerThatMakesNoSenseIsNamedAndLeftOut() {
+    assertThat(parse(LEAST + "bootstrap = ['a:1', '_a._udp.b@[::1]', 'b:port']").warnings())
+        .containsExactly(
+            "gossip.bootstrap (verdigris.toml line 8) names \"b:port\", which"
+                + " is left out: not HOST[:PORT]: b:port");
+  }
+
+  @Test
+  void theLeastFileIsEnoughAndTheRestHasUpstreamsDefaults() {
+    Config config = parse(LEAST);
+    assertThat(config.db().path()).isEqualTo(Path.of("/var/lib/verdigris/db.sqlite"));
+    assertThat(config.db().schemaPaths()).isEmpty();
+    assertThat(config.db().cacheSizeKib()).isEqualTo(-65_536);
+    assertThat(config.api().bearerToken()).isNull();
+    assertThat(config.gossip().idleTimeout()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(config.gossip().maxMtu()).isNull();
+    assertThat(config.admin().udsPath()).isEqualTo(Path.of("/var/run/corrosion/admin.sock"));
+    assertThat(config.log().json()).isFalse();
+    assertThat(config.log().colors()).isNull();
+    assertThat(config.warnings()).isEmpty();
+  }
+
+  @Test
+  void everySectionIsRead() {
+    Config config =
+        parse(
+            """
             [db]
-            path = "/var/lib/verdigris/db.sqlite"
+            path = "a.db"
+            schema_paths = ["s", "t.sql"]
+            cache_size_kib = "-2000"
+            [api]
+            bind_addr = ["127.0.0.1:8080", "[::1]:8081"]
+            endpoint_name = "us"
+            authz.bearer-token = "secret"
+            [gossip]
+            bind_addr = "127.0.0.1:8787"
+            external_addr = "127.0.0.2:9"
+            bootstrap = ["127.0.0.1:1", "peer.example"]
+            max_mtu = 1372
+            idle_timeout_secs = 5
+            compression = { enabled = true }
+            [gossip.tls]
+            cert_file = "c"
+            key_file = "k"
+            ca_file = "ca"
+            client = { cert_file = "cc", key_file = "ck" }
+            [admin]
+            path = "/tmp/a.sock"
+            [log]
+            format = "json"
+            """);
+    assertThat(config.db().schemaPaths()).containsExactly(Path.of("s"), Path.of("t.sql"));
+    assertThat(config.db().cacheSizeKib()).isEqualTo(-2000);
+    assertThat(config.api().bindAddrs()).extracting("port").containsExactly(8080, 8081);
+    assertThat(config.api().bearerToken()).isEqualTo("secret");
+    assertThat(config.api().toString()).doesNotContain("secret");
+    assertThat(config.gossip().maxMtu()).isEqualTo(1372);
+    assertThat(config.gossip().compression()).isTrue();
+    assertThat(config.gossip().tls())
+        .isEqualTo(
+            new TlsFiles(
+                new KeyFiles(Path.of("c"), Path.of("k")),
+                Path.of("ca"),
+                List.of(),
+                false,
+                new KeyFiles(Path.of("cc"), Path.of("ck"))));
+    assertThat(config.admin().udsPath()).isEqualTo(Path.of("/tmp/a.sock"));
+    assertThat(config.log()).isEqualTo(new Config.Log(true, null, LogFilter.DEFAULT));
+  }
+
+  @Test
+  void aFileOfCorrosionIsTakenWhole() {
+    Config config =
+        parse(
+            """
+            [db]
+            path = "/var/lib/corrosion/state.db"
             [api]
             addr = "127.0.0.1:8080"
+            authz.bearer-token = "T"
+            pg = [{ addr = "127.0.0.1:5432", readonly = true }]
             [gossip]
-            addr = "127.0.0.1:8787"
+            addr = "[::1]:8787"
+            bootstrap = ["[::1]:8788", "peers.example:4001@1.1.1.1"]
             plaintext = true
-            """;
+            disable_gso = true
+            compression = { enabled = true, level = 3, dict_dir = "/d", dict_file = "f" }
+            [gossip.broadcast.plumtree]
+            eager_ratios = { near-pct = 50, mid-pct = 30, far-pct = 20 }
+            [admin]
+            path = "/var/run/corrosion/admin.sock"
+            [telemetry]
+            prometheus.addr = "127.0.0.1:9090"
+            open-telemetry = "from-env"
+            [consul.client]
+            address = "127.0.0.1:8501"
+            [reaper]
+            tables.services.retention = "30d"
+            """);
+    assertThat(config.api().bearerToken()).isEqualTo("T");
+    assertThat(config.gossip().compression()).isTrue();
+    assertThat(config.warnings())
+        .allMatch(
+            warning -> warning.contains(" has no effect: ") || warning.contains("lets nobody in"));
+  }
 
-    private static Config parse(String text) {
-        return Config.parse(text, "verdigris.toml", Map.of());
-    }
+  @Test
+  void aRetentionBelowTheLeastIsNamed() {
+    assertThat(
+            parse(
+                    LEAST
+                        + """
+                        [reaper]
+                        retention = "24h"
+                        tables.jobs.retention = "90s"
+                        """)
+                .warnings())
+        .containsExactly(
+            "reaper.tables.jobs.retention is less than a day:"
+                + " deletions are remembered for a day all the same");
+    assertThat(Config.Reaper.RETENTION_MIN).isEqualTo(StabilityConfig.DEFAULT.slack());
+  }
 
-    @Test
-    void whatSwitchesCertificatesOffIsNamed() {
-        String tls = "[gossip.tls]\ncert_file = 'c'\nkey_file = 'k'\nca_file = 'a'\n";
-        assertThat(parse(LEAST + tls).warnings()).singleElement().asString()
-                .startsWith("gossip.tls has no effect, as gossip.plaintext (verdigris.toml");
-        String checked = LEAST.replace("plaintext = true", "") + tls;
-        assertThat(parse(checked).warnings()).isEmpty();
-        assertThat(parse(checked + "insecure = true").warnings()).singleElement().asString()
-                .startsWith("gossip.tls.insecure (verdigris.toml line 12) has no effect beside");
-    }
+  @Test
+  void aKeyWithoutEffectIsNamedWithWhyAndNotFatal() {
+    assertThat(parse(LEAST + "[perf]\napply_channel_len = 1\n").warnings())
+        .containsExactly(
+            "perf.apply_channel_len (verdigris.toml line 9) has no effect: queues have fixed"
+                + " limits");
+  }
 
-    @Test
-    void aPeerThatMakesNoSenseIsNamedAndLeftOut() {
-        assertThat(parse(LEAST + "bootstrap = ['a:1', '_a._udp.b@[::1]', 'b:port']").warnings())
-                .containsExactly("gossip.bootstrap (verdigris.toml line 8) names \"b:port\", which"
-                        + " is left out: not HOST[:PORT]: b:port");
-    }
-
-    @Test
-    void theLeastFileIsEnoughAndTheRestHasUpstreamsDefaults() {
-        Config config = parse(LEAST);
-        assertThat(config.db().path()).isEqualTo(Path.of("/var/lib/verdigris/db.sqlite"));
-        assertThat(config.db().schemaPaths()).isEmpty();
-        assertThat(config.db().cacheSizeKib()).isEqualTo(-65_536);
-        assertThat(config.api().bearerToken()).isNull();
-        assertThat(config.gossip().idleTimeout()).isEqualTo(Duration.ofSeconds(30));
-        assertThat(config.gossip().maxMtu()).isNull();
-        assertThat(config.admin().udsPath()).isEqualTo(Path.of("/var/run/corrosion/admin.sock"));
-        assertThat(config.log().json()).isFalse();
-        assertThat(config.log().colors()).isNull();
-        assertThat(config.warnings()).isEmpty();
-    }
-
-    @Test
-    void everySectionIsRead() {
-        Config config = parse("""
-                [db]
-                path = "a.db"
-                schema_paths = ["s", "t.sql"]
-                cache_size_kib = "-2000"
-                [api]
-                bind_addr = ["127.0.0.1:8080", "[::1]:8081"]
-                endpoint_name = "us"
-                authz.bearer-token = "secret"
-                [gossip]
-                bind_addr = "127.0.0.1:8787"
-                external_addr = "127.0.0.2:9"
-                bootstrap = ["127.0.0.1:1", "peer.example"]
-                max_mtu = 1372
-                idle_timeout_secs = 5
-                compression = { enabled = true }
-                [gossip.tls]
-                cert_file = "c"
-                key_file = "k"
-                ca_file = "ca"
-                client = { cert_file = "cc", key_file = "ck" }
-                [admin]
-                path = "/tmp/a.sock"
-                [log]
-                format = "json"
-                """);
-        assertThat(config.db().schemaPaths()).containsExactly(Path.of("s"), Path.of("t.sql"));
-        assertThat(config.db().cacheSizeKib()).isEqualTo(-2000);
-        assertThat(config.api().bindAddrs()).extracting("port").containsExactly(8080, 8081);
-        assertThat(config.api().bearerToken()).isEqualTo("secret");
-        assertThat(config.api().toString()).doesNotContain("secret");
-        assertThat(config.gossip().maxMtu()).isEqualTo(1372);
-        assertThat(config.gossip().compression()).isTrue();
-        assertThat(config.gossip().tls()).isEqualTo(new TlsFiles(
-                new KeyFiles(Path.of("c"), Path.of("k")), Path.of("ca"), List.of(), false,
-                new KeyFiles(Path.of("cc"), Path.of("ck"))));
-        assertThat(config.admin().udsPath()).isEqualTo(Path.of("/tmp/a.sock"));
-        assertThat(config.log()).isEqualTo(
-                new Config.Log(true, null, LogFilter.DEFAULT));
-    }
-
-    @Test
-    void aFileOfCorrosionIsTakenWhole() {
-        Config config = parse("""
-                [db]
-                path = "/var/lib/corrosion/state.db"
-                [api]
-                addr = "127.0.0.1:8080"
-                authz.bearer-token = "T"
-                pg = [{ addr = "127.0.0.1:5432", readonly = true }]
-                [gossip]
-                addr = "[::1]:8787"
-                bootstrap = ["[::1]:8788", "peers.example:4001@1.1.1.1"]
-                plaintext = true
-                disable_gso = true
-                compression = { enabled = true, level = 3, dict_dir = "/d", dict_file = "f" }
-                [gossip.broadcast.plumtree]
-                eager_ratios = { near-pct = 50, mid-pct = 30, far-pct = 20 }
-                [admin]
-                path = "/var/run/corrosion/admin.sock"
-                [telemetry]
-                prometheus.addr = "127.0.0.1:9090"
-                open-telemetry = "from-env"
-                [consul.client]
-                address = "127.0.0.1:8501"
-                [reaper]
-                tables.services.retention = "30d"
-                """);
-        assertThat(config.api().bearerToken()).isEqualTo("T");
-        assertThat(config.gossip().compression()).isTrue();
-        assertThat(config.warnings()).allMatch(warning -> warning.contains(" has no effect: ")
-                || warning.contains("lets nobody in"));
-    }
-
-    @Test
-    void aRetentionBelowTheLeastIsNamed() {
-        assertThat(parse(LEAST + """
-                [reaper]
-                retention = "24h"
-                tables.jobs.retention = "90s"
-                """).warnings()).containsExactly("reaper.tables.jobs.retention is less than a day:"
-                        + " deletions are remembered for a day all the same");
-        assertThat(Config.Reaper.RETENTION_MIN).isEqualTo(StabilityConfig.DEFAULT.slack());
-    }
-
-    @Test
-    void aKeyWithoutEffectIsNamedWithWhyAndNotFatal() {
-        assertThat(parse(LEAST + "[perf]\napply_channel_len = 1\n").warnings()).containsExactly(
-                "perf.apply_channel_len (verdigris.toml line 9) has no effect: queues have fixed"
-                        + " limits");
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "path = \"/var/lib/verdigris/db.sqlite\"|db.path is missing|DB__PATH",
         "addr = \"127.0.0.1:8080\"|api.bind_addr is missing|API__BIND_ADDR",
         "addr = \"127.0.0.1:8787\"|gossip.bind_addr is missing|GOSSIP__BIND_ADDR",
         "plaintext = true|gossip.tls is missing|gossip.plaintext = true",
-    })
-    void aMissingKeyIsNamedWithAWayOut(String line, String message, String wayOut) {
-        assertThatThrownBy(() -> parse(LEAST.replace(line, "")))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining(message).hasMessageContaining(wayOut);
-    }
+      })
+  void aMissingKeyIsNamedWithAWayOut(String line, String message, String wayOut) {
+    assertThatThrownBy(() -> parse(LEAST.replace(line, "")))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message)
+        .hasMessageContaining(wayOut);
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "gossip.max_mtu|900|max_mtu (verdigris.toml line 8) must be a number from 1200",
         "gossip.max_mtu|70000|must be a number from 1200 to 65527, not 70000",
         "gossip.external_addr|'a b:1'|must be an IP address, or the name of an interface or host",
         "gossip.external_addr|'localhost'|and a port, as in",
         "gossip.idle_timeout_secs|'soon'|must be a whole number, not \"soon\"",
         "gossip.idle_timeout_secs|7.5|must be a whole number, not 7.5",
-    })
-    void aWrongValueIsShownWithItsPlace(String key, String value, String message) {
-        String line = key.substring(key.indexOf('.') + 1) + " = "
-                + (value.matches("[\\d.]+") ? value : '"' + value + '"') + "\n";
-        assertThatThrownBy(() -> parse(LEAST + line))
-                .isInstanceOf(ConfigException.class).hasMessageContaining(message);
-    }
+      })
+  void aWrongValueIsShownWithItsPlace(String key, String value, String message) {
+    String line =
+        key.substring(key.indexOf('.') + 1)
+            + " = "
+            + (value.matches("[\\d.]+") ? value : '"' + value + '"')
+            + "\n";
+    assertThatThrownBy(() -> parse(LEAST + line))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message);
+  }
 
-    @Test
-    void capitalsAndHyphensDoNotMatter() {
-        Config config = parse(LEAST.replace("[db]", "[DB]\nSchema-Paths = \"s\"")
-                .replace("plaintext", "PlainText"));
-        assertThat(config.db().schemaPaths()).containsExactly(Path.of("s"));
-        assertThat(config.gossip().plaintext()).isTrue();
-    }
+  @Test
+  void capitalsAndHyphensDoNotMatter() {
+    Config config =
+        parse(
+            LEAST.replace("[db]", "[DB]\nSchema-Paths = \"s\"").replace("plaintext", "PlainText"));
+    assertThat(config.db().schemaPaths()).containsExactly(Path.of("s"));
+    assertThat(config.gossip().plaintext()).isTrue();
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "[perf]!schema_paths = 's'|perf.schema_paths (verdigris.toml line 9); is db.schema_paths"
-                + " meant?",
+            + " meant?",
         "[admin]!uds_paht = 's'|admin.uds_paht (verdigris.toml line 9); is admin.uds_path meant?",
         "[database]!file = 's'|database.file (verdigris.toml line 9)",
-    })
-    void aKeyThatIsNotReadIsShownWithTheOneThatMayBeMeant(String lines, String message) {
-        assertThat(parse(LEAST + lines.replace('!', '\n')).warnings()).singleElement().asString()
-                .isEqualTo(
-                message.replace(")", ") is no key of this version and has no effect"));
-    }
+      })
+  void aKeyThatIsNotReadIsShownWithTheOneThatMayBeMeant(String lines, String message) {
+    assertThat(parse(LEAST + lines.replace('!', '\n')).warnings())
+        .singleElement()
+        .asString()
+        .isEqualTo(message.replace(")", ") is no key of this version and has no effect"));
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
-        "bearer_token = 't'", "token.bearer-token = 't'", "authorization.token = 't'",
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "bearer_token = 't'",
+        "token.bearer-token = 't'",
+        "authorization.token = 't'",
         "authorization = 't'",
-    })
-    void aSecretUnderAWrongKeyDoesNotLeaveTheApiOpen(String line) {
-        assertThatThrownBy(() -> parse(LEAST.replace("[api]", "[api]\n" + line)))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("verdigris.toml line 4").hasMessageContaining("write");
-    }
+      })
+  void aSecretUnderAWrongKeyDoesNotLeaveTheApiOpen(String line) {
+    assertThatThrownBy(() -> parse(LEAST.replace("[api]", "[api]\n" + line)))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("verdigris.toml line 4")
+        .hasMessageContaining("write");
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "path = 7|db.path (verdigris.toml line 2) must be a path in quotes",
         "path = ''|db.path (verdigris.toml line 2) must be a path in quotes",
         "Paht = 'x'|db.path is missing: is db.Paht (verdigris.toml line 2) meant?",
         "log = 'x'|db.path is missing: add path = … to the section [db] of verdigris.toml",
-    })
-    void aWrongPathIsShownWithWhatToWrite(String line, String message) {
-        assertThatThrownBy(() -> parse(LEAST.replace(
-                "path = \"/var/lib/verdigris/db.sqlite\"", line)))
-                .isInstanceOf(ConfigException.class).hasMessageContaining(message);
-    }
+      })
+  void aWrongPathIsShownWithWhatToWrite(String line, String message) {
+    assertThatThrownBy(() -> parse(LEAST.replace("path = \"/var/lib/verdigris/db.sqlite\"", line)))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message);
+  }
 
-    @Test
-    void aSecretThatIsWrongIsNotShown() {
-        assertThatThrownBy(() -> parse(LEAST.replace("[api]", "[api]\nauthz.bearer = [7531]")))
-                .hasMessageContaining("bearer-token (verdigris.toml line 4) must be text")
-                .hasMessageNotContaining("7531");
-    }
+  @Test
+  void aSecretThatIsWrongIsNotShown() {
+    assertThatThrownBy(() -> parse(LEAST.replace("[api]", "[api]\nauthz.bearer = [7531]")))
+        .hasMessageContaining("bearer-token (verdigris.toml line 4) must be text")
+        .hasMessageNotContaining("7531");
+  }
 
-    @Test
-    void aValueInThePlaceOfASectionIsRefused() {
-        assertThatThrownBy(() -> parse("log = \"json\"\n" + LEAST))
-                .hasMessageContaining("log (verdigris.toml line 1) is a section: write [log]");
-    }
+  @Test
+  void aValueInThePlaceOfASectionIsRefused() {
+    assertThatThrownBy(() -> parse("log = \"json\"\n" + LEAST))
+        .hasMessageContaining("log (verdigris.toml line 1) is a section: write [log]");
+  }
 
-    @Test
-    void aPathMayBeginInTheHomeFolder() {
-        assertThat(parse(LEAST.replace("/var/lib", "~")).db().path())
-                .isEqualTo(Path.of(System.getProperty("user.home"), "verdigris/db.sqlite"));
-    }
+  @Test
+  void aPathMayBeginInTheHomeFolder() {
+    assertThat(parse(LEAST.replace("/var/lib", "~")).db().path())
+        .isEqualTo(Path.of(System.getProperty("user.home"), "verdigris/db.sqlite"));
+  }
 
-    @Test
-    void oneKeyInTwoSpellingsIsRefused() {
-        assertThatThrownBy(() -> parse(LEAST + "bind_addr = \"127.0.0.1:1\"\n"))
-                .hasMessageContaining("gossip.bind_addr is set twice");
-    }
+  @Test
+  void oneKeyInTwoSpellingsIsRefused() {
+    assertThatThrownBy(() -> parse(LEAST + "bind_addr = \"127.0.0.1:1\"\n"))
+        .hasMessageContaining("gossip.bind_addr is set twice");
+  }
 
-    @Test
-    void aSyntaxErrorNamesLineAndColumnAndWhatToWrite() {
-        assertThatThrownBy(() -> parse("[db]\npath = /var/lib/state.db\n"))
-                .hasMessageContaining("verdigris.toml line 2 column 8")
-                .hasMessageContaining("in straight quotes");
-        assertThatThrownBy(() -> parse("[db]\npath =\u00a0'/var/lib/state.db'\n"))
-                .hasMessageContaining("type it anew");
-    }
+  @Test
+  void aSyntaxErrorNamesLineAndColumnAndWhatToWrite() {
+    assertThatThrownBy(() -> parse("[db]\npath = /var/lib/state.db\n"))
+        .hasMessageContaining("verdigris.toml line 2 column 8")
+        .hasMessageContaining("in straight quotes");
+    assertThatThrownBy(() -> parse("[db]\npath =\u00a0'/var/lib/state.db'\n"))
+        .hasMessageContaining("type it anew");
+  }
 
-    @Test
-    void allThatIsWrongIsSaidAtOnceInTheOrderOfTheFile() {
-        assertThatThrownBy(() -> parse("""
-                log = "json"
-                [db]
-                schema_paths = ["a",
-                    7]
-                [api]
-                addr = []
-                [gossip]
-                bind_addr = "localhost:http"
-                addr = "127.0.0.1:8787"
-                idle_timeout_secs = 0
-                tls.client.cert_file = "c"
-                [perf]
-                wal_threshold_mb = "much"
-                """)).hasMessage("""
-                log (verdigris.toml line 1) is a section: write [log] in a line of its own, and \
-                its keys below
-                db.schema_paths (verdigris.toml line 4) must be a path in quotes, such as \
-                "/var/lib/verdigris/state.db", not 7
-                api.bind_addr (verdigris.toml line 6) must be a list of at least 1, not []
-                gossip.bind_addr (verdigris.toml line 8) must be an IP address, or the name of \
-                an interface or host, and a port, as in "127.0.0.1:8787", "[::1]:8787" or \
-                "eth0:8787", not "localhost:http"
-                gossip.bind_addr is set twice, at verdigris.toml line 8 and at verdigris.toml \
-                line 9 as gossip.addr: remove one
-                gossip.idle_timeout_secs (verdigris.toml line 10) must be a number from 1 to \
-                86400, not 0
-                perf.wal_threshold_mb (verdigris.toml line 13) must be a whole number, not "much"
-                db.path is missing: add path = … to the section [db] of verdigris.toml, or set \
-                VERDIGRIS__DB__PATH
-                gossip.tls.cert_file is missing: add cert_file = … to the section [gossip.tls] of \
-                verdigris.toml, or set VERDIGRIS__GOSSIP__TLS__CERT_FILE
-                gossip.tls.key_file is missing: add key_file = … to the section [gossip.tls] of \
-                verdigris.toml, or set VERDIGRIS__GOSSIP__TLS__KEY_FILE
-                gossip.tls.client.key_file is missing: add key_file = … to the section \
-                [gossip.tls.client] of verdigris.toml, or set \
-                VERDIGRIS__GOSSIP__TLS__CLIENT__KEY_FILE
-                gossip.tls.client needs gossip.tls.ca_file, against which peers' client \
-                certificates are checked""");
-    }
+  @Test
+  void allThatIsWrongIsSaidAtOnceInTheOrderOfTheFile() {
+    assertThatThrownBy(
+            () ->
+                parse(
+                    """
+                    log = "json"
+                    [db]
+                    schema_paths = ["a",
+                        7]
+                    [api]
+                    addr = []
+                    [gossip]
+                    bind_addr = "localhost:http"
+                    addr = "127.0.0.1:8787"
+                    idle_timeout_secs = 0
+                    tls.client.cert_file = "c"
+                    [perf]
+                    wal_threshold_mb = "much"
+                    """))
+        .hasMessage(
+            """
+            log (verdigris.toml line 1) is a section: write [log] in a line of its own, and \
+            its keys below
+            db.schema_paths (verdigris.toml line 4) must be a path in quotes, such as \
+            "/var/lib/verdigris/state.db", not 7
+            api.bind_addr (verdigris.toml line 6) must be a list of at least 1, not []
+            gossip.bind_addr (verdigris.toml line 8) must be an IP address, or the name of \
+            an interface or host, and a port, as in "127.0.0.1:8787", "[::1]:8787" or \
+            "eth0:8787", not "localhost:http"
+            gossip.bind_addr is set twice, at verdigris.toml line 8 and at verdigris.toml \
+            line 9 as gossip.addr: remove one
+            gossip.idle_timeout_secs (verdigris.toml line 10) must be a number from 1 to \
+            86400, not 0
+            perf.wal_threshold_mb (verdigris.toml line 13) must be a whole number, not "much"
+            db.path is missing: add path = … to the section [db] of verdigris.toml, or set \
+            VERDIGRIS__DB__PATH
+            gossip.tls.cert_file is missing: add cert_file = … to the section [gossip.tls] of \
+            verdigris.toml, or set VERDIGRIS__GOSSIP__TLS__CERT_FILE
+            gossip.tls.key_file is missing: add key_file = … to the section [gossip.tls] of \
+            verdigris.toml, or set VERDIGRIS__GOSSIP__TLS__KEY_FILE
+            gossip.tls.client.key_file is missing: add key_file = … to the section \
+            [gossip.tls.client] of verdigris.toml, or set \
+            VERDIGRIS__GOSSIP__TLS__CLIENT__KEY_FILE
+            gossip.tls.client needs gossip.tls.ca_file, against which peers' client \
+            certificates are checked\
+            """);
+  }
 
-    @Test
-    void clientCertificatesNeedTheAuthority() {
-        assertThatThrownBy(() -> parse(LEAST.replace("plaintext = true", """
-                [gossip.tls]
-                cert_file = "c"
-                key_file = "k"
-                insecure = true
-                client = { cert_file = "cc", key_file = "ck" }""")))
-                .hasMessageContaining("gossip.tls.client needs gossip.tls.ca_file");
-    }
+  @Test
+  void clientCertificatesNeedTheAuthority() {
+    assertThatThrownBy(
+            () ->
+                parse(
+                    LEAST.replace(
+                        "plaintext = true",
+                        """
+                        [gossip.tls]
+                        cert_file = "c"
+                        key_file = "k"
+                        insecure = true
+                        client = { cert_file = "cc", key_file = "ck" }\
+                        """)))
+        .hasMessageContaining("gossip.tls.client needs gossip.tls.ca_file");
+  }
 }

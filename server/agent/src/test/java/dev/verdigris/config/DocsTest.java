@@ -11,45 +11,56 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class DocsTest {
-    private static final Path PAGE = Path.of("../..", "docs", "configuration.md");
-    private static final Pattern ROW =
-            Pattern.compile("^\\| `([a-z_]+\\.[a-z0-9_.*-]+)`", Pattern.MULTILINE);
-    private static final String UNUSED = "## Keys without effect";
+  private static final Path PAGE = Path.of("../..", "docs", "configuration.md");
+  private static final Pattern ROW =
+      Pattern.compile("^\\| `([a-z_]+\\.[a-z0-9_.*-]+)`", Pattern.MULTILINE);
+  private static final String UNUSED = "## Keys without effect";
 
-    private final String page;
+  private final String page;
 
-    DocsTest() throws IOException {
-        page = Files.readString(PAGE);
-    }
+  DocsTest() throws IOException {
+    page = Files.readString(PAGE);
+  }
 
-    @Test
-    void everyKeyIsDescribedAndEveryDescribedKeyIsRead() {
-        List<String> described = ROW.matcher(page.substring(0, page.indexOf(UNUSED))).results()
-                .map(row -> row.group(1)).toList();
-        assertThat(described).containsExactlyInAnyOrderElementsOf(
-                Sections.KEYS.stream().map(Key::path).toList());
-    }
+  @Test
+  void everyKeyIsDescribedAndEveryDescribedKeyIsRead() {
+    List<String> described =
+        ROW.matcher(page.substring(0, page.indexOf(UNUSED)))
+            .results()
+            .map(row -> row.group(1))
+            .toList();
+    assertThat(described)
+        .containsExactlyInAnyOrderElementsOf(Sections.KEYS.stream().map(Key::path).toList());
+  }
 
-    @Test
-    void theKeysThatNeedARestartAreNamed() {
-        String paragraph = page.substring(page.indexOf("need a restart,"));
-        List<String> named = Pattern.compile("`([a-z_.*]+)`")
-                .matcher(paragraph.substring(0, paragraph.indexOf("\n\n"))).results()
-                .map(match -> match.group(1)).toList();
-        assertThat(Sections.KEYS.stream().map(Key::path)
+  @Test
+  void theKeysThatNeedARestartAreNamed() {
+    String paragraph = page.substring(page.indexOf("need a restart,"));
+    List<String> named =
+        Pattern.compile("`([a-z_.*]+)`")
+            .matcher(paragraph.substring(0, paragraph.indexOf("\n\n")))
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+    assertThat(
+            Sections.KEYS.stream()
+                .map(Key::path)
                 .filter(key -> named.stream().anyMatch(name -> Keys.isIn(name, key))))
-                .containsExactlyElementsOf(Sections.KEYS.stream()
-                        .filter(key -> !key.is(Key.Trait.LIVE)).map(Key::path).toList());
-    }
+        .containsExactlyElementsOf(
+            Sections.KEYS.stream().filter(key -> !key.is(Key.Trait.LIVE)).map(Key::path).toList());
+  }
 
-    @Test
-    void theKeysWithoutEffectAreThoseOfTheTableInTheCode() {
-        String rows = IgnoredCorrosionKeys.ALL.stream().map(unused -> "| `"
-                + String.join("`, `", unused.keys()) + "` | " + unused.why() + " |\n")
-                .collect(Collectors.joining());
-        assertThat(page).contains("\n|---|---|\n" + rows);
-        assertThat(IgnoredCorrosionKeys.ALL).flatExtracting(IgnoredCorrosionKeys::keys)
-                .noneMatch(key -> Sections.KEYS.stream().anyMatch(read ->
-                        Keys.isIn(key, read.path())));
-    }
+  @Test
+  void theKeysWithoutEffectAreThoseOfTheTableInTheCode() {
+    String rows =
+        IgnoredCorrosionKeys.ALL.stream()
+            .map(
+                unused ->
+                    "| `" + String.join("`, `", unused.keys()) + "` | " + unused.why() + " |\n")
+            .collect(Collectors.joining());
+    assertThat(page).contains("\n|---|---|\n" + rows);
+    assertThat(IgnoredCorrosionKeys.ALL)
+        .flatExtracting(IgnoredCorrosionKeys::keys)
+        .noneMatch(key -> Sections.KEYS.stream().anyMatch(read -> Keys.isIn(key, read.path())));
+  }
 }

@@ -13,65 +13,76 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SecretFilesTest {
-    private static final String VARIABLE = "VERDIGRIS__API__AUTHORIZATION__BEARER_TOKEN";
+  private static final String VARIABLE = "VERDIGRIS__API__AUTHORIZATION__BEARER_TOKEN";
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    private static Config with(String line, Map<String, String> environment) {
-        return Config.parse("""
-                gossip = { addr = "127.0.0.1:8787", plaintext = true }
-                db.path = "db"
-                [api]
-                addr = "127.0.0.1:8080"
-                """ + line, "verdigris.toml", environment);
-    }
+  private static Config with(String line, Map<String, String> environment) {
+    return Config.parse(
+        """
+        gossip = { addr = "127.0.0.1:8787", plaintext = true }
+        db.path = "db"
+        [api]
+        addr = "127.0.0.1:8080"
+        """
+            + line,
+        "verdigris.toml",
+        environment);
+  }
 
-    private Path file(String contents) throws IOException {
-        return Files.writeString(folder.resolve("token"), contents);
-    }
+  private Path file(String contents) throws IOException {
+    return Files.writeString(folder.resolve("token"), contents);
+  }
 
-    @ParameterizedTest
-    @CsvSource({"authorization.bearer-token-file", "authz.bearer_file"})
-    void aSecretIsReadFromTheFileThatIsNamed(String key) throws IOException {
-        Config config = with(key + " = '" + file("s3cret\n") + "'", Map.of());
-        assertThat(config.api().bearerToken()).isEqualTo("s3cret");
-        assertThat(config.files()).containsExactly(folder.resolve("token"));
-        assertThat(config.keys()).extracting(Effective::toml)
-                .noneMatch(line -> line.contains("s3cret"))
-                .anyMatch(line -> line.contains("is set and not shown # " + folder));
-        assertThat(config.keys().toString()).doesNotContain("s3cret");
-    }
+  @ParameterizedTest
+  @CsvSource({"authorization.bearer-token-file", "authz.bearer_file"})
+  void aSecretIsReadFromTheFileThatIsNamed(String key) throws IOException {
+    Config config = with(key + " = '" + file("s3cret\n") + "'", Map.of());
+    assertThat(config.api().bearerToken()).isEqualTo("s3cret");
+    assertThat(config.files()).containsExactly(folder.resolve("token"));
+    assertThat(config.keys())
+        .extracting(Effective::toml)
+        .noneMatch(line -> line.contains("s3cret"))
+        .anyMatch(line -> line.contains("is set and not shown # " + folder));
+    assertThat(config.keys().toString()).doesNotContain("s3cret");
+  }
 
-    @Test
-    void aVariableOverridesWhatTheFileSaysInEitherForm() throws IOException {
-        String inFile = file("of the file").toString();
-        assertThat(with("authz.bearer-file = '" + inFile + "'", Map.of(VARIABLE, "given"))
-                .api().bearerToken()).isEqualTo("given");
-        assertThat(with("authz.bearer = 'given'", Map.of(VARIABLE + "_FILE", inFile))
-                .api().bearerToken()).isEqualTo("of the file");
-    }
+  @Test
+  void aVariableOverridesWhatTheFileSaysInEitherForm() throws IOException {
+    String inFile = file("of the file").toString();
+    assertThat(
+            with("authz.bearer-file = '" + inFile + "'", Map.of(VARIABLE, "given"))
+                .api()
+                .bearerToken())
+        .isEqualTo("given");
+    assertThat(
+            with("authz.bearer = 'given'", Map.of(VARIABLE + "_FILE", inFile)).api().bearerToken())
+        .isEqualTo("of the file");
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "''|is empty",
         "' \n'|is empty",
         "'user\ns3cret'|must hold the secret alone",
-    })
-    void aFileWithoutASecretKeepsTheNodeFromStarting(String contents, String why)
-            throws IOException {
-        Path file = file(contents);
-        assertThatThrownBy(() -> with("authz.bearer-file = '" + file + "'", Map.of()))
-                .hasMessageContaining("bearer-file (verdigris.toml line 5) names a file that gives")
-                .hasMessageContaining(file + " " + why).hasMessageNotContaining("s3cret");
-    }
+      })
+  void aFileWithoutASecretKeepsTheNodeFromStarting(String contents, String why) throws IOException {
+    Path file = file(contents);
+    assertThatThrownBy(() -> with("authz.bearer-file = '" + file + "'", Map.of()))
+        .hasMessageContaining("bearer-file (verdigris.toml line 5) names a file that gives")
+        .hasMessageContaining(file + " " + why)
+        .hasMessageNotContaining("s3cret");
+  }
 
-    @Test
-    void aFileThatIsAbsentOrNamedByAWrongKeyDoesNotLeaveTheApiOpen() {
-        assertThatThrownBy(() -> with("authz.bearer-file = 'absent'", Map.of()))
-                .hasMessageContaining("absent does not exist");
-        assertThatThrownBy(() -> with("bearer_token_file = 'token'", Map.of()))
-                .hasMessageContaining("the API would be open to all");
-        assertThatThrownBy(() -> with("authz.bearer = 'a'\nauthz.bearer-file = 'b'", Map.of()))
-                .hasMessageContaining("is set twice");
-    }
+  @Test
+  void aFileThatIsAbsentOrNamedByAWrongKeyDoesNotLeaveTheApiOpen() {
+    assertThatThrownBy(() -> with("authz.bearer-file = 'absent'", Map.of()))
+        .hasMessageContaining("absent does not exist");
+    assertThatThrownBy(() -> with("bearer_token_file = 'token'", Map.of()))
+        .hasMessageContaining("the API would be open to all");
+    assertThatThrownBy(() -> with("authz.bearer = 'a'\nauthz.bearer-file = 'b'", Map.of()))
+        .hasMessageContaining("is set twice");
+  }
 }

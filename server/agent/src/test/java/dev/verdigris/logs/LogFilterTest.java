@@ -12,13 +12,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 class LogFilterTest {
-    @AfterEach
-    void reset() {
-        Logging.set(LogFilter.DEFAULT);
-    }
+  @AfterEach
+  void reset() {
+    Logging.set(LogFilter.DEFAULT);
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "debug|DEBUG|{}",
         "WARN|WARN|{}",
         "2|WARN|{}",
@@ -30,55 +32,60 @@ class LogFilterTest {
         "verdigris=error|INFO|{dev.verdigris=ERROR, verdigris.cluster=ERROR}",
         "info,corro_agent=debug|INFO|{dev.verdigris=DEBUG, verdigris.cluster=DEBUG}",
         "corro_agent::api::public=off,foca=warn|INFO"
-                + "|{dev.verdigris.http=OFF, verdigris.cluster=WARN}",
+            + "|{dev.verdigris.http=OFF, verdigris.cluster=WARN}",
         "hyper::client=warn|INFO|{hyper.client=WARN}",
         "http=debug,http=error|INFO|{dev.verdigris.http=ERROR}",
-    })
-    void aFilterIsReadAsCorrosionReadsItWithOurNames(String text, String level, String levels) {
-        LogFilter filter = LogFilter.parse(text);
-        assertThat(filter.level()).hasToString(level);
-        assertThat(new TreeMap<>(filter.levels())).hasToString(levels);
-        assertThat(filter.invalid()).isEmpty();
-    }
+      })
+  void aFilterIsReadAsCorrosionReadsItWithOurNames(String text, String level, String levels) {
+    LogFilter filter = LogFilter.parse(text);
+    assertThat(filter.level()).hasToString(level);
+    assertThat(new TreeMap<>(filter.levels())).hasToString(levels);
+    assertThat(filter.invalid()).isEmpty();
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "inof|neither a level",
         "info.|neither a level",
         "http=loud|has no level: it must be off",
         "=debug|neither a level",
         "a b=debug|neither a level nor TARGET=LEVEL",
         "corro_agent[sync{peer=1,id=2}]=debug|names a span",
-    })
-    void whatMakesNoSenseIsNamedAndTheRestApplies(String directive, String why) {
-        LogFilter filter = LogFilter.parse("warn," + directive + ",live=debug");
-        assertThat(filter.invalid()).singleElement().asString()
-                .startsWith('"' + directive + '"').contains(why);
-        assertThat(filter.text()).isEqualTo("warn,live=debug");
-    }
+      })
+  void whatMakesNoSenseIsNamedAndTheRestApplies(String directive, String why) {
+    LogFilter filter = LogFilter.parse("warn," + directive + ",live=debug");
+    assertThat(filter.invalid())
+        .singleElement()
+        .asString()
+        .startsWith('"' + directive + '"')
+        .contains(why);
+    assertThat(filter.text()).isEqualTo("warn,live=debug");
+  }
 
-    @Test
-    void onlySoManyDirectivesAreTaken() {
-        LogFilter filter = LogFilter.parse(String.join(",", Collections.nCopies(102, "info")));
-        assertThat(filter.invalid()).hasSize(2);
-    }
+  @Test
+  void onlySoManyDirectivesAreTaken() {
+    LogFilter filter = LogFilter.parse(String.join(",", Collections.nCopies(102, "info")));
+    assertThat(filter.invalid()).hasSize(2);
+  }
 
-    @Test
-    void theMostSpecificTargetWinsAndTheNextFilterBeginsAnew() {
-        Logger http = logger("dev.verdigris.http.Dispatcher");
-        Logger store = logger("dev.verdigris.store.Store");
-        Logger netty = logger("io.netty.channel.Channel");
-        Logging.set(LogFilter.parse("debug,dev.verdigris=warn,http=trace"));
-        assertThat(http.getEffectiveLevel()).hasToString("TRACE");
-        assertThat(store.getEffectiveLevel()).hasToString("WARN");
-        assertThat(netty.getEffectiveLevel()).hasToString("WARN");
-        Logging.set(LogFilter.parse("error,io.netty=debug"));
-        assertThat(http.getEffectiveLevel()).hasToString("ERROR");
-        assertThat(store.getEffectiveLevel()).hasToString("ERROR");
-        assertThat(netty.getEffectiveLevel()).hasToString("DEBUG");
-    }
+  @Test
+  void theMostSpecificTargetWinsAndTheNextFilterBeginsAnew() {
+    Logger http = logger("dev.verdigris.http.Dispatcher");
+    Logger store = logger("dev.verdigris.store.Store");
+    Logger netty = logger("io.netty.channel.Channel");
+    Logging.set(LogFilter.parse("debug,dev.verdigris=warn,http=trace"));
+    assertThat(http.getEffectiveLevel()).hasToString("TRACE");
+    assertThat(store.getEffectiveLevel()).hasToString("WARN");
+    assertThat(netty.getEffectiveLevel()).hasToString("WARN");
+    Logging.set(LogFilter.parse("error,io.netty=debug"));
+    assertThat(http.getEffectiveLevel()).hasToString("ERROR");
+    assertThat(store.getEffectiveLevel()).hasToString("ERROR");
+    assertThat(netty.getEffectiveLevel()).hasToString("DEBUG");
+  }
 
-    private static Logger logger(String name) {
-        return (Logger) LoggerFactory.getLogger(name);
-    }
+  private static Logger logger(String name) {
+    return (Logger) LoggerFactory.getLogger(name);
+  }
 }

@@ -2,9 +2,9 @@ package dev.verdigris.backup;
 
 /// What was asked for cannot be done. Nothing was changed, and the message says what to do.
 public final class BackupRefused extends RuntimeException {
-    private static final long serialVersionUID = 1;
+  private static final long serialVersionUID = 1;
 
-    public BackupRefused(String message) {
-        super(message);
-    }
+  public BackupRefused(String message) {
+    super(message);
+  }
 }

@@ -36,177 +36,219 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 /// A snapshot is made beside the database first, and sent in parts that become an object when all
 /// are there.
 public final class SnapshotBucket implements BackupTarget {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(60);
 
-    /// The protocol allows 5 MiB and more, and 10,000 parts.
-    private static final long PART_BYTES_MIN = 16 << 20;
-    private static final int PARTS_MAX = 10_000;
+  /// The protocol allows 5 MiB and more, and 10,000 parts.
+  private static final long PART_BYTES_MIN = 16 << 20;
 
-    /// Uploads that the store did not let go of, and is asked to with the next. Of more than these
-    /// the oldest are left to it.
-    private static final int BROKEN_OFF_MAX = 16;
+  private static final int PARTS_MAX = 10_000;
 
-    private final Bucket bucket;
-    private final @Nullable Authorities authorities;
-    private final List<Upload> brokenOff = new ArrayList<>();
-    private @Nullable S3Client client;
+  /// Uploads that the store did not let go of, and is asked to with the next. Of more than these
+  /// the oldest are left to it.
+  private static final int BROKEN_OFF_MAX = 16;
 
-    private record Upload(String key, String id) {}
+  private final Bucket bucket;
+  private final @Nullable Authorities authorities;
+  private final List<Upload> brokenOff = new ArrayList<>();
+  private @Nullable S3Client client;
 
-    /// @param bucket where, and as whom. It is first asked when something is to be done there
-    /// @param authorities who may have signed the store's certificate; null for those that Java
-    ///     knows
-    public SnapshotBucket(Bucket bucket, @Nullable Authorities authorities) {
-        this.bucket = bucket;
-        this.authorities = authorities;
-    }
+  private record Upload(String key, String id) {}
 
-    /// Asked at the first request, and again after one that failed.
-    @FunctionalInterface
-    public interface Authorities {
-        TrustManager[] read() throws IOException;
-    }
+  /// @param bucket where, and as whom. It is first asked when something is to be done there
+  /// @param authorities who may have signed the store's certificate; null for those that Java
+  ///     knows
+  public SnapshotBucket(Bucket bucket, @Nullable Authorities authorities) {
+    this.bucket = bucket;
+    this.authorities = authorities;
+  }
 
-    /// @param endpoint null for Amazon's own
-    /// @param prefix before the names of all snapshots, such as `node-1/`
-    public record Bucket(@Nullable URI endpoint, String region, String name, String prefix,
-            String accessKeyId, String secretAccessKey) {
-        /// Keeps the secret out of logs.
-        @Override
-        public String toString() {
-            return name + "/" + prefix + " at " + (endpoint == null ? region : endpoint);
-        }
-    }
+  /// Asked at the first request, and again after one that failed.
+  @FunctionalInterface
+  public interface Authorities {
+    TrustManager[] read() throws IOException;
+  }
 
-    /// Only what the configuration says counts: no profile, variable or service of the host.
-    private S3Client client() throws IOException {
-        S3Client known = client;
-        if (known != null) {
-            return known;
-        }
-        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(CONNECT_TIMEOUT).socketTimeout(SOCKET_TIMEOUT);
-        if (authorities != null) {
-            TrustManager[] trusted = authorities.read();
-            http.tlsTrustManagersProvider(() -> trusted);
-        }
-        var made = S3Client.builder()
-                .region(Region.of(bucket.region()))
-                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(
-                        bucket.accessKeyId(), bucket.secretAccessKey())))
-                .httpClientBuilder(http)
-                .overrideConfiguration(options ->
-                        options.defaultProfileFile(ProfileFile.aggregator().build()))
-                // Other stores than Amazon's do not know its newer checksums and encodings.
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
-        if (bucket.endpoint() != null) {
-            made.endpointOverride(bucket.endpoint()).forcePathStyle(true);
-        }
-        S3Client built = made.build();
-        client = built;
-        return built;
-    }
-
-    private <T> T ask(Function<S3Client, T> request) throws IOException {
-        try {
-            return request.apply(client());
-        } catch (SdkException | UncheckedIOException failure) {
-            client = null;
-            throw new IOException("the bucket " + bucket + ": " + failure.getMessage(), failure);
-        }
-    }
-
+  /// @param endpoint null for Amazon's own
+  /// @param prefix before the names of all snapshots, such as `node-1/`
+  public record Bucket(
+      @Nullable URI endpoint,
+      String region,
+      String name,
+      String prefix,
+      String accessKeyId,
+      String secretAccessKey) {
+    /// Keeps the secret out of logs.
     @Override
-    public List<String> names() throws IOException {
-        return ask(store -> store.listObjectsV2Paginator(request ->
-                        request.bucket(bucket.name()).prefix(bucket.prefix()))
-                .contents().stream().map(S3Object::key)
-                .map(key -> key.substring(bucket.prefix().length())).toList());
+    public String toString() {
+      return name + "/" + prefix + " at " + (endpoint == null ? region : endpoint);
     }
+  }
 
-    /// The store is asked to take it first: the copy of a large database costs much, and would be
-    /// for nothing if the store refuses us or is away.
-    @Override
-    public List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException {
-        Path folder = Objects.requireNonNull(database.toAbsolutePath().getParent());
-        Snapshots.requireRoom(database, folder);
-        String key = bucket.prefix() + name;
-        var upload = new Upload(key, ask(store -> store.createMultipartUpload(request ->
-                request.bucket(bucket.name()).key(key)).uploadId()));
+  /// Only what the configuration says counts: no profile, variable or service of the host.
+  private S3Client client() throws IOException {
+    S3Client known = client;
+    if (known != null) {
+      return known;
+    }
+    UrlConnectionHttpClient.Builder http =
+        UrlConnectionHttpClient.builder()
+            .connectionTimeout(CONNECT_TIMEOUT)
+            .socketTimeout(SOCKET_TIMEOUT);
+    if (authorities != null) {
+      TrustManager[] trusted = authorities.read();
+      http.tlsTrustManagersProvider(() -> trusted);
+    }
+    var made =
+        S3Client.builder()
+            .region(Region.of(bucket.region()))
+            .credentialsProvider(
+                StaticCredentialsProvider.create(
+                    AwsBasicCredentials.create(bucket.accessKeyId(), bucket.secretAccessKey())))
+            .httpClientBuilder(http)
+            .overrideConfiguration(
+                options -> options.defaultProfileFile(ProfileFile.aggregator().build()))
+            // Other stores than Amazon's do not know its newer checksums and encodings.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .serviceConfiguration(options -> options.chunkedEncodingEnabled(false));
+    if (bucket.endpoint() != null) {
+      made.endpointOverride(bucket.endpoint()).forcePathStyle(true);
+    }
+    S3Client built = made.build();
+    client = built;
+    return built;
+  }
+
+  private <T> T ask(Function<S3Client, T> request) throws IOException {
+    try {
+      return request.apply(client());
+    } catch (SdkException | UncheckedIOException failure) {
+      client = null;
+      throw new IOException("the bucket " + bucket + ": " + failure.getMessage(), failure);
+    }
+  }
+
+  @Override
+  public List<String> names() throws IOException {
+    return ask(
+        store ->
+            store
+                .listObjectsV2Paginator(
+                    request -> request.bucket(bucket.name()).prefix(bucket.prefix()))
+                .contents()
+                .stream()
+                .map(S3Object::key)
+                .map(key -> key.substring(bucket.prefix().length()))
+                .toList());
+  }
+
+  /// The store is asked to take it first: the copy of a large database costs much, and would be
+  /// for nothing if the store refuses us or is away.
+  @Override
+  public List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException {
+    Path folder = Objects.requireNonNull(database.toAbsolutePath().getParent());
+    Snapshots.requireRoom(database, folder);
+    String key = bucket.prefix() + name;
+    var upload =
+        new Upload(
+            key,
+            ask(
+                store ->
+                    store
+                        .createMultipartUpload(request -> request.bucket(bucket.name()).key(key))
+                        .uploadId()));
+    brokenOff.removeIf(this::isGivenUp);
+    boolean sent = false;
+    try (StagingDirectory workplace = StagingDirectory.beside(database, ".uploading")) {
+      Path made = workplace.file("snapshot.db");
+      List<Finding> findings =
+          Backup.make(database, made, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
+      List<CompletedPart> parts = sendParts(made, upload, stop);
+      ask(
+          store ->
+              store.completeMultipartUpload(
+                  request ->
+                      request
+                          .bucket(bucket.name())
+                          .key(key)
+                          .uploadId(upload.id())
+                          .multipartUpload(all -> all.parts(parts))));
+      sent = true;
+      return findings;
+    } finally {
+      if (!sent) {
+        brokenOff.add(upload);
         brokenOff.removeIf(this::isGivenUp);
-        boolean sent = false;
-        try (StagingDirectory workplace = StagingDirectory.beside(database, ".uploading")) {
-            Path made = workplace.file("snapshot.db");
-            List<Finding> findings = Backup.make(
-                    database, made, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
-            List<CompletedPart> parts = sendParts(made, upload, stop);
-            ask(store -> store.completeMultipartUpload(request -> request.bucket(bucket.name())
-                    .key(key).uploadId(upload.id()).multipartUpload(all -> all.parts(parts))));
-            sent = true;
-            return findings;
-        } finally {
-            if (!sent) {
-                brokenOff.add(upload);
-                brokenOff.removeIf(this::isGivenUp);
-                if (brokenOff.size() > BROKEN_OFF_MAX) {
-                    brokenOff.removeFirst();
-                }
-            }
+        if (brokenOff.size() > BROKEN_OFF_MAX) {
+          brokenOff.removeFirst();
         }
+      }
     }
+  }
 
-    private List<CompletedPart> sendParts(
-            Path file, Upload upload, BooleanSupplier stop) throws IOException {
-        long all = Files.size(file);
-        long partBytes = Math.max(PART_BYTES_MIN, all / (PARTS_MAX - 1));
-        var parts = new ArrayList<CompletedPart>();
-        for (long from = 0; from < all; from += partBytes) {
-            if (stop.getAsBoolean()) {
-                throw new BackupRefused(Backup.INTERRUPTED);
-            }
-            long begin = from;
-            long length = Math.min(partBytes, all - from);
-            int number = parts.size() + 1;
-            String tag = ask(store -> store.uploadPart(
-                    request -> request.bucket(bucket.name()).key(upload.key()).uploadId(upload.id())
-                            .partNumber(number).contentLength(length),
-                    RequestBody.fromContentProvider(() -> part(file, begin, length), length,
-                            "application/octet-stream")).eTag());
-            parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
-        }
-        return parts;
+  private List<CompletedPart> sendParts(Path file, Upload upload, BooleanSupplier stop)
+      throws IOException {
+    long all = Files.size(file);
+    long partBytes = Math.max(PART_BYTES_MIN, all / (PARTS_MAX - 1));
+    var parts = new ArrayList<CompletedPart>();
+    for (long from = 0; from < all; from += partBytes) {
+      if (stop.getAsBoolean()) {
+        throw new BackupRefused(Backup.INTERRUPTED);
+      }
+      long begin = from;
+      long length = Math.min(partBytes, all - from);
+      int number = parts.size() + 1;
+      String tag =
+          ask(
+              store ->
+                  store
+                      .uploadPart(
+                          request ->
+                              request
+                                  .bucket(bucket.name())
+                                  .key(upload.key())
+                                  .uploadId(upload.id())
+                                  .partNumber(number)
+                                  .contentLength(length),
+                          RequestBody.fromContentProvider(
+                              () -> part(file, begin, length), length, "application/octet-stream"))
+                      .eTag());
+      parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     }
+    return parts;
+  }
 
-    /// Read again when the part has to be sent again.
-    private static InputStream part(Path file, long from, long length) {
-        try {
-            FileChannel channel = FileChannel.open(file);
-            return new BoundedInput(Channels.newInputStream(channel.position(from)), length);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+  /// Read again when the part has to be sent again.
+  private static InputStream part(Path file, long from, long length) {
+    try {
+      FileChannel channel = FileChannel.open(file);
+      return new BoundedInput(Channels.newInputStream(channel.position(from)), length);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    /// The store would keep the parts, unseen, and have them paid for. If it does not answer now,
-    /// it is told when it does.
-    private boolean isGivenUp(Upload upload) {
-        try {
-            client().abortMultipartUpload(request -> request.bucket(bucket.name())
-                    .key(upload.key()).uploadId(upload.id()));
-            return true;
-        } catch (NoSuchUploadException _) {
-            return true;
-        } catch (SdkException | IOException _) {
-            return false;
-        }
+  /// The store would keep the parts, unseen, and have them paid for. If it does not answer now,
+  /// it is told when it does.
+  private boolean isGivenUp(Upload upload) {
+    try {
+      client()
+          .abortMultipartUpload(
+              request -> request.bucket(bucket.name()).key(upload.key()).uploadId(upload.id()));
+      return true;
+    } catch (NoSuchUploadException _) {
+      return true;
+    } catch (SdkException | IOException _) {
+      return false;
     }
+  }
 
-    @Override
-    public void remove(String name) throws IOException {
-        ask(store -> store.deleteObject(request ->
-                request.bucket(bucket.name()).key(bucket.prefix() + name)));
-    }
+  @Override
+  public void remove(String name) throws IOException {
+    ask(
+        store ->
+            store.deleteObject(
+                request -> request.bucket(bucket.name()).key(bucket.prefix() + name)));
+  }
 }

@@ -10,30 +10,30 @@ import java.util.stream.Stream;
 
 /// A folder, which is made when it is missing.
 public final class SnapshotFolder implements BackupTarget {
-    private final Path folder;
+  private final Path folder;
 
-    public SnapshotFolder(Path folder) {
-        this.folder = folder;
-    }
+  public SnapshotFolder(Path folder) {
+    this.folder = folder;
+  }
 
-    @Override
-    public List<String> names() throws IOException {
-        Files.createDirectories(folder);
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> String.valueOf(file.getFileName())).toList();
-        }
+  @Override
+  public List<String> names() throws IOException {
+    Files.createDirectories(folder);
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.map(file -> String.valueOf(file.getFileName())).toList();
     }
+  }
 
-    @Override
-    public List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException {
-        Files.createDirectories(folder);
-        Snapshots.requireRoom(database, folder);
-        return Backup.run(database, folder.resolve(name), false, Backup.Clocks.KEEP,
-                BackupProgress.NONE, stop);
-    }
+  @Override
+  public List<Finding> add(Path database, String name, BooleanSupplier stop) throws IOException {
+    Files.createDirectories(folder);
+    Snapshots.requireRoom(database, folder);
+    return Backup.run(
+        database, folder.resolve(name), false, Backup.Clocks.KEEP, BackupProgress.NONE, stop);
+  }
 
-    @Override
-    public void remove(String name) throws IOException {
-        Files.deleteIfExists(folder.resolve(name));
-    }
+  @Override
+  public void remove(String name) throws IOException {
+    Files.deleteIfExists(folder.resolve(name));
+  }
 }

@@ -22,92 +22,96 @@ import java.util.concurrent.TimeUnit;
 
 /// What making a backup and bringing it back share.
 final class Snapshots {
-    /// What is to be free besides, so that the node can go on writing.
-    private static final long RESERVE_MIB = 64;
+  /// What is to be free besides, so that the node can go on writing.
+  private static final long RESERVE_MIB = 64;
 
-    private Snapshots() {}
+  private Snapshots() {}
 
-    /// Has SQLite and the engine look through a file.
-    ///
-    /// @return what the engine finds wrong, which the node's own database has as well
-    /// @throws BackupRefused if the file itself is damaged
-    static List<Finding> verify(Path file, String name, BackupProgress progress) {
-        CheckReport report;
-        try {
-            report = DatabaseCheck.run(file, (stage, done) ->
-                    progress.at("check of " + stage, done));
-        } catch (SqliteException | IllegalStateException e) {
-            throw new BackupRefused(name + " cannot be read: " + e.getMessage());
-        }
-        for (Finding finding : report.findings()) {
-            if (finding.part() == Finding.Part.FILE) {
-                throw new BackupRefused(name + " is damaged: "
-                        + firstOf(finding.message()));
-            }
-        }
-        return report.findings();
+  /// Has SQLite and the engine look through a file.
+  ///
+  /// @return what the engine finds wrong, which the node's own database has as well
+  /// @throws BackupRefused if the file itself is damaged
+  static List<Finding> verify(Path file, String name, BackupProgress progress) {
+    CheckReport report;
+    try {
+      report = DatabaseCheck.run(file, (stage, done) -> progress.at("check of " + stage, done));
+    } catch (SqliteException | IllegalStateException e) {
+      throw new BackupRefused(name + " cannot be read: " + e.getMessage());
     }
-
-    /// SQLite names every page that is wrong, below a title.
-    private static String firstOf(String message) {
-        return message.lines().filter(line -> !line.startsWith("***")).findFirst().orElse(message);
+    for (Finding finding : report.findings()) {
+      if (finding.part() == Finding.Part.FILE) {
+        throw new BackupRefused(name + " is damaged: " + firstOf(finding.message()));
+      }
     }
+    return report.findings();
+  }
 
-    /// For backups that nobody watches: one that fills the disk keeps the node from writing.
-    ///
-    /// @throws BackupRefused if what a backup may take is not free in the folder
-    static void requireRoom(Path database, Path folder) throws IOException {
-        long needed = (Files.size(database) >> 20) + RESERVE_MIB;
-        long free = folder.toFile().getUsableSpace() >> 20;
-        if (free < needed) {
-            throw new BackupRefused("%,d MiB are free in %s, and a backup may take up to %,d"
-                    .formatted(free, folder, needed));
-        }
+  /// SQLite names every page that is wrong, below a title.
+  private static String firstOf(String message) {
+    return message.lines().filter(line -> !line.startsWith("***")).findFirst().orElse(message);
+  }
+
+  /// For backups that nobody watches: one that fills the disk keeps the node from writing.
+  ///
+  /// @throws BackupRefused if what a backup may take is not free in the folder
+  static void requireRoom(Path database, Path folder) throws IOException {
+    long needed = (Files.size(database) >> 20) + RESERVE_MIB;
+    long free = folder.toFile().getUsableSpace() >> 20;
+    if (free < needed) {
+      throw new BackupRefused(
+          "%,d MiB are free in %s, and a backup may take up to %,d"
+              .formatted(free, folder, needed));
     }
+  }
 
-    /// A rename would put a file in the place of `/dev/null`, for all programs of the host.
-    static void requireReplaceable(Path file) {
-        if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new BackupRefused(file + " is a device, a pipe or a socket: name a file");
-        }
+  /// A rename would put a file in the place of `/dev/null`, for all programs of the host.
+  static void requireReplaceable(Path file) {
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw new BackupRefused(file + " is a device, a pipe or a socket: name a file");
     }
+  }
 
-    /// Copies a file that nobody writes to.
-    ///
-    /// @throws IOException that names `to` if there is no room for it
-    static void copy(Path from, Path to) throws IOException {
-        try {
-            Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-        } catch (FileSystemException e) {
-            throw e.getReason() == null ? e : new IOException(
-                    "cannot copy " + from + " to " + to.getParent() + ": " + e.getReason(), e);
-        }
+  /// Copies a file that nobody writes to.
+  ///
+  /// @throws IOException that names `to` if there is no room for it
+  static void copy(Path from, Path to) throws IOException {
+    try {
+      Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
+    } catch (FileSystemException e) {
+      throw e.getReason() == null
+          ? e
+          : new IOException(
+              "cannot copy " + from + " to " + to.getParent() + ": " + e.getReason(), e);
     }
+  }
 
-    /// Gives a copy the rights of its original: whoever may not read one shall not read the other.
-    static void protect(Path original, Path copy) throws IOException {
-        var from = Files.getFileAttributeView(original, PosixFileAttributeView.class);
-        var to = Files.getFileAttributeView(copy, PosixFileAttributeView.class);
-        if (from != null && to != null) {
-            var rights = EnumSet.copyOf(from.readAttributes().permissions());
-            rights.add(PosixFilePermission.OWNER_READ);
-            rights.add(PosixFilePermission.OWNER_WRITE);
-            to.setPermissions(rights);
-        }
+  /// Gives a copy the rights of its original: whoever may not read one shall not read the other.
+  static void protect(Path original, Path copy) throws IOException {
+    var from = Files.getFileAttributeView(original, PosixFileAttributeView.class);
+    var to = Files.getFileAttributeView(copy, PosixFileAttributeView.class);
+    if (from != null && to != null) {
+      var rights = EnumSet.copyOf(from.readAttributes().permissions());
+      rights.add(PosixFilePermission.OWNER_READ);
+      rights.add(PosixFilePermission.OWNER_WRITE);
+      to.setPermissions(rights);
     }
+  }
 
-    static HybridClock clock() {
-        return new HybridClock(() -> {
-            Instant now = Instant.now();
-            return TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
+  static HybridClock clock() {
+    return new HybridClock(
+        () -> {
+          Instant now = Instant.now();
+          return TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
         });
-    }
+  }
 
-    /// One that nobody else is.
-    static ActorId newActor() {
-        UUID uuid = UUID.randomUUID();
-        return ActorId.ofBytes(ByteBuffer.allocate(ActorId.BYTES)
-                .putLong(uuid.getMostSignificantBits())
-                .putLong(uuid.getLeastSignificantBits()).array());
-    }
+  /// One that nobody else is.
+  static ActorId newActor() {
+    UUID uuid = UUID.randomUUID();
+    return ActorId.ofBytes(
+        ByteBuffer.allocate(ActorId.BYTES)
+            .putLong(uuid.getMostSignificantBits())
+            .putLong(uuid.getLeastSignificantBits())
+            .array());
+  }
 }

@@ -20,116 +20,136 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupTest {
-    private static final ActorId NODE = new ActorId(0, 1);
-    private static final ActorId ONE = new ActorId(0, 2);
-    private static final ActorId TWO = new ActorId(0, 3);
+  private static final ActorId NODE = new ActorId(0, 1);
+  private static final ActorId ONE = new ActorId(0, 2);
+  private static final ActorId TWO = new ActorId(0, 3);
 
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    private Path file(String name) {
-        return folder.resolve(name);
+  private Path file(String name) {
+    return folder.resolve(name);
+  }
+
+  private static void backUp(Path database, Path to, boolean replace) throws IOException {
+    assertThat(Backup.run(database, to, replace, Clocks.KEEP, BackupProgress.NONE, () -> false))
+        .isEmpty();
+  }
+
+  private List<String> files() throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(path -> path.getFileName().toString())
+          .filter(name -> !name.startsWith("state.db-")) // SQLite's
+          .sorted()
+          .toList();
     }
+  }
 
-    private static void backUp(Path database, Path to, boolean replace) throws IOException {
-        assertThat(Backup.run(database, to, replace, Clocks.KEEP, BackupProgress.NONE,
-                () -> false)).isEmpty();
+  @Test
+  void aBackupOfANodeThatWritesHasOneStateAndIsNobodys() throws Exception {
+    Path made = file("new/folder/backup.db");
+    var ended = new AtomicBoolean();
+    var written = new AtomicInteger();
+    try (Node node = Node.start(file("state.db"), NODE)) {
+      node.write("INSERT INTO t VALUES (0, 'x')");
+      Thread writer =
+          Thread.ofPlatform()
+              .start(
+                  () -> {
+                    while (!ended.get()) {
+                      int id = written.incrementAndGet();
+                      node.write("INSERT INTO t VALUES (" + id + ", 'a'), (-" + id + ", 'b')");
+                    }
+                  });
+      backUp(file("state.db"), made, false);
+      int during = written.get();
+      ended.set(true);
+      writer.join();
+      assertThat(during).as("writes while it was made").isPositive();
     }
-
-    private List<String> files() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(path -> path.getFileName().toString())
-                    .filter(name -> !name.startsWith("state.db-")) // SQLite's
-                    .sorted().toList();
-        }
+    Path copy = Files.copy(made, file("copy.db"));
+    try (Node one = Node.start(made, ONE);
+        Node two = Node.start(copy, TWO)) {
+      assertThat(List.of(one.actor(), two.actor())).containsExactly(ONE, TWO);
+      String rows = one.rows();
+      assertThat(rows.chars().filter(c -> c == 'a').count())
+          .isEqualTo(rows.chars().filter(c -> c == 'b').count());
+      assertThat(rows).contains("0x").isEqualTo(two.rows());
     }
+  }
 
-    @Test
-    void aBackupOfANodeThatWritesHasOneStateAndIsNobodys() throws Exception {
-        Path made = file("new/folder/backup.db");
-        var ended = new AtomicBoolean();
-        var written = new AtomicInteger();
-        try (Node node = Node.start(file("state.db"), NODE)) {
-            node.write("INSERT INTO t VALUES (0, 'x')");
-            Thread writer = Thread.ofPlatform().start(() -> {
-                while (!ended.get()) {
-                    int id = written.incrementAndGet();
-                    node.write("INSERT INTO t VALUES (" + id + ", 'a'), (-" + id + ", 'b')");
-                }
-            });
-            backUp(file("state.db"), made, false);
-            int during = written.get();
-            ended.set(true);
-            writer.join();
-            assertThat(during).as("writes while it was made").isPositive();
-        }
-        Path copy = Files.copy(made, file("copy.db"));
-        try (Node one = Node.start(made, ONE); Node two = Node.start(copy, TWO)) {
-            assertThat(List.of(one.actor(), two.actor())).containsExactly(ONE, TWO);
-            String rows = one.rows();
-            assertThat(rows.chars().filter(c -> c == 'a').count())
-                    .isEqualTo(rows.chars().filter(c -> c == 'b').count());
-            assertThat(rows).contains("0x").isEqualTo(two.rows());
-        }
+  @Test
+  void nothingIsReplacedUnlessAskedForAndNothingIsLeftOfWhatFails() throws IOException {
+    Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
+    Files.setPosixFilePermissions(
+        file("state.db"), PosixFilePermissions.fromString("rw-r---" + "--"));
+    Files.createFile(file("backup.db")); // as `mktemp` does
+    backUp(file("state.db"), file("backup.db"), false);
+    byte[] first = Files.readAllBytes(file("backup.db"));
+    assertThat(Files.getPosixFilePermissions(file("backup.db")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+    assertThatThrownBy(() -> backUp(file("state.db"), file("backup.db"), false))
+        .isInstanceOf(BackupRefused.class)
+        .hasMessageContaining("--force");
+    assertThatThrownBy(() -> backUp(file("state.db"), file("state.db"), true))
+        .hasMessageContaining("the node's database itself");
+    assertThatThrownBy(() -> backUp(file("state.db"), file("state.db-wal"), true))
+        .hasMessageContaining("belongs to the node's database");
+    assertThatThrownBy(() -> backUp(file("state.db"), folder, true))
+        .hasMessageContaining("is a folder");
+    assertThatThrownBy(
+            () ->
+                Backup.run(
+                    file("state.db"),
+                    file("backup.db"),
+                    true,
+                    Clocks.KEEP,
+                    BackupProgress.NONE,
+                    () -> true))
+        .hasMessageContaining("interrupted");
+    assertThat(Files.readAllBytes(file("backup.db"))).isEqualTo(first);
+    Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (2, 'new')");
+    backUp(file("state.db"), file("backup.db"), true);
+    assertThat(Files.readAllBytes(file("backup.db"))).isNotEqualTo(first);
+    assertThat(files()).containsExactly("backup.db", "state.db");
+  }
+
+  @Test
+  void onlyFilesAreReplacedAndLinksStayLinks() throws IOException {
+    Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
+    Path device = file("device"); // a socket stands for it
+    try (var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      socket.bind(UnixDomainSocketAddress.of(device));
+      assertThatThrownBy(() -> backUp(file("state.db"), device, true))
+          .isInstanceOf(BackupRefused.class)
+          .hasMessageContaining("is a device");
+      assertThatThrownBy(
+              () ->
+                  Restore.run(
+                      file("state.db"), device, new Restore.Identity.Fresh(), BackupProgress.NONE))
+          .isInstanceOf(BackupRefused.class)
+          .hasMessageContaining("is a device");
     }
+    assertThat(Files.isRegularFile(device)).isFalse();
 
-    @Test
-    void nothingIsReplacedUnlessAskedForAndNothingIsLeftOfWhatFails() throws IOException {
-        Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
-        Files.setPosixFilePermissions(file("state.db"), PosixFilePermissions.fromString("rw-r---"
-                + "--"));
-        Files.createFile(file("backup.db")); // as `mktemp` does
-        backUp(file("state.db"), file("backup.db"), false);
-        byte[] first = Files.readAllBytes(file("backup.db"));
-        assertThat(Files.getPosixFilePermissions(file("backup.db")))
-                .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
-        assertThatThrownBy(() -> backUp(file("state.db"), file("backup.db"), false))
-                .isInstanceOf(BackupRefused.class).hasMessageContaining("--force");
-        assertThatThrownBy(() -> backUp(file("state.db"), file("state.db"), true))
-                .hasMessageContaining("the node's database itself");
-        assertThatThrownBy(() -> backUp(file("state.db"), file("state.db-wal"), true))
-                .hasMessageContaining("belongs to the node's database");
-        assertThatThrownBy(() -> backUp(file("state.db"), folder, true))
-                .hasMessageContaining("is a folder");
-        assertThatThrownBy(() -> Backup.run(file("state.db"), file("backup.db"), true, Clocks.KEEP,
-                BackupProgress.NONE, () -> true)).hasMessageContaining("interrupted");
-        assertThat(Files.readAllBytes(file("backup.db"))).isEqualTo(first);
-        Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (2, 'new')");
-        backUp(file("state.db"), file("backup.db"), true);
-        assertThat(Files.readAllBytes(file("backup.db"))).isNotEqualTo(first);
-        assertThat(files()).containsExactly("backup.db", "state.db");
-    }
+    Path latest = Files.createSymbolicLink(file("latest.db"), Files.createFile(file("one.db")));
+    backUp(file("state.db"), latest, false);
+    assertThat(latest).isSymbolicLink();
+    assertThat(file("one.db")).isNotEmptyFile();
 
-    @Test
-    void onlyFilesAreReplacedAndLinksStayLinks() throws IOException {
-        Node.make(file("state.db"), NODE, "INSERT INTO t VALUES (1, 'old')");
-        Path device = file("device"); // a socket stands for it
-        try (var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            socket.bind(UnixDomainSocketAddress.of(device));
-            assertThatThrownBy(() -> backUp(file("state.db"), device, true))
-                    .isInstanceOf(BackupRefused.class).hasMessageContaining("is a device");
-            assertThatThrownBy(() -> Restore.run(file("state.db"), device,
-                    new Restore.Identity.Fresh(), BackupProgress.NONE))
-                    .isInstanceOf(BackupRefused.class).hasMessageContaining("is a device");
-        }
-        assertThat(Files.isRegularFile(device)).isFalse();
+    Path moved = Files.createSymbolicLink(file("moved.db"), Files.createFile(file("two.db")));
+    Restore.run(latest, moved, new Restore.Identity.Fresh(), BackupProgress.NONE);
+    assertThat(moved).isSymbolicLink();
+    assertThat(file("two.db")).isNotEmptyFile();
+  }
 
-        Path latest = Files.createSymbolicLink(file("latest.db"), Files.createFile(file("one.db")));
-        backUp(file("state.db"), latest, false);
-        assertThat(latest).isSymbolicLink();
-        assertThat(file("one.db")).isNotEmptyFile();
-
-        Path moved = Files.createSymbolicLink(file("moved.db"), Files.createFile(file("two.db")));
-        Restore.run(latest, moved, new Restore.Identity.Fresh(), BackupProgress.NONE);
-        assertThat(moved).isSymbolicLink();
-        assertThat(file("two.db")).isNotEmptyFile();
-    }
-
-    @Test
-    void whatIsNotReadableIsNotBackedUp() throws IOException {
-        Files.writeString(file("text.db"), "no database at all, but long enough to look like one. "
-                .repeat(20));
-        assertThatThrownBy(() -> backUp(file("text.db"), file("backup.db"), false))
-                .isInstanceOf(BackupRefused.class).hasMessageContaining("cannot back up");
-        assertThat(files()).containsExactly("text.db");
-    }
+  @Test
+  void whatIsNotReadableIsNotBackedUp() throws IOException {
+    Files.writeString(
+        file("text.db"), "no database at all, but long enough to look like one. ".repeat(20));
+    assertThatThrownBy(() -> backUp(file("text.db"), file("backup.db"), false))
+        .isInstanceOf(BackupRefused.class)
+        .hasMessageContaining("cannot back up");
+    assertThat(files()).containsExactly("text.db");
+  }
 }

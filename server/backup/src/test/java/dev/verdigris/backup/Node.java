@@ -11,53 +11,61 @@ import java.util.Objects;
 
 /// The store of a node that runs, with a table `t` of texts.
 final class Node implements AutoCloseable {
-    private static final long WAL_BYTES = 64 << 20;
+  private static final long WAL_BYTES = 64 << 20;
 
-    private final Store store;
+  private final Store store;
 
-    private Node(Store store) {
-        this.store = store;
+  private Node(Store store) {
+    this.store = store;
+  }
+
+  static Node start(Path database, ActorId ifNew) {
+    var config =
+        new StoreConfig(
+            ReplicaConfig.file(database, ifNew),
+            StoreConfig.READERS_DEFAULT,
+            StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
+            WAL_BYTES);
+    var node = new Node(Store.open(config, Snapshots.clock(), _ -> {}));
+    node.store.applySchema(
+        Deadline.NONE, List.of("CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, x TEXT)"));
+    return node;
+  }
+
+  /// Runs a node with the table, has it write, and stops it.
+  static void make(Path database, ActorId actor, String... statements) {
+    try (Node node = start(database, actor)) {
+      for (String statement : statements) {
+        node.write(statement);
+      }
     }
+  }
 
-    static Node start(Path database, ActorId ifNew) {
-        var config = new StoreConfig(ReplicaConfig.file(database, ifNew),
-                StoreConfig.READERS_DEFAULT, StoreConfig.LOCAL_JOBS_MAX_DEFAULT, WAL_BYTES);
-        var node = new Node(Store.open(config, Snapshots.clock(), _ -> { }));
-        node.store.applySchema(Deadline.NONE,
-                List.of("CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, x TEXT)"));
-        return node;
-    }
+  void write(String sql) {
+    store.transact(Deadline.NONE, session -> session.execute(sql));
+  }
 
-    /// Runs a node with the table, has it write, and stops it.
-    static void make(Path database, ActorId actor, String... statements) {
-        try (Node node = start(database, actor)) {
-            for (String statement : statements) {
-                node.write(statement);
-            }
-        }
-    }
+  ActorId actor() {
+    return store.actor();
+  }
 
-    void write(String sql) {
-        store.transact(Deadline.NONE, session -> session.execute(sql));
-    }
-
-    ActorId actor() {
-        return store.actor();
-    }
-
-    /// The ids and texts of all rows, shortened.
-    String rows() {
-        return store.<String, RuntimeException>query(Deadline.NONE, session -> {
-            try (var row = session.prepare("SELECT ifnull(group_concat(id || substr(x, 1, 9), ' '),"
-                    + " '') FROM (SELECT * FROM t ORDER BY id)")) {
-                row.step();
-                return Objects.requireNonNull(row.columnText(0));
-            }
+  /// The ids and texts of all rows, shortened.
+  String rows() {
+    return store.<String, RuntimeException>query(
+        Deadline.NONE,
+        session -> {
+          try (var row =
+              session.prepare(
+                  "SELECT ifnull(group_concat(id || substr(x, 1, 9), ' '),"
+                      + " '') FROM (SELECT * FROM t ORDER BY id)")) {
+            row.step();
+            return Objects.requireNonNull(row.columnText(0));
+          }
         });
-    }
+  }
 
-    @Override
-    public void close() {
-        store.close();
-    }
+  @Override
+  public void close() {
+    store.close();
+  }
 }

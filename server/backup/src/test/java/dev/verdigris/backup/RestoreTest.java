@@ -20,168 +20,182 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RestoreTest {
-    private static final ActorId NODE = new ActorId(0, 1);
-    private static final ActorId FRESH = new ActorId(0, 2);
-    private static final ActorId OTHER = new ActorId(0, 3);
+  private static final ActorId NODE = new ActorId(0, 1);
+  private static final ActorId FRESH = new ActorId(0, 2);
+  private static final ActorId OTHER = new ActorId(0, 3);
 
-    @TempDir private Path folder;
-    private Path home = Path.of("");
-    private Path database = Path.of("");
-    private Path backup = Path.of("");
+  @TempDir private Path folder;
+  private Path home = Path.of("");
+  private Path database = Path.of("");
+  private Path backup = Path.of("");
 
-    @BeforeEach
-    void backUp() throws IOException {
-        home = folder.resolve("node");
-        database = home.resolve("state.db");
-        backup = folder.resolve("backup.db");
-        Files.createDirectory(home);
-        Node.make(database, NODE, "INSERT INTO t VALUES (1, 'first')");
-        Backup.run(database, backup, false, Backup.Clocks.KEEP, BackupProgress.NONE, () -> false);
-        Node.make(database, NODE, "INSERT INTO t VALUES (2, 'later')");
+  @BeforeEach
+  void backUp() throws IOException {
+    home = folder.resolve("node");
+    database = home.resolve("state.db");
+    backup = folder.resolve("backup.db");
+    Files.createDirectory(home);
+    Node.make(database, NODE, "INSERT INTO t VALUES (1, 'first')");
+    Backup.run(database, backup, false, Backup.Clocks.KEEP, BackupProgress.NONE, () -> false);
+    Node.make(database, NODE, "INSERT INTO t VALUES (2, 'later')");
+  }
+
+  private void restore(Identity identity) throws IOException {
+    byte[] before = Files.readAllBytes(backup);
+    Restore.run(backup, database, identity, BackupProgress.NONE);
+    assertThat(Files.readAllBytes(backup)).isEqualTo(before);
+    try (Stream<Path> left = Files.list(folder)) {
+      assertThat(left).as("beside the backup").hasSize(2);
     }
+  }
 
-    private void restore(Identity identity) throws IOException {
-        byte[] before = Files.readAllBytes(backup);
-        Restore.run(backup, database, identity, BackupProgress.NONE);
-        assertThat(Files.readAllBytes(backup)).isEqualTo(before);
-        try (Stream<Path> left = Files.list(folder)) {
-            assertThat(left).as("beside the backup").hasSize(2);
-        }
+  private String started(Path file) {
+    try (Node node = Node.start(file, FRESH)) {
+      return node.actor().equals(NODE)
+          ? "the node: " + node.rows()
+          : node.actor().equals(FRESH) ? "a new one: " + node.rows() : "another: " + node.rows();
     }
+  }
 
-    private String started(Path file) {
-        try (Node node = Node.start(file, FRESH)) {
-            return node.actor().equals(NODE) ? "the node: " + node.rows()
-                    : node.actor().equals(FRESH) ? "a new one: " + node.rows()
-                    : "another: " + node.rows();
-        }
-    }
+  @Test
+  void theNodeBeginsAnewOrGoesOnWithWhatItWroteSince() throws IOException {
+    restore(new Identity.Own());
+    assertThat(started(database)).isEqualTo("the node: 1first 2later");
+    restore(new Identity.Of(OTHER));
+    assertThat(started(database)).isEqualTo("another: 1first");
+    restore(new Identity.Fresh());
+    assertThat(started(database)).isEqualTo("a new one: 1first");
+    Files.delete(database);
+    assertThatThrownBy(() -> restore(new Identity.Own()))
+        .isInstanceOf(BackupRefused.class)
+        .hasMessageContaining("leave out --self-actor-id");
+    restore(new Identity.Of(NODE));
+    assertThat(started(database)).isEqualTo("the node: 1first");
+  }
 
-    @Test
-    void theNodeBeginsAnewOrGoesOnWithWhatItWroteSince() throws IOException {
-        restore(new Identity.Own());
-        assertThat(started(database)).isEqualTo("the node: 1first 2later");
-        restore(new Identity.Of(OTHER));
-        assertThat(started(database)).isEqualTo("another: 1first");
-        restore(new Identity.Fresh());
-        assertThat(started(database)).isEqualTo("a new one: 1first");
-        Files.delete(database);
-        assertThatThrownBy(() -> restore(new Identity.Own())).isInstanceOf(BackupRefused.class)
-                .hasMessageContaining("leave out --self-actor-id");
-        restore(new Identity.Of(NODE));
-        assertThat(started(database)).isEqualTo("the node: 1first");
-    }
-
-    /// Files as they are at some moment are what is left if the process is killed then.
-    @Test
-    void whateverMomentItIsKilledAtTheNodeHasTheFormerDatabaseOrTheNew() throws IOException {
-        Path source = folder.resolve("large.db");
-        Node.make(source, OTHER, "INSERT INTO t SELECT value, printf('%.*c', 20000, 'n')"
-                + " FROM generate_series(1000, 1600)");
-        Files.delete(backup);
-        Backup.run(source, backup, false, Backup.Clocks.KEEP, BackupProgress.NONE, () -> false);
-        var images = new ArrayList<Path>();
-        var stages = new ArrayList<String>();
-        Restore.run(backup, database, new Identity.Fresh(), (stage, done) -> {
-            if (!stage.startsWith("check")) {
-                stages.add(stage);
-                images.add(copyOf(home, "killed-" + images.size()));
-            }
+  /// Files as they are at some moment are what is left if the process is killed then.
+  @Test
+  void whateverMomentItIsKilledAtTheNodeHasTheFormerDatabaseOrTheNew() throws IOException {
+    Path source = folder.resolve("large.db");
+    Node.make(
+        source,
+        OTHER,
+        "INSERT INTO t SELECT value, printf('%.*c', 20000, 'n')"
+            + " FROM generate_series(1000, 1600)");
+    Files.delete(backup);
+    Backup.run(source, backup, false, Backup.Clocks.KEEP, BackupProgress.NONE, () -> false);
+    var images = new ArrayList<Path>();
+    var stages = new ArrayList<String>();
+    Restore.run(
+        backup,
+        database,
+        new Identity.Fresh(),
+        (stage, done) -> {
+          if (!stage.startsWith("check")) {
+            stages.add(stage);
+            images.add(copyOf(home, "killed-" + images.size()));
+          }
         });
-        images.add(home);
-        assertThat(stages).filteredOn("pages to write"::equals)
-                .as("moments within the replacement").hasSizeGreaterThan(1);
-        String last = "";
-        for (Path image : images) {
-            String now = started(image.resolve("state.db"));
-            if (last.startsWith("a new one")) {
-                assertThat(now).isEqualTo(last);
-            } else {
-                assertThat(now).matches(
-                        "the node: 1first 2later|a new one: 1000nnn.* 1600nnn.*");
-            }
-            last = now;
-        }
-        assertThat(last).startsWith("a new one");
+    images.add(home);
+    assertThat(stages)
+        .filteredOn("pages to write"::equals)
+        .as("moments within the replacement")
+        .hasSizeGreaterThan(1);
+    String last = "";
+    for (Path image : images) {
+      String now = started(image.resolve("state.db"));
+      if (last.startsWith("a new one")) {
+        assertThat(now).isEqualTo(last);
+      } else {
+        assertThat(now).matches("the node: 1first 2later|a new one: 1000nnn.* 1600nnn.*");
+      }
+      last = now;
     }
+    assertThat(last).startsWith("a new one");
+  }
 
-    private Path copyOf(Path from, String name) {
-        Path to = folder.resolve(name);
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-            return to;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+  private Path copyOf(Path from, String name) {
+    Path to = folder.resolve(name);
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+      return to;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    @Test
-    void aProgramThatHasTheDatabaseOpenSeesTheNewOneAndOneThatWritesHindersIt()
-            throws IOException {
-        try (Connection reader = Connection.open(database, OpenMode.READ_WRITE)) {
-            assertThat(count(reader)).isEqualTo(2);
-            restore(new Identity.Fresh());
-            assertThat(count(reader)).isEqualTo(1);
-        }
-        assertThat(started(database)).isEqualTo("a new one: 1first");
+  @Test
+  void aProgramThatHasTheDatabaseOpenSeesTheNewOneAndOneThatWritesHindersIt() throws IOException {
+    try (Connection reader = Connection.open(database, OpenMode.READ_WRITE)) {
+      assertThat(count(reader)).isEqualTo(2);
+      restore(new Identity.Fresh());
+      assertThat(count(reader)).isEqualTo(1);
     }
+    assertThat(started(database)).isEqualTo("a new one: 1first");
+  }
 
-    private static long count(Connection connection) {
-        try (var row = connection.prepare("SELECT count(*) FROM t")) {
-            row.step();
-            return row.columnLong(0);
-        }
+  private static long count(Connection connection) {
+    try (var row = connection.prepare("SELECT count(*) FROM t")) {
+      row.step();
+      return row.columnLong(0);
     }
+  }
 
-    @Test
-    void aDatabaseThatCannotBeReadIsSetAside() throws IOException {
-        Files.writeString(database, "what a broken disk has left ".repeat(1000));
-        List<String> notes = Restore.run(backup, database, new Identity.Fresh(),
-                BackupProgress.NONE).notes();
-        assertThat(notes).singleElement().asString().endsWith("state.db-damaged");
-        assertThat(started(database)).isEqualTo("a new one: 1first");
-        assertThat(database.resolveSibling("state.db-damaged")).content().startsWith("what a");
-    }
+  @Test
+  void aDatabaseThatCannotBeReadIsSetAside() throws IOException {
+    Files.writeString(database, "what a broken disk has left ".repeat(1000));
+    List<String> notes =
+        Restore.run(backup, database, new Identity.Fresh(), BackupProgress.NONE).notes();
+    assertThat(notes).singleElement().asString().endsWith("state.db-damaged");
+    assertThat(started(database)).isEqualTo("a new one: 1first");
+    assertThat(database.resolveSibling("state.db-damaged")).content().startsWith("what a");
+  }
 
-    @Test
-    void aBackupThatIsDamagedOrNoneChangesNothing() throws IOException {
-        byte[] bytes = Files.readAllBytes(backup);
-        for (int at = 4096; at < bytes.length; at += 512) {
-            bytes[at] ^= 0x55;
-        }
-        Files.write(backup, bytes);
-        assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRefused.class);
-        Files.writeString(backup, "something else");
-        assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRefused.class);
-        assertThat(started(database)).isEqualTo("the node: 1first 2later");
+  @Test
+  void aBackupThatIsDamagedOrNoneChangesNothing() throws IOException {
+    byte[] bytes = Files.readAllBytes(backup);
+    for (int at = 4096; at < bytes.length; at += 512) {
+      bytes[at] ^= 0x55;
     }
+    Files.write(backup, bytes);
+    assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRefused.class);
+    Files.writeString(backup, "something else");
+    assertThatThrownBy(() -> restore(new Identity.Fresh())).isInstanceOf(BackupRefused.class);
+    assertThat(started(database)).isEqualTo("the node: 1first 2later");
+  }
 
-    @Test
-    void aCopyOfAStoppedNodesDatabaseIsABackupToo() throws IOException {
-        Files.copy(database, backup, StandardCopyOption.REPLACE_EXISTING);
-        restore(new Identity.Fresh());
-        assertThat(started(database)).isEqualTo("a new one: 1first 2later");
-    }
+  @Test
+  void aCopyOfAStoppedNodesDatabaseIsABackupToo() throws IOException {
+    Files.copy(database, backup, StandardCopyOption.REPLACE_EXISTING);
+    restore(new Identity.Fresh());
+    assertThat(started(database)).isEqualTo("a new one: 1first 2later");
+  }
 
-    @Test
-    void aClusterThatBeginsFromOneBackupTwiceIsToldThatItsIdStays() throws IOException {
-        assertThat(Restore.run(backup, database, new Identity.NewCluster(), BackupProgress.NONE)
-                .notes()).hasSize(1);
-        assertThat(Restore.run(backup, database, new Identity.NewCluster(), BackupProgress.NONE)
-                .notes()).hasSize(2).last().asString().startsWith("it was in cluster 1 before");
-    }
+  @Test
+  void aClusterThatBeginsFromOneBackupTwiceIsToldThatItsIdStays() throws IOException {
+    assertThat(
+            Restore.run(backup, database, new Identity.NewCluster(), BackupProgress.NONE).notes())
+        .hasSize(1);
+    assertThat(
+            Restore.run(backup, database, new Identity.NewCluster(), BackupProgress.NONE).notes())
+        .hasSize(2)
+        .last()
+        .asString()
+        .startsWith("it was in cluster 1 before");
+  }
 
-    @Test
-    void aBackupOfCorrosionIsTakenOver() throws IOException {
-        Files.delete(backup);
-        try (Connection made = Connection.open(backup, OpenMode.READ_WRITE_CREATE)) {
-            made.exec("CREATE TABLE crsql_site_id(site_id BLOB, ordinal INTEGER PRIMARY KEY); "
-                    + "CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, x TEXT); "
-                    + "INSERT INTO t VALUES (5, 'theirs')");
-        }
-        restore(new Identity.Fresh());
-        assertThat(started(database)).isEqualTo("a new one: 5theirs");
+  @Test
+  void aBackupOfCorrosionIsTakenOver() throws IOException {
+    Files.delete(backup);
+    try (Connection made = Connection.open(backup, OpenMode.READ_WRITE_CREATE)) {
+      made.exec(
+          "CREATE TABLE crsql_site_id(site_id BLOB, ordinal INTEGER PRIMARY KEY); "
+              + "CREATE TABLE t(id INTEGER NOT NULL PRIMARY KEY, x TEXT); "
+              + "INSERT INTO t VALUES (5, 'theirs')");
     }
+    restore(new Identity.Fresh());
+    assertThat(started(database)).isEqualTo("a new one: 5theirs");
+  }
 }

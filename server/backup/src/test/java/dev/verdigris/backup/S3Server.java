@@ -13,51 +13,64 @@ import java.time.Duration;
 
 /// S3Proxy on loopback, in a process of its own, with one bucket that is a folder.
 final class S3Server implements AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(60);
+  private static final Duration START = Duration.ofSeconds(60);
 
-    private final Process process;
-    private final int port;
-    private final Path folder;
+  private final Process process;
+  private final int port;
+  private final Path folder;
 
-    S3Server(Path home) throws IOException {
-        folder = Files.createDirectories(home.resolve("buckets/backups"));
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (var free = new ServerSocket(0, 1, loopback)) {
-            port = free.getLocalPort();
-        }
-        Path settings = Files.writeString(home.resolve("s3proxy.conf"), """
-                s3proxy.endpoint=%s
-                s3proxy.authorization=aws-v4
-                s3proxy.identity=somebody
-                s3proxy.credential=secret
-                jclouds.provider=filesystem
-                jclouds.filesystem.basedir=%s
-                """.formatted(endpoint(), folder.getParent()));
-        process = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(), "-cp",
-                System.getProperty("surefire.test.class.path",
-                        System.getProperty("java.class.path")),
-                "org.gaul.s3proxy.Main", "--properties", settings.toString())
-                .redirectErrorStream(true).redirectOutput(home.resolve("s3proxy.log").toFile())
-                .start();
-        await().atMost(START).ignoreExceptions().until(() -> {
-            try (var socket = new Socket(loopback, port)) {
+  S3Server(Path home) throws IOException {
+    folder = Files.createDirectories(home.resolve("buckets/backups"));
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (var free = new ServerSocket(0, 1, loopback)) {
+      port = free.getLocalPort();
+    }
+    Path settings =
+        Files.writeString(
+            home.resolve("s3proxy.conf"),
+            """
+            s3proxy.endpoint=%s
+            s3proxy.authorization=aws-v4
+            s3proxy.identity=somebody
+            s3proxy.credential=secret
+            jclouds.provider=filesystem
+            jclouds.filesystem.basedir=%s
+            """
+                .formatted(endpoint(), folder.getParent()));
+    process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-cp",
+                System.getProperty(
+                    "surefire.test.class.path", System.getProperty("java.class.path")),
+                "org.gaul.s3proxy.Main",
+                "--properties",
+                settings.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(home.resolve("s3proxy.log").toFile())
+            .start();
+    await()
+        .atMost(START)
+        .ignoreExceptions()
+        .until(
+            () -> {
+              try (var socket = new Socket(loopback, port)) {
                 return socket.isConnected();
-            }
-        });
-    }
+              }
+            });
+  }
 
-    URI endpoint() {
-        return URI.create("http://127.0.0.1:" + port);
-    }
+  URI endpoint() {
+    return URI.create("http://127.0.0.1:" + port);
+  }
 
-    /// What is in the bucket.
-    Path folder() {
-        return folder;
-    }
+  /// What is in the bucket.
+  Path folder() {
+    return folder;
+  }
 
-    @Override
-    public void close() {
-        process.destroy();
-    }
+  @Override
+  public void close() {
+    process.destroy();
+  }
 }

@@ -23,66 +23,75 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What is asked of a store that refuses some of it.
 class SnapshotBucketTest {
-    private static final int REFUSED = 403;
+  private static final int REFUSED = 403;
 
-    @TempDir private Path home;
-    private Path database = Path.of("");
-    private HttpServer store;
-    private SnapshotBucket bucket;
-    private final List<String> asked = new CopyOnWriteArrayList<>();
-    private volatile Set<String> taken = Set.of();
+  @TempDir private Path home;
+  private Path database = Path.of("");
+  private HttpServer store;
+  private SnapshotBucket bucket;
+  private final List<String> asked = new CopyOnWriteArrayList<>();
+  private volatile Set<String> taken = Set.of();
 
-    @BeforeEach
-    void start() throws IOException {
-        database = home.resolve("state.db");
-        Node.make(database, new ActorId(0, 1), "INSERT INTO t VALUES (1, 'one')");
-        store = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        store.createContext("/", this::answer);
-        store.start();
-        bucket = new SnapshotBucket(new SnapshotBucket.Bucket(
-                URI.create("http://127.0.0.1:" + store.getAddress().getPort()), "us-east-1",
-                "backups", "", "somebody", "secret"), null);
+  @BeforeEach
+  void start() throws IOException {
+    database = home.resolve("state.db");
+    Node.make(database, new ActorId(0, 1), "INSERT INTO t VALUES (1, 'one')");
+    store = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    store.createContext("/", this::answer);
+    store.start();
+    bucket =
+        new SnapshotBucket(
+            new SnapshotBucket.Bucket(
+                URI.create("http://127.0.0.1:" + store.getAddress().getPort()),
+                "us-east-1",
+                "backups",
+                "",
+                "somebody",
+                "secret"),
+            null);
+  }
+
+  @AfterEach
+  void stop() {
+    store.stop(0);
+  }
+
+  /// Uploads are named by their number.
+  private void answer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      exchange.getRequestBody().readAllBytes();
+      String method = exchange.getRequestMethod();
+      asked.add(method + " " + exchange.getRequestURI().getQuery());
+      byte[] begun =
+          ("<InitiateMultipartUploadResult><UploadId>"
+                  + asked.stream().filter("POST uploads"::equals).count()
+                  + "</UploadId></InitiateMultipartUploadResult>")
+              .getBytes(UTF_8);
+      boolean isTaken = taken.contains(method);
+      exchange.sendResponseHeaders(isTaken ? 200 : REFUSED, begun.length);
+      exchange.getResponseBody().write(begun);
     }
+  }
 
-    @AfterEach
-    void stop() {
-        store.stop(0);
-    }
+  @Test
+  void aStoreThatRefusesDoesSoBeforeTheDatabaseIsCopied() {
+    var copied = new AtomicInteger(); // asked often while something is made
+    assertThatThrownBy(() -> bucket.add(database, "state.db", () -> copied.incrementAndGet() < 0))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("403");
+    assertThat(copied).hasValue(0);
+  }
 
-    /// Uploads are named by their number.
-    private void answer(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            exchange.getRequestBody().readAllBytes();
-            String method = exchange.getRequestMethod();
-            asked.add(method + " " + exchange.getRequestURI().getQuery());
-            byte[] begun = ("<InitiateMultipartUploadResult><UploadId>" + asked.stream()
-                    .filter("POST uploads"::equals).count()
-                    + "</UploadId></InitiateMultipartUploadResult>").getBytes(UTF_8);
-            boolean isTaken = taken.contains(method);
-            exchange.sendResponseHeaders(isTaken ? 200 : REFUSED, begun.length);
-            exchange.getResponseBody().write(begun);
-        }
-    }
-
-    @Test
-    void aStoreThatRefusesDoesSoBeforeTheDatabaseIsCopied() {
-        var copied = new AtomicInteger(); // asked often while something is made
-        assertThatThrownBy(() -> bucket.add(database, "state.db",
-                () -> copied.incrementAndGet() < 0)).isInstanceOf(IOException.class)
-                .hasMessageContaining("403");
-        assertThat(copied).hasValue(0);
-    }
-
-    @Test
-    void partsThatAStoreKeepsAsItWasAwayAreRemovedTheNextTime() {
-        taken = Set.of("POST"); // it takes no part, and does not hear that the upload is given up
-        assertThatThrownBy(() -> bucket.add(database, "state.db", () -> false))
-                .isInstanceOf(IOException.class);
-        taken = Set.of("POST", "DELETE");
-        asked.removeIf(request -> !request.startsWith("POST"));
-        assertThatThrownBy(() -> bucket.add(database, "state.db", () -> true))
-                .isInstanceOf(BackupRefused.class);
-        assertThat(asked).containsExactly("POST uploads", "POST uploads", "DELETE uploadId=1",
-                "DELETE uploadId=2");
-    }
+  @Test
+  void partsThatAStoreKeepsAsItWasAwayAreRemovedTheNextTime() {
+    taken = Set.of("POST"); // it takes no part, and does not hear that the upload is given up
+    assertThatThrownBy(() -> bucket.add(database, "state.db", () -> false))
+        .isInstanceOf(IOException.class);
+    taken = Set.of("POST", "DELETE");
+    asked.removeIf(request -> !request.startsWith("POST"));
+    assertThatThrownBy(() -> bucket.add(database, "state.db", () -> true))
+        .isInstanceOf(BackupRefused.class);
+    assertThat(asked)
+        .containsExactly("POST uploads", "POST uploads", "DELETE uploadId=1", "DELETE uploadId=2");
+  }
 }

@@ -12,33 +12,36 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables of a node as its HTTP API shows them.
 public record ApiRows(VerdigrisClient node) implements Rows {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    @Override
-    public List<List<@Nullable Object>> query(Statement query) throws IOException {
-        var rows = new ArrayList<List<@Nullable Object>>();
-        try {
-            node.query(query, TIMEOUT, new RowSink() {
-                @Override
-                public void columns(List<String> names) {}
+  @Override
+  public List<List<@Nullable Object>> query(Statement query) throws IOException {
+    var rows = new ArrayList<List<@Nullable Object>>();
+    try {
+      node.query(
+          query,
+          TIMEOUT,
+          new RowSink() {
+            @Override
+            public void columns(List<String> names) {}
 
-                @Override
-                public void row(List<@Nullable Object> values) {
-                    rows.add(values);
-                }
-            });
-            return rows;
-        } catch (ClientException problem) {
-            throw new IOException(problem.getMessage(), problem);
-        }
+            @Override
+            public void row(List<@Nullable Object> values) {
+              rows.add(values);
+            }
+          });
+      return rows;
+    } catch (ClientException problem) {
+      throw new IOException(problem.getMessage(), problem);
     }
+  }
 
-    @Override
-    public void transact(List<Statement> statements) throws IOException {
-        try {
-            node.transact(statements, TIMEOUT);
-        } catch (ClientException problem) {
-            throw new IOException(problem.getMessage(), problem);
-        }
+  @Override
+  public void transact(List<Statement> statements) throws IOException {
+    try {
+      node.transact(statements, TIMEOUT);
+    } catch (ClientException problem) {
+      throw new IOException(problem.getMessage(), problem);
     }
+  }
 }

@@ -12,48 +12,60 @@ import java.util.TreeMap;
 /// A service of the agent.
 ///
 /// @param meta in the order of the keys' bytes
-record Service(String id, String name, List<String> tags, SortedMap<String, String> meta, int port,
-        String address) implements Entry {
-    private static final int PORT_MAX = 65_535;
-    private static final Comparator<String> BY_BYTES = (a, b) -> Arrays.compareUnsigned(
-            a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
+record Service(
+    String id,
+    String name,
+    List<String> tags,
+    SortedMap<String, String> meta,
+    int port,
+    String address)
+    implements Entry {
+  private static final int PORT_MAX = 65_535;
+  private static final Comparator<String> BY_BYTES =
+      (a, b) ->
+          Arrays.compareUnsigned(
+              a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
 
-    Service {
-        tags = List.copyOf(tags);
-        var sorted = new TreeMap<String, String>(BY_BYTES);
-        sorted.putAll(meta);
-        meta = Collections.unmodifiableSortedMap(sorted);
-    }
+  Service {
+    tags = List.copyOf(tags);
+    var sorted = new TreeMap<String, String>(BY_BYTES);
+    sorted.putAll(meta);
+    meta = Collections.unmodifiableSortedMap(sorted);
+  }
 
-    /// @throws Malformed if it is none
-    static Service of(String id, Map<?, ?> json) {
-        var meta = new TreeMap<String, String>();
-        Json.map(json, "Meta").forEach((key, value) ->
-                meta.put(String.valueOf(key), Json.text("Meta." + key, value)));
-        return new Service(id, Json.text(json, "Service"),
-                Json.list(json, "Tags").stream().map(tag -> Json.text("Tags", tag)).toList(), meta,
-                port(json), Json.text(json, "Address"));
-    }
+  /// @throws Malformed if it is none
+  static Service of(String id, Map<?, ?> json) {
+    var meta = new TreeMap<String, String>();
+    Json.map(json, "Meta")
+        .forEach((key, value) -> meta.put(String.valueOf(key), Json.text("Meta." + key, value)));
+    return new Service(
+        id,
+        Json.text(json, "Service"),
+        Json.list(json, "Tags").stream().map(tag -> Json.text("Tags", tag)).toList(),
+        meta,
+        port(json),
+        Json.text(json, "Address"));
+  }
 
-    private static int port(Map<?, ?> json) {
-        return switch (json.get("Port")) {
-            case null -> 0;
-            case Integer port when port >= 0 && port <= PORT_MAX -> port;
-            case Object other -> throw new Malformed("Port", other);
-        };
-    }
+  private static int port(Map<?, ?> json) {
+    return switch (json.get("Port")) {
+      case null -> 0;
+      case Integer port when port >= 0 && port <= PORT_MAX -> port;
+      case Object other -> throw new Malformed("Port", other);
+    };
+  }
 
-    @Override
-    public List<Object> values() {
-        return List.of(name, Json.written(tags), Json.written(meta), (long) port, address);
-    }
+  @Override
+  public List<Object> values() {
+    return List.of(name, Json.written(tags), Json.written(meta), (long) port, address);
+  }
 
-    @Override
-    public long fingerprint() {
-        var print = new Fingerprint().text(id).text(name).number(tags.size(), Long.BYTES);
-        tags.forEach(print::text);
-        print.number(meta.size(), Long.BYTES);
-        meta.forEach((key, value) -> print.text(key).text(value));
-        return print.number(port, Short.BYTES).text(address).hash();
-    }
+  @Override
+  public long fingerprint() {
+    var print = new Fingerprint().text(id).text(name).number(tags.size(), Long.BYTES);
+    tags.forEach(print::text);
+    print.number(meta.size(), Long.BYTES);
+    meta.forEach((key, value) -> print.text(key).text(value));
+    return print.number(port, Short.BYTES).text(address).hash();
+  }
 }

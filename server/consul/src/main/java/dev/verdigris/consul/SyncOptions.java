@@ -9,21 +9,22 @@ import java.util.Set;
 /// @param services names of those that are wanted; empty for all
 /// @param tags of which a service must have one; empty if it need not
 public record SyncOptions(String node, Set<String> services, Set<String> tags) {
-    public SyncOptions {
-        services = Set.copyOf(services);
-        tags = Set.copyOf(tags);
-    }
+  public SyncOptions {
+    services = Set.copyOf(services);
+    tags = Set.copyOf(tags);
+  }
 
-    boolean wants(Service service) {
-        return (services.isEmpty() || services.contains(service.name()))
-                && (tags.isEmpty() || !Collections.disjoint(tags, service.tags()));
-    }
+  boolean wants(Service service) {
+    return (services.isEmpty() || services.contains(service.name()))
+        && (tags.isEmpty() || !Collections.disjoint(tags, service.tags()));
+  }
 
-    /// Those of the host itself are always wanted, those of a service with it.
-    ///
-    /// @param wanted ids of services
-    boolean wants(Check check, Set<String> wanted) {
-        return services.isEmpty() && tags.isEmpty() || check.serviceId().isEmpty()
-                || wanted.contains(check.serviceId());
-    }
+  /// Those of the host itself are always wanted, those of a service with it.
+  ///
+  /// @param wanted ids of services
+  boolean wants(Check check, Set<String> wanted) {
+    return services.isEmpty() && tags.isEmpty()
+        || check.serviceId().isEmpty()
+        || wanted.contains(check.serviceId());
+  }
 }

@@ -12,95 +12,108 @@ import java.util.Set;
 /// Decides what has to be written so that one table has of this node what Consul has. Keeps no
 /// more of an entry than it needs to see that it has changed.
 final class TableReconciler {
-    /// An entry as it was when its row was last known to be right.
-    private record Known(long fingerprint, String name) {
-        static Known of(Entry entry) {
-            return new Known(entry.fingerprint(), entry.name());
-        }
+  /// An entry as it was when its row was last known to be right.
+  private record Known(long fingerprint, String name) {
+    static Known of(Entry entry) {
+      return new Known(entry.fingerprint(), entry.name());
     }
+  }
 
-    /// What is to be written, and what is known once it is.
-    ///
-    /// @param upserts how many of the statements write a row; the others delete one
-    record Changes(List<Statement> statements, int upserts, Map<String, Known> then) {
-        /// As the log has it.
-        @Override
-        public String toString() {
-            return "+" + upserts + "-" + (statements.size() - upserts);
-        }
+  /// What is to be written, and what is known once it is.
+  ///
+  /// @param upserts how many of the statements write a row; the others delete one
+  record Changes(List<Statement> statements, int upserts, Map<String, Known> then) {
+    /// As the log has it.
+    @Override
+    public String toString() {
+      return "+" + upserts + "-" + (statements.size() - upserts);
     }
+  }
 
-    private final Table table;
-    private final String node;
-    private Map<String, Known> known = Map.of();
+  private final Table table;
+  private final String node;
+  private Map<String, Known> known = Map.of();
 
-    TableReconciler(Table table, String node) {
-        this.table = table;
-        this.node = node;
+  TableReconciler(Table table, String node) {
+    this.table = table;
+    this.node = node;
+  }
+
+  /// By what was written before.
+  Changes since(Listing<?> listing, long nowMillis) {
+    var changed = new ArrayList<Entry>();
+    var then = new HashMap<String, Known>();
+    for (Entry entry : listing.entries().values()) {
+      Known now = Known.of(entry);
+      then.put(entry.id(), now);
+      if (!now.equals(known.get(entry.id()))) {
+        changed.add(entry);
+      }
     }
+    return changes(changed, known.keySet(), listing, then, nowMillis);
+  }
 
-    /// By what was written before.
-    Changes since(Listing<?> listing, long nowMillis) {
-        var changed = new ArrayList<Entry>();
-        var then = new HashMap<String, Known>();
-        for (Entry entry : listing.entries().values()) {
-            Known now = Known.of(entry);
-            then.put(entry.id(), now);
-            if (!now.equals(known.get(entry.id()))) {
-                changed.add(entry);
-            }
-        }
-        return changes(changed, known.keySet(), listing, then, nowMillis);
+  /// As [#since], of some entries: nothing is said of the others.
+  Changes someSince(Collection<? extends Entry> some, long nowMillis) {
+    var statements = new ArrayList<Statement>();
+    var then = new HashMap<>(known);
+    for (Entry entry : some) {
+      Known now = Known.of(entry);
+      if (!now.equals(then.put(entry.id(), now))) {
+        statements.add(table.upsert(node, entry, nowMillis));
+      }
     }
+    return new Changes(statements, statements.size(), then);
+  }
 
-    /// As [#since], of some entries: nothing is said of the others.
-    Changes someSince(Collection<? extends Entry> some, long nowMillis) {
-        var statements = new ArrayList<Statement>();
-        var then = new HashMap<>(known);
-        for (Entry entry : some) {
-            Known now = Known.of(entry);
-            if (!now.equals(then.put(entry.id(), now))) {
-                statements.add(table.upsert(node, entry, nowMillis));
-            }
-        }
-        return new Changes(statements, statements.size(), then);
+  /// By what the rows say, whoever has written them.
+  Changes against(Map<String, Row> rows, Listing<?> listing, long nowMillis) {
+    var changed = new ArrayList<Entry>();
+    var then = new HashMap<String, Known>();
+    for (Entry entry : listing.entries().values()) {
+      then.put(entry.id(), Known.of(entry));
+      Row row = rows.get(entry.id());
+      if (row == null || row.isOurs() && !row.values().equals(entry.values())) {
+        changed.add(entry);
+      }
     }
+    List<String> ours =
+        rows.entrySet().stream()
+            .filter(row -> row.getValue().isOurs())
+            .map(Map.Entry::getKey)
+            .toList();
+    return changes(changed, Set.copyOf(ours), listing, then, nowMillis);
+  }
 
-    /// By what the rows say, whoever has written them.
-    Changes against(Map<String, Row> rows, Listing<?> listing, long nowMillis) {
-        var changed = new ArrayList<Entry>();
-        var then = new HashMap<String, Known>();
-        for (Entry entry : listing.entries().values()) {
-            then.put(entry.id(), Known.of(entry));
-            Row row = rows.get(entry.id());
-            if (row == null || row.isOurs() && !row.values().equals(entry.values())) {
-                changed.add(entry);
-            }
-        }
-        List<String> ours = rows.entrySet().stream().filter(row -> row.getValue().isOurs())
-                .map(Map.Entry::getKey).toList();
-        return changes(changed, Set.copyOf(ours), listing, then, nowMillis);
-    }
-
-    /// What Consul still has, though we cannot read it, stays as it was.
-    private Changes changes(List<Entry> changed, Set<String> held, Listing<?> listing,
-            Map<String, Known> then, long nowMillis) {
-        var statements = new ArrayList<Statement>();
-        changed.forEach(entry -> statements.add(table.upsert(node, entry, nowMillis)));
-        Set<String> ids = listing.ids();
-        held.stream().filter(id -> !ids.contains(id)).sorted()
-                .forEach(id -> statements.add(table.delete(node, id)));
-        listing.malformed().keySet().forEach(id -> {
-            Known before = known.get(id);
-            if (before != null) {
+  /// What Consul still has, though we cannot read it, stays as it was.
+  private Changes changes(
+      List<Entry> changed,
+      Set<String> held,
+      Listing<?> listing,
+      Map<String, Known> then,
+      long nowMillis) {
+    var statements = new ArrayList<Statement>();
+    changed.forEach(entry -> statements.add(table.upsert(node, entry, nowMillis)));
+    Set<String> ids = listing.ids();
+    held.stream()
+        .filter(id -> !ids.contains(id))
+        .sorted()
+        .forEach(id -> statements.add(table.delete(node, id)));
+    listing
+        .malformed()
+        .keySet()
+        .forEach(
+            id -> {
+              Known before = known.get(id);
+              if (before != null) {
                 then.put(id, before);
-            }
-        });
-        return new Changes(statements, changed.size(), then);
-    }
+              }
+            });
+    return new Changes(statements, changed.size(), then);
+  }
 
-    /// To be told once the changes are durable.
-    void written(Changes changes) {
-        known = changes.then();
-    }
+  /// To be told once the changes are durable.
+  void written(Changes changes) {
+    known = changes.then();
+  }
 }

@@ -13,40 +13,48 @@ import org.jspecify.annotations.Nullable;
 
 /// Consul at a host and port, with TLS or without.
 final class TcpTransport implements Transport {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    private final URI agent;
-    private final HttpClient client;
+  private final URI agent;
+  private final HttpClient client;
 
-    /// @param address `HOST:PORT`
-    /// @param tls null for none
-    TcpTransport(String address, @Nullable SSLContext tls) {
-        agent = URI.create((tls == null ? "http://" : "https://") + address);
-        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT).proxy(HttpClient.Builder.NO_PROXY);
-        client = (tls == null ? builder : builder.sslContext(tls)).build();
-    }
+  /// @param address `HOST:PORT`
+  /// @param tls null for none
+  TcpTransport(String address, @Nullable SSLContext tls) {
+    agent = URI.create((tls == null ? "http://" : "https://") + address);
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT_TIMEOUT)
+            .proxy(HttpClient.Builder.NO_PROXY);
+    client = (tls == null ? builder : builder.sslContext(tls)).build();
+  }
 
-    @Override
-    public CompletableFuture<Answer> get(String target, Map<String, String> headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(agent.resolve(target));
-        headers.forEach(request::header);
-        CompletableFuture<HttpResponse<byte[]>> sent = client.sendAsync(request.build(),
-                BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
-        CompletableFuture<Answer> answer = sent.thenApply(response -> new Answer(
-                response.statusCode(), Answer.index(
-                        response.headers().firstValue(Answer.INDEX_HEADER).orElse(null)),
-                response.body()));
-        answer.whenComplete((_, failure) -> {
-            if (failure != null) {
-                sent.cancel(true);
-            }
+  @Override
+  public CompletableFuture<Answer> get(String target, Map<String, String> headers) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(agent.resolve(target));
+    headers.forEach(request::header);
+    CompletableFuture<HttpResponse<byte[]>> sent =
+        client.sendAsync(
+            request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
+    CompletableFuture<Answer> answer =
+        sent.thenApply(
+            response ->
+                new Answer(
+                    response.statusCode(),
+                    Answer.index(response.headers().firstValue(Answer.INDEX_HEADER).orElse(null)),
+                    response.body()));
+    answer.whenComplete(
+        (_, failure) -> {
+          if (failure != null) {
+            sent.cancel(true);
+          }
         });
-        return answer;
-    }
+    return answer;
+  }
 
-    @Override
-    public void close() {
-        client.shutdownNow();
-    }
+  @Override
+  public void close() {
+    client.shutdownNow();
+  }
 }

@@ -19,85 +19,89 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// Speaks HTTP/1.0: a connection for each question, whose end is the end of the answer.
 final class UnixTransport implements Transport {
-    private static final int LINE_BYTES_MAX = 64 * 1024;
+  private static final int LINE_BYTES_MAX = 64 * 1024;
 
-    private final Path socket;
+  private final Path socket;
 
-    UnixTransport(Path socket) {
-        this.socket = socket;
+  UnixTransport(Path socket) {
+    this.socket = socket;
+  }
+
+  @Override
+  public CompletableFuture<Answer> get(String target, Map<String, String> headers) {
+    var answer = new CompletableFuture<Answer>();
+    Thread asking =
+        Thread.ofVirtual()
+            .name("consul-socket")
+            .start(
+                () -> {
+                  try {
+                    answer.complete(ask(target, headers));
+                  } catch (IOException | RuntimeException failure) {
+                    answer.completeExceptionally(failure);
+                  }
+                });
+    answer.whenComplete((_, _) -> asking.interrupt()); // which closes its channel
+    return answer;
+  }
+
+  private Answer ask(String target, Map<String, String> headers) throws IOException {
+    var request =
+        new StringBuilder("GET ").append(target).append(" HTTP/1.0\r\nHost: localhost\r\n");
+    headers.forEach(
+        (name, value) -> request.append(name).append(": ").append(value).append("\r\n"));
+    var bytes =
+        ByteBuffer.wrap(request.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
+    try (SocketPath path = SocketPath.to(socket);
+        var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      channel.connect(path.address());
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      return read(new BufferedInputStream(Channels.newInputStream(channel)));
     }
+  }
 
-    @Override
-    public CompletableFuture<Answer> get(String target, Map<String, String> headers) {
-        var answer = new CompletableFuture<Answer>();
-        Thread asking = Thread.ofVirtual().name("consul-socket").start(() -> {
-            try {
-                answer.complete(ask(target, headers));
-            } catch (IOException | RuntimeException failure) {
-                answer.completeExceptionally(failure);
-            }
-        });
-        answer.whenComplete((_, _) -> asking.interrupt()); // which closes its channel
-        return answer;
+  private static Answer read(InputStream in) throws IOException {
+    String[] status = line(in).split(" ", 3);
+    if (status.length < 2 || !status[1].matches("\\d{3}")) {
+      throw new IOException("the answer is not HTTP");
     }
-
-    private Answer ask(String target, Map<String, String> headers) throws IOException {
-        var request = new StringBuilder("GET ").append(target)
-                .append(" HTTP/1.0\r\nHost: localhost\r\n");
-        headers.forEach((name, value) ->
-                request.append(name).append(": ").append(value).append("\r\n"));
-        var bytes = ByteBuffer.wrap(
-                request.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-        try (SocketPath path = SocketPath.to(socket);
-                var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            channel.connect(path.address());
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            return read(new BufferedInputStream(Channels.newInputStream(channel)));
-        }
+    String index = null;
+    long length = -1;
+    for (String line = line(in); !line.isEmpty(); line = line(in)) {
+      int colon = line.indexOf(':');
+      String value = line.substring(colon + 1).strip();
+      switch (line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT)) {
+        case Answer.INDEX_HEADER -> index = value;
+        case "content-length" -> length = Answer.index(value);
+        default -> {}
+      }
     }
+    return new Answer(Integer.parseInt(status[1]), Answer.index(index), body(in, length));
+  }
 
-    private static Answer read(InputStream in) throws IOException {
-        String[] status = line(in).split(" ", 3);
-        if (status.length < 2 || !status[1].matches("\\d{3}")) {
-            throw new IOException("the answer is not HTTP");
-        }
-        String index = null;
-        long length = -1;
-        for (String line = line(in); !line.isEmpty(); line = line(in)) {
-            int colon = line.indexOf(':');
-            String value = line.substring(colon + 1).strip();
-            switch (line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT)) {
-                case Answer.INDEX_HEADER -> index = value;
-                case "content-length" -> length = Answer.index(value);
-                default -> { }
-            }
-        }
-        return new Answer(Integer.parseInt(status[1]), Answer.index(index), body(in, length));
+  /// @param length -1 if it was not said
+  private static byte[] body(InputStream in, long length) throws IOException {
+    byte[] body = in.readNBytes(ANSWER_BYTES_MAX);
+    if (length >= 0 && body.length != length) {
+      throw new IOException("the answer has " + body.length + " bytes of " + length);
     }
+    return body;
+  }
 
-    /// @param length -1 if it was not said
-    private static byte[] body(InputStream in, long length) throws IOException {
-        byte[] body = in.readNBytes(ANSWER_BYTES_MAX);
-        if (length >= 0 && body.length != length) {
-            throw new IOException("the answer has " + body.length + " bytes of " + length);
-        }
-        return body;
+  private static String line(InputStream in) throws IOException {
+    var line = new ByteArrayOutputStream();
+    for (int next = in.read(); next != '\n'; next = in.read()) {
+      if (next < 0 || line.size() == LINE_BYTES_MAX) {
+        throw new IOException("the answer ends in its head");
+      }
+      line.write(next);
     }
+    return line.toString(StandardCharsets.ISO_8859_1).stripTrailing();
+  }
 
-    private static String line(InputStream in) throws IOException {
-        var line = new ByteArrayOutputStream();
-        for (int next = in.read(); next != '\n'; next = in.read()) {
-            if (next < 0 || line.size() == LINE_BYTES_MAX) {
-                throw new IOException("the answer ends in its head");
-            }
-            line.write(next);
-        }
-        return line.toString(StandardCharsets.ISO_8859_1).stripTrailing();
-    }
-
-    /// Nothing is kept open.
-    @Override
-    public void close() {}
+  /// Nothing is kept open.
+  @Override
+  public void close() {}
 }

@@ -31,323 +31,395 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Nothing runs the checks; they are as they were last set.
 final class ConsulStandIn implements AutoCloseable {
-    static final String NODE = "host1";
-    private static final long WAIT_SECONDS_MAX = 600;
-    private static final Pattern TERM = Pattern.compile("(\\w+) (==|!=) `([^`]*)`");
+  static final String NODE = "host1";
+  private static final long WAIT_SECONDS_MAX = 600;
+  private static final Pattern TERM = Pattern.compile("(\\w+) (==|!=) `([^`]*)`");
 
-    private record Reply(int status, long index, String body) {}
+  private record Reply(int status, long index, String body) {}
 
-    private final Map<String, Map<String, Object>> services = new TreeMap<>();
-    private final Map<String, Map<String, Object>> checks = new TreeMap<>();
-    private final List<String> asked = new CopyOnWriteArrayList<>();
-    private final @Nullable SSLContext tls;
-    private final int port;
-    private HttpServer server;
-    private ExecutorService threads;
-    private long servicesIndex = 5;
-    private long checksIndex = 5;
-    private @Nullable Reply refusal;
-    private String refused = "";
-    private boolean isSlow;
+  private final Map<String, Map<String, Object>> services = new TreeMap<>();
+  private final Map<String, Map<String, Object>> checks = new TreeMap<>();
+  private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final @Nullable SSLContext tls;
+  private final int port;
+  private HttpServer server;
+  private ExecutorService threads;
+  private long servicesIndex = 5;
+  private long checksIndex = 5;
+  private @Nullable Reply refusal;
+  private String refused = "";
+  private boolean isSlow;
 
-    /// @param port 0 for any
-    ConsulStandIn(int port, @Nullable SSLContext tls) {
-        this.tls = tls;
-        server = listen(port);
-        threads = serve(server);
-        this.port = server.getAddress().getPort();
+  /// @param port 0 for any
+  ConsulStandIn(int port, @Nullable SSLContext tls) {
+    this.tls = tls;
+    server = listen(port);
+    threads = serve(server);
+    this.port = server.getAddress().getPort();
+  }
+
+  ConsulStandIn() {
+    this(0, null);
+  }
+
+  /// Runs one for other programs, until it is ended.
+  static void main(String[] args) {
+    System.out.println(
+        "listening at " + new ConsulStandIn(Integer.parseInt(args[0]), null).address());
+  }
+
+  private HttpServer listen(int at) {
+    var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), at);
+    try {
+      if (tls == null) {
+        return HttpServer.create(address, 0);
+      }
+      HttpsServer secure = HttpsServer.create(address, 0);
+      secure.setHttpsConfigurator(new HttpsConfigurator(tls));
+      return secure;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
+  }
 
-    ConsulStandIn() {
-        this(0, null);
-    }
+  private ExecutorService serve(HttpServer started) {
+    ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+    started.setExecutor(executor);
+    started.createContext("/", this::handle);
+    started.start();
+    return executor;
+  }
 
-    /// Runs one for other programs, until it is ended.
-    static void main(String[] args) {
-        System.out.println("listening at " + new ConsulStandIn(Integer.parseInt(args[0]), null)
-                .address());
-    }
+  String address() {
+    return "127.0.0.1:" + port;
+  }
 
-    private HttpServer listen(int at) {
-        var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), at);
-        try {
-            if (tls == null) {
-                return HttpServer.create(address, 0);
-            }
-            HttpsServer secure = HttpsServer.create(address, 0);
-            secure.setHttpsConfigurator(new HttpsConfigurator(tls));
-            return secure;
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-    }
+  /// What was asked: path and query, and the token if there was one.
+  List<String> asked() {
+    return asked;
+  }
 
-    private ExecutorService serve(HttpServer started) {
-        ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-        started.setExecutor(executor);
-        started.createContext("/", this::handle);
-        started.start();
-        return executor;
-    }
+  /// Refuses what begins with `path` from now on, until [#recover].
+  synchronized void refuse(String path, int status, String body) {
+    refused = path;
+    refusal = new Reply(status, 0, body);
+    notifyAll();
+  }
 
-    String address() {
-        return "127.0.0.1:" + port;
-    }
+  /// Answers with nothing but silence until [#recover].
+  synchronized void stall() {
+    isSlow = true;
+  }
 
-    /// What was asked: path and query, and the token if there was one.
-    List<String> asked() {
-        return asked;
-    }
+  synchronized void recover() {
+    refusal = null;
+    isSlow = false;
+    notifyAll();
+  }
 
-    /// Refuses what begins with `path` from now on, until [#recover].
-    synchronized void refuse(String path, int status, String body) {
-        refused = path;
-        refusal = new Reply(status, 0, body);
-        notifyAll();
-    }
+  void stop() {
+    server.stop(0);
+    threads.shutdownNow();
+  }
 
-    /// Answers with nothing but silence until [#recover].
-    synchronized void stall() {
-        isSlow = true;
-    }
+  /// With what was registered, and indexes that begin anew.
+  synchronized void start() {
+    servicesIndex = 2;
+    checksIndex = 2;
+    server = listen(port);
+    threads = serve(server);
+  }
 
-    synchronized void recover() {
-        refusal = null;
-        isSlow = false;
-        notifyAll();
-    }
+  synchronized void service(String id, String name, int port, String... tags) {
+    put(
+        id,
+        new TreeMap<>(
+            Map.of(
+                "ID",
+                id,
+                "Service",
+                name,
+                "Tags",
+                List.of(tags),
+                "Meta",
+                Map.of(),
+                "Port",
+                port,
+                "Address",
+                "",
+                "Weights",
+                Map.of("Passing", 1, "Warning", 1),
+                "EnableTagOverride",
+                false)));
+  }
 
-    void stop() {
-        server.stop(0);
-        threads.shutdownNow();
-    }
+  private synchronized void put(String id, Map<String, Object> service) {
+    services.put(id, service);
+    servicesIndex = next();
+    notifyAll();
+  }
 
-    /// With what was registered, and indexes that begin anew.
-    synchronized void start() {
-        servicesIndex = 2;
-        checksIndex = 2;
-        server = listen(port);
-        threads = serve(server);
-    }
+  synchronized void check(String id, String service, String status, String output) {
+    check(id, service, status, output, "");
+  }
 
-    synchronized void service(String id, String name, int port, String... tags) {
-        put(id, new TreeMap<>(Map.of("ID", id, "Service", name, "Tags", List.of(tags), "Meta",
-                Map.of(), "Port", port, "Address", "", "Weights",
-                Map.of("Passing", 1, "Warning", 1), "EnableTagOverride", false)));
-    }
+  synchronized void check(String id, String service, String status, String output, String notes) {
+    String name =
+        service.isEmpty()
+            ? ""
+            : String.valueOf(services.getOrDefault(service, Map.of()).get("Service"));
+    checks.put(
+        id,
+        new TreeMap<>(
+            Map.of(
+                "Node",
+                NODE,
+                "CheckID",
+                id,
+                "Name",
+                "check " + id,
+                "Status",
+                status,
+                "Notes",
+                notes,
+                "Output",
+                output,
+                "ServiceID",
+                service,
+                "ServiceName",
+                name,
+                "ServiceTags",
+                List.of(),
+                "Type",
+                "ttl")));
+    checksIndex = next();
+    notifyAll();
+  }
 
-    private synchronized void put(String id, Map<String, Object> service) {
-        services.put(id, service);
-        servicesIndex = next();
-        notifyAll();
-    }
+  /// Sets one field of a check to whatever it is.
+  synchronized void spoil(String check, String field, Object value) {
+    Objects.requireNonNull(checks.get(check)).put(field, value);
+  }
 
-    synchronized void check(String id, String service, String status, String output) {
-        check(id, service, status, output, "");
+  synchronized void remove(String service) {
+    services.remove(service);
+    servicesIndex = next();
+    if (checks.values().removeIf(check -> service.equals(check.get("ServiceID")))) {
+      checksIndex = servicesIndex;
     }
+    notifyAll();
+  }
 
-    synchronized void check(
-            String id, String service, String status, String output, String notes) {
-        String name = service.isEmpty() ? ""
-                : String.valueOf(services.getOrDefault(service, Map.of()).get("Service"));
-        checks.put(id, new TreeMap<>(Map.of("Node", NODE, "CheckID", id, "Name", "check " + id,
-                "Status", status, "Notes", notes, "Output", output, "ServiceID", service,
-                "ServiceName", name, "ServiceTags", List.of(), "Type", "ttl")));
-        checksIndex = next();
-        notifyAll();
-    }
+  private long next() {
+    return Math.max(servicesIndex, checksIndex) + 1;
+  }
 
-    /// Sets one field of a check to whatever it is.
-    synchronized void spoil(String check, String field, Object value) {
-        Objects.requireNonNull(checks.get(check)).put(field, value);
+  private void handle(HttpExchange exchange) throws IOException {
+    String path = exchange.getRequestURI().getPath();
+    String token = exchange.getRequestHeaders().getFirst("X-Consul-Token");
+    asked.add(exchange.getRequestURI() + (token == null ? "" : " " + token));
+    Object body = bodyOf(exchange);
+    Reply reply;
+    try {
+      reply = refusal(path);
+      if (reply == null) {
+        reply = answer(path, parameters(exchange), body);
+      }
+    } catch (InterruptedException _) {
+      exchange.close(); // it stops
+      return;
     }
+    if (reply.index() > 0) {
+      exchange.getResponseHeaders().set("X-Consul-Index", Long.toString(reply.index()));
+      exchange.getResponseHeaders().set("X-Consul-Knownleader", "true");
+      exchange.getResponseHeaders().set("X-Consul-Lastcontact", "0");
+    }
+    byte[] bytes = reply.body().getBytes(StandardCharsets.UTF_8);
+    exchange.sendResponseHeaders(reply.status(), bytes.length == 0 ? -1 : bytes.length);
+    try (var out = exchange.getResponseBody()) {
+      out.write(bytes);
+    }
+  }
 
-    synchronized void remove(String service) {
-        services.remove(service);
-        servicesIndex = next();
-        if (checks.values().removeIf(check -> service.equals(check.get("ServiceID")))) {
-            checksIndex = servicesIndex;
-        }
-        notifyAll();
-    }
+  private static @Nullable Object bodyOf(HttpExchange exchange) throws IOException {
+    byte[] bytes = exchange.getRequestBody().readAllBytes();
+    return bytes.length == 0 ? null : Json.parse(bytes);
+  }
 
-    private long next() {
-        return Math.max(servicesIndex, checksIndex) + 1;
+  private static Map<String, String> parameters(HttpExchange exchange) {
+    var parameters = new LinkedHashMap<String, String>();
+    String query = exchange.getRequestURI().getRawQuery();
+    for (String each : query == null ? new String[0] : query.split("&")) {
+      int equals = each.indexOf('=');
+      parameters.put(
+          equals < 0 ? each : each.substring(0, equals),
+          equals < 0 ? "" : URLDecoder.decode(each.substring(equals + 1), StandardCharsets.UTF_8));
     }
+    return parameters;
+  }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        String path = exchange.getRequestURI().getPath();
-        String token = exchange.getRequestHeaders().getFirst("X-Consul-Token");
-        asked.add(exchange.getRequestURI() + (token == null ? "" : " " + token));
-        Object body = bodyOf(exchange);
-        Reply reply;
-        try {
-            reply = refusal(path);
-            if (reply == null) {
-                reply = answer(path, parameters(exchange), body);
-            }
-        } catch (InterruptedException _) {
-            exchange.close(); // it stops
-            return;
-        }
-        if (reply.index() > 0) {
-            exchange.getResponseHeaders().set("X-Consul-Index", Long.toString(reply.index()));
-            exchange.getResponseHeaders().set("X-Consul-Knownleader", "true");
-            exchange.getResponseHeaders().set("X-Consul-Lastcontact", "0");
-        }
-        byte[] bytes = reply.body().getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(reply.status(), bytes.length == 0 ? -1 : bytes.length);
-        try (var out = exchange.getResponseBody()) {
-            out.write(bytes);
-        }
+  private synchronized @Nullable Reply refusal(String path) throws InterruptedException {
+    while (isSlow) {
+      wait();
     }
+    return path.startsWith(refused) ? refusal : null;
+  }
 
-    private static @Nullable Object bodyOf(HttpExchange exchange) throws IOException {
-        byte[] bytes = exchange.getRequestBody().readAllBytes();
-        return bytes.length == 0 ? null : Json.parse(bytes);
-    }
+  private Reply answer(String path, Map<String, String> parameters, @Nullable Object body)
+      throws InterruptedException {
+    int last = path.lastIndexOf('/') + 1;
+    return switch (path.substring(0, last) + (isNamed(path) ? "*" : path.substring(last))) {
+      case "/v1/agent/services" -> listed(services);
+      case "/v1/agent/checks" -> listed(filtered(checks, parameters.get("filter")));
+      case "/v1/catalog/node/*" -> catalog(parameters);
+      case "/v1/health/node/*" -> health(parameters);
+      case "/v1/agent/service/register" -> register(object(body));
+      case "/v1/agent/service/deregister/*" -> {
+        remove(path.substring(last));
+        yield new Reply(200, 0, "");
+      }
+      case "/v1/agent/check/update/*" -> update(path.substring(last), object(body));
+      default -> new Reply(404, 0, "");
+    };
+  }
 
-    private static Map<String, String> parameters(HttpExchange exchange) {
-        var parameters = new LinkedHashMap<String, String>();
-        String query = exchange.getRequestURI().getRawQuery();
-        for (String each : query == null ? new String[0] : query.split("&")) {
-            int equals = each.indexOf('=');
-            parameters.put(equals < 0 ? each : each.substring(0, equals), equals < 0 ? ""
-                    : URLDecoder.decode(each.substring(equals + 1), StandardCharsets.UTF_8));
-        }
-        return parameters;
-    }
+  private static Map<?, ?> object(@Nullable Object body) {
+    return body instanceof Map<?, ?> map ? map : Map.of();
+  }
 
-    private synchronized @Nullable Reply refusal(String path) throws InterruptedException {
-        while (isSlow) {
-            wait();
-        }
-        return path.startsWith(refused) ? refusal : null;
-    }
+  private static boolean isNamed(String path) {
+    return path.contains("/node/") || path.contains("/update/") || path.contains("/deregister/");
+  }
 
-    private Reply answer(String path, Map<String, String> parameters, @Nullable Object body)
-            throws InterruptedException {
-        int last = path.lastIndexOf('/') + 1;
-        return switch (path.substring(0, last) + (isNamed(path) ? "*" : path.substring(last))) {
-            case "/v1/agent/services" -> listed(services);
-            case "/v1/agent/checks" -> listed(filtered(checks, parameters.get("filter")));
-            case "/v1/catalog/node/*" -> catalog(parameters);
-            case "/v1/health/node/*" -> health(parameters);
-            case "/v1/agent/service/register" -> register(object(body));
-            case "/v1/agent/service/deregister/*" -> {
-                remove(path.substring(last));
-                yield new Reply(200, 0, "");
-            }
-            case "/v1/agent/check/update/*" ->
-                    update(path.substring(last), object(body));
-            default -> new Reply(404, 0, "");
-        };
-    }
+  private synchronized Reply listed(Map<String, Map<String, Object>> all) {
+    return new Reply(200, 0, text(all));
+  }
 
-    private static Map<?, ?> object(@Nullable Object body) {
-        return body instanceof Map<?, ?> map ? map : Map.of();
+  /// Knows of Consul's filters those that compare fields with texts, joined by `or`.
+  private synchronized Map<String, Map<String, Object>> filtered(
+      Map<String, Map<String, Object>> all, @Nullable String filter) {
+    var some = new TreeMap<>(all);
+    if (filter != null) {
+      List<MatchResult> terms = TERM.matcher(filter).results().toList();
+      some.values()
+          .removeIf(
+              entry ->
+                  terms.stream()
+                      .noneMatch(
+                          term ->
+                              term.group(2).equals("==")
+                                  == term.group(3).equals(entry.get(term.group(1)))));
     }
+    return some;
+  }
 
-    private static boolean isNamed(String path) {
-        return path.contains("/node/") || path.contains("/update/")
-                || path.contains("/deregister/");
-    }
+  private synchronized Reply catalog(Map<String, String> parameters) throws InterruptedException {
+    awaitChange(parameters, () -> servicesIndex);
+    return new Reply(
+        200,
+        servicesIndex,
+        text(
+            Map.of(
+                "Node",
+                Map.of("Node", NODE, "Address", "127.0.0.1", "Datacenter", "dc1"),
+                "Services",
+                services)));
+  }
 
-    private synchronized Reply listed(Map<String, Map<String, Object>> all) {
-        return new Reply(200, 0, text(all));
-    }
+  private synchronized Reply health(Map<String, String> parameters) throws InterruptedException {
+    awaitChange(parameters, () -> checksIndex);
+    return new Reply(200, checksIndex, text(List.copyOf(checks.values())));
+  }
 
-    /// Knows of Consul's filters those that compare fields with texts, joined by `or`.
-    private synchronized Map<String, Map<String, Object>> filtered(
-            Map<String, Map<String, Object>> all, @Nullable String filter) {
-        var some = new TreeMap<>(all);
-        if (filter != null) {
-            List<MatchResult> terms = TERM.matcher(filter).results().toList();
-            some.values().removeIf(entry -> terms.stream().noneMatch(term ->
-                    term.group(2).equals("==") == term.group(3).equals(entry.get(term.group(1)))));
-        }
-        return some;
-    }
+  private interface Index {
+    long now();
+  }
 
-    private synchronized Reply catalog(Map<String, String> parameters)
-            throws InterruptedException {
-        awaitChange(parameters, () -> servicesIndex);
-        return new Reply(200, servicesIndex, text(Map.of(
-                "Node", Map.of("Node", NODE, "Address", "127.0.0.1", "Datacenter", "dc1"),
-                "Services", services)));
+  /// An index that is greater than ours is of servers that there were before, and waits as well.
+  private void awaitChange(Map<String, String> parameters, Index index)
+      throws InterruptedException {
+    long known = Long.parseLong(parameters.getOrDefault("index", "0"));
+    String wait = parameters.getOrDefault("wait", "300s");
+    long seconds =
+        Math.min(
+            WAIT_SECONDS_MAX,
+            wait.endsWith("ms") ? 1 : Long.parseLong(wait.substring(0, wait.length() - 1)));
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    while (known > 0 && index.now() <= known && refusal == null && end > System.nanoTime()) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
+  }
 
-    private synchronized Reply health(Map<String, String> parameters) throws InterruptedException {
-        awaitChange(parameters, () -> checksIndex);
-        return new Reply(200, checksIndex, text(List.copyOf(checks.values())));
+  private synchronized Reply register(Map<?, ?> body) {
+    String name = Json.text(body, "Name");
+    String id = Json.text(body, "ID").isEmpty() ? name : Json.text(body, "ID");
+    Object port = body.get("Port");
+    put(
+        id,
+        new TreeMap<>(
+            Map.of(
+                "ID",
+                id,
+                "Service",
+                name,
+                "Tags",
+                Json.list(body, "Tags"),
+                "Meta",
+                Json.map(body, "Meta"),
+                "Port",
+                port == null ? 0 : port,
+                "Address",
+                Json.text(body, "Address"),
+                "Weights",
+                Map.of("Passing", 1, "Warning", 1),
+                "EnableTagOverride",
+                false)));
+    Map<?, ?> check = Json.map(body, "Check");
+    if (!check.isEmpty()) {
+      String status = Json.text(check, "Status");
+      check(
+          "service:" + id,
+          id,
+          status.isEmpty() ? "critical" : status,
+          "",
+          Json.text(check, "Notes"));
+      spoil("service:" + id, "Name", "Service '" + name + "' check");
+      spoil("service:" + id, "ServiceTags", Json.list(body, "Tags"));
     }
+    return new Reply(200, 0, "");
+  }
 
-    private interface Index {
-        long now();
+  private synchronized Reply update(String id, Map<?, ?> body) {
+    Map<String, Object> check = checks.get(id);
+    if (check == null) {
+      return new Reply(500, 0, "CheckID \"" + id + "\" does not have associated TTL");
     }
+    check.put("Status", Json.text(body, "Status"));
+    check.put("Output", Json.text(body, "Output"));
+    checksIndex = next();
+    notifyAll();
+    return new Reply(200, 0, "");
+  }
 
-    /// An index that is greater than ours is of servers that there were before, and waits as well.
-    private void awaitChange(Map<String, String> parameters, Index index)
-            throws InterruptedException {
-        long known = Long.parseLong(parameters.getOrDefault("index", "0"));
-        String wait = parameters.getOrDefault("wait", "300s");
-        long seconds = Math.min(WAIT_SECONDS_MAX, wait.endsWith("ms") ? 1
-                : Long.parseLong(wait.substring(0, wait.length() - 1)));
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (known > 0 && index.now() <= known && refusal == null && end > System.nanoTime()) {
-            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-        }
-    }
+  private static String text(@Nullable Object json) {
+    return switch (json) {
+      case Map<?, ?> map ->
+          map.entrySet().stream()
+              .map(each -> text(each.getKey()) + ":" + text(each.getValue()))
+              .collect(Collectors.joining(",", "{", "}"));
+      case List<?> list ->
+          list.stream().map(ConsulStandIn::text).collect(Collectors.joining(",", "[", "]"));
+      case String one -> {
+        String list = Json.written(new ArrayList<>(List.of(one)));
+        yield list.substring(1, list.length() - 1);
+      }
+      case null -> "null";
+      default -> json.toString();
+    };
+  }
 
-    private synchronized Reply register(Map<?, ?> body) {
-        String name = Json.text(body, "Name");
-        String id = Json.text(body, "ID").isEmpty() ? name : Json.text(body, "ID");
-        Object port = body.get("Port");
-        put(id, new TreeMap<>(Map.of("ID", id, "Service", name, "Tags", Json.list(body, "Tags"),
-                "Meta", Json.map(body, "Meta"), "Port", port == null ? 0 : port, "Address",
-                Json.text(body, "Address"), "Weights", Map.of("Passing", 1, "Warning", 1),
-                "EnableTagOverride", false)));
-        Map<?, ?> check = Json.map(body, "Check");
-        if (!check.isEmpty()) {
-            String status = Json.text(check, "Status");
-            check("service:" + id, id, status.isEmpty() ? "critical" : status, "",
-                    Json.text(check, "Notes"));
-            spoil("service:" + id, "Name", "Service '" + name + "' check");
-            spoil("service:" + id, "ServiceTags", Json.list(body, "Tags"));
-        }
-        return new Reply(200, 0, "");
-    }
-
-    private synchronized Reply update(String id, Map<?, ?> body) {
-        Map<String, Object> check = checks.get(id);
-        if (check == null) {
-            return new Reply(500, 0, "CheckID \"" + id + "\" does not have associated TTL");
-        }
-        check.put("Status", Json.text(body, "Status"));
-        check.put("Output", Json.text(body, "Output"));
-        checksIndex = next();
-        notifyAll();
-        return new Reply(200, 0, "");
-    }
-
-    private static String text(@Nullable Object json) {
-        return switch (json) {
-            case Map<?, ?> map -> map.entrySet().stream()
-                    .map(each -> text(each.getKey()) + ":" + text(each.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
-            case List<?> list -> list.stream().map(ConsulStandIn::text)
-                    .collect(Collectors.joining(",", "[", "]"));
-            case String one -> {
-                String list = Json.written(new ArrayList<>(List.of(one)));
-                yield list.substring(1, list.length() - 1);
-            }
-            case null -> "null";
-            default -> json.toString();
-        };
-    }
-
-    @Override
-    public void close() {
-        stop();
-    }
+  @Override
+  public void close() {
+    stop();
+  }
 }

@@ -10,99 +10,102 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables in a database of their own, as `docs/consul.md` defines them.
 final class SqliteRows implements Rows, AutoCloseable {
-    static final String SCHEMA = """
-            CREATE TABLE consul_services (
-                node TEXT NOT NULL, id TEXT NOT NULL, name TEXT NOT NULL DEFAULT '',
-                tags TEXT NOT NULL DEFAULT '[]', meta TEXT NOT NULL DEFAULT '{}',
-                port INTEGER NOT NULL DEFAULT 0, address TEXT NOT NULL DEFAULT '',
-                updated_at INTEGER NOT NULL DEFAULT 0, source TEXT,
-                app_id INTEGER AS (CAST(json_extract(meta, '$.app_id') AS INTEGER)),
-                PRIMARY KEY (node, id));
-            CREATE TABLE consul_checks (
-                node TEXT NOT NULL, id TEXT NOT NULL, service_id TEXT NOT NULL DEFAULT '',
-                service_name TEXT NOT NULL DEFAULT '', name TEXT NOT NULL DEFAULT '',
-                status TEXT NOT NULL DEFAULT '', output TEXT NOT NULL DEFAULT '',
-                updated_at INTEGER NOT NULL DEFAULT 0, source TEXT, PRIMARY KEY (node, id));
-            """;
+  static final String SCHEMA =
+      """
+      CREATE TABLE consul_services (
+          node TEXT NOT NULL, id TEXT NOT NULL, name TEXT NOT NULL DEFAULT '',
+          tags TEXT NOT NULL DEFAULT '[]', meta TEXT NOT NULL DEFAULT '{}',
+          port INTEGER NOT NULL DEFAULT 0, address TEXT NOT NULL DEFAULT '',
+          updated_at INTEGER NOT NULL DEFAULT 0, source TEXT,
+          app_id INTEGER AS (CAST(json_extract(meta, '$.app_id') AS INTEGER)),
+          PRIMARY KEY (node, id));
+      CREATE TABLE consul_checks (
+          node TEXT NOT NULL, id TEXT NOT NULL, service_id TEXT NOT NULL DEFAULT '',
+          service_name TEXT NOT NULL DEFAULT '', name TEXT NOT NULL DEFAULT '',
+          status TEXT NOT NULL DEFAULT '', output TEXT NOT NULL DEFAULT '',
+          updated_at INTEGER NOT NULL DEFAULT 0, source TEXT, PRIMARY KEY (node, id));
+      """;
 
-    private final Connection database = Connection.openMemory();
-    private int transactions;
-    private boolean isAway;
+  private final Connection database = Connection.openMemory();
+  private int transactions;
+  private boolean isAway;
 
-    SqliteRows() {
-        database.exec(SCHEMA);
-    }
+  SqliteRows() {
+    database.exec(SCHEMA);
+  }
 
-    /// How often something was written, or meant to be.
-    int transactions() {
-        return transactions;
-    }
+  /// How often something was written, or meant to be.
+  int transactions() {
+    return transactions;
+  }
 
-    /// Whether the node is away: then it may have written what it was sent, or not.
-    void setAway(boolean away) {
-        isAway = away;
-    }
+  /// Whether the node is away: then it may have written what it was sent, or not.
+  void setAway(boolean away) {
+    isAway = away;
+  }
 
-    void exec(String sql) {
-        database.exec(sql);
-    }
+  void exec(String sql) {
+    database.exec(sql);
+  }
 
-    /// As the command prints them.
-    List<String> show(String sql) throws IOException {
-        return query(Statement.of(sql)).stream().map(row -> String.join("|",
-                row.stream().map(String::valueOf).toList())).toList();
-    }
+  /// As the command prints them.
+  List<String> show(String sql) throws IOException {
+    return query(Statement.of(sql)).stream()
+        .map(row -> String.join("|", row.stream().map(String::valueOf).toList()))
+        .toList();
+  }
 
-    @Override
-    public List<List<@Nullable Object>> query(Statement query) throws IOException {
-        try (var statement = bound(query)) {
-            var rows = new ArrayList<List<@Nullable Object>>();
-            while (statement.step()) {
-                var row = new ArrayList<@Nullable Object>();
-                for (int i = 0; i < statement.columnCount(); i++) {
-                    row.add(switch (statement.columnType(i)) {
-                        case INTEGER -> statement.columnLong(i);
-                        case NULL -> null;
-                        default -> statement.columnText(i);
-                    });
-                }
-                rows.add(row);
-            }
-            return rows;
-        } catch (SqliteException problem) {
-            throw new IOException(problem.message(), problem);
+  @Override
+  public List<List<@Nullable Object>> query(Statement query) throws IOException {
+    try (var statement = bound(query)) {
+      var rows = new ArrayList<List<@Nullable Object>>();
+      while (statement.step()) {
+        var row = new ArrayList<@Nullable Object>();
+        for (int i = 0; i < statement.columnCount(); i++) {
+          row.add(
+              switch (statement.columnType(i)) {
+                case INTEGER -> statement.columnLong(i);
+                case NULL -> null;
+                default -> statement.columnText(i);
+              });
         }
+        rows.add(row);
+      }
+      return rows;
+    } catch (SqliteException problem) {
+      throw new IOException(problem.message(), problem);
     }
+  }
 
-    @Override
-    public void transact(List<Statement> statements) throws IOException {
-        transactions++;
-        if (isAway) {
-            throw new IOException("the node is away");
-        }
-        database.exec("BEGIN");
-        for (Statement each : statements) {
-            try (var statement = bound(each)) {
-                statement.run();
-            }
-        }
-        database.exec("COMMIT");
+  @Override
+  public void transact(List<Statement> statements) throws IOException {
+    transactions++;
+    if (isAway) {
+      throw new IOException("the node is away");
     }
+    database.exec("BEGIN");
+    for (Statement each : statements) {
+      try (var statement = bound(each)) {
+        statement.run();
+      }
+    }
+    database.exec("COMMIT");
+  }
 
-    private dev.verdigris.sqlite.Statement bound(Statement sent) {
-        dev.verdigris.sqlite.Statement statement = database.prepare(sent.sql());
-        for (int i = 0; i < sent.params().size(); i++) {
-            if (sent.params().get(i) instanceof Long number) {
-                statement.bindLong(i + 1, number);
-            } else {
-                statement.bindText(i + 1, (String) sent.params().get(i));
-            }
-        }
-        return statement;
+  private dev.verdigris.sqlite.Statement bound(Statement sent) {
+    dev.verdigris.sqlite.Statement statement = database.prepare(sent.sql());
+    for (int i = 0; i < sent.params().size(); i++) {
+      if (sent.params().get(i) instanceof Long number) {
+        statement.bindLong(i + 1, number);
+      } else {
+        statement.bindText(i + 1, (String) sent.params().get(i));
+      }
     }
+    return statement;
+  }
 
-    @Override
-    public void close() {
-        database.close();
-    }
+  @Override
+  public void close() {
+    database.close();
+  }
 }

@@ -4,34 +4,33 @@ import io.netty.handler.codec.http.HttpHeaders;
 
 /// How failures of SQL are worded in answers.
 enum ErrorText {
-    /// As Corrosion does, for programs that were written for it.
-    OF_CORROSION,
-    /// As SQLite does.
-    PLAIN;
+  /// As Corrosion does, for programs that were written for it.
+  OF_CORROSION,
+  /// As SQLite does.
+  PLAIN;
 
-    /// A request that has this header with the value [#PLAIN_VALUE] gets [#PLAIN]. Ours.
-    static final String HEADER = "verdigris-errors";
+  /// A request that has this header with the value [#PLAIN_VALUE] gets [#PLAIN]. Ours.
+  static final String HEADER = "verdigris-errors";
 
-    static final String PLAIN_VALUE = "plain";
+  static final String PLAIN_VALUE = "plain";
 
-    static ErrorText of(HttpHeaders request) {
-        return PLAIN_VALUE.equalsIgnoreCase(request.get(HEADER)) ? PLAIN : OF_CORROSION;
-    }
+  static ErrorText of(HttpHeaders request) {
+    return PLAIN_VALUE.equalsIgnoreCase(request.get(HEADER)) ? PLAIN : OF_CORROSION;
+  }
 
-    /// In the answer to a query.
-    String query(SqlFailure failure) {
-        return switch (this) {
-            case OF_CORROSION -> failure.message();
-            case PLAIN -> failure.plainMessage();
-        };
-    }
+  /// In the answer to a query.
+  String query(SqlFailure failure) {
+    return switch (this) {
+      case OF_CORROSION -> failure.message();
+      case PLAIN -> failure.plainMessage();
+    };
+  }
 
-    /// In the answer to a transaction.
-    String transaction(SqlFailure failure) {
-        return switch (this) {
-            case OF_CORROSION ->
-                    "rusqlite: " + failure.message() + " (actor_id: None, version: None)";
-            case PLAIN -> failure.statedMessage();
-        };
-    }
+  /// In the answer to a transaction.
+  String transaction(SqlFailure failure) {
+    return switch (this) {
+      case OF_CORROSION -> "rusqlite: " + failure.message() + " (actor_id: None, version: None)";
+      case PLAIN -> failure.statedMessage();
+    };
+  }
 }

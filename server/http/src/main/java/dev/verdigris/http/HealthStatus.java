@@ -17,20 +17,27 @@ import org.jspecify.annotations.Nullable;
 ///     during the last two minutes; null if there were none
 /// @param peersBehind members that are up and lacked something when they last said what they hold
 /// @param queue changes of others that wait to be written
-public record HealthStatus(Health health, DiskSpace room, long gaps, Duration behindFor, int members,
-        @Nullable Duration lagP99, long queue, List<Peer> peersBehind) {
-    public HealthStatus {
-        peersBehind = List.copyOf(peersBehind);
-    }
+public record HealthStatus(
+    Health health,
+    DiskSpace room,
+    long gaps,
+    Duration behindFor,
+    int members,
+    @Nullable Duration lagP99,
+    long queue,
+    List<Peer> peersBehind) {
+  public HealthStatus {
+    peersBehind = List.copyOf(peersBehind);
+  }
 
-    /// @param id the actor's, as a UUID
-    /// @param age for how long it has been seen behind
-    public record Peer(String id, long versions, Duration age) {}
+  /// @param id the actor's, as a UUID
+  /// @param age for how long it has been seen behind
+  public record Peer(String id, long versions, Duration age) {}
 
-    /// Who knows them.
-    @FunctionalInterface
-    public interface Source {
-        /// May wait; null if the node is stopping.
-        @Nullable HealthStatus take() throws InterruptedException;
-    }
+  /// Who knows them.
+  @FunctionalInterface
+  public interface Source {
+    /// May wait; null if the node is stopping.
+    @Nullable HealthStatus take() throws InterruptedException;
+  }
 }

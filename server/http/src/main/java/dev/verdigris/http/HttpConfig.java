@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 ///     open and are readable by us alone. On the disk of the database rather than in memory; made
 ///     if it is missing
 public record HttpConfig(
-        List<InetSocketAddress> bindAddresses,
-        @Nullable String endpointName,
-        Identities identities,
-        Path spillFolder,
-        HttpLimits limits) {
-    public HttpConfig {
-        bindAddresses = List.copyOf(bindAddresses);
-        if (bindAddresses.isEmpty()) {
-            throw new IllegalArgumentException("no address to listen on");
-        }
+    List<InetSocketAddress> bindAddresses,
+    @Nullable String endpointName,
+    Identities identities,
+    Path spillFolder,
+    HttpLimits limits) {
+  public HttpConfig {
+    bindAddresses = List.copyOf(bindAddresses);
+    if (bindAddresses.isEmpty()) {
+      throw new IllegalArgumentException("no address to listen on");
     }
+  }
 }

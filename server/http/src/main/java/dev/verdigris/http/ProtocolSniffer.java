@@ -15,27 +15,27 @@ import java.util.function.BiConsumer;
 ///
 /// Sources: RFC 9113, section 3.4.
 final class ProtocolSniffer extends ByteToMessageDecoder {
-    private final BiConsumer<ChannelHandlerContext, Boolean> found;
+  private final BiConsumer<ChannelHandlerContext, Boolean> found;
 
-    /// @param found adds the handlers for HTTP/2 if it gets true, else for HTTP/1.1
-    ProtocolSniffer(BiConsumer<ChannelHandlerContext, Boolean> found) {
-        this.found = found;
-    }
+  /// @param found adds the handlers for HTTP/2 if it gets true, else for HTTP/1.1
+  ProtocolSniffer(BiConsumer<ChannelHandlerContext, Boolean> found) {
+    this.found = found;
+  }
 
-    @Override
-    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
-        try {
-            int seen = Math.min(in.readableBytes(), preface.readableBytes());
-            boolean matches = ByteBufUtil.equals(
-                    in, in.readerIndex(), preface, preface.readerIndex(), seen);
-            if (matches && seen < preface.readableBytes()) {
-                return;
-            }
-            found.accept(ctx, matches);
-            ctx.pipeline().remove(this); // hands on what it has read
-        } finally {
-            preface.release();
-        }
+  @Override
+  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+    ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
+    try {
+      int seen = Math.min(in.readableBytes(), preface.readableBytes());
+      boolean matches =
+          ByteBufUtil.equals(in, in.readerIndex(), preface, preface.readerIndex(), seen);
+      if (matches && seen < preface.readableBytes()) {
+        return;
+      }
+      found.accept(ctx, matches);
+      ctx.pipeline().remove(this); // hands on what it has read
+    } finally {
+      preface.release();
     }
+  }
 }

@@ -9,26 +9,31 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isWelcome whether it would still do so; for any thread
 record RequestPrincipal(Identity identity, BooleanSupplier isWelcome) {
-    boolean may(Role needed) {
-        return identity.may(needed);
-    }
+  boolean may(Role needed) {
+    return identity.may(needed);
+  }
 
-    /// Why the schema cannot be changed; null if it can.
-    @Nullable String schemaRule() {
-        return may(Role.ADMIN) ? null : refusal("changing the schema", Role.ADMIN);
-    }
+  /// Why the schema cannot be changed; null if it can.
+  @Nullable String schemaRule() {
+    return may(Role.ADMIN) ? null : refusal("changing the schema", Role.ADMIN);
+  }
 
-    /// The sentence for who may not.
-    String refusal(String what, Role needed) {
-        return what + " needs the role " + word(needed) + ", and " + identity.name() + " has "
-                + word(identity.role());
-    }
+  /// The sentence for who may not.
+  String refusal(String what, Role needed) {
+    return what
+        + " needs the role "
+        + word(needed)
+        + ", and "
+        + identity.name()
+        + " has "
+        + word(identity.role());
+  }
 
-    private static String word(Role role) {
-        return switch (role) {
-            case READ -> "read";
-            case WRITE -> "write";
-            case ADMIN -> "admin";
-        };
-    }
+  private static String word(Role role) {
+    return switch (role) {
+      case READ -> "read";
+      case WRITE -> "write";
+      case ADMIN -> "admin";
+    };
+  }
 }

@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 /// @param contentType null if there is no body
 /// @param allow the methods of the route, for 405
 record Response(int status, @Nullable String contentType, @Nullable String allow, byte[] body) {
-    static final String JSON = "application/json";
-    static final String NDJSON = "application/x-ndjson";
-    static final String TEXT = "text/plain; charset=utf-8";
+  static final String JSON = "application/json";
+  static final String NDJSON = "application/x-ndjson";
+  static final String TEXT = "text/plain; charset=utf-8";
 
-    static Response empty(int status) {
-        return new Response(status, null, null, new byte[0]);
-    }
+  static Response empty(int status) {
+    return new Response(status, null, null, new byte[0]);
+  }
 
-    static Response text(int status, String text) {
-        return new Response(status, TEXT, null, text.getBytes(StandardCharsets.UTF_8));
-    }
+  static Response text(int status, String text) {
+    return new Response(status, TEXT, null, text.getBytes(StandardCharsets.UTF_8));
+  }
 
-    static Response json(int status, byte[] body) {
-        return new Response(status, JSON, null, body);
-    }
+  static Response json(int status, byte[] body) {
+    return new Response(status, JSON, null, body);
+  }
 }

@@ -10,38 +10,38 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Safe for any thread.
 final class SpillSpace {
-    private final Path folder;
-    private final Results limits;
-    private final AtomicLong taken = new AtomicLong();
+  private final Path folder;
+  private final Results limits;
+  private final AtomicLong taken = new AtomicLong();
 
-    SpillSpace(Path folder, Results limits) throws IOException {
-        this.folder = Files.createDirectories(folder);
-        this.limits = limits;
-    }
+  SpillSpace(Path folder, Results limits) throws IOException {
+    this.folder = Files.createDirectories(folder);
+    this.limits = limits;
+  }
 
-    Path folder() {
-        return folder;
-    }
+  Path folder() {
+    return folder;
+  }
 
-    long takenBytes() {
-        return taken.get();
-    }
+  long takenBytes() {
+    return taken.get();
+  }
 
-    /// Takes room for a result that has `own` bytes in here already.
-    ///
-    /// @return false if there is none
-    boolean take(long bytes, long own) {
-        if (own + bytes > limits.spillBytesMax()) {
-            return false;
-        }
-        if (taken.addAndGet(bytes) > limits.spillBytesInAllMax()) {
-            taken.addAndGet(-bytes);
-            return false;
-        }
-        return true;
+  /// Takes room for a result that has `own` bytes in here already.
+  ///
+  /// @return false if there is none
+  boolean take(long bytes, long own) {
+    if (own + bytes > limits.spillBytesMax()) {
+      return false;
     }
+    if (taken.addAndGet(bytes) > limits.spillBytesInAllMax()) {
+      taken.addAndGet(-bytes);
+      return false;
+    }
+    return true;
+  }
 
-    void giveBack(long bytes) {
-        taken.addAndGet(-bytes);
-    }
+  void giveBack(long bytes) {
+    taken.addAndGet(-bytes);
+  }
 }

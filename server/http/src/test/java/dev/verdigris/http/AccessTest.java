@@ -23,95 +23,101 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What users with tokens may do over HTTP.
 @Timeout(120)
 class AccessTest {
-    private static final User ANNA = user("anna", Role.READ);
-    private static final User APP = user("app", Role.WRITE);
-    private static final User BOSS = user("boss", Role.ADMIN);
+  private static final User ANNA = user("anna", Role.READ);
+  private static final User APP = user("app", Role.WRITE);
+  private static final User BOSS = user("boss", Role.ADMIN);
 
-    private final Identities identities = new Identities(List.of(ANNA, APP, BOSS));
-    private HttpNode node;
+  private final Identities identities = new Identities(List.of(ANNA, APP, BOSS));
+  private HttpNode node;
 
-    /// Whose name is the token too.
-    private static User user(String name, Role role) {
-        return new User(name, role, List.of(), List.of(TokenHash.of(name)), List.of());
+  /// Whose name is the token too.
+  private static User user(String name, Role role) {
+    return new User(name, role, List.of(), List.of(TokenHash.of(name)), List.of());
+  }
+
+  @BeforeEach
+  void start() throws IOException {
+    node = HttpNode.with(identities);
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  private HttpRequest.Builder request(String user, String path, String body) {
+    return HttpRequest.newBuilder(node.uri(path))
+        .header("authorization", "Bearer " + user)
+        .header("content-type", "application/json")
+        .POST(BodyPublishers.ofString(body));
+  }
+
+  private HttpResponse<String> post(String user, String path, String body) {
+    return node.send(request(user, path, body));
+  }
+
+  private HttpResponse<String> transact(String user, String sql) {
+    return post(user, Transactions.PATH, "[\"" + sql + "\"]");
+  }
+
+  @Test
+  void aReaderReadsAndIsToldWhatWritingNeeds() {
+    assertThat(post("anna", Queries.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(200);
+    assertThat(post("anna", TableStats.PATH, "{\"tables\":[]}").statusCode()).isEqualTo(200);
+    assertThat(
+            node.send(
+                    HttpRequest.newBuilder(node.uri(HealthCheck.PATH))
+                        .header("authorization", "Bearer anna"))
+                .statusCode())
+        .isEqualTo(200);
+
+    HttpResponse<String> refused = transact("anna", "DELETE FROM tests");
+    assertThat(refused.statusCode()).isEqualTo(403);
+    assertThat(refused.body())
+        .isEqualTo("POST /v1/transactions needs the role write, and anna has read");
+  }
+
+  @Test
+  void aWriterWritesRowsAndLeavesTheSchemaToAdmins() {
+    String create = "CREATE TABLE mine(x)";
+    assertThat(transact("app", "INSERT INTO tests(id) VALUES (1)").statusCode()).isEqualTo(200);
+
+    HttpResponse<String> refused = transact("app", create);
+    assertThat(refused.statusCode()).isEqualTo(403);
+    assertThat(refused.body())
+        .contains("changing the schema needs the role admin, and app has write");
+    assertThat(transact("boss", create).statusCode()).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "nobody", "ANNA"})
+  void whoHasNoTokenIsNobody(String token) {
+    assertThat(post(token, Queries.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(401);
+  }
+
+  @Test
+  void otherRulesCountFromTheNextRequestOn() {
+    identities.use(List.of(user("anna", Role.WRITE), BOSS));
+
+    assertThat(transact("anna", "DELETE FROM tests").statusCode()).isEqualTo(200);
+    assertThat(transact("app", "DELETE FROM tests").statusCode()).isEqualTo(401);
+  }
+
+  @Test
+  void theStreamsOfWhoIsRemovedEndAndThoseOfOthersGoOn() {
+    try (var anna = new Follower(node, follow("anna"));
+        var app = new Follower(node, follow("app"))) {
+      anna.next(2);
+      app.next(2);
+      identities.use(List.of(APP, BOSS));
+
+      assertThatThrownBy(() -> anna.next(1)).isInstanceOf(UncheckedIOException.class);
+      transact("boss", "INSERT INTO tests(id) VALUES (1)");
+      assertThat(app.next(1)).singleElement().asString().contains("\"insert\"");
     }
+  }
 
-    @BeforeEach
-    void start() throws IOException {
-        node = HttpNode.with(identities);
-    }
-
-    @AfterEach
-    void stop() {
-        node.close();
-    }
-
-    private HttpRequest.Builder request(String user, String path, String body) {
-        return HttpRequest.newBuilder(node.uri(path)).header("authorization", "Bearer " + user)
-                .header("content-type", "application/json").POST(BodyPublishers.ofString(body));
-    }
-
-    private HttpResponse<String> post(String user, String path, String body) {
-        return node.send(request(user, path, body));
-    }
-
-    private HttpResponse<String> transact(String user, String sql) {
-        return post(user, Transactions.PATH, "[\"" + sql + "\"]");
-    }
-
-    @Test
-    void aReaderReadsAndIsToldWhatWritingNeeds() {
-        assertThat(post("anna", Queries.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(200);
-        assertThat(post("anna", TableStats.PATH, "{\"tables\":[]}").statusCode()).isEqualTo(200);
-        assertThat(node.send(HttpRequest.newBuilder(node.uri(HealthCheck.PATH))
-                .header("authorization", "Bearer anna")).statusCode()).isEqualTo(200);
-
-        HttpResponse<String> refused = transact("anna", "DELETE FROM tests");
-        assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body()).isEqualTo(
-                "POST /v1/transactions needs the role write, and anna has read");
-    }
-
-    @Test
-    void aWriterWritesRowsAndLeavesTheSchemaToAdmins() {
-        String create = "CREATE TABLE mine(x)";
-        assertThat(transact("app", "INSERT INTO tests(id) VALUES (1)").statusCode()).isEqualTo(200);
-
-        HttpResponse<String> refused = transact("app", create);
-        assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body())
-                .contains("changing the schema needs the role admin, and app has write");
-        assertThat(transact("boss", create).statusCode()).isEqualTo(200);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "nobody", "ANNA"})
-    void whoHasNoTokenIsNobody(String token) {
-        assertThat(post(token, Queries.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(401);
-    }
-
-    @Test
-    void otherRulesCountFromTheNextRequestOn() {
-        identities.use(List.of(user("anna", Role.WRITE), BOSS));
-
-        assertThat(transact("anna", "DELETE FROM tests").statusCode()).isEqualTo(200);
-        assertThat(transact("app", "DELETE FROM tests").statusCode()).isEqualTo(401);
-    }
-
-    @Test
-    void theStreamsOfWhoIsRemovedEndAndThoseOfOthersGoOn() {
-        try (var anna = new Follower(node, follow("anna"));
-                var app = new Follower(node, follow("app"))) {
-            anna.next(2);
-            app.next(2);
-            identities.use(List.of(APP, BOSS));
-
-            assertThatThrownBy(() -> anna.next(1)).isInstanceOf(UncheckedIOException.class);
-            transact("boss", "INSERT INTO tests(id) VALUES (1)");
-            assertThat(app.next(1)).singleElement().asString().contains("\"insert\"");
-        }
-    }
-
-    private HttpRequest follow(String user) {
-        return request(user, Subscriptions.PATH, "\"SELECT id FROM tests\"").build();
-    }
+  private HttpRequest follow(String user) {
+    return request(user, Subscriptions.PATH, "\"SELECT id FROM tests\"").build();
+  }
 }

@@ -16,88 +16,90 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// How values are read and written.
 class CodecsTest {
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("verdigris.json.seeds", 4));
-    }
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("verdigris.json.seeds", 4));
+  }
 
-    /// Against the JSON reader: what we write, it reads as what it was.
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void everyStringComesBack(long seed) {
-        var random = new Random(seed);
-        for (int i = 0; i < 2_000; i++) {
-            String text = randomText(random);
-            String json = "[[\"x\",[" + text(new JsonBytes().string(text)) + "]]]";
-            assertThat(read(json).getFirst().parameters()).as("seed %d: %s", seed, json)
-                    .isEqualTo(new SqlStatement.Parameters.Positional(
-                            List.of(SqlValue.of(text))));
-        }
+  /// Against the JSON reader: what we write, it reads as what it was.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyStringComesBack(long seed) {
+    var random = new Random(seed);
+    for (int i = 0; i < 2_000; i++) {
+      String text = randomText(random);
+      String json = "[[\"x\",[" + text(new JsonBytes().string(text)) + "]]]";
+      assertThat(read(json).getFirst().parameters())
+          .as("seed %d: %s", seed, json)
+          .isEqualTo(new SqlStatement.Parameters.Positional(List.of(SqlValue.of(text))));
     }
+  }
 
-    private static String randomText(Random random) {
-        var text = new StringBuilder();
-        int length = random.nextInt(40);
-        for (int i = 0; i < length; i++) {
-            int codePoint = switch (random.nextInt(6)) {
-                case 0 -> random.nextInt(0x20);
-                case 1 -> "\"\\/".charAt(random.nextInt(3));
-                case 2 -> random.nextInt(0x80, 0xd800);
-                case 3 -> random.nextInt(0xe000, 0x110000);
-                default -> random.nextInt(0x20, 0x7f);
-            };
-            text.appendCodePoint(codePoint);
-        }
-        return text.toString();
+  private static String randomText(Random random) {
+    var text = new StringBuilder();
+    int length = random.nextInt(40);
+    for (int i = 0; i < length; i++) {
+      int codePoint =
+          switch (random.nextInt(6)) {
+            case 0 -> random.nextInt(0x20);
+            case 1 -> "\"\\/".charAt(random.nextInt(3));
+            case 2 -> random.nextInt(0x80, 0xd800);
+            case 3 -> random.nextInt(0xe000, 0x110000);
+            default -> random.nextInt(0x20, 0x7f);
+          };
+      text.appendCodePoint(codePoint);
     }
+    return text.toString();
+  }
 
-    /// Bodies that are nearly right, cut and changed at random: each is read or refused.
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void noBodyBreaksTheReader(long seed) {
-        var random = new Random(seed);
-        byte[] good = ("[\"a\",[\"b\",[1,null,1.5e3,[1,2],{\"x\":[{}]}]],"
+  /// Bodies that are nearly right, cut and changed at random: each is read or refused.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void noBodyBreaksTheReader(long seed) {
+    var random = new Random(seed);
+    byte[] good =
+        ("[\"a\",[\"b\",[1,null,1.5e3,[1,2],{\"x\":[{}]}]],"
                 + "[\"c\",{\":d\":\"\\u00e9\"}],"
                 + "{\"query\":\"q\",\"params\":[true],\"named_params\":null,\"more\":[1]}]")
-                .getBytes(StandardCharsets.UTF_8);
-        for (int i = 0; i < 5_000; i++) {
-            byte[] body = Arrays.copyOf(good, random.nextInt(good.length + 1));
-            for (int changes = random.nextInt(4); changes > 0 && body.length > 0; changes--) {
-                body[random.nextInt(body.length)] = random.nextInt(3) == 0
-                        ? (byte) random.nextInt() : good[random.nextInt(good.length)];
-            }
-            try {
-                assertThat(read(body)).isNotNull();
-            } catch (HttpStatusException refused) {
-                assertThat(refused.answer().status())
-                        .as("seed %d: %s", seed, new String(body, StandardCharsets.UTF_8))
-                        .isIn(400, 422);
-            }
-        }
+            .getBytes(StandardCharsets.UTF_8);
+    for (int i = 0; i < 5_000; i++) {
+      byte[] body = Arrays.copyOf(good, random.nextInt(good.length + 1));
+      for (int changes = random.nextInt(4); changes > 0 && body.length > 0; changes--) {
+        body[random.nextInt(body.length)] =
+            random.nextInt(3) == 0 ? (byte) random.nextInt() : good[random.nextInt(good.length)];
+      }
+      try {
+        assertThat(read(body)).isNotNull();
+      } catch (HttpStatusException refused) {
+        assertThat(refused.answer().status())
+            .as("seed %d: %s", seed, new String(body, StandardCharsets.UTF_8))
+            .isIn(400, 422);
+      }
     }
+  }
 
-    @Test
-    void nestingIsBounded() {
-        String deep = "[[\"x\",[" + "[".repeat(100_000);
-        assertThatThrownBy(() -> read(deep)).isInstanceOf(HttpStatusException.class);
-    }
+  @Test
+  void nestingIsBounded() {
+    String deep = "[[\"x\",[" + "[".repeat(100_000);
+    assertThatThrownBy(() -> read(deep)).isInstanceOf(HttpStatusException.class);
+  }
 
-    @Test
-    void halfASurrogatePairIsRefused() {
-        assertThatThrownBy(() -> read("[\"\\ud800\"]")).isInstanceOf(HttpStatusException.class);
-    }
+  @Test
+  void halfASurrogatePairIsRefused() {
+    assertThatThrownBy(() -> read("[\"\\ud800\"]")).isInstanceOf(HttpStatusException.class);
+  }
 
-    private static List<SqlStatement> read(String body) {
-        return read(body.getBytes(StandardCharsets.UTF_8));
-    }
+  private static List<SqlStatement> read(String body) {
+    return read(body.getBytes(StandardCharsets.UTF_8));
+  }
 
-    private static List<SqlStatement> read(byte[] body) {
-        var memory = new RequestMemory(HttpLimits.Requests.DEFAULT);
-        try (RequestMemory.Share share = memory.share(body.length)) {
-            return StatementReader.readList(new Body.Whole(body), share);
-        }
+  private static List<SqlStatement> read(byte[] body) {
+    var memory = new RequestMemory(HttpLimits.Requests.DEFAULT);
+    try (RequestMemory.Share share = memory.share(body.length)) {
+      return StatementReader.readList(new Body.Whole(body), share);
     }
+  }
 
-    private static String text(JsonBytes json) {
-        return new String(json.toByteArray(), StandardCharsets.UTF_8);
-    }
+  private static String text(JsonBytes json) {
+    return new String(json.toByteArray(), StandardCharsets.UTF_8);
+  }
 }

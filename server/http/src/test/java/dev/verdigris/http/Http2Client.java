@@ -35,139 +35,154 @@ import org.jspecify.annotations.Nullable;
 
 /// Cleartext HTTP/2 by prior knowledge, as upstream's own clients speak it.
 final class Http2Client implements AutoCloseable {
-    /// One request and what has come of its answer.
-    static final class Stream {
-        final CompletableFuture<String> status = new CompletableFuture<>();
-        final CompletableFuture<String> body = new CompletableFuture<>();
-        private final StringBuilder text = new StringBuilder();
-        private @Nullable Http2StreamChannel channel;
+  /// One request and what has come of its answer.
+  static final class Stream {
+    final CompletableFuture<String> status = new CompletableFuture<>();
+    final CompletableFuture<String> body = new CompletableFuture<>();
+    private final StringBuilder text = new StringBuilder();
+    private @Nullable Http2StreamChannel channel;
 
-        /// What has come so far.
-        String text() {
-            synchronized (text) {
-                return text.toString();
-            }
-        }
-
-        void reset() {
-            requireNonNull(channel).close().syncUninterruptibly();
-        }
+    /// What has come so far.
+    String text() {
+      synchronized (text) {
+        return text.toString();
+      }
     }
 
-    final CompletableFuture<Long> pong = new CompletableFuture<>();
-    final CompletableFuture<Boolean> goodbye = new CompletableFuture<>();
-    private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final Channel connection;
+    void reset() {
+      requireNonNull(channel).close().syncUninterruptibly();
+    }
+  }
 
-    Http2Client(InetSocketAddress address) throws Exception {
-        connection = new Bootstrap().group(loop).channel(NioSocketChannel.class)
-                .handler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(
-                                Http2FrameCodecBuilder.forClient()
-                                        .initialSettings(Http2Settings.defaultSettings())
-                                        .build(),
-                                new Http2MultiplexHandler(new ChannelInitializer<>() {
-                                    @Override
-                                    protected void initChannel(Channel pushed) {}
+  final CompletableFuture<Long> pong = new CompletableFuture<>();
+  final CompletableFuture<Boolean> goodbye = new CompletableFuture<>();
+  private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+  private final Channel connection;
+
+  Http2Client(InetSocketAddress address) throws Exception {
+    connection =
+        new Bootstrap()
+            .group(loop)
+            .channel(NioSocketChannel.class)
+            .handler(
+                new ChannelInitializer<>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    channel
+                        .pipeline()
+                        .addLast(
+                            Http2FrameCodecBuilder.forClient()
+                                .initialSettings(Http2Settings.defaultSettings())
+                                .build(),
+                            new Http2MultiplexHandler(
+                                new ChannelInitializer<>() {
+                                  @Override
+                                  protected void initChannel(Channel pushed) {}
                                 }),
-                                connectionFrames());
-                    }
+                            connectionFrames());
+                  }
                 })
-                .connect(address).sync().channel();
-    }
+            .connect(address)
+            .sync()
+            .channel();
+  }
 
-    private SimpleChannelInboundHandler<Object> connectionFrames() {
-        return new SimpleChannelInboundHandler<>() {
-            @Override
-            protected void channelRead0(ChannelHandlerContext ctx, Object frame) {
-                if (frame instanceof Http2PingFrame ping && ping.ack()) {
-                    pong.complete(ping.content());
-                } else if (frame instanceof Http2GoAwayFrame) {
-                    goodbye.complete(true);
-                }
-            }
-        };
-    }
+  private SimpleChannelInboundHandler<Object> connectionFrames() {
+    return new SimpleChannelInboundHandler<>() {
+      @Override
+      protected void channelRead0(ChannelHandlerContext ctx, Object frame) {
+        if (frame instanceof Http2PingFrame ping && ping.ack()) {
+          pong.complete(ping.content());
+        } else if (frame instanceof Http2GoAwayFrame) {
+          goodbye.complete(true);
+        }
+      }
+    };
+  }
 
-    void ping(long content) {
-        connection.writeAndFlush(new DefaultHttp2PingFrame(content)).syncUninterruptibly();
-    }
+  void ping(long content) {
+    connection.writeAndFlush(new DefaultHttp2PingFrame(content)).syncUninterruptibly();
+  }
 
-    /// @param reads whether the answer is read; if not, its window fills up
-    Stream post(String target, String body, boolean reads) throws Exception {
-        Stream stream = open(reads);
-        Http2StreamChannel channel = requireNonNull(stream.channel);
-        var _ = channel.write(new DefaultHttp2HeadersFrame(headers("POST", target)
-                .add("content-type", "application/json"), false));
-        channel.writeAndFlush(new DefaultHttp2DataFrame(
-                Unpooled.copiedBuffer(body, StandardCharsets.UTF_8), true)).sync();
-        return stream;
-    }
+  /// @param reads whether the answer is read; if not, its window fills up
+  Stream post(String target, String body, boolean reads) throws Exception {
+    Stream stream = open(reads);
+    Http2StreamChannel channel = requireNonNull(stream.channel);
+    var _ =
+        channel.write(
+            new DefaultHttp2HeadersFrame(
+                headers("POST", target).add("content-type", "application/json"), false));
+    channel
+        .writeAndFlush(
+            new DefaultHttp2DataFrame(Unpooled.copiedBuffer(body, StandardCharsets.UTF_8), true))
+        .sync();
+    return stream;
+  }
 
-    Stream get(String target) throws Exception {
-        return send(headers("GET", target));
-    }
+  Stream get(String target) throws Exception {
+    return send(headers("GET", target));
+  }
 
-    Stream head(String target) throws Exception {
-        return send(headers("HEAD", target));
-    }
+  Stream head(String target) throws Exception {
+    return send(headers("HEAD", target));
+  }
 
-    private Stream send(Http2Headers headers) throws Exception {
-        Stream stream = open(true);
-        requireNonNull(stream.channel)
-                .writeAndFlush(new DefaultHttp2HeadersFrame(headers, true)).sync();
-        return stream;
-    }
+  private Stream send(Http2Headers headers) throws Exception {
+    Stream stream = open(true);
+    requireNonNull(stream.channel)
+        .writeAndFlush(new DefaultHttp2HeadersFrame(headers, true))
+        .sync();
+    return stream;
+  }
 
-    private static Http2Headers headers(String method, String target) {
-        return new DefaultHttp2Headers()
-                .method(method).scheme("http").path(target).authority("x");
-    }
+  private static Http2Headers headers(String method, String target) {
+    return new DefaultHttp2Headers().method(method).scheme("http").path(target).authority("x");
+  }
 
-    private Stream open(boolean reads) throws Exception {
-        var stream = new Stream();
-        Http2StreamChannel channel = new Http2StreamChannelBootstrap(connection)
-                .handler(new SimpleChannelInboundHandler<Http2StreamFrame>() {
-                    @Override
-                    protected void channelRead0(ChannelHandlerContext ctx, Http2StreamFrame frame) {
-                        take(stream, frame);
-                        if (!reads) {
-                            ctx.channel().config().setAutoRead(false);
-                        }
+  private Stream open(boolean reads) throws Exception {
+    var stream = new Stream();
+    Http2StreamChannel channel =
+        new Http2StreamChannelBootstrap(connection)
+            .handler(
+                new SimpleChannelInboundHandler<Http2StreamFrame>() {
+                  @Override
+                  protected void channelRead0(ChannelHandlerContext ctx, Http2StreamFrame frame) {
+                    take(stream, frame);
+                    if (!reads) {
+                      ctx.channel().config().setAutoRead(false);
                     }
+                  }
 
-                    @Override
-                    public void channelInactive(ChannelHandlerContext ctx) {
-                        stream.body.completeExceptionally(new AssertionError("stream closed"));
-                    }
+                  @Override
+                  public void channelInactive(ChannelHandlerContext ctx) {
+                    stream.body.completeExceptionally(new AssertionError("stream closed"));
+                  }
                 })
-                .open().get(60, TimeUnit.SECONDS);
-        stream.channel = channel;
-        return stream;
-    }
+            .open()
+            .get(60, TimeUnit.SECONDS);
+    stream.channel = channel;
+    return stream;
+  }
 
-    private static void take(Stream stream, Http2StreamFrame frame) {
-        boolean ends = false;
-        if (frame instanceof Http2HeadersFrame headers) {
-            stream.status.complete(headers.headers().status().toString());
-            ends = headers.isEndStream();
-        } else if (frame instanceof Http2DataFrame data) {
-            synchronized (stream.text) {
-                stream.text.append(data.content().toString(StandardCharsets.UTF_8));
-            }
-            ends = data.isEndStream();
-        }
-        if (ends) {
-            stream.body.complete(stream.text.toString());
-        }
+  private static void take(Stream stream, Http2StreamFrame frame) {
+    boolean ends = false;
+    if (frame instanceof Http2HeadersFrame headers) {
+      stream.status.complete(headers.headers().status().toString());
+      ends = headers.isEndStream();
+    } else if (frame instanceof Http2DataFrame data) {
+      synchronized (stream.text) {
+        stream.text.append(data.content().toString(StandardCharsets.UTF_8));
+      }
+      ends = data.isEndStream();
     }
+    if (ends) {
+      stream.body.complete(stream.text.toString());
+    }
+  }
 
-    @Override
-    public void close() {
-        connection.close().syncUninterruptibly();
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
-    }
+  @Override
+  public void close() {
+    connection.close().syncUninterruptibly();
+    loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+  }
 }

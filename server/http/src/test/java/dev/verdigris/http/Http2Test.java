@@ -13,111 +13,113 @@ import org.junit.jupiter.api.Test;
 
 /// The same API over cleartext HTTP/2 with prior knowledge.
 class Http2Test {
-    private HttpNode node;
-    private Http2Client client;
+  private HttpNode node;
+  private Http2Client client;
 
-    @BeforeEach
-    void start() throws Exception {
-        node = HttpNode.start();
-        client = new Http2Client(node.address());
+  @BeforeEach
+  void start() throws Exception {
+    node = HttpNode.start();
+    client = new Http2Client(node.address());
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    node.close();
+  }
+
+  private static String body(Http2Client.Stream stream) throws Exception {
+    return stream.body.get(60, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void case2TransactionsAndQueriesAnswerAsOverHttp1() throws Exception {
+    var tx = client.post(Transactions.PATH, "[\"INSERT INTO tests VALUES(1,'a')\"]", true);
+    assertThat(body(tx))
+        .startsWith("{\"results\":[{\"rows_affected\":1,")
+        .contains("\"version\":1,\"actor_id\":\"" + HttpNode.ACTOR + "\"}");
+    assertThat(tx.status.get()).isEqualTo("200");
+    var query = client.post(Queries.PATH, "\"SELECT * FROM tests\"", true);
+    assertThat(body(query))
+        .startsWith("{\"columns\":[\"id\",\"text\"]}\n{\"row\":[1,[1,\"a\"]]}\n{\"eoq\":");
+    assertThat(client.post("/nope", "x", true).status.get(60, TimeUnit.SECONDS)).isEqualTo("404");
+  }
+
+  @Test
+  void case3APingIsAnswered() throws Exception {
+    client.ping(0x1122334455667788L);
+
+    assertThat(client.pong.get(60, TimeUnit.SECONDS)).isEqualTo(0x1122334455667788L);
+  }
+
+  @Test
+  void aLargeBodyAndALargeResultPassTheWindows() throws Exception {
+    String text = "x".repeat(1 << 20);
+    var tx =
+        client.post(
+            Transactions.PATH, "[[\"INSERT INTO tests VALUES(1,?)\",[\"" + text + "\"]]]", true);
+    assertThat(body(tx)).contains("\"rows_affected\":1,");
+    var query = client.post(Queries.PATH, "\"SELECT text FROM tests, generate_series(1,8)\"", true);
+    assertThat(body(query)).hasSizeGreaterThan(8 << 20).contains("\"eoq\"");
+  }
+
+  @Test
+  void streamsThatAreNotReadDoNotHoldUpOthersOfTheirConnection() throws Exception {
+    List<Http2Client.Stream> stalled = new ArrayList<>();
+    for (int i = 0; i < 5; i++) { // more windows of a stream than one of the connection
+      stalled.add(client.post(Queries.PATH, HttpNode.LARGE, false));
     }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        node.close();
+    assertThat(node.query("\"SELECT 1\"").statusCode()).isEqualTo(200);
+    for (var stream : stalled) {
+      stream.reset();
     }
+    assertThat(body(client.post(Queries.PATH, "\"SELECT 1\"", true))).contains("\"eoq\"");
+  }
 
-    private static String body(Http2Client.Stream stream) throws Exception {
-        return stream.body.get(60, TimeUnit.SECONDS);
+  @Test
+  void aResetStreamStopsItsQuery() throws Exception {
+    for (int i = 0; i < 8; i++) { // twice as many as there are readers
+      var stream =
+          client.post(
+              Queries.PATH + "?timeout=0",
+              "\"SELECT value FROM generate_series(1,9223372036854775807) WHERE value < 3\"",
+              true);
+      assertThat(stream.status.get(60, TimeUnit.SECONDS)).isEqualTo("200");
+      stream.reset();
     }
+    assertThat(body(client.post(Queries.PATH, "\"SELECT 1\"", true))).contains("\"eoq\"");
+  }
 
-    @Test
-    void case2TransactionsAndQueriesAnswerAsOverHttp1() throws Exception {
-        var tx = client.post(Transactions.PATH, "[\"INSERT INTO tests VALUES(1,'a')\"]", true);
-        assertThat(body(tx)).startsWith("{\"results\":[{\"rows_affected\":1,")
-                .contains("\"version\":1,\"actor_id\":\"" + HttpNode.ACTOR + "\"}");
-        assertThat(tx.status.get()).isEqualTo("200");
-        var query = client.post(Queries.PATH, "\"SELECT * FROM tests\"", true);
-        assertThat(body(query)).startsWith(
-                "{\"columns\":[\"id\",\"text\"]}\n{\"row\":[1,[1,\"a\"]]}\n{\"eoq\":");
-        assertThat(client.post("/nope", "x", true).status.get(60, TimeUnit.SECONDS))
-                .isEqualTo("404");
+  @Test
+  void liveQueriesShareAConnectionAndEndOneByOne() throws Exception {
+    List<Http2Client.Stream> streams = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      streams.add(client.post(Subscriptions.PATH, "\"SELECT * FROM tests\"", true));
     }
+    HttpNode.await()
+        .until(() -> streams.stream().allMatch(each -> each.text().contains("\"eoq\"")));
+    streams.getFirst().reset();
+    HttpNode.await().until(() -> node.live.list().getFirst().followers() == 2);
+    node.transact("[\"INSERT INTO tests VALUES(1,'a')\"]");
+    String change = "{\"change\":[\"insert\",1,[1,\"a\"],1]}\n";
+    HttpNode.await()
+        .until(() -> streams.stream().skip(1).allMatch(each -> each.text().endsWith(change)));
+    UUID id = node.live.list().getFirst().id();
+    streams.add(client.get("/v1/subscriptions/" + id));
+    HttpNode.await().until(() -> streams.getLast().text().contains("\"change_id\":1}}"));
+    node.server.close();
+    assertThat(streams.getLast().body)
+        .as("cut, so that the client comes back")
+        .failsWithin(Duration.ofSeconds(60));
+  }
 
-    @Test
-    void case3APingIsAnswered() throws Exception {
-        client.ping(0x1122334455667788L);
+  @Test
+  void aServerThatClosesSaysGoodbyeAndFinishesWhatIsUnderWay() throws Exception {
+    var query = client.post(Queries.PATH, "\"SELECT value FROM generate_series(1,500000)\"", true);
+    query.status.get(60, TimeUnit.SECONDS);
+    node.server.close();
 
-        assertThat(client.pong.get(60, TimeUnit.SECONDS)).isEqualTo(0x1122334455667788L);
-    }
-
-    @Test
-    void aLargeBodyAndALargeResultPassTheWindows() throws Exception {
-        String text = "x".repeat(1 << 20);
-        var tx = client.post(Transactions.PATH,
-                "[[\"INSERT INTO tests VALUES(1,?)\",[\"" + text + "\"]]]", true);
-        assertThat(body(tx)).contains("\"rows_affected\":1,");
-        var query = client.post(Queries.PATH,
-                "\"SELECT text FROM tests, generate_series(1,8)\"", true);
-        assertThat(body(query)).hasSizeGreaterThan(8 << 20).contains("\"eoq\"");
-    }
-
-    @Test
-    void streamsThatAreNotReadDoNotHoldUpOthersOfTheirConnection() throws Exception {
-        List<Http2Client.Stream> stalled = new ArrayList<>();
-        for (int i = 0; i < 5; i++) { // more windows of a stream than one of the connection
-            stalled.add(client.post(Queries.PATH, HttpNode.LARGE, false));
-        }
-        assertThat(node.query("\"SELECT 1\"").statusCode()).isEqualTo(200);
-        for (var stream : stalled) {
-            stream.reset();
-        }
-        assertThat(body(client.post(Queries.PATH, "\"SELECT 1\"", true))).contains("\"eoq\"");
-    }
-
-    @Test
-    void aResetStreamStopsItsQuery() throws Exception {
-        for (int i = 0; i < 8; i++) { // twice as many as there are readers
-            var stream = client.post(Queries.PATH + "?timeout=0",
-                    "\"SELECT value FROM generate_series(1,9223372036854775807) WHERE value < 3\"",
-                    true);
-            assertThat(stream.status.get(60, TimeUnit.SECONDS)).isEqualTo("200");
-            stream.reset();
-        }
-        assertThat(body(client.post(Queries.PATH, "\"SELECT 1\"", true))).contains("\"eoq\"");
-    }
-
-    @Test
-    void liveQueriesShareAConnectionAndEndOneByOne() throws Exception {
-        List<Http2Client.Stream> streams = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            streams.add(client.post(Subscriptions.PATH, "\"SELECT * FROM tests\"", true));
-        }
-        HttpNode.await().until(() -> streams.stream().allMatch(each ->
-                each.text().contains("\"eoq\"")));
-        streams.getFirst().reset();
-        HttpNode.await().until(() -> node.live.list().getFirst().followers() == 2);
-        node.transact("[\"INSERT INTO tests VALUES(1,'a')\"]");
-        String change = "{\"change\":[\"insert\",1,[1,\"a\"],1]}\n";
-        HttpNode.await().until(() -> streams.stream().skip(1).allMatch(each ->
-                each.text().endsWith(change)));
-        UUID id = node.live.list().getFirst().id();
-        streams.add(client.get("/v1/subscriptions/" + id));
-        HttpNode.await().until(() -> streams.getLast().text().contains("\"change_id\":1}}"));
-        node.server.close();
-        assertThat(streams.getLast().body).as("cut, so that the client comes back")
-                .failsWithin(Duration.ofSeconds(60));
-    }
-
-    @Test
-    void aServerThatClosesSaysGoodbyeAndFinishesWhatIsUnderWay() throws Exception {
-        var query = client.post(Queries.PATH,
-                "\"SELECT value FROM generate_series(1,500000)\"", true);
-        query.status.get(60, TimeUnit.SECONDS);
-        node.server.close();
-
-        assertThat(body(query)).contains("{\"row\":[500000,[500000]]}").contains("\"eoq\"");
-        assertThat(client.goodbye.get(60, TimeUnit.SECONDS)).isTrue();
-    }
+    assertThat(body(query)).contains("{\"row\":[500000,[500000]]}").contains("\"eoq\"");
+    assertThat(client.goodbye.get(60, TimeUnit.SECONDS)).isTrue();
+  }
 }

@@ -9,34 +9,34 @@ import org.junit.jupiter.api.Test;
 
 /// `docs/http.md` names what there is.
 class HttpDocsTest {
-    private static final Path DOCUMENT = Path.of("../..", "docs", "http.md");
+  private static final Path DOCUMENT = Path.of("../..", "docs", "http.md");
 
-    @Test
-    void everyRouteAndLimitIsDocumented() throws IOException {
-        String text = Files.readString(DOCUMENT);
-        try (HttpNode node = HttpNode.start()) {
-            assertThat(node.server.routes())
-                    .isNotEmpty()
-                    .allSatisfy(route -> assertThat(text).contains("`" + route + "`"));
-        }
-        assertThat(text).contains(RequestAuthenticator.ENDPOINT_HEADER);
-        var requests = HttpLimits.Requests.DEFAULT;
-        var results = HttpLimits.Results.DEFAULT;
-        var streams = HttpLimits.Streams.DEFAULT;
-        assertThat(text)
-                .contains("At most " + HttpLimits.Connections.DEFAULT.openMax() + " at once")
-                .contains(streams.openMax() + " streams")
-                .contains("nothing for " + streams.stallTimeout().toMinutes() + " minutes")
-                .contains(Subscriptions.ID_HEADER, Subscriptions.HASH_HEADER,
-                        Subscriptions.HEARTBEAT_HEADER)
-                .contains(requests.perRouteMax() + " requests of one route")
-                .contains((requests.bytesMax() >> 20) + " MiB")
-                .contains("up to " + (ReturnedRows.BYTES_LIMIT >> 20) + " MiB")
-                .contains("for " + requests.memoryWaitMax().toSeconds() + " s")
-                .contains(results.streamsMax() + " results")
-                .contains((results.spillBytesMax() >> 30) + " GiB")
-                .contains((results.spillBytesInAllMax() >> 30) + " GiB")
-                .contains(results.stallTimeout().toSeconds() + " s")
-                .contains(Queries.TIMEOUT_DEFAULT.toSeconds() + " seconds");
+  @Test
+  void everyRouteAndLimitIsDocumented() throws IOException {
+    String text = Files.readString(DOCUMENT);
+    try (HttpNode node = HttpNode.start()) {
+      assertThat(node.server.routes())
+          .isNotEmpty()
+          .allSatisfy(route -> assertThat(text).contains("`" + route + "`"));
     }
+    assertThat(text).contains(RequestAuthenticator.ENDPOINT_HEADER);
+    var requests = HttpLimits.Requests.DEFAULT;
+    var results = HttpLimits.Results.DEFAULT;
+    var streams = HttpLimits.Streams.DEFAULT;
+    assertThat(text)
+        .contains("At most " + HttpLimits.Connections.DEFAULT.openMax() + " at once")
+        .contains(streams.openMax() + " streams")
+        .contains("nothing for " + streams.stallTimeout().toMinutes() + " minutes")
+        .contains(
+            Subscriptions.ID_HEADER, Subscriptions.HASH_HEADER, Subscriptions.HEARTBEAT_HEADER)
+        .contains(requests.perRouteMax() + " requests of one route")
+        .contains((requests.bytesMax() >> 20) + " MiB")
+        .contains("up to " + (ReturnedRows.BYTES_LIMIT >> 20) + " MiB")
+        .contains("for " + requests.memoryWaitMax().toSeconds() + " s")
+        .contains(results.streamsMax() + " results")
+        .contains((results.spillBytesMax() >> 30) + " GiB")
+        .contains((results.spillBytesInAllMax() >> 30) + " GiB")
+        .contains(results.stallTimeout().toSeconds() + " s")
+        .contains(Queries.TIMEOUT_DEFAULT.toSeconds() + " seconds");
+  }
 }

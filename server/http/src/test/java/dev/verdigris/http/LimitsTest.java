@@ -15,143 +15,167 @@ import org.junit.jupiter.api.Timeout;
 
 /// What a client sees at the limits of connections and requests, and at the end of the server.
 class LimitsTest {
-    private static final Requests SMALL_REQUESTS = new Requests(
-            128, 64 * 1024, 600 * 1024, Duration.ofMillis(10), Duration.ofSeconds(2));
+  private static final Requests SMALL_REQUESTS =
+      new Requests(128, 64 * 1024, 600 * 1024, Duration.ofMillis(10), Duration.ofSeconds(2));
 
-    @Test
-    void aRequestThatIsTooLargeIsRefusedAndTheNextOneIsNot() throws IOException {
-        try (HttpNode node = HttpNode.start(new HttpLimits(
+  @Test
+  void aRequestThatIsTooLargeIsRefusedAndTheNextOneIsNot() throws IOException {
+    try (HttpNode node =
+        HttpNode.start(
+            new HttpLimits(
                 Connections.DEFAULT, SMALL_REQUESTS, Results.DEFAULT, Streams.DEFAULT))) {
-            HttpResponse<String> large =
-                    node.transact("[\"SELECT '" + "x".repeat(100_000) + "'\"]");
-            assertThat(large.statusCode()).isEqualTo(413);
-            assertThat(node.transact("[\"SELECT 1 WHERE 0\"]").statusCode()).isEqualTo(200);
-        }
+      HttpResponse<String> large = node.transact("[\"SELECT '" + "x".repeat(100_000) + "'\"]");
+      assertThat(large.statusCode()).isEqualTo(413);
+      assertThat(node.transact("[\"SELECT 1 WHERE 0\"]").statusCode()).isEqualTo(200);
     }
+  }
 
-    @Test
-    void aRequestThatFindsNoMemoryIsToldToComeLater() throws IOException {
-        var patient = new Requests(
-                128, 64 * 1024, 600 * 1024, Duration.ofMillis(10), Duration.ofMinutes(5));
-        try (HttpNode node = HttpNode.start(new HttpLimits(
-                        Connections.DEFAULT, patient, Results.DEFAULT, Streams.DEFAULT));
-                var slow = new RawClient(node.address())) {
-            slow.send(String.join("\r\n", "POST /v1/transactions HTTP/1.1", "host: x",
-                    "content-type: application/json", "content-length: 60000", "", "[\"SELECT"));
-            String body = "[\"SELECT '" + "x".repeat(60_000) + "' WHERE 0\"]";
-            HttpNode.await().until(() -> node.transact(body).headers().firstValue("retry-after")
-                    .equals(Optional.of("1")));
-            assertThat(node.transact("[\"SELECT 1 WHERE 0\"]").statusCode()).isEqualTo(200);
-        }
+  @Test
+  void aRequestThatFindsNoMemoryIsToldToComeLater() throws IOException {
+    var patient =
+        new Requests(128, 64 * 1024, 600 * 1024, Duration.ofMillis(10), Duration.ofMinutes(5));
+    try (HttpNode node =
+            HttpNode.start(
+                new HttpLimits(Connections.DEFAULT, patient, Results.DEFAULT, Streams.DEFAULT));
+        var slow = new RawClient(node.address())) {
+      slow.send(
+          String.join(
+              "\r\n",
+              "POST /v1/transactions HTTP/1.1",
+              "host: x",
+              "content-type: application/json",
+              "content-length: 60000",
+              "",
+              "[\"SELECT"));
+      String body = "[\"SELECT '" + "x".repeat(60_000) + "' WHERE 0\"]";
+      HttpNode.await()
+          .until(
+              () ->
+                  node.transact(body).headers().firstValue("retry-after").equals(Optional.of("1")));
+      assertThat(node.transact("[\"SELECT 1 WHERE 0\"]").statusCode()).isEqualTo(200);
     }
+  }
 
-    @Test
-    void aBodyThatStallsIsRefused() throws IOException {
-        try (HttpNode node = HttpNode.start(new HttpLimits(
-                        Connections.DEFAULT, SMALL_REQUESTS, Results.DEFAULT, Streams.DEFAULT));
-                var client = new RawClient(node.address())) {
-            client.send(String.join("\r\n", "POST /v1/transactions HTTP/1.1", "host: x",
-                    "content-type: application/json", "content-length: 100", "", "[\"SELECT"));
-            assertThat(client.response()).startsWith("HTTP/1.1 400 ")
-                    .contains("connection: close").contains("Failed to buffer the request body");
-            assertThat(client.isAtEnd()).isTrue();
-        }
+  @Test
+  void aBodyThatStallsIsRefused() throws IOException {
+    try (HttpNode node =
+            HttpNode.start(
+                new HttpLimits(
+                    Connections.DEFAULT, SMALL_REQUESTS, Results.DEFAULT, Streams.DEFAULT));
+        var client = new RawClient(node.address())) {
+      client.send(
+          String.join(
+              "\r\n",
+              "POST /v1/transactions HTTP/1.1",
+              "host: x",
+              "content-type: application/json",
+              "content-length: 100",
+              "",
+              "[\"SELECT"));
+      assertThat(client.response())
+          .startsWith("HTTP/1.1 400 ")
+          .contains("connection: close")
+          .contains("Failed to buffer the request body");
+      assertThat(client.isAtEnd()).isTrue();
     }
+  }
 
-    @Test
-    void connectionsWithoutARequestAreClosed() throws IOException {
-        var limits = new Connections(100, Duration.ofSeconds(2), Duration.ofSeconds(1));
-        try (HttpNode node = HttpNode.start(
-                        new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
-                var silent = new RawClient(node.address());
-                var slow = new RawClient(node.address())) {
-            slow.send("POST /v1/trans");
-            assertThat(silent.isAtEnd()).isTrue();
-            assertThat(slow.isAtEnd()).isTrue();
-        }
+  @Test
+  void connectionsWithoutARequestAreClosed() throws IOException {
+    var limits = new Connections(100, Duration.ofSeconds(2), Duration.ofSeconds(1));
+    try (HttpNode node =
+            HttpNode.start(
+                new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
+        var silent = new RawClient(node.address());
+        var slow = new RawClient(node.address())) {
+      slow.send("POST /v1/trans");
+      assertThat(silent.isAtEnd()).isTrue();
+      assertThat(slow.isAtEnd()).isTrue();
     }
+  }
 
-    @Test
-    void aConnectionTooManyIsClosedAtOnceAndOneLessIsRoomAgain() throws IOException {
-        var limits = new Connections(1, Duration.ofMinutes(1), Duration.ofSeconds(1));
-        try (HttpNode node = HttpNode.start(
-                new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT))) {
-            try (var only = new RawClient(node.address())) {
-                only.send(RawClient.post(Queries.PATH, "\"SELECT 1\""));
-                assertThat(only.response()).startsWith("HTTP/1.1 200 OK");
-                try (var second = new RawClient(node.address())) {
-                    assertThat(second.isAtEnd()).isTrue();
-                }
-            }
-            HttpNode.await().until(() -> node.server.openConnections() == 0);
-            assertThat(node.query("\"SELECT 1\"").statusCode()).isEqualTo(200);
+  @Test
+  void aConnectionTooManyIsClosedAtOnceAndOneLessIsRoomAgain() throws IOException {
+    var limits = new Connections(1, Duration.ofMinutes(1), Duration.ofSeconds(1));
+    try (HttpNode node =
+        HttpNode.start(
+            new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT))) {
+      try (var only = new RawClient(node.address())) {
+        only.send(RawClient.post(Queries.PATH, "\"SELECT 1\""));
+        assertThat(only.response()).startsWith("HTTP/1.1 200 OK");
+        try (var second = new RawClient(node.address())) {
+          assertThat(second.isAtEnd()).isTrue();
         }
+      }
+      HttpNode.await().until(() -> node.server.openConnections() == 0);
+      assertThat(node.query("\"SELECT 1\"").statusCode()).isEqualTo(200);
     }
+  }
 
-    @Test
-    void closingLetsRequestsUnderWayEndAndTakesNoNewOnes() throws IOException {
-        var limits = new Connections(100, Duration.ofMinutes(1), Duration.ofMinutes(1));
-        try (HttpNode node = HttpNode.start(
-                        new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
-                var busy = new RawClient(node.address());
-                var idle = new RawClient(node.address())) {
-            busy.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
-            assertThat(busy.response()).startsWith("HTTP/1.1 200 OK");
-            Thread closing = Thread.ofVirtual().start(node.server::close);
-            assertThat(idle.isAtEnd()).isTrue();
-            assertThat(busy.untilEnd("0\r\n\r\n")).contains("\"eoq\"");
-            assertThat(busy.isAtEnd()).isTrue();
-            HttpNode.await().until(() -> !closing.isAlive());
-        }
+  @Test
+  void closingLetsRequestsUnderWayEndAndTakesNoNewOnes() throws IOException {
+    var limits = new Connections(100, Duration.ofMinutes(1), Duration.ofMinutes(1));
+    try (HttpNode node =
+            HttpNode.start(
+                new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
+        var busy = new RawClient(node.address());
+        var idle = new RawClient(node.address())) {
+      busy.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      assertThat(busy.response()).startsWith("HTTP/1.1 200 OK");
+      Thread closing = Thread.ofVirtual().start(node.server::close);
+      assertThat(idle.isAtEnd()).isTrue();
+      assertThat(busy.untilEnd("0\r\n\r\n")).contains("\"eoq\"");
+      assertThat(busy.isAtEnd()).isTrue();
+      HttpNode.await().until(() -> !closing.isAlive());
     }
+  }
 
-    @Test
-    void aRequestThatComesAsTheServerClosesIsAnsweredAsTheLastOfItsConnection() throws IOException {
-        var limits = new Connections(
-                100, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
-        String query = RawClient.post(Queries.PATH, "\"SELECT 1\"");
-        try (HttpNode node = HttpNode.start(
-                        new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
-                var client = new RawClient(node.address())) {
-            client.send(query);
-            assertThat(answer(client)).startsWith("HTTP/1.1 200 OK");
-            Thread closing = Thread.ofVirtual().start(node.server::close);
-            HttpNode.await().until(() -> isRefused(node));
-            client.send(query);
-            assertThat(answer(client)).startsWith("HTTP/1.1 200 OK")
-                    .contains("connection: close");
-            assertThat(client.isAtEnd()).isTrue();
-            HttpNode.await().until(() -> !closing.isAlive());
-        }
+  @Test
+  void aRequestThatComesAsTheServerClosesIsAnsweredAsTheLastOfItsConnection() throws IOException {
+    var limits =
+        new Connections(100, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
+    String query = RawClient.post(Queries.PATH, "\"SELECT 1\"");
+    try (HttpNode node =
+            HttpNode.start(
+                new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
+        var client = new RawClient(node.address())) {
+      client.send(query);
+      assertThat(answer(client)).startsWith("HTTP/1.1 200 OK");
+      Thread closing = Thread.ofVirtual().start(node.server::close);
+      HttpNode.await().until(() -> isRefused(node));
+      client.send(query);
+      assertThat(answer(client)).startsWith("HTTP/1.1 200 OK").contains("connection: close");
+      assertThat(client.isAtEnd()).isTrue();
+      HttpNode.await().until(() -> !closing.isAlive());
     }
+  }
 
-    /// With its chunks, which a busy machine sends where a quick one has the length.
-    private static String answer(RawClient client) throws IOException {
-        String answer = client.response();
-        return answer.contains("content-length")
-                ? answer : answer + client.untilEnd("\r\n0\r\n\r\n");
-    }
+  /// With its chunks, which a busy machine sends where a quick one has the length.
+  private static String answer(RawClient client) throws IOException {
+    String answer = client.response();
+    return answer.contains("content-length") ? answer : answer + client.untilEnd("\r\n0\r\n\r\n");
+  }
 
-    private static boolean isRefused(HttpNode node) {
-        try (var another = new RawClient(node.address())) {
-            return another.isAtEnd();
-        } catch (IOException _) {
-            return true;
-        }
+  private static boolean isRefused(HttpNode node) {
+    try (var another = new RawClient(node.address())) {
+      return another.isAtEnd();
+    } catch (IOException _) {
+      return true;
     }
+  }
 
-    @Test
-    @Timeout(60)
-    void closingDoesNotWaitForAClientThatNeverReads() throws IOException {
-        var limits = new Connections(100, Duration.ofMinutes(1), Duration.ofMillis(200));
-        var patient = new Results(8, 1L << 30, 1L << 30, Duration.ofHours(1), Duration.ofHours(1));
-        try (HttpNode node = HttpNode.start(
-                        new HttpLimits(limits, Requests.DEFAULT, patient, Streams.DEFAULT));
-                var stalled = new RawClient(node.address())) {
-            stalled.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
-            assertThat(stalled.response()).startsWith("HTTP/1.1 200 OK");
-            node.server.close();
-            assertThat(node.server.openConnections()).isZero();
-        }
+  @Test
+  @Timeout(60)
+  void closingDoesNotWaitForAClientThatNeverReads() throws IOException {
+    var limits = new Connections(100, Duration.ofMinutes(1), Duration.ofMillis(200));
+    var patient = new Results(8, 1L << 30, 1L << 30, Duration.ofHours(1), Duration.ofHours(1));
+    try (HttpNode node =
+            HttpNode.start(new HttpLimits(limits, Requests.DEFAULT, patient, Streams.DEFAULT));
+        var stalled = new RawClient(node.address())) {
+      stalled.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      assertThat(stalled.response()).startsWith("HTTP/1.1 200 OK");
+      node.server.close();
+      assertThat(node.server.openConnections()).isZero();
     }
+  }
 }

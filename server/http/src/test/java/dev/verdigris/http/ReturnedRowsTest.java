@@ -18,119 +18,148 @@ import org.junit.jupiter.api.Test;
 
 /// What a transaction tells of the rows it has written: `RETURNING`, and the keys that were picked.
 class ReturnedRowsTest {
-    private static final Pattern KEY = Pattern.compile("\"last_insert_rowid\":(\\d+)");
+  private static final Pattern KEY = Pattern.compile("\"last_insert_rowid\":(\\d+)");
 
-    /// 700 KB for a small request.
-    private static final String LONG = "[\"INSERT INTO tests(id) SELECT value FROM"
-            + " generate_series(1, 100000) RETURNING id\"]";
+  /// 700 KB for a small request.
+  private static final String LONG =
+      "[\"INSERT INTO tests(id) SELECT value FROM" + " generate_series(1, 100000) RETURNING id\"]";
 
-    private HttpNode node;
+  private HttpNode node;
 
-    @BeforeEach
-    void start() throws IOException {
-        node = HttpNode.start();
-        var schema = new ArrayList<>(HttpNode.SCHEMA);
-        schema.add("CREATE TABLE guest(id INTEGER NOT NULL PRIMARY KEY, name TEXT)");
-        schema.add("CREATE TABLE note(id INTEGER NOT NULL PRIMARY KEY, guest INTEGER)");
-        node.store.applySchema(Deadline.NONE, schema);
-    }
+  @BeforeEach
+  void start() throws IOException {
+    node = HttpNode.start();
+    var schema = new ArrayList<>(HttpNode.SCHEMA);
+    schema.add("CREATE TABLE guest(id INTEGER NOT NULL PRIMARY KEY, name TEXT)");
+    schema.add("CREATE TABLE note(id INTEGER NOT NULL PRIMARY KEY, guest INTEGER)");
+    node.store.applySchema(Deadline.NONE, schema);
+  }
 
-    @AfterEach
-    void stop() {
-        node.close();
-    }
+  @AfterEach
+  void stop() {
+    node.close();
+  }
 
-    /// Without the times.
-    private String results(String statements) {
-        HttpResponse<String> response = node.transact(statements);
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return response.body().replaceAll("\"time\":[^,}]+", "T").replaceAll("],T.*", "]");
-    }
+  /// Without the times.
+  private String results(String statements) {
+    HttpResponse<String> response = node.transact(statements);
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return response.body().replaceAll("\"time\":[^,}]+", "T").replaceAll("],T.*", "]");
+  }
 
-    @Test
-    void eachStatementGivesBackItsRowsBelowTheirColumns() {
-        assertThat(results("[\"INSERT INTO wide(id1, id2, float) VALUES (x'01ff', 'é\\\"', 2)"
-                + ", (x'', 'b', 0.5) RETURNING *, int + 1 AS more\","
-                + "\"UPDATE wide SET int = 7 WHERE id2 = 'b'\","
-                + "\"DELETE FROM wide WHERE id2 = 'nobody' RETURNING id2\"]"))
-                .isEqualTo("{\"results\":[{\"rows_affected\":2,T,"
-                        + "\"columns\":[\"id1\",\"id2\",\"int\",\"float\",\"blob\",\"more\"],"
-                        + "\"rows\":[[[1,255],\"é\\\"\",1,2.0,null,2],[[],\"b\",1,0.5,null,2]]},"
-                        + "{\"rows_affected\":1,T},"
-                        + "{\"rows_affected\":0,T,\"columns\":[\"id2\"],\"rows\":[]}]");
-    }
+  @Test
+  void eachStatementGivesBackItsRowsBelowTheirColumns() {
+    assertThat(
+            results(
+                "[\"INSERT INTO wide(id1, id2, float) VALUES (x'01ff', 'é\\\"', 2)"
+                    + ", (x'', 'b', 0.5) RETURNING *, int + 1 AS more\","
+                    + "\"UPDATE wide SET int = 7 WHERE id2 = 'b'\","
+                    + "\"DELETE FROM wide WHERE id2 = 'nobody' RETURNING id2\"]"))
+        .isEqualTo(
+            "{\"results\":[{\"rows_affected\":2,T,"
+                + "\"columns\":[\"id1\",\"id2\",\"int\",\"float\",\"blob\",\"more\"],"
+                + "\"rows\":[[[1,255],\"é\\\"\",1,2.0,null,2],[[],\"b\",1,0.5,null,2]]},"
+                + "{\"rows_affected\":1,T},"
+                + "{\"rows_affected\":0,T,\"columns\":[\"id2\"],\"rows\":[]}]");
+  }
 
-    @Test
-    void aKeyThatWasPickedIsToldAndOneThatWasGivenIsNot() {
-        String results = results("[\"INSERT INTO guest(name) VALUES ('Ida'), ('Tom')\","
+  @Test
+  void aKeyThatWasPickedIsToldAndOneThatWasGivenIsNot() {
+    String results =
+        results(
+            "[\"INSERT INTO guest(name) VALUES ('Ida'), ('Tom')\","
                 + "\"INSERT INTO guest(id) VALUES (7)\",\"UPDATE guest SET name = 'Eve'\"]");
-        String key = QueriesTest.rows(node.query("\"SELECT max(id) FROM guest\"").body())
-                .getFirst().replaceAll("\\D", "");
-        assertThat(results).isEqualTo("{\"results\":["
-                + "{\"rows_affected\":2,T,\"last_insert_rowid\":" + key + "},"
+    String key =
+        QueriesTest.rows(node.query("\"SELECT max(id) FROM guest\"").body())
+            .getFirst()
+            .replaceAll("\\D", "");
+    assertThat(results)
+        .isEqualTo(
+            "{\"results\":["
+                + "{\"rows_affected\":2,T,\"last_insert_rowid\":"
+                + key
+                + "},"
                 + "{\"rows_affected\":1,T},{\"rows_affected\":3,T}]");
-    }
+  }
 
-    @Test
-    void laterStatementsCanNameTheRowThatWasInserted() {
-        List<String> keys = KEY.matcher(results("[\"INSERT INTO guest(name) VALUES ('Ida')\","
-                + "\"UPDATE guest SET name = 'Eve'\","
-                + "\"INSERT INTO note(guest) VALUES (last_insert_rowid())\"]"))
-                .results().map((MatchResult found) -> found.group(1)).toList();
-        assertThat(keys).hasSize(2);
-        assertThat(QueriesTest.rows(node.query("\"SELECT id, guest FROM note\"").body()))
-                .containsExactly("[" + keys.getLast() + "," + keys.getFirst() + "]");
-    }
+  @Test
+  void laterStatementsCanNameTheRowThatWasInserted() {
+    List<String> keys =
+        KEY.matcher(
+                results(
+                    "[\"INSERT INTO guest(name) VALUES ('Ida')\","
+                        + "\"UPDATE guest SET name = 'Eve'\","
+                        + "\"INSERT INTO note(guest) VALUES (last_insert_rowid())\"]"))
+            .results()
+            .map((MatchResult found) -> found.group(1))
+            .toList();
+    assertThat(keys).hasSize(2);
+    assertThat(QueriesTest.rows(node.query("\"SELECT id, guest FROM note\"").body()))
+        .containsExactly("[" + keys.getLast() + "," + keys.getFirst() + "]");
+  }
 
-    @Test
-    void aColumnThatWasAddedMeanwhileIsAmongAll() {
-        String insert = "[\"INSERT OR REPLACE INTO tests(id) VALUES (1) RETURNING *\"]";
-        assertThat(results(insert)).contains("\"columns\":[\"id\",\"text\"],\"rows\":[[1,\"\"]]");
-        node.addColumn("tests", "more INTEGER DEFAULT 5");
-        assertThat(results(insert))
-                .contains("\"columns\":[\"id\",\"text\",\"more\"],\"rows\":[[1,\"\",5]]");
-    }
+  @Test
+  void aColumnThatWasAddedMeanwhileIsAmongAll() {
+    String insert = "[\"INSERT OR REPLACE INTO tests(id) VALUES (1) RETURNING *\"]";
+    assertThat(results(insert)).contains("\"columns\":[\"id\",\"text\"],\"rows\":[[1,\"\"]]");
+    node.addColumn("tests", "more INTEGER DEFAULT 5");
+    assertThat(results(insert))
+        .contains("\"columns\":[\"id\",\"text\",\"more\"],\"rows\":[[1,\"\",5]]");
+  }
 
-    @Test
-    void aLongAnswerToASmallRequestIsWhole() {
-        assertThat(results(LONG)).endsWith(",[99999],[100000]]}]");
-    }
+  @Test
+  void aLongAnswerToASmallRequestIsWhole() {
+    assertThat(results(LONG)).endsWith(",[99999],[100000]]}]");
+  }
 
-    @Test
-    void moreThanFitsIsRefusedAndNothingIsChanged() {
-        HttpResponse<String> refused = node.transact("[\"INSERT INTO tests(id) SELECT value FROM"
+  @Test
+  void moreThanFitsIsRefusedAndNothingIsChanged() {
+    HttpResponse<String> refused =
+        node.transact(
+            "[\"INSERT INTO tests(id) SELECT value FROM"
                 + " generate_series(1, 9) RETURNING hex(zeroblob(4000000))\"]");
-        assertThat(refused.statusCode()).isEqualTo(413);
-        assertThat(refused.body()).contains("gives back at most "
-                + (ReturnedRows.BYTES_MAX >> 20) + " MiB with RETURNING");
-        assertThat(results("[\"DELETE FROM tests RETURNING id\"]")).contains("\"rows\":[]");
-    }
+    assertThat(refused.statusCode()).isEqualTo(413);
+    assertThat(refused.body())
+        .contains("gives back at most " + (ReturnedRows.BYTES_MAX >> 20) + " MiB with RETURNING");
+    assertThat(results("[\"DELETE FROM tests RETURNING id\"]")).contains("\"rows\":[]");
+  }
 
-    @Test
-    void answersThatFillTheMemoryRefuseALongOneAndNoSmallOne() throws IOException {
-        var requests = new Requests(
-                128, 1 << 20, 1 << 20, Duration.ofSeconds(1), Duration.ofSeconds(30));
-        try (HttpNode small = HttpNode.start(new HttpLimits(HttpLimits.Connections.DEFAULT,
-                requests, Results.DEFAULT, HttpLimits.Streams.DEFAULT))) {
-            HttpResponse<String> refused = small.transact(LONG);
-            assertThat(refused.statusCode()).isEqualTo(503);
-            assertThat(refused.body()).contains("nothing was changed");
-            assertThat(small.transact("[\"INSERT INTO tests(id) VALUES (1) RETURNING id\"]").body())
-                    .contains("\"rows\":[[1]]");
-        }
+  @Test
+  void answersThatFillTheMemoryRefuseALongOneAndNoSmallOne() throws IOException {
+    var requests =
+        new Requests(128, 1 << 20, 1 << 20, Duration.ofSeconds(1), Duration.ofSeconds(30));
+    try (HttpNode small =
+        HttpNode.start(
+            new HttpLimits(
+                HttpLimits.Connections.DEFAULT,
+                requests,
+                Results.DEFAULT,
+                HttpLimits.Streams.DEFAULT))) {
+      HttpResponse<String> refused = small.transact(LONG);
+      assertThat(refused.statusCode()).isEqualTo(503);
+      assertThat(refused.body()).contains("nothing was changed");
+      assertThat(small.transact("[\"INSERT INTO tests(id) VALUES (1) RETURNING id\"]").body())
+          .contains("\"rows\":[[1]]");
     }
+  }
 
-    @Test
-    void aClientThatDoesNotTakeALongAnswerIsCutOff() throws IOException {
-        var results = new Results(
-                8, 1L << 30, 1L << 30, Duration.ofSeconds(10), Duration.ofSeconds(1));
-        try (HttpNode impatient = HttpNode.start(new HttpLimits(HttpLimits.Connections.DEFAULT,
-                        Requests.DEFAULT, results, HttpLimits.Streams.DEFAULT));
-                var client = new RawClient(impatient.address())) {
-            client.send(RawClient.post(Transactions.PATH, "[\"INSERT INTO tests(id) VALUES (1), (2)"
-                    + " RETURNING hex(zeroblob(3500000))\"]"));
-            HttpNode.await().until(() -> impatient.server.openConnections() == 1);
-            HttpNode.await().until(() -> impatient.server.openConnections() == 0);
-        }
+  @Test
+  void aClientThatDoesNotTakeALongAnswerIsCutOff() throws IOException {
+    var results = new Results(8, 1L << 30, 1L << 30, Duration.ofSeconds(10), Duration.ofSeconds(1));
+    try (HttpNode impatient =
+            HttpNode.start(
+                new HttpLimits(
+                    HttpLimits.Connections.DEFAULT,
+                    Requests.DEFAULT,
+                    results,
+                    HttpLimits.Streams.DEFAULT));
+        var client = new RawClient(impatient.address())) {
+      client.send(
+          RawClient.post(
+              Transactions.PATH,
+              "[\"INSERT INTO tests(id) VALUES (1), (2)" + " RETURNING hex(zeroblob(3500000))\"]"));
+      HttpNode.await().until(() -> impatient.server.openConnections() == 1);
+      HttpNode.await().until(() -> impatient.server.openConnections() == 0);
     }
+  }
 }

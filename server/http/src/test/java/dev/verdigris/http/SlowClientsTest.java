@@ -14,131 +14,151 @@ import org.junit.jupiter.api.Test;
 
 /// Clients that do not take what they asked for.
 class SlowClientsTest {
-    @Test
-    void case67TwentyClientsThatNeverReadHoldUpNobody() throws IOException {
-        try (HttpNode node = HttpNode.start()) {
-            List<RawClient> stalled = new ArrayList<>();
-            for (int i = 0; i < 20; i++) {
-                var client = new RawClient(node.address());
-                client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
-                stalled.add(client);
-            }
-            assertThat(node.transact("[\"INSERT INTO tests VALUES(1,'a')\"]").statusCode())
-                    .isEqualTo(200);
-            assertThat(QueriesTest.rows(node.queryOnReader("\"SELECT text FROM tests\"").body()))
-                    .containsExactly("[\"a\"]");
-            for (RawClient client : stalled) {
-                client.close();
-            }
-        }
-    }
-
-    @Test
-    void aClientThatStallsIsCutOff() throws IOException {
-        try (HttpNode node = HttpNode.start(results(new Results(
-                        8, 1L << 30, 1L << 30, Duration.ofSeconds(10), Duration.ofSeconds(2))));
-                var client = new RawClient(node.address())) {
-            client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
-            assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
-            HttpNode.await().until(() -> node.server.openConnections() == 0);
-        }
-    }
-
-    @Test
-    void aResultTooLargeForASlowClientEndsWithAnError() throws IOException {
-        try (HttpNode node = HttpNode.withOneReader(results(new Results(
-                        8, 1L << 20, 1L << 20, Duration.ofMillis(200), Duration.ofMinutes(5))));
-                var client = new RawClient(node.address())) {
-            assertThat(lastLineReadLate(node, client))
-                    .contains("{\"error\":\"the client takes the result too slowly");
-        }
-    }
-
-    /// An error would be taken for more of the row.
-    @Test
-    void aClientThatTakesALongRowTooSlowlyIsCutOff() throws IOException {
-        try (HttpNode node = HttpNode.withOneReader(results(new Results(
-                        8, 1L << 20, 1L << 20, Duration.ofMillis(200), Duration.ofMinutes(5))));
-                var client = new RawClient(node.address())) {
-            client.send(RawClient.post(Queries.PATH, "\"SELECT hex(zeroblob(8000000))\""));
-            assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
-            assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
-            assertThat(client.untilEnd("\r\n0\r\n\r\n")).doesNotContain("error", "eoq");
-        }
-    }
-
-    @Test
-    void aDiskThatDoesNotTakeTheRestIsNamed() throws IOException {
-        try (HttpNode node = HttpNode.withOneReader(HttpLimits.DEFAULT);
-                var client = new RawClient(node.address())) {
-            Files.delete(node.folder.resolve("spill"));
-            assertThat(lastLineReadLate(node, client))
-                    .contains("{\"error\":\"cannot make a file for a result");
-        }
-    }
-
-    /// The end of a large result, of which the client takes nothing until its query is over.
-    private static String lastLineReadLate(HttpNode node, RawClient client) throws IOException {
+  @Test
+  void case67TwentyClientsThatNeverReadHoldUpNobody() throws IOException {
+    try (HttpNode node = HttpNode.start()) {
+      List<RawClient> stalled = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        var client = new RawClient(node.address());
         client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
-        assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
-        // There is one reader: once another query has had its turn, the first is over.
-        assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
-        return client.untilEnd("\r\n0\r\n\r\n").lines()
-                .filter(line -> line.startsWith("{")).reduce("", (_, last) -> last);
+        stalled.add(client);
+      }
+      assertThat(node.transact("[\"INSERT INTO tests VALUES(1,'a')\"]").statusCode())
+          .isEqualTo(200);
+      assertThat(QueriesTest.rows(node.queryOnReader("\"SELECT text FROM tests\"").body()))
+          .containsExactly("[\"a\"]");
+      for (RawClient client : stalled) {
+        client.close();
+      }
     }
+  }
 
-    @Test
-    void aClientThatGoesAwayStopsItsQuery() throws IOException {
-        try (HttpNode node = HttpNode.start()) {
-            for (int i = 0; i < 8; i++) { // twice as many as there are readers
-                try (var client = new RawClient(node.address())) {
-                    client.send(RawClient.post(Queries.PATH + "?timeout=0",
-                            HttpNode.ENDLESS));
-                    assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
-                    client.reset();
-                }
-            }
-            assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
+  @Test
+  void aClientThatStallsIsCutOff() throws IOException {
+    try (HttpNode node =
+            HttpNode.start(
+                results(
+                    new Results(
+                        8, 1L << 30, 1L << 30, Duration.ofSeconds(10), Duration.ofSeconds(2))));
+        var client = new RawClient(node.address())) {
+      client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
+      HttpNode.await().until(() -> node.server.openConnections() == 0);
+    }
+  }
+
+  @Test
+  void aResultTooLargeForASlowClientEndsWithAnError() throws IOException {
+    try (HttpNode node =
+            HttpNode.withOneReader(
+                results(
+                    new Results(
+                        8, 1L << 20, 1L << 20, Duration.ofMillis(200), Duration.ofMinutes(5))));
+        var client = new RawClient(node.address())) {
+      assertThat(lastLineReadLate(node, client))
+          .contains("{\"error\":\"the client takes the result too slowly");
+    }
+  }
+
+  /// An error would be taken for more of the row.
+  @Test
+  void aClientThatTakesALongRowTooSlowlyIsCutOff() throws IOException {
+    try (HttpNode node =
+            HttpNode.withOneReader(
+                results(
+                    new Results(
+                        8, 1L << 20, 1L << 20, Duration.ofMillis(200), Duration.ofMinutes(5))));
+        var client = new RawClient(node.address())) {
+      client.send(RawClient.post(Queries.PATH, "\"SELECT hex(zeroblob(8000000))\""));
+      assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
+      assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
+      assertThat(client.untilEnd("\r\n0\r\n\r\n")).doesNotContain("error", "eoq");
+    }
+  }
+
+  @Test
+  void aDiskThatDoesNotTakeTheRestIsNamed() throws IOException {
+    try (HttpNode node = HttpNode.withOneReader(HttpLimits.DEFAULT);
+        var client = new RawClient(node.address())) {
+      Files.delete(node.folder.resolve("spill"));
+      assertThat(lastLineReadLate(node, client))
+          .contains("{\"error\":\"cannot make a file for a result");
+    }
+  }
+
+  /// The end of a large result, of which the client takes nothing until its query is over.
+  private static String lastLineReadLate(HttpNode node, RawClient client) throws IOException {
+    client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+    assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
+    // There is one reader: once another query has had its turn, the first is over.
+    assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
+    return client
+        .untilEnd("\r\n0\r\n\r\n")
+        .lines()
+        .filter(line -> line.startsWith("{"))
+        .reduce("", (_, last) -> last);
+  }
+
+  @Test
+  void aClientThatGoesAwayStopsItsQuery() throws IOException {
+    try (HttpNode node = HttpNode.start()) {
+      for (int i = 0; i < 8; i++) { // twice as many as there are readers
+        try (var client = new RawClient(node.address())) {
+          client.send(RawClient.post(Queries.PATH + "?timeout=0", HttpNode.ENDLESS));
+          assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
+          client.reset();
         }
+      }
+      assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
     }
+  }
 
-    @Test
-    void aClientThatGoesAwayStopsItsTransaction() throws IOException {
-        try (HttpNode node = HttpNode.start()) {
-            try (var client = new RawClient(node.address())) {
-                client.send(RawClient.post(Transactions.PATH, "[\"WITH RECURSIVE n(i) AS (VALUES(1)"
-                        + " UNION ALL SELECT i+1 FROM n) INSERT INTO tests(id) SELECT i FROM n"
-                        + " WHERE i < 0\"]"));
-                HttpNode.await().until(() -> writerIsBusy(node));
-                client.reset();
-            }
-            assertThat(node.transact("[\"INSERT INTO tests(id) VALUES(1)\"]").statusCode())
-                    .isEqualTo(200);
-        }
+  @Test
+  void aClientThatGoesAwayStopsItsTransaction() throws IOException {
+    try (HttpNode node = HttpNode.start()) {
+      try (var client = new RawClient(node.address())) {
+        client.send(
+            RawClient.post(
+                Transactions.PATH,
+                "[\"WITH RECURSIVE n(i) AS (VALUES(1)"
+                    + " UNION ALL SELECT i+1 FROM n) INSERT INTO tests(id) SELECT i FROM n"
+                    + " WHERE i < 0\"]"));
+        HttpNode.await().until(() -> writerIsBusy(node));
+        client.reset();
+      }
+      assertThat(node.transact("[\"INSERT INTO tests(id) VALUES(1)\"]").statusCode())
+          .isEqualTo(200);
     }
+  }
 
-    @Test
-    void moreStreamsThanAllowedAreRefused() throws IOException {
-        try (HttpNode node = HttpNode.start(results(new Results(
+  @Test
+  void moreStreamsThanAllowedAreRefused() throws IOException {
+    try (HttpNode node =
+            HttpNode.start(
+                results(
+                    new Results(
                         1, 1L << 30, 1L << 30, Duration.ofSeconds(10), Duration.ofSeconds(30))));
-                var client = new RawClient(node.address())) {
-            client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
-            assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
-            assertThat(node.query(HttpNode.LARGE).statusCode()).isEqualTo(503);
-        }
+        var client = new RawClient(node.address())) {
+      client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
+      assertThat(node.query(HttpNode.LARGE).statusCode()).isEqualTo(503);
     }
+  }
 
-    private static HttpLimits results(Results results) {
-        return new HttpLimits(HttpLimits.Connections.DEFAULT, HttpLimits.Requests.DEFAULT, results,
-                HttpLimits.Streams.DEFAULT);
-    }
+  private static HttpLimits results(Results results) {
+    return new HttpLimits(
+        HttpLimits.Connections.DEFAULT,
+        HttpLimits.Requests.DEFAULT,
+        results,
+        HttpLimits.Streams.DEFAULT);
+  }
 
-    private static boolean writerIsBusy(HttpNode node) {
-        try {
-            node.store.transact(Deadline.after(Duration.ofMillis(100)), _ -> true);
-            return false;
-        } catch (StoreException _) {
-            return true;
-        }
+  private static boolean writerIsBusy(HttpNode node) {
+    try {
+      node.store.transact(Deadline.after(Duration.ofMillis(100)), _ -> true);
+      return false;
+    } catch (StoreException _) {
+      return true;
     }
+  }
 }

@@ -25,80 +25,95 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Order(1)
 @Timeout(300)
 class SmallHeapTest {
-    private static final int CLIENTS = 4;
+  private static final int CLIENTS = 4;
 
-    private static final String TEN_MEGABYTES = "x".repeat(10_000_000);
-    private static final String BLOB = "1" + ",1".repeat(4_000_000);
+  private static final String TEN_MEGABYTES = "x".repeat(10_000_000);
+  private static final String BLOB = "1" + ",1".repeat(4_000_000);
 
-    private static final HttpClient CLIENT =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final HttpClient CLIENT =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    private static Process process;
-    private static int port;
+  private static Process process;
+  private static int port;
 
-    @BeforeAll
-    static void start() throws IOException {
-        process = new ProcessBuilder(
+  @BeforeAll
+  static void start() throws IOException {
+    process =
+        new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED",
-                "-cp", System.getProperty("java.class.path"), SmallHeapTest.class.getName())
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        var out = new BufferedReader(
-                new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        port = Integer.parseInt(out.readLine());
-    }
+                "-Xmx128m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SmallHeapTest.class.getName())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    var out =
+        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+    port = Integer.parseInt(out.readLine());
+  }
 
-    @AfterAll
-    static void stop() throws IOException, InterruptedException {
-        process.getOutputStream().close();
-        process.waitFor();
-    }
+  @AfterAll
+  static void stop() throws IOException, InterruptedException {
+    process.getOutputStream().close();
+    process.waitFor();
+  }
 
-    /// Serves until the standard input ends.
-    public static void main(String[] args) throws IOException {
-        try (HttpNode node = HttpNode.start()) {
-            System.out.println(node.address().getPort());
-            while (System.in.read() >= 0) {
-                // Nothing is said.
-            }
-        }
+  /// Serves until the standard input ends.
+  public static void main(String[] args) throws IOException {
+    try (HttpNode node = HttpNode.start()) {
+      System.out.println(node.address().getPort());
+      while (System.in.read() >= 0) {
+        // Nothing is said.
+      }
     }
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
         "/v1/transactions [\"INSERT INTO tests VALUES (1, '%text%')\"]",
         "/v1/transactions [[\"INSERT INTO tests VALUES (1, ?)\", [\"%text%\"]]]",
         "/v1/transactions [[\"INSERT OR REPLACE INTO wide(id1, id2, blob) VALUES (1, 2, ?)\","
-                + " [[%blob%]]]]",
+            + " [[%blob%]]]]",
         "/v1/transactions [\"INSERT OR REPLACE INTO tests(id) VALUES (1)"
-                + " RETURNING hex(zeroblob(2000000))\"]",
+            + " RETURNING hex(zeroblob(2000000))\"]",
         "/v1/queries \"SELECT blob, * FROM wide\"",
         "/v1/queries \"SELECT zeroblob(60000000)\"",
         "/v1/queries \"SELECT hex(zeroblob(7000000)) FROM generate_series(1, 2)\"",
         "/v1/queries [\"SELECT length(?)\", [\"%text%\"]]",
         "/v1/subscriptions [\"SELECT * FROM tests WHERE text = ?\", [\"%text%\"]]",
-        "/v1/table_stats {\"tables\": [\"%text%\"]}"})
-    void largeRequestsAtOnceAreAnsweredAndTheNodeLives(String request) throws Exception {
-        String target = request.substring(0, request.indexOf(' '));
-        String body = request.substring(request.indexOf(' ') + 1)
-                .replace("%text%", TEN_MEGABYTES).replace("%blob%", BLOB);
-        var answers = new ArrayList<CompletableFuture<Integer>>();
-        for (int i = 0; i < CLIENTS; i++) {
-            answers.add(post(target, body));
-        }
-        for (CompletableFuture<Integer> answer : answers) {
-            assertThat(answer.get()).isIn(200, 413, 500, 503);
-        }
-        assertThat(post("/v1/queries", "\"SELECT 1\"").get()).isEqualTo(200);
-        assertThat(process.isAlive()).isTrue();
+        "/v1/table_stats {\"tables\": [\"%text%\"]}"
+      })
+  void largeRequestsAtOnceAreAnsweredAndTheNodeLives(String request) throws Exception {
+    String target = request.substring(0, request.indexOf(' '));
+    String body =
+        request
+            .substring(request.indexOf(' ') + 1)
+            .replace("%text%", TEN_MEGABYTES)
+            .replace("%blob%", BLOB);
+    var answers = new ArrayList<CompletableFuture<Integer>>();
+    for (int i = 0; i < CLIENTS; i++) {
+      answers.add(post(target, body));
     }
+    for (CompletableFuture<Integer> answer : answers) {
+      assertThat(answer.get()).isIn(200, 413, 500, 503);
+    }
+    assertThat(post("/v1/queries", "\"SELECT 1\"").get()).isEqualTo(200);
+    assertThat(process.isAlive()).isTrue();
+  }
 
-    private static CompletableFuture<Integer> post(String target, String body) {
-        return CLIENT.sendAsync(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
-                        .header("content-type", "application/json")
-                        .POST(BodyPublishers.ofString(body)).build(),
-                BodyHandlers.discarding()).thenApply(answer -> answer.statusCode());
-    }
+  private static CompletableFuture<Integer> post(String target, String body) {
+    return CLIENT
+        .sendAsync(
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
+                .header("content-type", "application/json")
+                .POST(BodyPublishers.ofString(body))
+                .build(),
+            BodyHandlers.discarding())
+        .thenApply(answer -> answer.statusCode());
+  }
 }

@@ -9,28 +9,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SpoolTest {
-    private static final int ROUNDS = 20;
+  private static final int ROUNDS = 20;
 
-    @Test
-    void aLargeRowBehindASmallOneIsNotKeptBack(@TempDir Path folder)
-            throws IOException, InterruptedException {
-        var space = new SpillSpace(folder, HttpLimits.Results.DEFAULT);
-        var large = new byte[Spool.CHUNK_BYTES + 1];
-        for (int round = 0; round < ROUNDS; round++) {
-            try (var spool = new Spool(space, 0)) {
-                spool.append(new byte[1], 1);
-                Thread taker = Thread.ofPlatform().start(() -> {
-                    for (int taken = 0; taken <= large.length;) {
+  @Test
+  void aLargeRowBehindASmallOneIsNotKeptBack(@TempDir Path folder)
+      throws IOException, InterruptedException {
+    var space = new SpillSpace(folder, HttpLimits.Results.DEFAULT);
+    var large = new byte[Spool.CHUNK_BYTES + 1];
+    for (int round = 0; round < ROUNDS; round++) {
+      try (var spool = new Spool(space, 0)) {
+        spool.append(new byte[1], 1);
+        Thread taker =
+            Thread.ofPlatform()
+                .start(
+                    () -> {
+                      for (int taken = 0; taken <= large.length; ) {
                         byte[] part = spool.take(() -> false);
                         taken += part == null ? 0 : part.length;
-                    }
-                });
-                while (taker.getState() == Thread.State.RUNNABLE) {
-                    Thread.onSpinWait(); // until it waits for more to join the first
-                }
-                spool.append(large, large.length);
-                assertThat(taker.join(Duration.ofSeconds(60))).isTrue();
-            }
+                      }
+                    });
+        while (taker.getState() == Thread.State.RUNNABLE) {
+          Thread.onSpinWait(); // until it waits for more to join the first
         }
+        spool.append(large, large.length);
+        assertThat(taker.join(Duration.ofSeconds(60))).isTrue();
+      }
     }
+  }
 }

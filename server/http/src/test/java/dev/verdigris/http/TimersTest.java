@@ -9,19 +9,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class TimersTest {
-    @Test
-    void aTimerEndsWithItsChannel() {
-        var channel = new EmbeddedChannel();
-        channel.freezeTime();
-        var done = new ArrayList<String>();
-        Timers.whileOpen(channel, Duration.ofSeconds(1), () -> done.add("before"));
-        Timers.whileOpen(channel, Duration.ofSeconds(3), () -> done.add("after"));
-        channel.advanceTimeBy(2, TimeUnit.SECONDS);
-        assertThat(channel.runScheduledPendingTasks()).isPositive();
+  @Test
+  void aTimerEndsWithItsChannel() {
+    var channel = new EmbeddedChannel();
+    channel.freezeTime();
+    var done = new ArrayList<String>();
+    Timers.whileOpen(channel, Duration.ofSeconds(1), () -> done.add("before"));
+    Timers.whileOpen(channel, Duration.ofSeconds(3), () -> done.add("after"));
+    channel.advanceTimeBy(2, TimeUnit.SECONDS);
+    assertThat(channel.runScheduledPendingTasks()).isPositive();
 
-        var _ = channel.pipeline().close(); // the channel's own would cancel all timers
+    var _ = channel.pipeline().close(); // the channel's own would cancel all timers
 
-        assertThat(channel.runScheduledPendingTasks()).as("no timer is left").isNegative();
-        assertThat(done).containsExactly("before");
-    }
+    assertThat(channel.runScheduledPendingTasks()).as("no timer is left").isNegative();
+    assertThat(done).containsExactly("before");
+  }
 }

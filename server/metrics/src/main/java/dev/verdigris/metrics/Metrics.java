@@ -22,85 +22,92 @@ import org.jspecify.annotations.Nullable;
 
 /// All metrics of one node.
 public final class Metrics implements AutoCloseable {
-    /// What [#text] is.
-    static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+  /// What [#text] is.
+  static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-    private static final Pattern TYPE_OF_GAUGE =
-            Pattern.compile("^# TYPE (\\S+) gauge$", Pattern.MULTILINE);
+  private static final Pattern TYPE_OF_GAUGE =
+      Pattern.compile("^# TYPE (\\S+) gauge$", Pattern.MULTILINE);
 
-    private final PrometheusMeterRegistry registry =
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final JvmGcMetrics collections = new JvmGcMetrics();
-    private final Timings timings = new Timings(registry);
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final JvmGcMetrics collections = new JvmGcMetrics();
+  private final Timings timings = new Timings(registry);
 
-    /// Counters whose names do not end with `_total`, as most of Corrosion's. The library would add
-    /// it, so that it takes them for gauges.
-    private final Set<String> plainCounters = new HashSet<>();
+  /// Counters whose names do not end with `_total`, as most of Corrosion's. The library would add
+  /// it, so that it takes them for gauges.
+  private final Set<String> plainCounters = new HashSet<>();
 
-    private @Nullable MetricsSnapshot figures; // guarded by this
+  private @Nullable MetricsSnapshot figures; // guarded by this
 
-    /// @param version of this program
-    public Metrics(String version) {
-        registry.config().namingConvention(new Names());
-        Gauge.builder("corro_build_info", () -> 1).tag("version", version)
-                .description("1; the `version` that runs.").register(registry);
-        PolledMetrics.all(timings).forEach(this::register);
-        new JvmMemoryMetrics().bindTo(registry);
-        new JvmThreadMetrics().bindTo(registry);
-        new ProcessorMetrics().bindTo(registry);
-        new FileDescriptorMetrics().bindTo(registry);
-        new UptimeMetrics().bindTo(registry);
-        collections.bindTo(registry);
-    }
+  /// @param version of this program
+  public Metrics(String version) {
+    registry.config().namingConvention(new Names());
+    Gauge.builder("corro_build_info", () -> 1)
+        .tag("version", version)
+        .description("1; the `version` that runs.")
+        .register(registry);
+    PolledMetrics.all(timings).forEach(this::register);
+    new JvmMemoryMetrics().bindTo(registry);
+    new JvmThreadMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    new FileDescriptorMetrics().bindTo(registry);
+    new UptimeMetrics().bindTo(registry);
+    collections.bindTo(registry);
+  }
 
-    /// Ours are written as they are exported; the library's own follow its rules.
-    private static final class Names extends PrometheusNamingConvention {
-        @Override
-        public String name(String name, Meter.Type type, @Nullable String unit) {
-            return name.startsWith("corro_") || name.startsWith("verdigris_") ? name
-                    : super.name(name, type, unit);
-        }
-    }
-
-    private void register(PolledMetric reading) {
-        boolean isCounter = reading.kind() == PolledMetric.Kind.COUNTER;
-        ToDoubleFunction<Metrics> value =
-                metrics -> reading.value().applyAsDouble(metrics.figures());
-        if (isCounter && reading.name().endsWith("_total")) {
-            FunctionCounter.builder(reading.name(), this, value).tags(reading.labels())
-                    .description(reading.help()).register(registry);
-            return;
-        }
-        if (isCounter) {
-            plainCounters.add(reading.name());
-        }
-        Gauge.builder(reading.name(), this, value).tags(reading.labels())
-                .description(reading.help()).register(registry);
-    }
-
-    private synchronized MetricsSnapshot figures() {
-        return Objects.requireNonNull(figures);
-    }
-
-    /// To be told how long things take.
-    public Timings timings() {
-        return timings;
-    }
-
-    /// All metrics in the text format of Prometheus.
-    synchronized String text(MetricsSnapshot now) {
-        figures = now;
-        return TYPE_OF_GAUGE.matcher(registry.scrape()).replaceAll(this::type);
-    }
-
-    private String type(MatchResult line) {
-        return plainCounters.contains(line.group(1)) ? "# TYPE " + line.group(1) + " counter"
-                : line.group();
-    }
-
+  /// Ours are written as they are exported; the library's own follow its rules.
+  private static final class Names extends PrometheusNamingConvention {
     @Override
-    public void close() {
-        collections.close();
-        registry.close();
+    public String name(String name, Meter.Type type, @Nullable String unit) {
+      return name.startsWith("corro_") || name.startsWith("verdigris_")
+          ? name
+          : super.name(name, type, unit);
     }
+  }
+
+  private void register(PolledMetric reading) {
+    boolean isCounter = reading.kind() == PolledMetric.Kind.COUNTER;
+    ToDoubleFunction<Metrics> value = metrics -> reading.value().applyAsDouble(metrics.figures());
+    if (isCounter && reading.name().endsWith("_total")) {
+      FunctionCounter.builder(reading.name(), this, value)
+          .tags(reading.labels())
+          .description(reading.help())
+          .register(registry);
+      return;
+    }
+    if (isCounter) {
+      plainCounters.add(reading.name());
+    }
+    Gauge.builder(reading.name(), this, value)
+        .tags(reading.labels())
+        .description(reading.help())
+        .register(registry);
+  }
+
+  private synchronized MetricsSnapshot figures() {
+    return Objects.requireNonNull(figures);
+  }
+
+  /// To be told how long things take.
+  public Timings timings() {
+    return timings;
+  }
+
+  /// All metrics in the text format of Prometheus.
+  synchronized String text(MetricsSnapshot now) {
+    figures = now;
+    return TYPE_OF_GAUGE.matcher(registry.scrape()).replaceAll(this::type);
+  }
+
+  private String type(MatchResult line) {
+    return plainCounters.contains(line.group(1))
+        ? "# TYPE " + line.group(1) + " counter"
+        : line.group();
+  }
+
+  @Override
+  public void close() {
+    collections.close();
+    registry.close();
+  }
 }

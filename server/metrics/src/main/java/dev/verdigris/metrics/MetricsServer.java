@@ -21,66 +21,71 @@ import java.util.concurrent.TimeUnit;
 /// Where Prometheus asks. Anyone who reaches the address may: there is no token, and no metric has
 /// anything that users have written.
 public final class MetricsServer implements AutoCloseable {
-    /// Connections at a time; more are closed at once.
-    static final int CONNECTIONS_MAX = 32;
+  /// Connections at a time; more are closed at once.
+  static final int CONNECTIONS_MAX = 32;
 
-    /// Within which a request has to be there, and an answer has to be made.
-    private static final int PATIENCE_SECONDS = 30;
+  /// Within which a request has to be there, and an answer has to be made.
+  private static final int PATIENCE_SECONDS = 30;
 
-    private static final int BODY_BYTES_MAX = 4 * 1024;
+  private static final int BODY_BYTES_MAX = 4 * 1024;
 
-    private final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("metrics", true), NioIoHandler.newFactory());
-    private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
-    private final Metrics metrics;
-    private final MetricsSnapshot.Source figures;
-    private final Channel listener;
+  private final EventLoopGroup eventLoop =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("metrics", true), NioIoHandler.newFactory());
+  private final Semaphore places = new Semaphore(CONNECTIONS_MAX);
+  private final Metrics metrics;
+  private final MetricsSnapshot.Source figures;
+  private final Channel listener;
 
-    /// @param figures is asked at each scrape
-    /// @throws IOException if the address cannot be had
-    public MetricsServer(InetSocketAddress address, Metrics metrics, MetricsSnapshot.Source figures)
-            throws IOException {
-        this.metrics = metrics;
-        this.figures = figures;
-        ChannelFuture bound = new ServerBootstrap()
-                .group(eventLoop)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childHandler(new Setup())
-                .bind(address)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-            throw new IOException("cannot listen for Prometheus on " + address + ": "
-                    + bound.cause().getMessage(), bound.cause());
-        }
-        listener = bound.channel();
+  /// @param figures is asked at each scrape
+  /// @throws IOException if the address cannot be had
+  public MetricsServer(InetSocketAddress address, Metrics metrics, MetricsSnapshot.Source figures)
+      throws IOException {
+    this.metrics = metrics;
+    this.figures = figures;
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(eventLoop)
+            .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childHandler(new Setup())
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      throw new IOException(
+          "cannot listen for Prometheus on " + address + ": " + bound.cause().getMessage(),
+          bound.cause());
     }
+    listener = bound.channel();
+  }
 
-    private final class Setup extends ChannelInitializer<Channel> {
-        @Override
-        protected void initChannel(Channel connection) {
-            if (!places.tryAcquire()) {
-                var _ = connection.close();
-                return;
-            }
-            connection.closeFuture().addListener(_ -> places.release());
-            connection.pipeline().addLast(
-                    new ReadTimeoutHandler(PATIENCE_SECONDS),
-                    new HttpServerCodec(),
-                    new HttpObjectAggregator(BODY_BYTES_MAX, true),
-                    new Scrape(metrics, figures));
-        }
-    }
-
-    /// Where it listens, with the port that was taken if 0 was asked for.
-    public InetSocketAddress address() {
-        return (InetSocketAddress) listener.localAddress();
-    }
-
+  private final class Setup extends ChannelInitializer<Channel> {
     @Override
-    public void close() {
-        listener.close().awaitUninterruptibly();
-        var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    protected void initChannel(Channel connection) {
+      if (!places.tryAcquire()) {
+        var _ = connection.close();
+        return;
+      }
+      connection.closeFuture().addListener(_ -> places.release());
+      connection
+          .pipeline()
+          .addLast(
+              new ReadTimeoutHandler(PATIENCE_SECONDS),
+              new HttpServerCodec(),
+              new HttpObjectAggregator(BODY_BYTES_MAX, true),
+              new Scrape(metrics, figures));
     }
+  }
+
+  /// Where it listens, with the port that was taken if 0 was asked for.
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listener.localAddress();
+  }
+
+  @Override
+  public void close() {
+    listener.close().awaitUninterruptibly();
+    var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
 }

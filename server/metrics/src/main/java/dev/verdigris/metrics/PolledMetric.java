@@ -8,22 +8,23 @@ import java.util.function.ToDoubleFunction;
 /// @param name as it is exported
 /// @param labels all there will ever be: none has a value that users choose
 /// @param help what it counts, in words that `docs/metrics.md` repeats
-record PolledMetric(Kind kind, String name, Tags labels, String help, ToDoubleFunction<MetricsSnapshot> value) {
-    enum Kind {
-        COUNTER,
-        GAUGE
-    }
+record PolledMetric(
+    Kind kind, String name, Tags labels, String help, ToDoubleFunction<MetricsSnapshot> value) {
+  enum Kind {
+    COUNTER,
+    GAUGE
+  }
 
-    static PolledMetric counter(String name, String help, ToDoubleFunction<MetricsSnapshot> value) {
-        return new PolledMetric(Kind.COUNTER, name, Tags.empty(), help, value);
-    }
+  static PolledMetric counter(String name, String help, ToDoubleFunction<MetricsSnapshot> value) {
+    return new PolledMetric(Kind.COUNTER, name, Tags.empty(), help, value);
+  }
 
-    static PolledMetric gauge(String name, String help, ToDoubleFunction<MetricsSnapshot> value) {
-        return new PolledMetric(Kind.GAUGE, name, Tags.empty(), help, value);
-    }
+  static PolledMetric gauge(String name, String help, ToDoubleFunction<MetricsSnapshot> value) {
+    return new PolledMetric(Kind.GAUGE, name, Tags.empty(), help, value);
+  }
 
-    /// @param labels names and values in turn
-    PolledMetric with(String... labels) {
-        return new PolledMetric(kind, name, Tags.of(labels), help, value);
-    }
+  /// @param labels names and values in turn
+  PolledMetric with(String... labels) {
+    return new PolledMetric(kind, name, Tags.of(labels), help, value);
+  }
 }

@@ -16,65 +16,66 @@ import java.nio.charset.StandardCharsets;
 /// Answers the one request of a connection. As with Corrosion, every path has the metrics, and
 /// `/health` an `OK`.
 final class Scrape extends SimpleChannelInboundHandler<FullHttpRequest> {
-    private static final System.Logger LOG = System.getLogger(Scrape.class.getName());
+  private static final System.Logger LOG = System.getLogger(Scrape.class.getName());
 
-    private final Metrics metrics;
-    private final MetricsSnapshot.Source figures;
-    private boolean isAnswered;
+  private final Metrics metrics;
+  private final MetricsSnapshot.Source figures;
+  private boolean isAnswered;
 
-    Scrape(Metrics metrics, MetricsSnapshot.Source figures) {
-        this.metrics = metrics;
-        this.figures = figures;
+  Scrape(Metrics metrics, MetricsSnapshot.Source figures) {
+    this.metrics = metrics;
+    this.figures = figures;
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
+    if (isAnswered) {
+      return;
     }
-
-    @Override
-    protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-        if (isAnswered) {
-            return;
-        }
-        isAnswered = true;
-        boolean isRead = request.method().equals(HttpMethod.GET)
-                || request.method().equals(HttpMethod.HEAD);
-        if (request.decoderResult().isFailure()) {
-            answer(ctx, HttpResponseStatus.BAD_REQUEST, "");
-        } else if (!isRead) {
-            answer(ctx, HttpResponseStatus.METHOD_NOT_ALLOWED, "");
-        } else if (request.uri().equals("/health")) {
-            answer(ctx, HttpResponseStatus.OK, "OK");
-        } else {
-            Thread.ofVirtual().name("scrape").start(() -> scrape(ctx)); // the node may be busy
-        }
+    isAnswered = true;
+    boolean isRead =
+        request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
+    if (request.decoderResult().isFailure()) {
+      answer(ctx, HttpResponseStatus.BAD_REQUEST, "");
+    } else if (!isRead) {
+      answer(ctx, HttpResponseStatus.METHOD_NOT_ALLOWED, "");
+    } else if (request.uri().equals("/health")) {
+      answer(ctx, HttpResponseStatus.OK, "OK");
+    } else {
+      Thread.ofVirtual().name("scrape").start(() -> scrape(ctx)); // the node may be busy
     }
+  }
 
-    private void scrape(ChannelHandlerContext ctx) {
-        try {
-            MetricsSnapshot now = figures.take();
-            if (now == null) {
-                answer(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE, "the node is stopping\n");
-            } else {
-                answer(ctx, HttpResponseStatus.OK, metrics.text(now));
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException failure) {
-            LOG.log(Level.ERROR, "metrics could not be read", failure);
-            answer(ctx, HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error\n");
-        }
+  private void scrape(ChannelHandlerContext ctx) {
+    try {
+      MetricsSnapshot now = figures.take();
+      if (now == null) {
+        answer(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE, "the node is stopping\n");
+      } else {
+        answer(ctx, HttpResponseStatus.OK, metrics.text(now));
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException failure) {
+      LOG.log(Level.ERROR, "metrics could not be read", failure);
+      answer(ctx, HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error\n");
     }
+  }
 
-    private static void answer(ChannelHandlerContext ctx, HttpResponseStatus status, String text) {
-        var body = Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8));
-        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
-        response.headers()
-                .set(HttpHeaderNames.CONTENT_TYPE, Metrics.CONTENT_TYPE)
-                .set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes())
-                .set(HttpHeaderNames.CONNECTION, "close");
-        ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
-    }
+  private static void answer(ChannelHandlerContext ctx, HttpResponseStatus status, String text) {
+    var body = Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8));
+    var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
+    response
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, Metrics.CONTENT_TYPE)
+        .set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes())
+        .set(HttpHeaderNames.CONNECTION, "close");
+    ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+  }
 
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.log(Level.DEBUG, "connection for metrics closed: {0}", cause.getMessage());
-        var _ = ctx.close();
-    }
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    LOG.log(Level.DEBUG, "connection for metrics closed: {0}", cause.getMessage());
+    var _ = ctx.close();
+  }
 }

@@ -13,26 +13,31 @@ import java.util.HexFormat;
 /// The trace of a version and its first span. Every node computes the same two from what the
 /// version is called, so that nothing has to travel with the changes.
 final class VersionContext {
-    private static final int TRACE_BYTES = 16;
-    private static final int SPAN_BYTES = 8;
+  private static final int TRACE_BYTES = 16;
+  private static final int SPAN_BYTES = 8;
 
-    private VersionContext() {}
+  private VersionContext() {}
 
-    static SpanContext of(ActorId actor, DbVersion version) {
-        byte[] name = ByteBuffer.allocate(ActorId.BYTES + Long.BYTES)
-                .put(actor.toBytes()).putLong(version.value()).array();
-        byte[] hash = sha256(name);
-        HexFormat hex = HexFormat.of();
-        return SpanContext.createFromRemoteParent(hex.formatHex(hash, 0, TRACE_BYTES),
-                hex.formatHex(hash, TRACE_BYTES, TRACE_BYTES + SPAN_BYTES),
-                TraceFlags.getSampled(), TraceState.getDefault());
+  static SpanContext of(ActorId actor, DbVersion version) {
+    byte[] name =
+        ByteBuffer.allocate(ActorId.BYTES + Long.BYTES)
+            .put(actor.toBytes())
+            .putLong(version.value())
+            .array();
+    byte[] hash = sha256(name);
+    HexFormat hex = HexFormat.of();
+    return SpanContext.createFromRemoteParent(
+        hex.formatHex(hash, 0, TRACE_BYTES),
+        hex.formatHex(hash, TRACE_BYTES, TRACE_BYTES + SPAN_BYTES),
+        TraceFlags.getSampled(),
+        TraceState.getDefault());
+  }
+
+  private static byte[] sha256(byte[] bytes) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(bytes);
+    } catch (NoSuchAlgorithmException impossible) { // every JDK has it
+      throw new IllegalStateException(impossible);
     }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException impossible) { // every JDK has it
-            throw new IllegalStateException(impossible);
-        }
-    }
+  }
 }

@@ -15,69 +15,70 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class MetricsServerTest {
-    private static final InetSocketAddress ANY_PORT =
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    private final Metrics metrics = new Metrics("1");
-    private final MetricsServer server;
+  private final Metrics metrics = new Metrics("1");
+  private final MetricsServer server;
 
-    /// Of a node that is stopping.
-    MetricsServerTest() throws IOException {
-        server = new MetricsServer(ANY_PORT, metrics, () -> null);
+  /// Of a node that is stopping.
+  MetricsServerTest() throws IOException {
+    server = new MetricsServer(ANY_PORT, metrics, () -> null);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+    metrics.close();
+  }
+
+  private Socket connect() throws IOException {
+    return new Socket(server.address().getAddress(), server.address().getPort());
+  }
+
+  private static String ask(Socket socket, String request) throws IOException {
+    socket.getOutputStream().write(request.getBytes(US_ASCII));
+    return new String(socket.getInputStream().readAllBytes(), US_ASCII);
+  }
+
+  @Test
+  void aNodeThatIsStoppingHasNoMetricsAndSaysSo() throws IOException {
+    try (Socket socket = connect()) {
+      assertThat(ask(socket, "GET /metrics HTTP/1.1\r\n\r\n"))
+          .startsWith("HTTP/1.1 503")
+          .endsWith("the node is stopping\n");
     }
+  }
 
-    @AfterEach
-    void stop() {
-        server.close();
-        metrics.close();
+  @Test
+  void whatIsNoRequestIsRefused() throws IOException {
+    try (Socket socket = connect()) {
+      assertThat(ask(socket, "what\r\n\r\n")).startsWith("HTTP/1.1 400");
     }
+  }
 
-    private Socket connect() throws IOException {
-        return new Socket(server.address().getAddress(), server.address().getPort());
+  @Test
+  void connectionsBeyondTheLimitAreClosedAndTheOthersServed() throws IOException {
+    var open = new ArrayList<Socket>();
+    try {
+      for (int i = 0; i < MetricsServer.CONNECTIONS_MAX; i++) {
+        open.add(connect());
+      }
+      try (Socket oneMore = connect()) {
+        assertThat(oneMore.getInputStream().read()).isEqualTo(-1);
+      }
+      assertThat(ask(open.getFirst(), "GET /health HTTP/1.1\r\n\r\n")).endsWith("OK");
+    } finally {
+      for (Socket each : open) {
+        each.close();
+      }
     }
+  }
 
-    private static String ask(Socket socket, String request) throws IOException {
-        socket.getOutputStream().write(request.getBytes(US_ASCII));
-        return new String(socket.getInputStream().readAllBytes(), US_ASCII);
-    }
-
-    @Test
-    void aNodeThatIsStoppingHasNoMetricsAndSaysSo() throws IOException {
-        try (Socket socket = connect()) {
-            assertThat(ask(socket, "GET /metrics HTTP/1.1\r\n\r\n"))
-                    .startsWith("HTTP/1.1 503").endsWith("the node is stopping\n");
-        }
-    }
-
-    @Test
-    void whatIsNoRequestIsRefused() throws IOException {
-        try (Socket socket = connect()) {
-            assertThat(ask(socket, "what\r\n\r\n")).startsWith("HTTP/1.1 400");
-        }
-    }
-
-    @Test
-    void connectionsBeyondTheLimitAreClosedAndTheOthersServed() throws IOException {
-        var open = new ArrayList<Socket>();
-        try {
-            for (int i = 0; i < MetricsServer.CONNECTIONS_MAX; i++) {
-                open.add(connect());
-            }
-            try (Socket oneMore = connect()) {
-                assertThat(oneMore.getInputStream().read()).isEqualTo(-1);
-            }
-            assertThat(ask(open.getFirst(), "GET /health HTTP/1.1\r\n\r\n")).endsWith("OK");
-        } finally {
-            for (Socket each : open) {
-                each.close();
-            }
-        }
-    }
-
-    @Test
-    void anAddressThatIsTakenIsNamed() {
-        assertThatThrownBy(() -> new MetricsServer(server.address(), metrics, () -> null))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("cannot listen for Prometheus on " + server.address());
-    }
+  @Test
+  void anAddressThatIsTakenIsNamed() {
+    assertThatThrownBy(() -> new MetricsServer(server.address(), metrics, () -> null))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("cannot listen for Prometheus on " + server.address());
+  }
 }

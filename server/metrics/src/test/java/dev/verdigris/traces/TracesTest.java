@@ -25,93 +25,101 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TracesTest {
-    private static final int WRITES = 400;
-    private static final ActorId OTHER = new ActorId(3, 4);
+  private static final int WRITES = 400;
+  private static final ActorId OTHER = new ActorId(3, 4);
 
-    /// The trace of a span and its name, as OTLP's protobuf has them.
-    private static final Pattern SPAN = Pattern.compile("\n\\x10(.{16})\\x12\\x08.{8}"
-            + "(?:\"\\x08.{8})?\\*.(POST /v1/transactions|merge)", Pattern.DOTALL);
+  /// The trace of a span and its name, as OTLP's protobuf has them.
+  private static final Pattern SPAN =
+      Pattern.compile(
+          "\n\\x10(.{16})\\x12\\x08.{8}" + "(?:\"\\x08.{8})?\\*.(POST /v1/transactions|merge)",
+          Pattern.DOTALL);
 
-    private final Map<String, Set<String>> tracesByName = new ConcurrentHashMap<>();
-    private final Set<String> received = ConcurrentHashMap.newKeySet();
-    private HttpServer collector;
+  private final Map<String, Set<String>> tracesByName = new ConcurrentHashMap<>();
+  private final Set<String> received = ConcurrentHashMap.newKeySet();
+  private HttpServer collector;
 
-    @BeforeEach
-    void keepHalf() throws IOException {
-        System.setProperty("otel.traces.sampler", "parentbased_traceidratio");
-        System.setProperty("otel.traces.sampler.arg", "0.5");
-        collector = HttpServer.create(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        collector.createContext("/v1/traces", this::collect);
-        collector.start();
+  @BeforeEach
+  void keepHalf() throws IOException {
+    System.setProperty("otel.traces.sampler", "parentbased_traceidratio");
+    System.setProperty("otel.traces.sampler.arg", "0.5");
+    collector = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    collector.createContext("/v1/traces", this::collect);
+    collector.start();
+  }
+
+  @AfterEach
+  void stop() {
+    collector.stop(0);
+    System.clearProperty("otel.traces.sampler");
+    System.clearProperty("otel.traces.sampler.arg");
+  }
+
+  private void collect(HttpExchange exchange) throws IOException {
+    String body = new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1);
+    received.add(body);
+    SPAN.matcher(body)
+        .results()
+        .forEach(
+            span ->
+                tracesByName
+                    .computeIfAbsent(span.group(2), _ -> new ConcurrentSkipListSet<>())
+                    .add(span.group(1)));
+    exchange.sendResponseHeaders(200, -1);
+    exchange.close();
+  }
+
+  private URI address() {
+    return URI.create("http://127.0.0.1:" + collector.getAddress().getPort());
+  }
+
+  @Test
+  void spansNameTheNodeTheyAreOf() {
+    try (var traces = new Traces(address(), OTHER, "1")) {
+      for (int version = 1; version <= WRITES; version++) {
+        traces.merged(new ActorId(1, 2), new DbVersion(version), Duration.ZERO, 1_000);
+      }
     }
+    assertThat(received)
+        .isNotEmpty()
+        .allSatisfy(
+            body -> assertThat(body).containsPattern("(?s)service.instance.id.{4}" + OTHER));
+  }
 
-    @AfterEach
-    void stop() {
-        collector.stop(0);
-        System.clearProperty("otel.traces.sampler");
-        System.clearProperty("otel.traces.sampler.arg");
-    }
+  @ParameterizedTest
+  @CsvSource({
+    "http://10.0.0.9:4317,      '',         http://10.0.0.9:4318",
+    "https://collector:4317/,   /v1/traces, https://collector:4318/v1/traces",
+    "http://[::1]:4317,         '',         http://[::1]:4318",
+    "http://collector:4318/own, /v1/traces, http://collector:4318/own",
+    "http://collector:43170,    '',         http://collector:43170",
+  })
+  void aCollectorsPortForGrpcStandsForTheOneForHttp(String given, String path, String used) {
+    assertThat(Traces.overHttp(given, path)).isEqualTo(used);
+  }
 
-    private void collect(HttpExchange exchange) throws IOException {
-        String body = new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1);
-        received.add(body);
-        SPAN.matcher(body).results().forEach(span -> tracesByName
-                .computeIfAbsent(span.group(2), _ -> new ConcurrentSkipListSet<>())
-                .add(span.group(1)));
-        exchange.sendResponseHeaders(200, -1);
-        exchange.close();
+  @Test
+  void whatANewNodeCatchesUpOnHasNoSpans() {
+    try (var traces = new Traces(address(), OTHER, "1")) {
+      for (int version = 1; version <= WRITES; version++) {
+        traces.merged(new ActorId(1, 2), new DbVersion(version), Duration.ofDays(1), 1_000);
+      }
     }
+    assertThat(received).isEmpty();
+  }
 
-    private URI address() {
-        return URI.create("http://127.0.0.1:" + collector.getAddress().getPort());
+  @Test
+  void nodesThatKeepAPartOfTheTracesKeepTheSame() {
+    var writer = new ActorId(1, 2);
+    try (var here = new Traces(address(), writer, "1");
+        var there = new Traces(address(), OTHER, "1")) {
+      for (int version = 1; version <= WRITES; version++) {
+        here.committed(new DbVersion(version), null, 1_000);
+        there.merged(writer, new DbVersion(version), Duration.ofMillis(5), 1_000);
+      }
     }
-
-    @Test
-    void spansNameTheNodeTheyAreOf() {
-        try (var traces = new Traces(address(), OTHER, "1")) {
-            for (int version = 1; version <= WRITES; version++) {
-                traces.merged(new ActorId(1, 2), new DbVersion(version), Duration.ZERO, 1_000);
-            }
-        }
-        assertThat(received).isNotEmpty().allSatisfy(body ->
-                assertThat(body).containsPattern("(?s)service.instance.id.{4}" + OTHER));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "http://10.0.0.9:4317,      '',         http://10.0.0.9:4318",
-        "https://collector:4317/,   /v1/traces, https://collector:4318/v1/traces",
-        "http://[::1]:4317,         '',         http://[::1]:4318",
-        "http://collector:4318/own, /v1/traces, http://collector:4318/own",
-        "http://collector:43170,    '',         http://collector:43170",
-    })
-    void aCollectorsPortForGrpcStandsForTheOneForHttp(String given, String path, String used) {
-        assertThat(Traces.overHttp(given, path)).isEqualTo(used);
-    }
-
-    @Test
-    void whatANewNodeCatchesUpOnHasNoSpans() {
-        try (var traces = new Traces(address(), OTHER, "1")) {
-            for (int version = 1; version <= WRITES; version++) {
-                traces.merged(new ActorId(1, 2), new DbVersion(version), Duration.ofDays(1), 1_000);
-            }
-        }
-        assertThat(received).isEmpty();
-    }
-
-    @Test
-    void nodesThatKeepAPartOfTheTracesKeepTheSame() {
-        var writer = new ActorId(1, 2);
-        try (var here = new Traces(address(), writer, "1");
-                var there = new Traces(address(), OTHER, "1")) {
-            for (int version = 1; version <= WRITES; version++) {
-                here.committed(new DbVersion(version), null, 1_000);
-                there.merged(writer, new DbVersion(version), Duration.ofMillis(5), 1_000);
-            }
-        }
-        var written = new TreeSet<>(tracesByName.get("POST /v1/transactions"));
-        assertThat(written).hasSizeBetween(WRITES / 4, WRITES * 3 / 4)
-                .isEqualTo(new TreeSet<>(tracesByName.get("merge")));
-    }
+    var written = new TreeSet<>(tracesByName.get("POST /v1/transactions"));
+    assertThat(written)
+        .hasSizeBetween(WRITES / 4, WRITES * 3 / 4)
+        .isEqualTo(new TreeSet<>(tracesByName.get("merge")));
+  }
 }

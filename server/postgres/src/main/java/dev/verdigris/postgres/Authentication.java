@@ -19,111 +19,120 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds out who a client is.
 final class Authentication {
-    static final String NOT_ALLOWED = "28000";
-    private static final String WRONG_PASSWORD = "28P01";
+  static final String NOT_ALLOWED = "28000";
+  private static final String WRONG_PASSWORD = "28P01";
 
-    private static final int OK = 0;
-    private static final int SASL = 10;
-    private static final int SASL_CONTINUE = 11;
-    private static final int SASL_FINAL = 12;
+  private static final int OK = 0;
+  private static final int SASL = 10;
+  private static final int SASL_CONTINUE = 11;
+  private static final int SASL_FINAL = 12;
 
-    private static final int NONCE_BYTES = 18;
-    private static final int MESSAGE_BYTES_MAX = 10_000;
+  private static final int NONCE_BYTES = 18;
+  private static final int MESSAGE_BYTES_MAX = 10_000;
 
-    private static final SecureRandom RANDOM = new SecureRandom();
+  private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final LogIn client;
-    private final ListenerConfig listener;
-    private final Identities identities;
+  private final LogIn client;
+  private final ListenerConfig listener;
+  private final Identities identities;
 
-    Authentication(LogIn client, ListenerConfig listener, Identities identities) {
-        this.client = client;
-        this.listener = listener;
-        this.identities = identities;
+  Authentication(LogIn client, ListenerConfig listener, Identities identities) {
+    this.client = client;
+    this.listener = listener;
+    this.identities = identities;
+  }
+
+  /// @return null if the client has gone
+  /// @throws PgError if nobody may log in like that
+  @Nullable Login run() throws IOException {
+    ServerTls tls = listener.tls();
+    if (tls != null && tls.requiresClients() && !client.isEncrypted()) {
+      throw PgError.fatal(
+          NOT_ALLOWED,
+          "this server takes encrypted connections only, with a"
+              + " client certificate: use sslmode=verify-full, sslcert and sslkey");
     }
-
-    /// @return null if the client has gone
-    /// @throws PgError if nobody may log in like that
-    @Nullable Login run() throws IOException {
-        ServerTls tls = listener.tls();
-        if (tls != null && tls.requiresClients() && !client.isEncrypted()) {
-            throw PgError.fatal(NOT_ALLOWED, "this server takes encrypted connections only, with a"
-                    + " client certificate: use sslmode=verify-full, sslcert and sslkey");
-        }
-        String user = client.user();
-        if (user.isEmpty()) {
-            throw PgError.fatal(NOT_ALLOWED,
-                    "no PostgreSQL user name specified in startup packet");
-        }
-        Login login = listener.trusts() ? identities.trust(user) : byCertificate(user);
-        if (login == null) {
-            login = byPassword(user);
-        }
-        if (login != null) {
-            client.wire().out().begin('R').int32(OK).end();
-        }
-        return login;
+    String user = client.user();
+    if (user.isEmpty()) {
+      throw PgError.fatal(NOT_ALLOWED, "no PostgreSQL user name specified in startup packet");
     }
-
-    private @Nullable Login byCertificate(String user) {
-        X509Certificate certificate = client.certificate();
-        String commonName = certificate == null ? null : commonName(certificate);
-        return commonName == null ? null : identities.byCertificate(user, commonName);
+    Login login = listener.trusts() ? identities.trust(user) : byCertificate(user);
+    if (login == null) {
+      login = byPassword(user);
     }
-
-    private static @Nullable String commonName(X509Certificate certificate) {
-        try {
-            return new LdapName(certificate.getSubjectX500Principal().getName()).getRdns().stream()
-                    .filter(part -> part.getType().equalsIgnoreCase("CN"))
-                    .map(Rdn::getValue).map(String::valueOf).findFirst().orElse(null);
-        } catch (InvalidNameException _) {
-            return null;
-        }
+    if (login != null) {
+      client.wire().out().begin('R').int32(OK).end();
     }
+    return login;
+  }
 
-    private @Nullable Login byPassword(String user) throws IOException {
-        byte[] nonce = new byte[NONCE_BYTES];
-        RANDOM.nextBytes(nonce);
-        ServerTls tls = client.isEncrypted() ? listener.tls() : null;
-        var scram = new ScramServer(identities, user, Base64.getEncoder().encodeToString(nonce),
-                tls == null ? null : tls.certificate());
-        Incoming in = client.wire().in();
-        Outgoing out = client.wire().out();
-        out.begin('R').int32(SASL);
-        scram.mechanisms().forEach(out::string);
-        out.int8(0).end();
-        out.flush();
-        if (in.next(MESSAGE_BYTES_MAX) != 'p') {
-            return null;
-        }
-        try {
-            String mechanism = in.string();
-            in.int32(); // the length of what is the rest
-            send(SASL_CONTINUE, scram.challenge(mechanism, text(in)));
-            if (in.next(MESSAGE_BYTES_MAX) != 'p') {
-                return null;
-            }
-            ScramServer.Accepted accepted = scram.finish(text(in));
-            if (accepted == null) {
-                throw PgError.fatal(WRONG_PASSWORD,
-                        "password authentication failed for user \"" + user + '"');
-            }
-            out.begin('R').int32(SASL_FINAL)
-                    .put(accepted.message().getBytes(StandardCharsets.UTF_8)).end();
-            return accepted.login();
-        } catch (ScramException violation) {
-            throw PgError.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(
-                    violation.getMessage()));
-        }
-    }
+  private @Nullable Login byCertificate(String user) {
+    X509Certificate certificate = client.certificate();
+    String commonName = certificate == null ? null : commonName(certificate);
+    return commonName == null ? null : identities.byCertificate(user, commonName);
+  }
 
-    private static String text(Incoming in) {
-        return new String(in.rest(), StandardCharsets.UTF_8);
+  private static @Nullable String commonName(X509Certificate certificate) {
+    try {
+      return new LdapName(certificate.getSubjectX500Principal().getName())
+          .getRdns().stream()
+              .filter(part -> part.getType().equalsIgnoreCase("CN"))
+              .map(Rdn::getValue)
+              .map(String::valueOf)
+              .findFirst()
+              .orElse(null);
+    } catch (InvalidNameException _) {
+      return null;
     }
+  }
 
-    private void send(int kind, String message) throws IOException {
-        client.wire().out().begin('R').int32(kind).put(message.getBytes(StandardCharsets.UTF_8))
-                .end();
-        client.wire().out().flush();
+  private @Nullable Login byPassword(String user) throws IOException {
+    byte[] nonce = new byte[NONCE_BYTES];
+    RANDOM.nextBytes(nonce);
+    ServerTls tls = client.isEncrypted() ? listener.tls() : null;
+    var scram =
+        new ScramServer(
+            identities,
+            user,
+            Base64.getEncoder().encodeToString(nonce),
+            tls == null ? null : tls.certificate());
+    Incoming in = client.wire().in();
+    Outgoing out = client.wire().out();
+    out.begin('R').int32(SASL);
+    scram.mechanisms().forEach(out::string);
+    out.int8(0).end();
+    out.flush();
+    if (in.next(MESSAGE_BYTES_MAX) != 'p') {
+      return null;
     }
+    try {
+      String mechanism = in.string();
+      in.int32(); // the length of what is the rest
+      send(SASL_CONTINUE, scram.challenge(mechanism, text(in)));
+      if (in.next(MESSAGE_BYTES_MAX) != 'p') {
+        return null;
+      }
+      ScramServer.Accepted accepted = scram.finish(text(in));
+      if (accepted == null) {
+        throw PgError.fatal(
+            WRONG_PASSWORD, "password authentication failed for user \"" + user + '"');
+      }
+      out.begin('R')
+          .int32(SASL_FINAL)
+          .put(accepted.message().getBytes(StandardCharsets.UTF_8))
+          .end();
+      return accepted.login();
+    } catch (ScramException violation) {
+      throw PgError.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage()));
+    }
+  }
+
+  private static String text(Incoming in) {
+    return new String(in.rest(), StandardCharsets.UTF_8);
+  }
+
+  private void send(int kind, String message) throws IOException {
+    client.wire().out().begin('R').int32(kind).put(message.getBytes(StandardCharsets.UTF_8)).end();
+    client.wire().out().flush();
+  }
 }

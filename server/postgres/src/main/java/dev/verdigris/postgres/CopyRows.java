@@ -11,59 +11,60 @@ import java.util.List;
 /// Some of the rows that `COPY FROM` inserts, at the writer.
 ///
 /// @param insert with a parameter for each column
-record CopyRows(String insert, List<Row> rows, long bytes) implements InteractiveTransaction.Step<Long> {
-    /// @param where it stands in the data, for failures
-    record Row(List<Value> values, String where) {}
+record CopyRows(String insert, List<Row> rows, long bytes)
+    implements InteractiveTransaction.Step<Long> {
+  /// @param where it stands in the data, for failures
+  record Row(List<Value> values, String where) {}
 
-    /// Gathers rows until they are worth a way to the writer.
-    static final class Gathering {
-        private static final int ROWS_MAX = 1_000;
-        private static final int BYTES_MAX = 1 << 20;
+  /// Gathers rows until they are worth a way to the writer.
+  static final class Gathering {
+    private static final int ROWS_MAX = 1_000;
+    private static final int BYTES_MAX = 1 << 20;
 
-        private List<Row> rows = new ArrayList<>();
-        private long bytes;
+    private List<Row> rows = new ArrayList<>();
+    private long bytes;
 
-        void add(Row row) {
-            rows.add(row);
-            bytes += Parameters.bytes(row.values());
-        }
-
-        boolean isFull() {
-            return rows.size() >= ROWS_MAX || bytes >= BYTES_MAX;
-        }
-
-        CopyRows take(String insert) {
-            var taken = new CopyRows(insert, rows, bytes);
-            rows = new ArrayList<>();
-            bytes = 0;
-            return taken;
-        }
+    void add(Row row) {
+      rows.add(row);
+      bytes += Parameters.bytes(row.values());
     }
 
-    @Override
-    public Long run(LocalSession session) {
-        long inserted = 0;
-        try (Statement statement = session.prepare(insert)) {
-            for (Row row : rows) {
-                Parameters.bind(statement, row.values());
-                run(session, statement, row);
-                inserted += session.changes();
-                statement.reset();
-            }
-        }
-        return inserted;
+    boolean isFull() {
+      return rows.size() >= ROWS_MAX || bytes >= BYTES_MAX;
     }
 
-    private static void run(LocalSession session, Statement statement, Row row) {
-        try {
-            statement.run();
-        } catch (SqliteException failure) {
-            throw SqlStates.of(failure, session.refusal()).in(row.where());
-        }
+    CopyRows take(String insert) {
+      var taken = new CopyRows(insert, rows, bytes);
+      rows = new ArrayList<>();
+      bytes = 0;
+      return taken;
     }
+  }
 
-    @Override
-    public long digest(Long inserted) {
-        return inserted;
+  @Override
+  public Long run(LocalSession session) {
+    long inserted = 0;
+    try (Statement statement = session.prepare(insert)) {
+      for (Row row : rows) {
+        Parameters.bind(statement, row.values());
+        run(session, statement, row);
+        inserted += session.changes();
+        statement.reset();
+      }
     }
+    return inserted;
+  }
+
+  private static void run(LocalSession session, Statement statement, Row row) {
+    try {
+      statement.run();
+    } catch (SqliteException failure) {
+      throw SqlStates.of(failure, session.refusal()).in(row.where());
+    }
+  }
+
+  @Override
+  public long digest(Long inserted) {
+    return inserted;
+  }
 }

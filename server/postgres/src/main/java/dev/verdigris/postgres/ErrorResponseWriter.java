@@ -5,34 +5,40 @@ import java.io.IOException;
 
 /// Errors and notices as messages.
 final class ErrorResponseWriter {
-    private ErrorResponseWriter() {}
+  private ErrorResponseWriter() {}
 
-    static void error(Outgoing out, PgError error) throws IOException {
-        out.begin('E');
-        body(out, error.isFatal() ? "FATAL" : "ERROR", error.sqlState(), error.message());
-        String hint = error.hint();
-        if (hint != null) {
-            out.int8('H').string(hint);
-        }
-        String where = error.where();
-        if (where != null) {
-            out.int8('W').string(where);
-        }
-        if (error.position() != PgError.NO_POSITION) {
-            out.int8('P').string(Integer.toString(error.position()));
-        }
-        out.int8(0).end();
+  static void error(Outgoing out, PgError error) throws IOException {
+    out.begin('E');
+    body(out, error.isFatal() ? "FATAL" : "ERROR", error.sqlState(), error.message());
+    String hint = error.hint();
+    if (hint != null) {
+      out.int8('H').string(hint);
     }
+    String where = error.where();
+    if (where != null) {
+      out.int8('W').string(where);
+    }
+    if (error.position() != PgError.NO_POSITION) {
+      out.int8('P').string(Integer.toString(error.position()));
+    }
+    out.int8(0).end();
+  }
 
-    static void notice(Outgoing out, String severity, String sqlState, String message)
-            throws IOException {
-        out.begin('N');
-        body(out, severity, sqlState, message);
-        out.int8(0).end();
-    }
+  static void notice(Outgoing out, String severity, String sqlState, String message)
+      throws IOException {
+    out.begin('N');
+    body(out, severity, sqlState, message);
+    out.int8(0).end();
+  }
 
-    private static void body(Outgoing out, String severity, String sqlState, String message) {
-        out.int8('S').string(severity).int8('V').string(severity).int8('C').string(sqlState)
-                .int8('M').string(message);
-    }
+  private static void body(Outgoing out, String severity, String sqlState, String message) {
+    out.int8('S')
+        .string(severity)
+        .int8('V')
+        .string(severity)
+        .int8('C')
+        .string(sqlState)
+        .int8('M')
+        .string(message);
+  }
 }

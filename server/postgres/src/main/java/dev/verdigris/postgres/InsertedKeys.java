@@ -20,56 +20,64 @@ import org.jspecify.annotations.Nullable;
 /// @param bySequence the last of each table, by what may stand for its sequence: `t_id_seq`, as
 ///     PostgreSQL calls it, and `t`, as `pg_get_serial_sequence` does here
 record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
-    static final InsertedKeys NONE = new InsertedKeys(null, Map.of());
+  static final InsertedKeys NONE = new InsertedKeys(null, Map.of());
 
-    /// Of the session whose statement the writer runs.
-    private static final ScopedValue<InsertedKeys> AT_WRITER = ScopedValue.newInstance();
+  /// Of the session whose statement the writer runs.
+  private static final ScopedValue<InsertedKeys> AT_WRITER = ScopedValue.newInstance();
 
-    InsertedKeys {
-        bySequence = Map.copyOf(bySequence);
+  InsertedKeys {
+    bySequence = Map.copyOf(bySequence);
+  }
+
+  InsertedKeys with(PickedKey key) {
+    var sequences = new HashMap<>(bySequence);
+    String table = key.table().toLowerCase(Locale.ROOT);
+    sequences.put(table, key.value());
+    sequences.put(table + '_' + key.column().toLowerCase(Locale.ROOT) + "_seq", key.value());
+    return new InsertedKeys(key.value(), sequences);
+  }
+
+  /// Runs a statement at the writer that may ask for them.
+  <T> T during(Supplier<T> statement) {
+    return ScopedValue.where(AT_WRITER, this).call(statement::get);
+  }
+
+  static void registerAtWriter(Connection writer) {
+    register(writer, () -> AT_WRITER.orElse(NONE));
+  }
+
+  /// Adds the functions to a connection.
+  ///
+  /// @param keys of the session that asks
+  static void register(Connection connection, Supplier<InsertedKeys> keys) {
+    connection.createFunction(
+        "lastval",
+        0,
+        Set.of(FunctionFlag.DIRECTONLY),
+        (_, result) -> answer(result, keys.get().last(), "lastval"));
+    connection.createFunction(
+        "currval",
+        1,
+        Set.of(FunctionFlag.DIRECTONLY),
+        (arguments, result) -> current(arguments, result, keys.get()));
+  }
+
+  private static void current(Arguments arguments, FunctionResult result, InsertedKeys keys) {
+    String name = arguments.textAt(0);
+    if (name != null) {
+      String plain = name.replace("\"", "").toLowerCase(Locale.ROOT);
+      answer(
+          result,
+          keys.bySequence().get(plain.substring(plain.lastIndexOf('.') + 1)),
+          "currval of sequence \"" + name + '"');
     }
+  }
 
-    InsertedKeys with(PickedKey key) {
-        var sequences = new HashMap<>(bySequence);
-        String table = key.table().toLowerCase(Locale.ROOT);
-        sequences.put(table, key.value());
-        sequences.put(table + '_' + key.column().toLowerCase(Locale.ROOT) + "_seq", key.value());
-        return new InsertedKeys(key.value(), sequences);
+  private static void answer(FunctionResult result, @Nullable Long key, String asked) {
+    if (key == null) {
+      result.setError(asked + " is not yet defined in this session");
+    } else {
+      result.setLong(key);
     }
-
-    /// Runs a statement at the writer that may ask for them.
-    <T> T during(Supplier<T> statement) {
-        return ScopedValue.where(AT_WRITER, this).call(statement::get);
-    }
-
-    static void registerAtWriter(Connection writer) {
-        register(writer, () -> AT_WRITER.orElse(NONE));
-    }
-
-    /// Adds the functions to a connection.
-    ///
-    /// @param keys of the session that asks
-    static void register(Connection connection, Supplier<InsertedKeys> keys) {
-        connection.createFunction("lastval", 0, Set.of(FunctionFlag.DIRECTONLY),
-                (_, result) -> answer(result, keys.get().last(), "lastval"));
-        connection.createFunction("currval", 1, Set.of(FunctionFlag.DIRECTONLY),
-                (arguments, result) -> current(arguments, result, keys.get()));
-    }
-
-    private static void current(Arguments arguments, FunctionResult result, InsertedKeys keys) {
-        String name = arguments.textAt(0);
-        if (name != null) {
-            String plain = name.replace("\"", "").toLowerCase(Locale.ROOT);
-            answer(result, keys.bySequence().get(plain.substring(plain.lastIndexOf('.') + 1)),
-                    "currval of sequence \"" + name + '"');
-        }
-    }
-
-    private static void answer(FunctionResult result, @Nullable Long key, String asked) {
-        if (key == null) {
-            result.setError(asked + " is not yet defined in this session");
-        } else {
-            result.setLong(key);
-        }
-    }
+  }
 }

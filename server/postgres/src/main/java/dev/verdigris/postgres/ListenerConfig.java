@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// @param connectionsMax clients at once, also those that are still logging in
 /// @param idleTransactionMax for how long a client may leave a transaction open without using it
 /// @param messageBytesMax the greatest message that a client may send
-public record ListenerConfig(InetSocketAddress bindAddr, boolean isReadOnly, boolean trusts,
-        Predicate<String> serves, @Nullable ServerTls tls, int connectionsMax,
-        Duration idleTransactionMax, int messageBytesMax) {}
+public record ListenerConfig(
+    InetSocketAddress bindAddr,
+    boolean isReadOnly,
+    boolean trusts,
+    Predicate<String> serves,
+    @Nullable ServerTls tls,
+    int connectionsMax,
+    Duration idleTransactionMax,
+    int messageBytesMax) {}

@@ -11,56 +11,61 @@ import java.util.Objects;
 
 /// The values that a client has bound to a statement.
 final class Parameters {
-    private static final int BYTES_EACH = 24;
+  private static final int BYTES_EACH = 24;
 
-    private Parameters() {}
+  private Parameters() {}
 
-    /// Reads the part of a Bind message that has them.
-    static List<Value> read(Incoming in, Formats formats, List<PgType> types) {
-        int count = in.int16() & 0xffff;
-        if (count != types.size() || !formats.fit(count)) {
-            throw new PgError(SqlStates.PROTOCOL_VIOLATION, "bind message supplies " + count
-                    + " parameters, but the prepared statement requires " + types.size());
-        }
-        var values = new ArrayList<Value>(count);
-        for (int i = 0; i < count; i++) {
-            int length = in.int32();
-            int at = in.position();
-            in.skip(Math.max(0, length));
-            values.add(ValueReader.read(
-                    types.get(i), in.array(), at, length, formats.isBinary(i)));
-        }
-        return values;
+  /// Reads the part of a Bind message that has them.
+  static List<Value> read(Incoming in, Formats formats, List<PgType> types) {
+    int count = in.int16() & 0xffff;
+    if (count != types.size() || !formats.fit(count)) {
+      throw new PgError(
+          SqlStates.PROTOCOL_VIOLATION,
+          "bind message supplies "
+              + count
+              + " parameters, but the prepared statement requires "
+              + types.size());
     }
-
-    /// A value of the row that a statement stands on.
-    static Value read(Statement row, int column) {
-        return switch (row.columnType(column)) {
-            case NULL -> Value.Null.NULL;
-            case INTEGER -> new Value.Int(row.columnLong(column));
-            case FLOAT -> new Value.Real(row.columnDouble(column));
-            case TEXT -> new Value.Text(Objects.requireNonNull(row.columnTextUtf8(column)));
-            case BLOB -> new Value.Blob(Objects.requireNonNull(row.columnBlob(column)));
-        };
+    var values = new ArrayList<Value>(count);
+    for (int i = 0; i < count; i++) {
+      int length = in.int32();
+      int at = in.position();
+      in.skip(Math.max(0, length));
+      values.add(ValueReader.read(types.get(i), in.array(), at, length, formats.isBinary(i)));
     }
+    return values;
+  }
 
-    static void bind(Statement statement, List<Value> values) {
-        int count = Math.min(statement.parameterCount(), values.size());
-        for (int i = 0; i < count; i++) {
-            values.get(i).bind(statement, i + 1);
-        }
+  /// A value of the row that a statement stands on.
+  static Value read(Statement row, int column) {
+    return switch (row.columnType(column)) {
+      case NULL -> Value.Null.NULL;
+      case INTEGER -> new Value.Int(row.columnLong(column));
+      case FLOAT -> new Value.Real(row.columnDouble(column));
+      case TEXT -> new Value.Text(Objects.requireNonNull(row.columnTextUtf8(column)));
+      case BLOB -> new Value.Blob(Objects.requireNonNull(row.columnBlob(column)));
+    };
+  }
+
+  static void bind(Statement statement, List<Value> values) {
+    int count = Math.min(statement.parameterCount(), values.size());
+    for (int i = 0; i < count; i++) {
+      values.get(i).bind(statement, i + 1);
     }
+  }
 
-    /// What they take in memory.
-    static long bytes(List<Value> values) {
-        long bytes = 0;
-        for (Value value : values) {
-            bytes += BYTES_EACH + switch (value) {
+  /// What they take in memory.
+  static long bytes(List<Value> values) {
+    long bytes = 0;
+    for (Value value : values) {
+      bytes +=
+          BYTES_EACH
+              + switch (value) {
                 case Value.Text(byte[] utf8) -> utf8.length;
                 case Value.Blob(byte[] blob) -> blob.length;
                 case Value.Int _, Value.Real _, Value.Null _ -> 0;
-            };
-        }
-        return bytes;
+              };
     }
+    return bytes;
+  }
 }

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// @param parameters their types, by number from 1 on
 /// @param columns of its rows; empty if it gives none
 record Prepared(@Nullable PostgresCommand command, List<PgType> parameters, List<Column> columns) {
-    static final Prepared EMPTY = new Prepared(null, List.of(), List.of());
+  static final Prepared EMPTY = new Prepared(null, List.of(), List.of());
 
-    Prepared {
-        parameters = List.copyOf(parameters);
-        columns = List.copyOf(columns);
-    }
+  Prepared {
+    parameters = List.copyOf(parameters);
+    columns = List.copyOf(columns);
+  }
 }

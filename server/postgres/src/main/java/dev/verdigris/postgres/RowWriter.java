@@ -9,32 +9,32 @@ import java.util.List;
 
 /// Writes the row that a statement stands on.
 final class RowWriter implements RowForm {
-    private final PgType[] types;
-    private final boolean[] binary;
+  private final PgType[] types;
+  private final boolean[] binary;
 
-    RowWriter(List<Column> columns, Formats formats) {
-        types = new PgType[columns.size()];
-        binary = new boolean[columns.size()];
-        for (int i = 0; i < types.length; i++) {
-            types[i] = columns.get(i).type();
-            binary[i] = formats.isBinary(i);
-        }
+  RowWriter(List<Column> columns, Formats formats) {
+    types = new PgType[columns.size()];
+    binary = new boolean[columns.size()];
+    for (int i = 0; i < types.length; i++) {
+      types[i] = columns.get(i).type();
+      binary[i] = formats.isBinary(i);
     }
+  }
 
-    @Override
-    public void write(Outgoing out, Statement row) throws IOException {
-        boolean written = false;
-        try {
-            out.begin('D').int16(types.length);
-            for (int i = 0; i < types.length; i++) {
-                ValueWriter.write(out, row, i, types[i], binary[i]);
-            }
-            written = true;
-        } finally {
-            if (!written) {
-                out.abandon();
-            }
-        }
-        out.end();
+  @Override
+  public void write(Outgoing out, Statement row) throws IOException {
+    boolean written = false;
+    try {
+      out.begin('D').int16(types.length);
+      for (int i = 0; i < types.length; i++) {
+        ValueWriter.write(out, row, i, types[i], binary[i]);
+      }
+      written = true;
+    } finally {
+      if (!written) {
+        out.abandon();
+      }
     }
+    out.end();
+  }
 }

@@ -10,5 +10,11 @@ import java.time.Instant;
 ///
 /// @param spillFolder for what clients send and the memory has no room for
 /// @param started when the server was
-record Services(Store store, Identities identities, SessionListener listener, Catalogs catalogs,
-        AdvisoryLocks locks, Path spillFolder, Instant started) {}
+record Services(
+    Store store,
+    Identities identities,
+    SessionListener listener,
+    Catalogs catalogs,
+    AdvisoryLocks locks,
+    Path spillFolder,
+    Instant started) {}

@@ -7,19 +7,19 @@ import java.util.List;
 
 /// What the parts of a session ask it for.
 interface SessionState {
-    /// Whether nobody may write at this listener.
-    boolean isReadOnly();
+  /// Whether nobody may write at this listener.
+  boolean isReadOnly();
 
-    boolean may(Role needed);
+  boolean may(Role needed);
 
-    /// Tells the client what it must know though all went well.
-    void notice(String message);
+  /// Tells the client what it must know though all went well.
+  void notice(String message);
 
-    /// Tells the client what only some want to know: dumps ask for nothing but warnings.
-    void remark(String message);
+  /// Tells the client what only some want to know: dumps ask for nothing but warnings.
+  void remark(String message);
 
-    /// Finds out what a statement takes and gives.
-    ///
-    /// @param given types of parameters that the client has named
-    Prepared prepare(PostgresCommand command, List<PgType> given);
+  /// Finds out what a statement takes and gives.
+  ///
+  /// @param given types of parameters that the client has named
+  Prepared prepare(PostgresCommand command, List<PgType> given);
 }

@@ -21,185 +21,194 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: postgresql.org/docs/current/errcodes-appendix.html; sqlite.org/rescode.html.
 final class SqlStates {
-    static final String PROTOCOL_VIOLATION = "08P01";
-    static final String NOT_SUPPORTED = "0A000";
-    static final String BAD_PARAMETER = "22023";
-    static final String SYNTAX_ERROR = "42601";
-    static final String CANCELED = "57014";
-    static final String SHUTDOWN = "57P01";
-    static final String READ_ONLY = "25006";
-    static final String FAILED_TRANSACTION = "25P02";
-    static final String NO_PERMISSION = "42501";
-    static final String SERIALIZATION = "40001";
-    static final String TOO_LARGE = "54000";
-    static final String INTERNAL = "XX000";
+  static final String PROTOCOL_VIOLATION = "08P01";
+  static final String NOT_SUPPORTED = "0A000";
+  static final String BAD_PARAMETER = "22023";
+  static final String SYNTAX_ERROR = "42601";
+  static final String CANCELED = "57014";
+  static final String SHUTDOWN = "57P01";
+  static final String READ_ONLY = "25006";
+  static final String FAILED_TRANSACTION = "25P02";
+  static final String NO_PERMISSION = "42501";
+  static final String SERIALIZATION = "40001";
+  static final String TOO_LARGE = "54000";
+  static final String INTERNAL = "XX000";
 
-    private static final int CONSTRAINT_CHECK = ResultCode.CONSTRAINT | 1 << 8;
-    private static final int CONSTRAINT_FOREIGN_KEY = ResultCode.CONSTRAINT | 3 << 8;
-    private static final int CONSTRAINT_NOT_NULL = ResultCode.CONSTRAINT | 5 << 8;
-    private static final int CONSTRAINT_PRIMARY_KEY = ResultCode.CONSTRAINT | 6 << 8;
-    private static final int CONSTRAINT_TRIGGER = ResultCode.CONSTRAINT | 7 << 8;
-    private static final int CONSTRAINT_UNIQUE = ResultCode.CONSTRAINT | 8 << 8;
-    private static final int CONSTRAINT_ROW_ID = ResultCode.CONSTRAINT | 10 << 8;
-    private static final int CONSTRAINT_DATA_TYPE = ResultCode.CONSTRAINT | 12 << 8;
+  private static final int CONSTRAINT_CHECK = ResultCode.CONSTRAINT | 1 << 8;
+  private static final int CONSTRAINT_FOREIGN_KEY = ResultCode.CONSTRAINT | 3 << 8;
+  private static final int CONSTRAINT_NOT_NULL = ResultCode.CONSTRAINT | 5 << 8;
+  private static final int CONSTRAINT_PRIMARY_KEY = ResultCode.CONSTRAINT | 6 << 8;
+  private static final int CONSTRAINT_TRIGGER = ResultCode.CONSTRAINT | 7 << 8;
+  private static final int CONSTRAINT_UNIQUE = ResultCode.CONSTRAINT | 8 << 8;
+  private static final int CONSTRAINT_ROW_ID = ResultCode.CONSTRAINT | 10 << 8;
+  private static final int CONSTRAINT_DATA_TYPE = ResultCode.CONSTRAINT | 12 << 8;
 
-    /// What SQLite says with a code that tells nothing.
-    private record Worded(Pattern message, String sqlState) {
-        static Worded of(String regex, String sqlState) {
-            return new Worded(Pattern.compile(regex, Pattern.DOTALL), sqlState);
-        }
+  /// What SQLite says with a code that tells nothing.
+  private record Worded(Pattern message, String sqlState) {
+    static Worded of(String regex, String sqlState) {
+      return new Worded(Pattern.compile(regex, Pattern.DOTALL), sqlState);
     }
+  }
 
-    private static final List<Worded> WORDED = List.of(
-            Worded.of("near \".*|incomplete input.*|unrecognized token.*|.*syntax error.*",
-                    SYNTAX_ERROR),
-            Worded.of("no such (table|view).*", "42P01"),
-            Worded.of("no such column.*|table .* has no column named.*", "42703"),
-            Worded.of("ambiguous column name.*", "42702"),
-            Worded.of("no such function.*|wrong number of arguments.*", "42883"),
-            Worded.of("no such (index|trigger|collation).*", "42704"),
-            Worded.of("(table|view|index|trigger).* already .*|there is already .*", "42P07"),
-            Worded.of("(error in table .* after rename: )?duplicate column name.*", "42701"),
-            Worded.of("no such constraint.*", "42704"),
-            Worded.of("table .* has more than one primary key.*", "42P16"),
-            Worded.of("misuse of (aggregate|window).*", "42803"),
-            Worded.of("integer overflow.*", "22003"),
-            Worded.of("invalid regular expression.*", "2201B"),
-            Worded.of("the regular expression takes too long.*", "54001"),
-            Worded.of("malformed JSON.*", "22P02"),
-            Worded.of("\\d+ values for \\d+ columns.*|table .* has \\d+ columns but .*",
-                    SYNTAX_ERROR),
-            Worded.of("no such savepoint.*", "3B001"),
-            Worded.of("(lastval|currval of sequence .*) is not yet defined.*", "55000"),
-            Worded.of("(ON CONFLICT clause does not match|foreign key mismatch).*", "42P10"));
+  private static final List<Worded> WORDED =
+      List.of(
+          Worded.of(
+              "near \".*|incomplete input.*|unrecognized token.*|.*syntax error.*", SYNTAX_ERROR),
+          Worded.of("no such (table|view).*", "42P01"),
+          Worded.of("no such column.*|table .* has no column named.*", "42703"),
+          Worded.of("ambiguous column name.*", "42702"),
+          Worded.of("no such function.*|wrong number of arguments.*", "42883"),
+          Worded.of("no such (index|trigger|collation).*", "42704"),
+          Worded.of("(table|view|index|trigger).* already .*|there is already .*", "42P07"),
+          Worded.of("(error in table .* after rename: )?duplicate column name.*", "42701"),
+          Worded.of("no such constraint.*", "42704"),
+          Worded.of("table .* has more than one primary key.*", "42P16"),
+          Worded.of("misuse of (aggregate|window).*", "42803"),
+          Worded.of("integer overflow.*", "22003"),
+          Worded.of("invalid regular expression.*", "2201B"),
+          Worded.of("the regular expression takes too long.*", "54001"),
+          Worded.of("malformed JSON.*", "22P02"),
+          Worded.of(
+              "\\d+ values for \\d+ columns.*|table .* has \\d+ columns but .*", SYNTAX_ERROR),
+          Worded.of("no such savepoint.*", "3B001"),
+          Worded.of("(lastval|currval of sequence .*) is not yet defined.*", "55000"),
+          Worded.of("(ON CONFLICT clause does not match|foreign key mismatch).*", "42P10"));
 
-    private SqlStates() {}
+  private SqlStates() {}
 
-    /// @param refusal why the node does not allow a statement, if it is that
-    static PgError of(SqliteException failure, @Nullable String refusal) {
-        Throwable cause = failure.getCause();
-        if (cause instanceof BadValue bad) {
-            return of(bad);
-        }
-        if (cause instanceof StackOverflowError) {
-            return tooDeep();
-        }
-        String message = failure.message();
-        if (cause instanceof SchemaRefused refused) {
-            return new PgError(code(refused), refused.problem());
-        }
-        if (failure.isDenied() && refusal != null) {
-            return new PgError(NO_PERMISSION, refusal);
-        }
-        if (failure.code() == ResultCode.TOOBIG) {
-            return new PgError(TOO_LARGE, message + ": a row that is stored has at most "
-                    + (LocalSession.ROW_BYTES_MAX >> 20) + " MiB with all its values");
-        }
-        return new PgError(code(failure, message), message);
+  /// @param refusal why the node does not allow a statement, if it is that
+  static PgError of(SqliteException failure, @Nullable String refusal) {
+    Throwable cause = failure.getCause();
+    if (cause instanceof BadValue bad) {
+      return of(bad);
     }
-
-    static PgError tooDeep() {
-        return new PgError("54001", "stack depth limit exceeded: the statement is nested too"
-                + " deeply, or a text too long for a regular expression that repeats a group");
+    if (cause instanceof StackOverflowError) {
+      return tooDeep();
     }
-
-    /// As the other, with the place in what the client has sent.
-    static PgError of(SqliteException failure, @Nullable String refusal, Run run) {
-        PgError error = of(failure, refusal);
-        if (failure.offset() == SqliteException.NO_OFFSET) {
-            return error;
-        }
-        byte[] utf8 = run.sql().getBytes(StandardCharsets.UTF_8);
-        int chars = new String(utf8, 0, Math.min(failure.offset(), utf8.length),
-                StandardCharsets.UTF_8).length();
-        int original = run.offsets().original(chars);
-        return original < 0 ? error : error.at(original + 1);
+    String message = failure.message();
+    if (cause instanceof SchemaRefused refused) {
+      return new PgError(code(refused), refused.problem());
     }
-
-    private static String code(SqliteException failure, String message) {
-        return switch (failure.code()) {
-            case ResultCode.CONSTRAINT -> constraint(failure.extendedCode());
-            case ResultCode.READONLY -> READ_ONLY;
-            case ResultCode.INTERRUPT -> CANCELED;
-            case ResultCode.BUSY, ResultCode.LOCKED -> "55P03";
-            case ResultCode.FULL -> "53100";
-            case ResultCode.NOMEM -> "53200";
-            case ResultCode.AUTH -> NO_PERMISSION;
-            case ResultCode.CORRUPT, ResultCode.NOTADB -> "XX001";
-            case ResultCode.IOERR, ResultCode.CANTOPEN -> "58030";
-            case ResultCode.MISMATCH -> "42804";
-            default -> worded(message);
-        };
+    if (failure.isDenied() && refusal != null) {
+      return new PgError(NO_PERMISSION, refusal);
     }
-
-    /// Of a statement that changes the tables of all nodes.
-    private static String code(SchemaRefused refused) {
-        return switch (refused.code()) {
-            case UNSUPPORTED_STATEMENT, KEY_COLLATION, KEY_REPLACED, UNIQUE_CONSTRAINT,
-                    FOREIGN_KEY -> NOT_SUPPORTED;
-            case SYNTAX -> SYNTAX_ERROR;
-            case DEFINED_TWICE, INDEX_MADE_AND_DROPPED, TABLE_DIFFERS, SPELLED_OTHERWISE -> "42P07";
-            case NO_PRIMARY_KEY -> "42P16";
-            case RESERVED_NAME -> "42939";
-            case NAME_TOO_LONG -> "42622";
-            case KEY_TOO_LONG -> "54011";
-            case ROWS_DO_NOT_FIT -> constraint(refused.constraint());
-            case TRIGGER_BREAKS -> "2BP01";
-            case DESTRUCTIVE, UNREADABLE -> NO_PERMISSION;
-        };
+    if (failure.code() == ResultCode.TOOBIG) {
+      return new PgError(
+          TOO_LARGE,
+          message
+              + ": a row that is stored has at most "
+              + (LocalSession.ROW_BYTES_MAX >> 20)
+              + " MiB with all its values");
     }
+    return new PgError(code(failure, message), message);
+  }
 
-    private static String constraint(int extendedCode) {
-        return switch (extendedCode) {
-            case CONSTRAINT_UNIQUE, CONSTRAINT_PRIMARY_KEY, CONSTRAINT_ROW_ID -> "23505";
-            case CONSTRAINT_NOT_NULL -> "23502";
-            case CONSTRAINT_FOREIGN_KEY -> "23503";
-            case CONSTRAINT_CHECK -> "23514";
-            case CONSTRAINT_TRIGGER -> "P0001";
-            case CONSTRAINT_DATA_TYPE -> "42804";
-            default -> "23000";
-        };
-    }
+  static PgError tooDeep() {
+    return new PgError(
+        "54001",
+        "stack depth limit exceeded: the statement is nested too"
+            + " deeply, or a text too long for a regular expression that repeats a group");
+  }
 
-    private static String worded(String message) {
-        return WORDED.stream().filter(each -> each.message().matcher(message).matches())
-                .map(Worded::sqlState).findFirst().orElse(INTERNAL);
+  /// As the other, with the place in what the client has sent.
+  static PgError of(SqliteException failure, @Nullable String refusal, Run run) {
+    PgError error = of(failure, refusal);
+    if (failure.offset() == SqliteException.NO_OFFSET) {
+      return error;
     }
+    byte[] utf8 = run.sql().getBytes(StandardCharsets.UTF_8);
+    int chars =
+        new String(utf8, 0, Math.min(failure.offset(), utf8.length), StandardCharsets.UTF_8)
+            .length();
+    int original = run.offsets().original(chars);
+    return original < 0 ? error : error.at(original + 1);
+  }
 
-    static PgError of(MalformedSql malformed) {
-        String state = malformed.code() == MalformedSql.Code.TOO_LARGE ? TOO_LARGE : SYNTAX_ERROR;
-        return new PgError(state, malformed.message()).at(malformed.offset() + 1);
-    }
+  private static String code(SqliteException failure, String message) {
+    return switch (failure.code()) {
+      case ResultCode.CONSTRAINT -> constraint(failure.extendedCode());
+      case ResultCode.READONLY -> READ_ONLY;
+      case ResultCode.INTERRUPT -> CANCELED;
+      case ResultCode.BUSY, ResultCode.LOCKED -> "55P03";
+      case ResultCode.FULL -> "53100";
+      case ResultCode.NOMEM -> "53200";
+      case ResultCode.AUTH -> NO_PERMISSION;
+      case ResultCode.CORRUPT, ResultCode.NOTADB -> "XX001";
+      case ResultCode.IOERR, ResultCode.CANTOPEN -> "58030";
+      case ResultCode.MISMATCH -> "42804";
+      default -> worded(message);
+    };
+  }
 
-    static PgError of(BadValue bad) {
-        return new PgError(bad.sqlState(), bad.message());
-    }
+  /// Of a statement that changes the tables of all nodes.
+  private static String code(SchemaRefused refused) {
+    return switch (refused.code()) {
+      case UNSUPPORTED_STATEMENT, KEY_COLLATION, KEY_REPLACED, UNIQUE_CONSTRAINT, FOREIGN_KEY ->
+          NOT_SUPPORTED;
+      case SYNTAX -> SYNTAX_ERROR;
+      case DEFINED_TWICE, INDEX_MADE_AND_DROPPED, TABLE_DIFFERS, SPELLED_OTHERWISE -> "42P07";
+      case NO_PRIMARY_KEY -> "42P16";
+      case RESERVED_NAME -> "42939";
+      case NAME_TOO_LONG -> "42622";
+      case KEY_TOO_LONG -> "54011";
+      case ROWS_DO_NOT_FIT -> constraint(refused.constraint());
+      case TRIGGER_BREAKS -> "2BP01";
+      case DESTRUCTIVE, UNREADABLE -> NO_PERMISSION;
+    };
+  }
 
-    private static PgError of(StoreException failure) {
-        String message = String.valueOf(failure.getMessage());
-        return switch (failure.reason()) {
-            case BUSY -> new PgError("53300", message);
-            case DEADLINE -> new PgError("55P03", message);
-            case SNAPSHOT_TOO_OLD -> new PgError("72000", message);
-            case CLOSED -> new PgError("57P03", message);
-        };
-    }
+  private static String constraint(int extendedCode) {
+    return switch (extendedCode) {
+      case CONSTRAINT_UNIQUE, CONSTRAINT_PRIMARY_KEY, CONSTRAINT_ROW_ID -> "23505";
+      case CONSTRAINT_NOT_NULL -> "23502";
+      case CONSTRAINT_FOREIGN_KEY -> "23503";
+      case CONSTRAINT_CHECK -> "23514";
+      case CONSTRAINT_TRIGGER -> "P0001";
+      case CONSTRAINT_DATA_TYPE -> "42804";
+      default -> "23000";
+    };
+  }
 
-    /// @return null if it is a bug
-    static @Nullable PgError of(RuntimeException failure) {
-        return switch (failure) {
-            case PgError error -> error;
-            case SqliteException sqlite -> of(sqlite, null);
-            case MalformedSql malformed -> of(malformed);
-            case BadValue bad -> of(bad);
-            case CopyFailure copy ->
-                    new PgError(copy.sqlState(), copy.message()).in(copy.where());
-            case StoreException store -> of(store);
-            case TransactionChanged changed ->
-                    new PgError(SERIALIZATION, String.valueOf(changed.getMessage()));
-            case TransactionLost lost ->
-                    new PgError("40000", String.valueOf(lost.getMessage()));
-            default -> null;
-        };
-    }
+  private static String worded(String message) {
+    return WORDED.stream()
+        .filter(each -> each.message().matcher(message).matches())
+        .map(Worded::sqlState)
+        .findFirst()
+        .orElse(INTERNAL);
+  }
+
+  static PgError of(MalformedSql malformed) {
+    String state = malformed.code() == MalformedSql.Code.TOO_LARGE ? TOO_LARGE : SYNTAX_ERROR;
+    return new PgError(state, malformed.message()).at(malformed.offset() + 1);
+  }
+
+  static PgError of(BadValue bad) {
+    return new PgError(bad.sqlState(), bad.message());
+  }
+
+  private static PgError of(StoreException failure) {
+    String message = String.valueOf(failure.getMessage());
+    return switch (failure.reason()) {
+      case BUSY -> new PgError("53300", message);
+      case DEADLINE -> new PgError("55P03", message);
+      case SNAPSHOT_TOO_OLD -> new PgError("72000", message);
+      case CLOSED -> new PgError("57P03", message);
+    };
+  }
+
+  /// @return null if it is a bug
+  static @Nullable PgError of(RuntimeException failure) {
+    return switch (failure) {
+      case PgError error -> error;
+      case SqliteException sqlite -> of(sqlite, null);
+      case MalformedSql malformed -> of(malformed);
+      case BadValue bad -> of(bad);
+      case CopyFailure copy -> new PgError(copy.sqlState(), copy.message()).in(copy.where());
+      case StoreException store -> of(store);
+      case TransactionChanged changed ->
+          new PgError(SERIALIZATION, String.valueOf(changed.getMessage()));
+      case TransactionLost lost -> new PgError("40000", String.valueOf(lost.getMessage()));
+      default -> null;
+    };
+  }
 }

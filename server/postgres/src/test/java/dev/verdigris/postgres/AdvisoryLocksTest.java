@@ -6,42 +6,42 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class AdvisoryLocksTest {
-    private final PostgresNode node = new PostgresNode();
+  private final PostgresNode node = new PostgresNode();
 
-    @AfterEach
-    void close() {
-        node.close();
-    }
+  @AfterEach
+  void close() {
+    node.close();
+  }
 
-    private static boolean locks(WireClient client, String sql) {
-        return client.query("SELECT " + sql).contains("D(t)");
-    }
+  private static boolean locks(WireClient client, String sql) {
+    return client.query("SELECT " + sql).contains("D(t)");
+  }
 
-    @Test
-    void ofTwoSessionsOneHasALockUntilItLetsGoOrLeaves() {
-        try (WireClient other = WireClient.logIn(node.port(), "write")) {
-            try (WireClient one = WireClient.logIn(node.port(), "write")) {
-                assertThat(locks(one, "pg_try_advisory_lock(7)")).isTrue();
-                assertThat(locks(one, "pg_try_advisory_lock(7)")).isTrue();
-                assertThat(locks(other, "pg_try_advisory_lock(7)")).isFalse();
-                assertThat(locks(other, "pg_try_advisory_lock(0, 7)")).isTrue();
-                assertThat(locks(one, "pg_advisory_unlock(7)")).isTrue();
-                assertThat(locks(other, "pg_try_advisory_lock(7)")).isFalse();
-                assertThat(locks(other, "pg_advisory_unlock(7)")).isFalse();
-            }
-            assertThat(other.query("SELECT pg_advisory_lock(7)")).contains("C SELECT 1");
-        }
+  @Test
+  void ofTwoSessionsOneHasALockUntilItLetsGoOrLeaves() {
+    try (WireClient other = WireClient.logIn(node.port(), "write")) {
+      try (WireClient one = WireClient.logIn(node.port(), "write")) {
+        assertThat(locks(one, "pg_try_advisory_lock(7)")).isTrue();
+        assertThat(locks(one, "pg_try_advisory_lock(7)")).isTrue();
+        assertThat(locks(other, "pg_try_advisory_lock(7)")).isFalse();
+        assertThat(locks(other, "pg_try_advisory_lock(0, 7)")).isTrue();
+        assertThat(locks(one, "pg_advisory_unlock(7)")).isTrue();
+        assertThat(locks(other, "pg_try_advisory_lock(7)")).isFalse();
+        assertThat(locks(other, "pg_advisory_unlock(7)")).isFalse();
+      }
+      assertThat(other.query("SELECT pg_advisory_lock(7)")).contains("C SELECT 1");
     }
+  }
 
-    @Test
-    void aLockOfATransactionEndsWithIt() {
-        try (WireClient one = WireClient.logIn(node.port(), "write");
-                WireClient other = WireClient.logIn(node.port(), "write")) {
-            one.query("BEGIN");
-            assertThat(locks(one, "pg_try_advisory_xact_lock(7)")).isTrue();
-            assertThat(locks(other, "pg_try_advisory_xact_lock(7)")).isFalse();
-            one.query("COMMIT");
-            assertThat(locks(other, "pg_try_advisory_xact_lock(7)")).isTrue();
-        }
+  @Test
+  void aLockOfATransactionEndsWithIt() {
+    try (WireClient one = WireClient.logIn(node.port(), "write");
+        WireClient other = WireClient.logIn(node.port(), "write")) {
+      one.query("BEGIN");
+      assertThat(locks(one, "pg_try_advisory_xact_lock(7)")).isTrue();
+      assertThat(locks(other, "pg_try_advisory_xact_lock(7)")).isFalse();
+      one.query("COMMIT");
+      assertThat(locks(other, "pg_try_advisory_xact_lock(7)")).isTrue();
     }
+  }
 }

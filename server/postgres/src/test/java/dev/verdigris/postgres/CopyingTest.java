@@ -10,109 +10,112 @@ import org.junit.jupiter.api.Test;
 
 /// `COPY` message by message.
 class CopyingTest {
-    private static final PostgresNode NODE = new PostgresNode(
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT, CHECK (id < 1000000))");
+  private static final PostgresNode NODE =
+      new PostgresNode(
+          "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT, CHECK (id < 1000000))");
 
-    private final WireClient client = WireClient.logIn(NODE.port(), "write");
+  private final WireClient client = WireClient.logIn(NODE.port(), "write");
 
-    @BeforeEach
-    void empty() {
-        client.query("DELETE FROM t");
+  @BeforeEach
+  void empty() {
+    client.query("DELETE FROM t");
+  }
+
+  @AfterEach
+  void leave() {
+    client.close();
+  }
+
+  @AfterAll
+  static void close() {
+    NODE.close();
+  }
+
+  private List<String> copy(String sql, String data) {
+    client.add('Q', new WireClient.Body().text(sql)).send();
+    String first = client.next();
+    if (!first.equals("G")) {
+      client.untilReady();
+      return List.of(first);
     }
+    client.add('d', new WireClient.Body().plain(data)).add('c', new WireClient.Body()).send();
+    return client.untilReady();
+  }
 
-    @AfterEach
-    void leave() {
-        client.close();
+  @Test
+  void rowsAreInsertedThatAClientSends() {
+    assertThat(copy("COPY t FROM STDIN", "1\tone\n2\t\\N\n")).containsExactly("C COPY 2", "Z I");
+    assertThat(client.query("SELECT id, name FROM t")).contains("D(1, one)", "D(2, NULL)");
+  }
+
+  @Test
+  void moreThanTheMemoryHoldsGoesThroughAFile() {
+    var data = new StringBuilder();
+    for (int i = 0; i < 40_000; i++) {
+      data.append(i).append(",a name that is some forty characters long\n");
     }
+    assertThat(copy("COPY t (id, name) FROM STDIN (FORMAT csv)", data.toString()))
+        .containsExactly("C COPY 40000", "Z I");
+    assertThat(client.query("SELECT sum(id) AS s FROM t")).contains("D(799980000)");
+  }
 
-    @AfterAll
-    static void close() {
-        NODE.close();
+  @Test
+  void nothingIsKeptOfDataWithAMistake() {
+    assertThat(copy("COPY t FROM STDIN", "1\tone\nx\ttwo\n")).containsExactly("E 22P02", "Z I");
+    assertThat(copy("COPY t FROM STDIN", "1\tone\n1\ttwo\n")).containsExactly("E 23505", "Z I");
+    assertThat(client.query("SELECT id FROM t")).contains("C SELECT 0");
+  }
+
+  @Test
+  void aClientCanGiveUp() {
+    client.add('Q', new WireClient.Body().text("COPY t FROM STDIN")).send();
+    assertThat(client.next()).isEqualTo("G");
+    client
+        .add('d', new WireClient.Body().plain("1\tone\n"))
+        .add('f', new WireClient.Body().text("no more"))
+        .send();
+    assertThat(client.untilReady()).containsExactly("E 57014", "Z I");
+    assertThat(client.query("SELECT id FROM t")).contains("C SELECT 0");
+  }
+
+  @Test
+  void aPreparedCopyTakesDataToo() {
+    client.parse("", "COPY t FROM STDIN").describe('S', "").bind("").execute(0).sync().send();
+    assertThat(client.next()).isEqualTo("1");
+    assertThat(client.next()).isEqualTo("t()");
+    assertThat(client.next()).isEqualTo("n");
+    assertThat(client.next()).isEqualTo("2");
+    assertThat(client.next()).isEqualTo("G");
+    client.add('d', new WireClient.Body().plain("1\tone\n")).add('c', new WireClient.Body());
+    assertThat(client.answers()).containsExactly("C COPY 1", "Z I");
+    client.parse("", "COPY t TO STDOUT").bind("").execute(0);
+    assertThat(client.answers())
+        .containsExactly("1", "2", "H", "d 1\tone\n", "c", "C COPY 1", "Z I");
+  }
+
+  @Test
+  void whoMayOnlyReadCopiesNothingIn() {
+    try (WireClient reader = WireClient.logIn(NODE.port(), "read")) {
+      assertThat(reader.query("COPY t FROM STDIN")).containsExactly("E 42501", "Z I");
     }
+  }
 
-    private List<String> copy(String sql, String data) {
-        client.add('Q', new WireClient.Body().text(sql)).send();
-        String first = client.next();
-        if (!first.equals("G")) {
-            client.untilReady();
-            return List.of(first);
-        }
-        client.add('d', new WireClient.Body().plain(data)).add('c', new WireClient.Body()).send();
-        return client.untilReady();
-    }
-
-    @Test
-    void rowsAreInsertedThatAClientSends() {
-        assertThat(copy("COPY t FROM STDIN", "1\tone\n2\t\\N\n"))
-                .containsExactly("C COPY 2", "Z I");
-        assertThat(client.query("SELECT id, name FROM t")).contains("D(1, one)", "D(2, NULL)");
-    }
-
-    @Test
-    void moreThanTheMemoryHoldsGoesThroughAFile() {
-        var data = new StringBuilder();
-        for (int i = 0; i < 40_000; i++) {
-            data.append(i).append(",a name that is some forty characters long\n");
-        }
-        assertThat(copy("COPY t (id, name) FROM STDIN (FORMAT csv)", data.toString()))
-                .containsExactly("C COPY 40000", "Z I");
-        assertThat(client.query("SELECT sum(id) AS s FROM t")).contains("D(799980000)");
-    }
-
-    @Test
-    void nothingIsKeptOfDataWithAMistake() {
-        assertThat(copy("COPY t FROM STDIN", "1\tone\nx\ttwo\n")).containsExactly("E 22P02", "Z I");
-        assertThat(copy("COPY t FROM STDIN", "1\tone\n1\ttwo\n")).containsExactly("E 23505", "Z I");
-        assertThat(client.query("SELECT id FROM t")).contains("C SELECT 0");
-    }
-
-    @Test
-    void aClientCanGiveUp() {
-        client.add('Q', new WireClient.Body().text("COPY t FROM STDIN")).send();
-        assertThat(client.next()).isEqualTo("G");
-        client.add('d', new WireClient.Body().plain("1\tone\n"))
-                .add('f', new WireClient.Body().text("no more")).send();
-        assertThat(client.untilReady()).containsExactly("E 57014", "Z I");
-        assertThat(client.query("SELECT id FROM t")).contains("C SELECT 0");
-    }
-
-    @Test
-    void aPreparedCopyTakesDataToo() {
-        client.parse("", "COPY t FROM STDIN").describe('S', "").bind("").execute(0).sync().send();
-        assertThat(client.next()).isEqualTo("1");
-        assertThat(client.next()).isEqualTo("t()");
-        assertThat(client.next()).isEqualTo("n");
-        assertThat(client.next()).isEqualTo("2");
-        assertThat(client.next()).isEqualTo("G");
-        client.add('d', new WireClient.Body().plain("1\tone\n")).add('c', new WireClient.Body());
-        assertThat(client.answers()).containsExactly("C COPY 1", "Z I");
-        client.parse("", "COPY t TO STDOUT").bind("").execute(0);
-        assertThat(client.answers()).containsExactly(
-                "1", "2", "H", "d 1\tone\n", "c", "C COPY 1", "Z I");
-    }
-
-    @Test
-    void whoMayOnlyReadCopiesNothingIn() {
-        try (WireClient reader = WireClient.logIn(NODE.port(), "read")) {
-            assertThat(reader.query("COPY t FROM STDIN")).containsExactly("E 42501", "Z I");
-        }
-    }
-
-    @Test
-    void rowsAreSentAsLines() {
-        client.query("INSERT INTO t VALUES (1, 'a,b'), (2, NULL)");
-        assertThat(client.query("COPY t TO STDOUT")).containsExactly(
-                "H", "d 1\ta,b\n", "d 2\t\\N\n", "c", "C COPY 2", "Z I");
-        assertThat(client.query(
+  @Test
+  void rowsAreSentAsLines() {
+    client.query("INSERT INTO t VALUES (1, 'a,b'), (2, NULL)");
+    assertThat(client.query("COPY t TO STDOUT"))
+        .containsExactly("H", "d 1\ta,b\n", "d 2\t\\N\n", "c", "C COPY 2", "Z I");
+    assertThat(
+            client.query(
                 "COPY (SELECT name FROM t ORDER BY id) TO STDOUT WITH (FORMAT csv, HEADER)"))
-                .containsExactly("H", "d name\n", "d \"a,b\"\n", "d \n", "c", "C COPY 2", "Z I");
-    }
+        .containsExactly("H", "d name\n", "d \"a,b\"\n", "d \n", "c", "C COPY 2", "Z I");
+  }
 
-    @Test
-    void aTransactionCopiesOutWhatItHasWritten() {
-        client.query("BEGIN");
-        client.query("INSERT INTO t VALUES (1, 'one')");
-        assertThat(client.query("COPY t TO STDOUT")).contains("d 1\tone\n", "C COPY 1", "Z T");
-        client.query("ROLLBACK");
-    }
+  @Test
+  void aTransactionCopiesOutWhatItHasWritten() {
+    client.query("BEGIN");
+    client.query("INSERT INTO t VALUES (1, 'one')");
+    assertThat(client.query("COPY t TO STDOUT")).contains("d 1\tone\n", "C COPY 1", "Z T");
+    client.query("ROLLBACK");
+  }
 }

@@ -24,153 +24,175 @@ import org.junit.jupiter.api.Test;
 
 /// What `pg_dump` writes, sent as psql sends it to one of two nodes.
 class DumpTest {
-    /// What `--clean --if-exists` adds to it.
-    private static final String CLEAN = """
-            ALTER TABLE IF EXISTS ONLY public.loan DROP CONSTRAINT IF EXISTS loan_book_id_fkey;
-            ALTER TABLE IF EXISTS ONLY public.book DROP CONSTRAINT IF EXISTS book_author_id_fkey;
-            DROP INDEX IF EXISTS public.loan_number;
-            DROP INDEX IF EXISTS public.book_title;
-            DROP INDEX IF EXISTS public.book_recent;
-            ALTER TABLE IF EXISTS ONLY public.loan DROP CONSTRAINT IF EXISTS loan_pkey;
-            ALTER TABLE IF EXISTS ONLY public.book DROP CONSTRAINT IF EXISTS book_pkey;
-            ALTER TABLE IF EXISTS ONLY public.book
-                DROP CONSTRAINT IF EXISTS book_author_id_title_key;
-            ALTER TABLE IF EXISTS ONLY public.author DROP CONSTRAINT IF EXISTS author_pkey;
-            ALTER TABLE IF EXISTS ONLY public.author DROP CONSTRAINT IF EXISTS author_email_key;
-            ALTER TABLE IF EXISTS public.loan ALTER COLUMN number DROP DEFAULT;
-            ALTER TABLE IF EXISTS public.author ALTER COLUMN id DROP DEFAULT;
-            DROP TABLE IF EXISTS public.visit;
-            DROP SEQUENCE IF EXISTS public.loan_number_seq;
-            DROP TABLE IF EXISTS public.loan;
-            DROP TABLE IF EXISTS public.book;
-            DROP SEQUENCE IF EXISTS public.author_id_seq;
-            DROP TABLE IF EXISTS public.author;
-            """;
+  /// What `--clean --if-exists` adds to it.
+  private static final String CLEAN =
+      """
+      ALTER TABLE IF EXISTS ONLY public.loan DROP CONSTRAINT IF EXISTS loan_book_id_fkey;
+      ALTER TABLE IF EXISTS ONLY public.book DROP CONSTRAINT IF EXISTS book_author_id_fkey;
+      DROP INDEX IF EXISTS public.loan_number;
+      DROP INDEX IF EXISTS public.book_title;
+      DROP INDEX IF EXISTS public.book_recent;
+      ALTER TABLE IF EXISTS ONLY public.loan DROP CONSTRAINT IF EXISTS loan_pkey;
+      ALTER TABLE IF EXISTS ONLY public.book DROP CONSTRAINT IF EXISTS book_pkey;
+      ALTER TABLE IF EXISTS ONLY public.book
+          DROP CONSTRAINT IF EXISTS book_author_id_title_key;
+      ALTER TABLE IF EXISTS ONLY public.author DROP CONSTRAINT IF EXISTS author_pkey;
+      ALTER TABLE IF EXISTS ONLY public.author DROP CONSTRAINT IF EXISTS author_email_key;
+      ALTER TABLE IF EXISTS public.loan ALTER COLUMN number DROP DEFAULT;
+      ALTER TABLE IF EXISTS public.author ALTER COLUMN id DROP DEFAULT;
+      DROP TABLE IF EXISTS public.visit;
+      DROP SEQUENCE IF EXISTS public.loan_number_seq;
+      DROP TABLE IF EXISTS public.loan;
+      DROP TABLE IF EXISTS public.book;
+      DROP SEQUENCE IF EXISTS public.author_id_seq;
+      DROP TABLE IF EXISTS public.author;
+      """;
 
-    private final PostgresNode node = new PostgresNode();
-    private final Replica other = Replica.open(ReplicaConfig.memory(new ActorId(0, 2)),
-            new HybridClock(() -> System.currentTimeMillis() / 1000 << 32));
-    private final WireClient client = WireClient.logIn(node.port(), "admin");
+  private final PostgresNode node = new PostgresNode();
+  private final Replica other =
+      Replica.open(
+          ReplicaConfig.memory(new ActorId(0, 2)),
+          new HybridClock(() -> System.currentTimeMillis() / 1000 << 32));
+  private final WireClient client = WireClient.logIn(node.port(), "admin");
 
-    @BeforeEach
-    void letClientsMakeTables() {
-        node.store().govern(Deadline.NONE, Ddl.CLUSTER);
-        other.govern(Ddl.CLUSTER);
+  @BeforeEach
+  void letClientsMakeTables() {
+    node.store().govern(Deadline.NONE, Ddl.CLUSTER);
+    other.govern(Ddl.CLUSTER);
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+    node.close();
+    other.close();
+  }
+
+  private static String dump() {
+    try (InputStream file = DumpTest.class.getResourceAsStream("/dump.sql")) {
+      return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    @AfterEach
-    void close() {
-        client.close();
-        node.close();
-        other.close();
-    }
-
-    private static String dump() {
-        try (InputStream file = DumpTest.class.getResourceAsStream("/dump.sql")) {
-            return new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+  /// Sends statement after statement, and rows behind `COPY`.
+  ///
+  /// @return what the client is told of them, but that all is well
+  private List<String> load(String dump) {
+    var told = new ArrayList<String>();
+    var statement = new StringBuilder();
+    List<String> lines =
+        dump.lines()
+            .filter(
+                line ->
+                    !line.startsWith("--")
+                        && !line.startsWith("\\restrict")
+                        && !line.startsWith("\\unrestrict"))
+            .toList();
+    for (int i = 0; i < lines.size(); i++) {
+      statement.append(lines.get(i)).append('\n');
+      if (!lines.get(i).endsWith(";")) {
+        continue;
+      }
+      String sql = statement.toString().strip();
+      statement.setLength(0);
+      client.add('Q', new WireClient.Body().text(sql)).send();
+      if (sql.startsWith("COPY")) {
+        assertThat(client.next()).as(sql).isEqualTo("G");
+        while (!lines.get(++i).equals("\\.")) {
+          client.add('d', new WireClient.Body().plain(lines.get(i) + "\n"));
         }
+        client.add('c', new WireClient.Body()).send();
+      }
+      client.untilReady().stream()
+          .filter(answer -> answer.startsWith("E") || answer.startsWith("N"))
+          .forEach(answer -> told.add(answer + " " + sql.lines().findFirst().orElse("")));
     }
+    return told;
+  }
 
-    /// Sends statement after statement, and rows behind `COPY`.
-    ///
-    /// @return what the client is told of them, but that all is well
-    private List<String> load(String dump) {
-        var told = new ArrayList<String>();
-        var statement = new StringBuilder();
-        List<String> lines = dump.lines().filter(line -> !line.startsWith("--")
-                && !line.startsWith("\\restrict") && !line.startsWith("\\unrestrict")).toList();
-        for (int i = 0; i < lines.size(); i++) {
-            statement.append(lines.get(i)).append('\n');
-            if (!lines.get(i).endsWith(";")) {
-                continue;
-            }
-            String sql = statement.toString().strip();
-            statement.setLength(0);
-            client.add('Q', new WireClient.Body().text(sql)).send();
-            if (sql.startsWith("COPY")) {
-                assertThat(client.next()).as(sql).isEqualTo("G");
-                while (!lines.get(++i).equals("\\.")) {
-                    client.add('d', new WireClient.Body().plain(lines.get(i) + "\n"));
-                }
-                client.add('c', new WireClient.Body()).send();
-            }
-            client.untilReady().stream()
-                    .filter(answer -> answer.startsWith("E") || answer.startsWith("N"))
-                    .forEach(answer -> told.add(answer + " " + sql.lines().findFirst().orElse("")));
-        }
-        return told;
-    }
+  private void tellTheOther() {
+    node.store()
+        .books()
+        .forEach(
+            (actor, book) -> {
+              var told = new ArrayList<Changeset>();
+              node.store()
+                  .read(
+                      List.of(new Need.Whole(actor, VersionRange.of(1, book.head().value()))),
+                      told::add);
+              assertThat(other.apply(told).parked()).isEmpty();
+            });
+  }
 
-    private void tellTheOther() {
-        node.store().books().forEach((actor, book) -> {
-            var told = new ArrayList<Changeset>();
-            node.store().read(List.of(new Need.Whole(
-                    actor, VersionRange.of(1, book.head().value()))), told::add);
-            assertThat(other.apply(told).parked()).isEmpty();
-        });
-    }
-
-    private List<String> ofTheOther(String sql) {
-        return other.<List<String>, RuntimeException>transact(session -> {
-            var rows = new ArrayList<String>();
-            try (var row = session.prepare(sql)) {
+  private List<String> ofTheOther(String sql) {
+    return other
+        .<List<String>, RuntimeException>transact(
+            session -> {
+              var rows = new ArrayList<String>();
+              try (var row = session.prepare(sql)) {
                 while (row.step()) {
-                    rows.add(String.valueOf(row.columnText(0)));
+                  rows.add(String.valueOf(row.columnText(0)));
                 }
-            }
-            return rows;
-        }).value();
-    }
+              }
+              return rows;
+            })
+        .value();
+  }
 
-    private void requireAll() {
-        tellTheOther();
-        assertThat(ofTheOther("SELECT name || '|' || born FROM author ORDER BY id"))
-                .containsExactly("Ida|1970-02-03", "null");
-        assertThat(ofTheOther("SELECT title FROM book JOIN author ON author.id = author_id"))
-                .containsExactly("Tea", "Two\nlines; and more");
-        assertThat(ofTheOther("SELECT reader FROM loan"))
-                .containsExactly("11111111-2222-3333-4444-555555555555");
-        assertThat(ofTheOther("SELECT name FROM sqlite_schema WHERE name LIKE 'book_%' "
-                + "AND type = 'index' AND sql IS NOT NULL ORDER BY name"))
-                .containsExactly("book_recent", "book_title");
-        assertThat(ofTheOther("SELECT name FROM sqlite_schema WHERE name = 'visit'")).isEmpty();
-    }
+  private void requireAll() {
+    tellTheOther();
+    assertThat(ofTheOther("SELECT name || '|' || born FROM author ORDER BY id"))
+        .containsExactly("Ida|1970-02-03", "null");
+    assertThat(ofTheOther("SELECT title FROM book JOIN author ON author.id = author_id"))
+        .containsExactly("Tea", "Two\nlines; and more");
+    assertThat(ofTheOther("SELECT reader FROM loan"))
+        .containsExactly("11111111-2222-3333-4444-555555555555");
+    assertThat(
+            ofTheOther(
+                "SELECT name FROM sqlite_schema WHERE name LIKE 'book_%' "
+                    + "AND type = 'index' AND sql IS NOT NULL ORDER BY name"))
+        .containsExactly("book_recent", "book_title");
+    assertThat(ofTheOther("SELECT name FROM sqlite_schema WHERE name = 'visit'")).isEmpty();
+  }
 
-    @Test
-    void aDumpIsLoadedWithAllThatItHasAndOnceMoreIfItCleansUpFirst() {
-        assertThat(load(dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
-        requireAll();
-        assertThat(client.query("INSERT INTO author (name) VALUES ('New') RETURNING id < 1 << 31"))
-                .contains("D(t)");
-        assertThat(client.query("INSERT INTO loan (book_id) VALUES (1) RETURNING number > 1"))
-                .contains("D(t)");
-        assertThat(client.query("INSERT INTO book (author_id, title) VALUES (99, 'Lost')"))
-                .containsExactly("E 23503", "Z I");
-        assertThat(load(CLEAN + dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
-        requireAll();
-    }
+  @Test
+  void aDumpIsLoadedWithAllThatItHasAndOnceMoreIfItCleansUpFirst() {
+    assertThat(load(dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
+    requireAll();
+    assertThat(client.query("INSERT INTO author (name) VALUES ('New') RETURNING id < 1 << 31"))
+        .contains("D(t)");
+    assertThat(client.query("INSERT INTO loan (book_id) VALUES (1) RETURNING number > 1"))
+        .contains("D(t)");
+    assertThat(client.query("INSERT INTO book (author_id, title) VALUES (99, 'Lost')"))
+        .containsExactly("E 23503", "Z I");
+    assertThat(load(CLEAN + dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
+    requireAll();
+  }
 
-    @Test
-    void aDumpIsLoadedIntoTablesOfThisNodeOnlyIfClientsMakeNoOthers() {
-        node.store().govern(Deadline.NONE, Ddl.LOCAL);
-        for (String dump : List.of(dump(), CLEAN + dump())) {
-            assertThat(load(dump)).allMatch(told -> told.startsWith("N"));
-            assertThat(client.query("SELECT title FROM book JOIN author ON author.id = author_id"
-                    + " WHERE title = 'Tea'")).contains("D(Tea)");
-            assertThat(client.query("INSERT INTO book (author_id, title) VALUES (99, 'Lost')"))
-                    .containsExactly("E 23503", "Z I");
-        }
-        tellTheOther();
-        assertThat(ofTheOther("SELECT name FROM sqlite_schema WHERE name = 'book'")).isEmpty();
+  @Test
+  void aDumpIsLoadedIntoTablesOfThisNodeOnlyIfClientsMakeNoOthers() {
+    node.store().govern(Deadline.NONE, Ddl.LOCAL);
+    for (String dump : List.of(dump(), CLEAN + dump())) {
+      assertThat(load(dump)).allMatch(told -> told.startsWith("N"));
+      assertThat(
+              client.query(
+                  "SELECT title FROM book JOIN author ON author.id = author_id"
+                      + " WHERE title = 'Tea'"))
+          .contains("D(Tea)");
+      assertThat(client.query("INSERT INTO book (author_id, title) VALUES (99, 'Lost')"))
+          .containsExactly("E 23503", "Z I");
     }
+    tellTheOther();
+    assertThat(ofTheOther("SELECT name FROM sqlite_schema WHERE name = 'book'")).isEmpty();
+  }
 
-    @Test
-    void aDumpMayBeOneTransaction() {
-        client.query("BEGIN");
-        assertThat(load(dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
-        assertThat(client.query("COMMIT")).containsExactly("C COMMIT", "Z I");
-        requireAll();
-    }
+  @Test
+  void aDumpMayBeOneTransaction() {
+    client.query("BEGIN");
+    assertThat(load(dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
+    assertThat(client.query("COMMIT")).containsExactly("C COMMIT", "Z I");
+    requireAll();
+  }
 }

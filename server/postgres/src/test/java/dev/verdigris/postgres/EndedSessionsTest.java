@@ -22,157 +22,162 @@ import org.junit.jupiter.api.Timeout;
 @Order(1)
 @Timeout(120)
 class EndedSessionsTest {
-    private static final String ENDLESS = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)"
-            + " SELECT i FROM n";
+  private static final String ENDLESS =
+      "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)" + " SELECT i FROM n";
 
-    private final PostgresNode node = new PostgresNode(
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
+  private final PostgresNode node =
+      new PostgresNode("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
 
-    @AfterEach
-    void close() {
-        node.close();
-    }
+  @AfterEach
+  void close() {
+    node.close();
+  }
 
-    @Test
-    void oneClientTooManyIsToldSoAndTheNextOneComesInWhenAnotherLeaves() {
-        var clients = new ArrayList<WireClient>();
-        try {
-            for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
-                clients.add(WireClient.logIn(node.port(), "read"));
-            }
-            try (WireClient refused = WireClient.connect(node.port())) {
-                refused.start("user", "read", "database", PostgresNode.DATABASE);
-                assertThat(refused.untilReady()).endsWith("E 53300", "closed");
-            }
-            clients.removeLast().close();
-            await().until(() -> {
+  @Test
+  void oneClientTooManyIsToldSoAndTheNextOneComesInWhenAnotherLeaves() {
+    var clients = new ArrayList<WireClient>();
+    try {
+      for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
+        clients.add(WireClient.logIn(node.port(), "read"));
+      }
+      try (WireClient refused = WireClient.connect(node.port())) {
+        refused.start("user", "read", "database", PostgresNode.DATABASE);
+        assertThat(refused.untilReady()).endsWith("E 53300", "closed");
+      }
+      clients.removeLast().close();
+      await()
+          .until(
+              () -> {
                 try (WireClient next = WireClient.connect(node.port())) {
-                    next.start("user", "read", "database", PostgresNode.DATABASE);
-                    return next.untilReady().contains("Z I");
+                  next.start("user", "read", "database", PostgresNode.DATABASE);
+                  return next.untilReady().contains("Z I");
                 }
-            });
-        } finally {
-            clients.forEach(WireClient::close);
-        }
+              });
+    } finally {
+      clients.forEach(WireClient::close);
     }
+  }
 
-    @Test
-    void whoHasNotLoggedInTakesNoRoomFromOthers() {
-        var strangers = new ArrayList<WireClient>();
-        try {
-            for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
-                WireClient stranger = WireClient.connect(node.passwordPort());
-                stranger.start("user", "admin", "database", PostgresNode.DATABASE);
-                assertThat(stranger.next()).startsWith("R");
-                strangers.add(stranger);
-            }
-            for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
-                strangers.add(WireClient.connect(node.port()));
-            }
-            try (WireClient client = WireClient.logIn(node.port(), "read")) {
-                assertThat(client.query("SELECT 1 AS x")).contains("D(1)");
-            }
-        } finally {
-            strangers.forEach(WireClient::close);
-        }
+  @Test
+  void whoHasNotLoggedInTakesNoRoomFromOthers() {
+    var strangers = new ArrayList<WireClient>();
+    try {
+      for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
+        WireClient stranger = WireClient.connect(node.passwordPort());
+        stranger.start("user", "admin", "database", PostgresNode.DATABASE);
+        assertThat(stranger.next()).startsWith("R");
+        strangers.add(stranger);
+      }
+      for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
+        strangers.add(WireClient.connect(node.port()));
+      }
+      try (WireClient client = WireClient.logIn(node.port(), "read")) {
+        assertThat(client.query("SELECT 1 AS x")).contains("D(1)");
+      }
+    } finally {
+      strangers.forEach(WireClient::close);
     }
+  }
 
-    @Test
-    void aTransactionThatIsLeftOpenIsUndoneAndItsSessionEnds() {
-        try (WireClient idle = WireClient.logIn(node.impatientPort(), "write");
-                WireClient other = WireClient.logIn(node.port(), "read")) {
-            idle.query("BEGIN; INSERT INTO t VALUES (1, 'x')");
-            assertThat(idle.next()).isEqualTo("E 25P03");
-            assertThat(idle.next()).isEqualTo("closed");
-            assertThat(other.query("SELECT id FROM t")).contains("C SELECT 0");
-        }
+  @Test
+  void aTransactionThatIsLeftOpenIsUndoneAndItsSessionEnds() {
+    try (WireClient idle = WireClient.logIn(node.impatientPort(), "write");
+        WireClient other = WireClient.logIn(node.port(), "read")) {
+      idle.query("BEGIN; INSERT INTO t VALUES (1, 'x')");
+      assertThat(idle.next()).isEqualTo("E 25P03");
+      assertThat(idle.next()).isEqualTo("closed");
+      assertThat(other.query("SELECT id FROM t")).contains("C SELECT 0");
     }
+  }
 
-    private Connection withPassword() throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + node.passwordPort()
-                + '/' + PostgresNode.DATABASE, "read", PostgresNode.PASSWORD);
-    }
+  private Connection withPassword() throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:" + node.passwordPort() + '/' + PostgresNode.DATABASE,
+        "read",
+        PostgresNode.PASSWORD);
+  }
 
-    @Test
-    void aSessionEndsWhenItsLoginIsRevokedWhetherItWaitsOrWorks() throws Exception {
-        try (Connection waiting = withPassword(); Connection working = withPassword()) {
-            var begun = new CountDownLatch(1);
-            CompletableFuture<String> answer = CompletableFuture.supplyAsync(() -> {
+  @Test
+  void aSessionEndsWhenItsLoginIsRevokedWhetherItWaitsOrWorks() throws Exception {
+    try (Connection waiting = withPassword();
+        Connection working = withPassword()) {
+      var begun = new CountDownLatch(1);
+      CompletableFuture<String> answer =
+          CompletableFuture.supplyAsync(
+              () -> {
                 begun.countDown();
                 return failure(working, "SELECT count(*) FROM (" + ENDLESS + ")");
-            });
-            begun.await();
-            node.identities().use(List.of());
-            assertThat(answer.get()).isEqualTo("28000");
-            assertThat(failure(waiting, "SELECT 1")).isEqualTo("28000");
-        }
+              });
+      begun.await();
+      node.identities().use(List.of());
+      assertThat(answer.get()).isEqualTo("28000");
+      assertThat(failure(waiting, "SELECT 1")).isEqualTo("28000");
     }
+  }
 
-    /// @return its code
-    private static String failure(Connection connection, String sql) {
-        try (var statement = connection.createStatement()) {
-            statement.execute(sql);
-            return "none";
-        } catch (SQLException failure) {
-            return String.valueOf(failure.getSQLState());
-        }
+  /// @return its code
+  private static String failure(Connection connection, String sql) {
+    try (var statement = connection.createStatement()) {
+      statement.execute(sql);
+      return "none";
+    } catch (SQLException failure) {
+      return String.valueOf(failure.getSQLState());
     }
+  }
 
-    @Test
-    void aSessionGoesByTheRoleThatItsUserHasNow() {
-        try (WireClient client = WireClient.logIn(node.port(), "read")) {
-            assertThat(client.query("DELETE FROM t")).containsExactly("E 42501", "Z I");
-            node.identities().use(List.of(
-                    new User("read", Role.WRITE, List.of(), List.of(), List.of())));
-            assertThat(client.query("DELETE FROM t")).containsExactly("C DELETE 0", "Z I");
-        }
+  @Test
+  void aSessionGoesByTheRoleThatItsUserHasNow() {
+    try (WireClient client = WireClient.logIn(node.port(), "read")) {
+      assertThat(client.query("DELETE FROM t")).containsExactly("E 42501", "Z I");
+      node.identities().use(List.of(new User("read", Role.WRITE, List.of(), List.of(), List.of())));
+      assertThat(client.query("DELETE FROM t")).containsExactly("C DELETE 0", "Z I");
     }
+  }
 
-    @Test
-    void aStatementEndsAtItsTimeoutAndTheSessionGoesOn() {
-        try (WireClient client = WireClient.logIn(node.port(), "read")) {
-            client.query("SET statement_timeout = '50ms'");
-            assertThat(client.query("SELECT count(*) FROM (" + ENDLESS + ")"))
-                    .containsExactly("T(count int8)", "E 57014", "Z I");
-            assertThat(client.query("RESET statement_timeout; SELECT 1 AS x")).contains("D(1)");
-        }
+  @Test
+  void aStatementEndsAtItsTimeoutAndTheSessionGoesOn() {
+    try (WireClient client = WireClient.logIn(node.port(), "read")) {
+      client.query("SET statement_timeout = '50ms'");
+      assertThat(client.query("SELECT count(*) FROM (" + ENDLESS + ")"))
+          .containsExactly("T(count int8)", "E 57014", "Z I");
+      assertThat(client.query("RESET statement_timeout; SELECT 1 AS x")).contains("D(1)");
     }
+  }
 
-    @Test
-    void aCursorThatKeepsTheLogFromBeginningAnewEndsWithItsSession() {
-        try (WireClient slow = WireClient.logIn(node.port(), "read");
-                WireClient writer = WireClient.logIn(node.port(), "write")) {
-            writer.query("INSERT INTO t SELECT value, hex(zeroblob(100))"
-                    + " FROM generate_series(1, 1000)");
-            slow.query("BEGIN; DECLARE c CURSOR FOR SELECT id FROM t; FETCH 1 FROM c");
-            for (int i = 0; i < 30; i++) {
-                writer.query("UPDATE t SET name = name || 'x'");
-            }
-            assertThat(slow.next()).isEqualTo("E 72000");
-            assertThat(slow.next()).isEqualTo("closed");
-        }
+  @Test
+  void aCursorThatKeepsTheLogFromBeginningAnewEndsWithItsSession() {
+    try (WireClient slow = WireClient.logIn(node.port(), "read");
+        WireClient writer = WireClient.logIn(node.port(), "write")) {
+      writer.query(
+          "INSERT INTO t SELECT value, hex(zeroblob(100))" + " FROM generate_series(1, 1000)");
+      slow.query("BEGIN; DECLARE c CURSOR FOR SELECT id FROM t; FETCH 1 FROM c");
+      for (int i = 0; i < 30; i++) {
+        writer.query("UPDATE t SET name = name || 'x'");
+      }
+      assertThat(slow.next()).isEqualTo("E 72000");
+      assertThat(slow.next()).isEqualTo("closed");
     }
+  }
 
-    @Test
-    void aServerThatClosesTellsWhoWaitsAndWhoWorksAndCutsOffWhoDoesNotRead() {
-        try (WireClient half = WireClient.logIn(node.port(), "read");
-                WireClient working = WireClient.logIn(node.port(), "read");
-                WireClient deaf = WireClient.logIn(node.port(), "read")) {
-            half.raw(new byte[] {'Q', 0, 0});
-            working.add('Q', new WireClient.Body().text(ENDLESS)).send();
-            assertThat(working.next()).startsWith("T");
-            deaf.add('Q', new WireClient.Body().text(ENDLESS)).send();
-            long began = System.nanoTime();
-            node.server().close();
-            assertThat(Duration.ofNanos(System.nanoTime() - began))
-                    .isLessThan(Duration.ofSeconds(10));
-            assertThat(half.next()).isEqualTo("E 57P01");
-            String last = working.next();
-            while (last.startsWith("D")) {
-                last = working.next();
-            }
-            assertThat(last).isIn("E 57P01", "closed");
-            await().until(() -> node.server().connections() == 0);
-        }
+  @Test
+  void aServerThatClosesTellsWhoWaitsAndWhoWorksAndCutsOffWhoDoesNotRead() {
+    try (WireClient half = WireClient.logIn(node.port(), "read");
+        WireClient working = WireClient.logIn(node.port(), "read");
+        WireClient deaf = WireClient.logIn(node.port(), "read")) {
+      half.raw(new byte[] {'Q', 0, 0});
+      working.add('Q', new WireClient.Body().text(ENDLESS)).send();
+      assertThat(working.next()).startsWith("T");
+      deaf.add('Q', new WireClient.Body().text(ENDLESS)).send();
+      long began = System.nanoTime();
+      node.server().close();
+      assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
+      assertThat(half.next()).isEqualTo("E 57P01");
+      String last = working.next();
+      while (last.startsWith("D")) {
+        last = working.next();
+      }
+      assertThat(last).isIn("E 57P01", "closed");
+      await().until(() -> node.server().connections() == 0);
     }
+  }
 }

@@ -19,115 +19,136 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dverdigris.postgres.streams=1000000` tries more of them.
 class MutilatedStreamsTest {
-    private static final int STREAMS = Integer.getInteger("verdigris.postgres.streams", 300);
-    private static final long SEED = Long.getLong("verdigris.postgres.seed", 1);
-    private static final int ANSWER_MILLIS_MAX = 60_000;
+  private static final int STREAMS = Integer.getInteger("verdigris.postgres.streams", 300);
+  private static final long SEED = Long.getLong("verdigris.postgres.seed", 1);
+  private static final int ANSWER_MILLIS_MAX = 60_000;
 
-    private static final PostgresNode NODE = new PostgresNode(
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
+  private static final PostgresNode NODE =
+      new PostgresNode("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
 
-    private static final List<byte[]> CONVERSATIONS = List.of(
-            conversation().query("SELECT 1; SELECT name, 'x' FROM t").bytes(),
-            conversation().query("BEGIN").query("INSERT INTO t VALUES (1, 'a')")
-                    .query("SAVEPOINT s").query("ROLLBACK TO s").query("COMMIT").bytes(),
-            conversation().query("DELETE FROM t").extended("SELECT $1::int + id FROM t", "7")
-                    .extended("INSERT INTO t(name) VALUES ($1) RETURNING *", "b").bytes(),
-            conversation().query("COPY t FROM STDIN").message('d', "5\tfive\n6\t\\N\n")
-                    .message('c', "").query("COPY t TO STDOUT (FORMAT csv)").bytes(),
-            conversation().query("SET search_path = a; SHOW all; DISCARD ALL")
-                    .query("PREPARE p AS SELECT $1; EXECUTE p(1); DEALLOCATE p").bytes(),
-            conversation().query("SELECT relname FROM pg_class WHERE relname ~ '^t$'").bytes());
+  private static final List<byte[]> CONVERSATIONS =
+      List.of(
+          conversation().query("SELECT 1; SELECT name, 'x' FROM t").bytes(),
+          conversation()
+              .query("BEGIN")
+              .query("INSERT INTO t VALUES (1, 'a')")
+              .query("SAVEPOINT s")
+              .query("ROLLBACK TO s")
+              .query("COMMIT")
+              .bytes(),
+          conversation()
+              .query("DELETE FROM t")
+              .extended("SELECT $1::int + id FROM t", "7")
+              .extended("INSERT INTO t(name) VALUES ($1) RETURNING *", "b")
+              .bytes(),
+          conversation()
+              .query("COPY t FROM STDIN")
+              .message('d', "5\tfive\n6\t\\N\n")
+              .message('c', "")
+              .query("COPY t TO STDOUT (FORMAT csv)")
+              .bytes(),
+          conversation()
+              .query("SET search_path = a; SHOW all; DISCARD ALL")
+              .query("PREPARE p AS SELECT $1; EXECUTE p(1); DEALLOCATE p")
+              .bytes(),
+          conversation().query("SELECT relname FROM pg_class WHERE relname ~ '^t$'").bytes());
 
-    private static Conversation conversation() {
-        return new Conversation();
+  private static Conversation conversation() {
+    return new Conversation();
+  }
+
+  private static final class Conversation {
+    private final WireClient.Body body = new WireClient.Body();
+
+    private Conversation() {
+      var start =
+          new WireClient.Body()
+              .int32(3 << 16)
+              .text("user")
+              .text("write")
+              .text("database")
+              .text(PostgresNode.DATABASE)
+              .text("statement_timeout")
+              .text("1s")
+              .text("");
+      body.int32(start.bytes().length + 4).plain(start.bytes());
     }
 
-    private static final class Conversation {
-        private final WireClient.Body body = new WireClient.Body();
-
-        private Conversation() {
-            var start = new WireClient.Body().int32(3 << 16).text("user").text("write")
-                    .text("database").text(PostgresNode.DATABASE).text("statement_timeout")
-                    .text("1s").text("");
-            body.int32(start.bytes().length + 4).plain(start.bytes());
-        }
-
-        Conversation message(char kind, String text) {
-            return message(kind, new WireClient.Body().plain(text));
-        }
-
-        private Conversation message(char kind, WireClient.Body content) {
-            body.kind(kind).int32(content.bytes().length + 4).plain(content.bytes());
-            return this;
-        }
-
-        Conversation query(String sql) {
-            return message('Q', new WireClient.Body().text(sql));
-        }
-
-        Conversation extended(String sql, String parameter) {
-            message('P', new WireClient.Body().text("").text(sql).int16(0));
-            message('B', new WireClient.Body().text("").text("").int16(0).int16(1)
-                    .value(parameter).int16(0));
-            message('D', new WireClient.Body().kind('P').text(""));
-            message('E', new WireClient.Body().text("").int32(0));
-            return message('S', new WireClient.Body());
-        }
-
-        byte[] bytes() {
-            return body.bytes();
-        }
+    Conversation message(char kind, String text) {
+      return message(kind, new WireClient.Body().plain(text));
     }
 
-    @AfterAll
-    static void close() {
-        NODE.close();
+    private Conversation message(char kind, WireClient.Body content) {
+      body.kind(kind).int32(content.bytes().length + 4).plain(content.bytes());
+      return this;
     }
 
-    @Test
-    void noneOfThemHurtsTheServerOrStaysBehind() throws IOException {
-        var random = new Random(SEED);
-        for (int i = 0; i < STREAMS; i++) {
-            talk(mutilated(random));
-        }
-        await().atMost(Duration.ofMinutes(1)).until(() -> NODE.server().connections() == 0);
-        try (WireClient client = WireClient.logIn(NODE.port(), "write")) {
-            client.query("DELETE FROM t");
-            assertThat(client.query("INSERT INTO t VALUES (1, 'a')")).contains("C INSERT 0 1");
-        }
+    Conversation query(String sql) {
+      return message('Q', new WireClient.Body().text(sql));
     }
 
-    private static byte[] mutilated(Random random) {
-        byte[] bytes = CONVERSATIONS.get(random.nextInt(CONVERSATIONS.size())).clone();
-        for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
-            int at = random.nextInt(bytes.length);
-            switch (random.nextInt(5)) {
-                case 0 -> bytes[at] = (byte) random.nextInt();
-                case 1 -> bytes[at] ^= (byte) (1 << random.nextInt(8));
-                case 2 -> bytes = Arrays.copyOf(bytes, Math.max(1, at));
-                case 3 -> System.arraycopy(
-                        bytes, at, bytes, random.nextInt(at + 1), bytes.length - at);
-                default -> {
-                    byte[] other = CONVERSATIONS.get(random.nextInt(CONVERSATIONS.size()));
-                    int length = Math.min(other.length, bytes.length) - at;
-                    if (length > 0) {
-                        System.arraycopy(other, at, bytes, at, length);
-                    }
-                }
-            }
-        }
-        return bytes;
+    Conversation extended(String sql, String parameter) {
+      message('P', new WireClient.Body().text("").text(sql).int16(0));
+      message(
+          'B', new WireClient.Body().text("").text("").int16(0).int16(1).value(parameter).int16(0));
+      message('D', new WireClient.Body().kind('P').text(""));
+      message('E', new WireClient.Body().text("").int32(0));
+      return message('S', new WireClient.Body());
     }
 
-    /// Sends all of it, and reads until the server closes the connection.
-    private static void talk(byte[] stream) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), NODE.port())) {
-            socket.setSoTimeout(ANSWER_MILLIS_MAX);
-            socket.getOutputStream().write(stream);
-            socket.shutdownOutput();
-            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
-        } catch (SocketException _) {
-            // The server closed it before all was sent.
-        }
+    byte[] bytes() {
+      return body.bytes();
     }
+  }
+
+  @AfterAll
+  static void close() {
+    NODE.close();
+  }
+
+  @Test
+  void noneOfThemHurtsTheServerOrStaysBehind() throws IOException {
+    var random = new Random(SEED);
+    for (int i = 0; i < STREAMS; i++) {
+      talk(mutilated(random));
+    }
+    await().atMost(Duration.ofMinutes(1)).until(() -> NODE.server().connections() == 0);
+    try (WireClient client = WireClient.logIn(NODE.port(), "write")) {
+      client.query("DELETE FROM t");
+      assertThat(client.query("INSERT INTO t VALUES (1, 'a')")).contains("C INSERT 0 1");
+    }
+  }
+
+  private static byte[] mutilated(Random random) {
+    byte[] bytes = CONVERSATIONS.get(random.nextInt(CONVERSATIONS.size())).clone();
+    for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
+      int at = random.nextInt(bytes.length);
+      switch (random.nextInt(5)) {
+        case 0 -> bytes[at] = (byte) random.nextInt();
+        case 1 -> bytes[at] ^= (byte) (1 << random.nextInt(8));
+        case 2 -> bytes = Arrays.copyOf(bytes, Math.max(1, at));
+        case 3 -> System.arraycopy(bytes, at, bytes, random.nextInt(at + 1), bytes.length - at);
+        default -> {
+          byte[] other = CONVERSATIONS.get(random.nextInt(CONVERSATIONS.size()));
+          int length = Math.min(other.length, bytes.length) - at;
+          if (length > 0) {
+            System.arraycopy(other, at, bytes, at, length);
+          }
+        }
+      }
+    }
+    return bytes;
+  }
+
+  /// Sends all of it, and reads until the server closes the connection.
+  private static void talk(byte[] stream) throws IOException {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), NODE.port())) {
+      socket.setSoTimeout(ANSWER_MILLIS_MAX);
+      socket.getOutputStream().write(stream);
+      socket.shutdownOutput();
+      socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+    } catch (SocketException _) {
+      // The server closed it before all was sent.
+    }
+  }
 }

@@ -9,89 +9,93 @@ import org.junit.jupiter.api.Test;
 
 /// `SET`, and what becomes of it.
 class SettingsTest {
-    private static final PostgresNode NODE = new PostgresNode(
-            "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
+  private static final PostgresNode NODE =
+      new PostgresNode("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
 
-    private final WireClient client = WireClient.logIn(NODE.port(), "write");
+  private final WireClient client = WireClient.logIn(NODE.port(), "write");
 
-    @AfterEach
-    void leave() {
-        client.close();
+  @AfterEach
+  void leave() {
+    client.close();
+  }
+
+  @AfterAll
+  static void close() {
+    NODE.close();
+  }
+
+  private String show(String name) {
+    List<String> answers = client.query("SHOW " + name);
+    return answers.get(1);
+  }
+
+  @Test
+  void whatATransactionSetsIsKeptWithItAndLocalSettingsEndWithIt() {
+    client.query("SET application_name = a");
+    client.query("BEGIN; SET application_name = b; SET LOCAL application_name = c");
+    assertThat(show("application_name")).isEqualTo("D(c)");
+    client.query("COMMIT");
+    assertThat(show("application_name")).isEqualTo("D(b)");
+    client.query("BEGIN; SET application_name = d");
+    client.query("ROLLBACK");
+    assertThat(show("application_name")).isEqualTo("D(b)");
+  }
+
+  @Test
+  void aLocalSettingOutsideOfATransactionIsNone() {
+    assertThat(client.query("SET LOCAL statement_timeout = 1"))
+        .containsExactly("N 01000", "C SET", "Z I");
+    assertThat(show("statement_timeout")).isEqualTo("D(0)");
+  }
+
+  @Test
+  void theClientIsToldOfChangesHoweverTheyCame() {
+    client.query("BEGIN; SET LOCAL TimeZone = 'Europe/Berlin'");
+    assertThat(client.setting("TimeZone")).isEqualTo("Europe/Berlin");
+    client.query("COMMIT");
+    assertThat(client.setting("TimeZone")).isEqualTo("UTC");
+    client.query("SELECT set_config('application_name', 'mine', false)");
+    assertThat(client.setting("application_name")).isEqualTo("mine");
+    client.query("DISCARD ALL");
+    assertThat(client.setting("application_name")).isEmpty();
+  }
+
+  @Test
+  void settingsCanStandInTheFirstMessage() {
+    try (WireClient other = WireClient.connect(NODE.port())) {
+      other.start(
+          "user",
+          "write",
+          "database",
+          PostgresNode.DATABASE,
+          "options",
+          "-c statement_timeout=7s --application-name=my\\ own -cgeqo=off");
+      other.untilReady();
+      assertThat(other.setting("application_name")).isEqualTo("my own");
+      assertThat(other.query("SHOW statement_timeout")).contains("D(7s)");
     }
+  }
 
-    @AfterAll
-    static void close() {
-        NODE.close();
-    }
+  @Test
+  void discardingAllLeavesNothingOfASession() {
+    client.query("SET search_path = x; PREPARE p AS SELECT 1");
+    assertThat(client.query("BEGIN; DISCARD ALL")).contains("E 25001");
+    client.query("ROLLBACK");
+    client.query("DISCARD ALL");
+    assertThat(show("search_path")).isEqualTo("D(\"$user\", public)");
+    assertThat(client.query("EXECUTE p")).containsExactly("E 26000", "Z I");
+  }
 
-    private String show(String name) {
-        List<String> answers = client.query("SHOW " + name);
-        return answers.get(1);
-    }
-
-    @Test
-    void whatATransactionSetsIsKeptWithItAndLocalSettingsEndWithIt() {
-        client.query("SET application_name = a");
-        client.query("BEGIN; SET application_name = b; SET LOCAL application_name = c");
-        assertThat(show("application_name")).isEqualTo("D(c)");
-        client.query("COMMIT");
-        assertThat(show("application_name")).isEqualTo("D(b)");
-        client.query("BEGIN; SET application_name = d");
-        client.query("ROLLBACK");
-        assertThat(show("application_name")).isEqualTo("D(b)");
-    }
-
-    @Test
-    void aLocalSettingOutsideOfATransactionIsNone() {
-        assertThat(client.query("SET LOCAL statement_timeout = 1"))
-                .containsExactly("N 01000", "C SET", "Z I");
-        assertThat(show("statement_timeout")).isEqualTo("D(0)");
-    }
-
-    @Test
-    void theClientIsToldOfChangesHoweverTheyCame() {
-        client.query("BEGIN; SET LOCAL TimeZone = 'Europe/Berlin'");
-        assertThat(client.setting("TimeZone")).isEqualTo("Europe/Berlin");
-        client.query("COMMIT");
-        assertThat(client.setting("TimeZone")).isEqualTo("UTC");
-        client.query("SELECT set_config('application_name', 'mine', false)");
-        assertThat(client.setting("application_name")).isEqualTo("mine");
-        client.query("DISCARD ALL");
-        assertThat(client.setting("application_name")).isEmpty();
-    }
-
-    @Test
-    void settingsCanStandInTheFirstMessage() {
-        try (WireClient other = WireClient.connect(NODE.port())) {
-            other.start("user", "write", "database", PostgresNode.DATABASE, "options",
-                    "-c statement_timeout=7s --application-name=my\\ own -cgeqo=off");
-            other.untilReady();
-            assertThat(other.setting("application_name")).isEqualTo("my own");
-            assertThat(other.query("SHOW statement_timeout")).contains("D(7s)");
-        }
-    }
-
-    @Test
-    void discardingAllLeavesNothingOfASession() {
-        client.query("SET search_path = x; PREPARE p AS SELECT 1");
-        assertThat(client.query("BEGIN; DISCARD ALL")).contains("E 25001");
-        client.query("ROLLBACK");
-        client.query("DISCARD ALL");
-        assertThat(show("search_path")).isEqualTo("D(\"$user\", public)");
-        assertThat(client.query("EXECUTE p")).containsExactly("E 26000", "Z I");
-    }
-
-    @Test
-    void aTransactionThatMayOnlyReadDoesNotWrite() {
-        client.query("BEGIN READ ONLY");
-        assertThat(show("transaction_read_only")).isEqualTo("D(on)");
-        assertThat(client.query("INSERT INTO t VALUES (1, 'x')"))
-                .containsExactly("E 25006", "Z E");
-        client.query("ROLLBACK");
-        client.query("SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY");
-        assertThat(client.setting("default_transaction_read_only")).isEqualTo("on");
-        assertThat(client.query("DELETE FROM t")).containsExactly("E 25006", "Z I");
-        assertThat(client.query("BEGIN READ WRITE; DELETE FROM t")).contains("C DELETE 0");
-        client.query("ROLLBACK");
-    }
+  @Test
+  void aTransactionThatMayOnlyReadDoesNotWrite() {
+    client.query("BEGIN READ ONLY");
+    assertThat(show("transaction_read_only")).isEqualTo("D(on)");
+    assertThat(client.query("INSERT INTO t VALUES (1, 'x')")).containsExactly("E 25006", "Z E");
+    client.query("ROLLBACK");
+    client.query("SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY");
+    assertThat(client.setting("default_transaction_read_only")).isEqualTo("on");
+    assertThat(client.query("DELETE FROM t")).containsExactly("E 25006", "Z I");
+    assertThat(client.query("BEGIN READ WRITE; DELETE FROM t")).contains("C DELETE 0");
+    client.query("ROLLBACK");
+  }
 }

@@ -18,221 +18,220 @@ import org.jspecify.annotations.Nullable;
 /// Speaks PostgreSQL's protocol message by message, as no driver would, and shows what comes back
 /// in a short form: `T(id int8)`, `D(1, NULL)`, `C INSERT 0 1`, `E 42601`, `Z I`.
 final class WireClient implements AutoCloseable {
-    private static final int ANSWER_MILLIS_MAX = 60_000;
+  private static final int ANSWER_MILLIS_MAX = 60_000;
 
-    private final Socket socket;
-    private final DataInputStream in;
-    private final DataOutputStream out;
-    private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
-    private final Map<String, String> settings = new HashMap<>();
-    private int session;
-    private int secret;
+  private final Socket socket;
+  private final DataInputStream in;
+  private final DataOutputStream out;
+  private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
+  private final Map<String, String> settings = new HashMap<>();
+  private int session;
+  private int secret;
 
-    private WireClient(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(ANSWER_MILLIS_MAX);
-        in = new DataInputStream(socket.getInputStream());
-        out = new DataOutputStream(socket.getOutputStream());
+  private WireClient(int port) throws IOException {
+    socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    socket.setSoTimeout(ANSWER_MILLIS_MAX);
+    in = new DataInputStream(socket.getInputStream());
+    out = new DataOutputStream(socket.getOutputStream());
+  }
+
+  /// Connects without saying anything.
+  static WireClient connect(int port) {
+    try {
+      return new WireClient(port);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Logs in where nobody is asked for a password.
+  static WireClient logIn(int port, String user) {
+    WireClient client = connect(port);
+    client.start("user", user, "database", PostgresNode.DATABASE);
+    client.untilReady();
+    return client;
+  }
+
+  /// Sends the first message.
+  void start(String... parameters) {
+    var body = new Body().int32(3 << 16);
+    for (String parameter : parameters) {
+      body.text(parameter);
+    }
+    byte[] bytes = body.text("").bytes();
+    raw(new Body().int32(bytes.length + 4).bytes(), bytes);
+  }
+
+  /// The content of a message.
+  static final class Body {
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+    Body int16(int value) {
+      bytes.write(value >> 8);
+      bytes.write(value);
+      return this;
     }
 
-    /// Connects without saying anything.
-    static WireClient connect(int port) {
-        try {
-            return new WireClient(port);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    Body int32(int value) {
+      return int16(value >> 16).int16(value);
+    }
+
+    Body text(String value) {
+      bytes.writeBytes(value.getBytes(StandardCharsets.UTF_8));
+      bytes.write(0);
+      return this;
+    }
+
+    /// Text without an end.
+    Body plain(String value) {
+      bytes.writeBytes(value.getBytes(StandardCharsets.UTF_8));
+      return this;
+    }
+
+    Body plain(byte[] value) {
+      bytes.writeBytes(value);
+      return this;
+    }
+
+    Body kind(char value) {
+      bytes.write(value);
+      return this;
+    }
+
+    /// A value with its length; -1 for null.
+    Body value(@Nullable String value) {
+      if (value == null) {
+        return int32(-1);
+      }
+      byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
+      int32(utf8.length);
+      bytes.writeBytes(utf8);
+      return this;
+    }
+
+    byte[] bytes() {
+      return bytes.toByteArray();
+    }
+  }
+
+  /// Adds a message to what [#send] sends.
+  WireClient add(char kind, Body body) {
+    byte[] bytes = body.bytes();
+    gathered.write(kind);
+    gathered.writeBytes(new Body().int32(bytes.length + 4).bytes());
+    gathered.writeBytes(bytes);
+    return this;
+  }
+
+  WireClient parse(String name, String sql) {
+    return add('P', new Body().text(name).text(sql).int16(0));
+  }
+
+  /// Binds text to the parameters of the statement of that name, in a portal without one.
+  WireClient bind(String statement, @Nullable String... values) {
+    var body = new Body().text("").text(statement).int16(0).int16(values.length);
+    for (String value : values) {
+      body.value(value);
+    }
+    return add('B', body.int16(0));
+  }
+
+  WireClient describe(char what, String name) {
+    return add('D', new Body().kind(what).text(name));
+  }
+
+  WireClient execute(int rowsMax) {
+    return add('E', new Body().text("").int32(rowsMax));
+  }
+
+  WireClient sync() {
+    return add('S', new Body());
+  }
+
+  void send() {
+    byte[] all = gathered.toByteArray();
+    gathered.reset();
+    raw(all);
+  }
+
+  void raw(byte[]... parts) {
+    try {
+      for (byte[] part : parts) {
+        out.write(part);
+      }
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Sends all that was added and a Sync, and gives what comes back until the server is ready.
+  List<String> answers() {
+    sync().send();
+    return untilReady();
+  }
+
+  /// Sends a simple query.
+  List<String> query(String sql) {
+    add('Q', new Body().text(sql)).send();
+    return untilReady();
+  }
+
+  /// What comes until the server is ready or closes the connection, which shows as `closed`.
+  List<String> untilReady() {
+    var messages = new ArrayList<String>();
+    while (messages.isEmpty()
+        || !messages.getLast().startsWith("Z") && !messages.getLast().equals("closed")) {
+      messages.add(next());
+    }
+    return messages;
+  }
+
+  /// The next message that is no setting.
+  String next() {
+    try {
+      char kind = (char) in.readByte();
+      byte[] body = in.readNBytes(in.readInt() - 4);
+      return switch (kind) {
+        case 'S' -> {
+          String[] setting = new String(body, StandardCharsets.UTF_8).split("\0", -1);
+          settings.put(setting[0], setting[1]);
+          yield next();
         }
-    }
-
-    /// Logs in where nobody is asked for a password.
-    static WireClient logIn(int port, String user) {
-        WireClient client = connect(port);
-        client.start("user", user, "database", PostgresNode.DATABASE);
-        client.untilReady();
-        return client;
-    }
-
-    /// Sends the first message.
-    void start(String... parameters) {
-        var body = new Body().int32(3 << 16);
-        for (String parameter : parameters) {
-            body.text(parameter);
+        case 'K' -> {
+          var numbers = java.nio.ByteBuffer.wrap(body);
+          session = numbers.getInt();
+          secret = numbers.getInt();
+          yield "K";
         }
-        byte[] bytes = body.text("").bytes();
-        raw(new Body().int32(bytes.length + 4).bytes(), bytes);
+        default -> Shown.of(kind, body);
+      };
+    } catch (EOFException | java.net.SocketException _) {
+      return "closed";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    /// The content of a message.
-    static final class Body {
-        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+  /// What the server has said last that a setting is.
+  @Nullable String setting(String name) {
+    return settings.get(name);
+  }
 
-        Body int16(int value) {
-            bytes.write(value >> 8);
-            bytes.write(value);
-            return this;
-        }
-
-        Body int32(int value) {
-            return int16(value >> 16).int16(value);
-        }
-
-        Body text(String value) {
-            bytes.writeBytes(value.getBytes(StandardCharsets.UTF_8));
-            bytes.write(0);
-            return this;
-        }
-
-        /// Text without an end.
-        Body plain(String value) {
-            bytes.writeBytes(value.getBytes(StandardCharsets.UTF_8));
-            return this;
-        }
-
-        Body plain(byte[] value) {
-            bytes.writeBytes(value);
-            return this;
-        }
-
-        Body kind(char value) {
-            bytes.write(value);
-            return this;
-        }
-
-        /// A value with its length; -1 for null.
-        Body value(@Nullable String value) {
-            if (value == null) {
-                return int32(-1);
-            }
-            byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
-            int32(utf8.length);
-            bytes.writeBytes(utf8);
-            return this;
-        }
-
-        byte[] bytes() {
-            return bytes.toByteArray();
-        }
+  /// Asks, on a connection of its own, for the end of what this session does.
+  void cancel(int port) {
+    try (WireClient other = connect(port)) {
+      other.raw(new Body().int32(16).int32(1234 << 16 | 5678).int32(session).int32(secret).bytes());
+      other.next();
     }
+  }
 
-    /// Adds a message to what [#send] sends.
-    WireClient add(char kind, Body body) {
-        byte[] bytes = body.bytes();
-        gathered.write(kind);
-        gathered.writeBytes(new Body().int32(bytes.length + 4).bytes());
-        gathered.writeBytes(bytes);
-        return this;
+  @Override
+  public void close() {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-
-    WireClient parse(String name, String sql) {
-        return add('P', new Body().text(name).text(sql).int16(0));
-    }
-
-    /// Binds text to the parameters of the statement of that name, in a portal without one.
-    WireClient bind(String statement, @Nullable String... values) {
-        var body = new Body().text("").text(statement).int16(0).int16(values.length);
-        for (String value : values) {
-            body.value(value);
-        }
-        return add('B', body.int16(0));
-    }
-
-    WireClient describe(char what, String name) {
-        return add('D', new Body().kind(what).text(name));
-    }
-
-    WireClient execute(int rowsMax) {
-        return add('E', new Body().text("").int32(rowsMax));
-    }
-
-    WireClient sync() {
-        return add('S', new Body());
-    }
-
-    void send() {
-        byte[] all = gathered.toByteArray();
-        gathered.reset();
-        raw(all);
-    }
-
-    void raw(byte[]... parts) {
-        try {
-            for (byte[] part : parts) {
-                out.write(part);
-            }
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /// Sends all that was added and a Sync, and gives what comes back until the server is ready.
-    List<String> answers() {
-        sync().send();
-        return untilReady();
-    }
-
-    /// Sends a simple query.
-    List<String> query(String sql) {
-        add('Q', new Body().text(sql)).send();
-        return untilReady();
-    }
-
-    /// What comes until the server is ready or closes the connection, which shows as `closed`.
-    List<String> untilReady() {
-        var messages = new ArrayList<String>();
-        while (messages.isEmpty() || !messages.getLast().startsWith("Z")
-                && !messages.getLast().equals("closed")) {
-            messages.add(next());
-        }
-        return messages;
-    }
-
-    /// The next message that is no setting.
-    String next() {
-        try {
-            char kind = (char) in.readByte();
-            byte[] body = in.readNBytes(in.readInt() - 4);
-            return switch (kind) {
-                case 'S' -> {
-                    String[] setting = new String(body, StandardCharsets.UTF_8).split("\0", -1);
-                    settings.put(setting[0], setting[1]);
-                    yield next();
-                }
-                case 'K' -> {
-                    var numbers = java.nio.ByteBuffer.wrap(body);
-                    session = numbers.getInt();
-                    secret = numbers.getInt();
-                    yield "K";
-                }
-                default -> Shown.of(kind, body);
-            };
-        } catch (EOFException | java.net.SocketException _) {
-            return "closed";
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /// What the server has said last that a setting is.
-    @Nullable String setting(String name) {
-        return settings.get(name);
-    }
-
-    /// Asks, on a connection of its own, for the end of what this session does.
-    void cancel(int port) {
-        try (WireClient other = connect(port)) {
-            other.raw(new Body().int32(16).int32(1234 << 16 | 5678).int32(session).int32(secret)
-                    .bytes());
-            other.next();
-        }
-    }
-
-    @Override
-    public void close() {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+  }
 }

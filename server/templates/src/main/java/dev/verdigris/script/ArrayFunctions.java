@@ -9,194 +9,209 @@ import org.jspecify.annotations.Nullable;
 /// What can be done with arrays. A function that is handed over gets an item, and its index if it
 /// has a second parameter; one without parameters has the item as `this`.
 final class ArrayFunctions {
-    private ArrayFunctions() {}
+  private ArrayFunctions() {}
 
-    static @Nullable Value call(Invocation call, List<Value> items) {
-        return switch (call.signature()) {
-            case "len/1" -> new Value.Int(items.size());
-            case "is_empty/1" -> new Value.Bool(items.isEmpty());
-            case "contains/2" -> new Value.Bool(indexOf(call, items) >= 0);
-            case "index_of/2" -> new Value.Int(indexOf(call, items));
-            case "join/1" -> joined(items, "");
-            case "join/2" -> joined(items, call.text(1));
-            case "extract/2", "extract/3" -> Value.Array.of(part(call, items));
-            case "map/2" -> {
-                var results = new ArrayList<Value>(items.size());
-                for (int i = 0; i < items.size(); i++) {
-                    results.add(ask(call, items, i));
-                }
-                yield new Value.Array(results);
-            }
-            case "filter/2" -> {
-                var kept = new ArrayList<Value>();
-                for (int i = 0; i < items.size(); i++) {
-                    if (holds(call, items, i)) {
-                        kept.add(items.get(i));
-                    }
-                }
-                yield new Value.Array(kept);
-            }
-            case "for_each/2" -> {
-                for (int i = 0; i < items.size(); i++) { // the item is `this`, as in Rhai
-                    call.callOn(i, call.function(1), new Value.Int(i));
-                }
-                yield Value.Unit.UNIT;
-            }
-            case "some/2" -> new Value.Bool(firstThat(call, items, true) >= 0);
-            case "all/2" -> new Value.Bool(firstThat(call, items, false) < 0);
-            case "find/2" -> {
-                int found = firstThat(call, items, true);
-                yield found < 0 ? Value.Unit.UNIT : items.get(found);
-            }
-            case "find_index/2" -> new Value.Int(firstThat(call, items, true));
-            case "reduce/2" -> reduced(call, items, Value.Unit.UNIT);
-            case "reduce/3" -> reduced(call, items, call.value(2));
-            case "reduce_rev/2" -> reduced(call, items.reversed(), Value.Unit.UNIT);
-            case "reduce_rev/3" -> reduced(call, items.reversed(), call.value(2));
-            case "get/2" -> {
-                long index = call.integer(1) < 0 ? call.integer(1) + items.size()
-                        : call.integer(1);
-                yield index < 0 || index >= items.size() ? Value.Unit.UNIT
-                        : items.get((int) index);
-            }
-            default -> changing(call, items);
-        };
-    }
-
-    private static @Nullable Value changing(Invocation call, List<Value> items) {
-        switch (call.signature()) {
-            case "push/2", "append/2", "insert/3", "pop/1", "shift/1", "remove/2", "clear/1",
-                    "truncate/2", "chop/2", "pad/3", "reverse/1", "sort/1", "sort/2", "dedup/1",
-                    "drain/2", "retain/2", "splice/3", "splice/4" ->
-                    call.requireChangeable();
-            default -> {
-                return null;
-            }
+  static @Nullable Value call(Invocation call, List<Value> items) {
+    return switch (call.signature()) {
+      case "len/1" -> new Value.Int(items.size());
+      case "is_empty/1" -> new Value.Bool(items.isEmpty());
+      case "contains/2" -> new Value.Bool(indexOf(call, items) >= 0);
+      case "index_of/2" -> new Value.Int(indexOf(call, items));
+      case "join/1" -> joined(items, "");
+      case "join/2" -> joined(items, call.text(1));
+      case "extract/2", "extract/3" -> Value.Array.of(part(call, items));
+      case "map/2" -> {
+        var results = new ArrayList<Value>(items.size());
+        for (int i = 0; i < items.size(); i++) {
+          results.add(ask(call, items, i));
         }
-        switch (call.signature()) {
-            case "push/2" -> items.add(call.value(1));
-            case "append/2" -> items.addAll(call.value(1) instanceof Value.Array(var more)
-                    ? more : List.of(call.value(1)));
-            case "insert/3" -> items.add(call.position(1, items.size()), call.value(2));
-            case "pop/1" -> {
-                return items.isEmpty() ? Value.Unit.UNIT : items.removeLast();
-            }
-            case "shift/1" -> {
-                return items.isEmpty() ? Value.Unit.UNIT : items.removeFirst();
-            }
-            case "remove/2" -> {
-                long index = call.integer(1);
-                return index < 0 || index >= items.size() ? Value.Unit.UNIT
-                        : items.remove((int) index);
-            }
-            case "clear/1" -> items.clear();
-            case "truncate/2" -> items.subList(call.position(1, items.size()), items.size())
-                    .clear();
-            case "chop/2" -> items.subList(0, items.size() - call.position(1, items.size()))
-                    .clear();
-            case "pad/3" -> {
-                call.requireItems(Math.clamp(call.integer(1), 0, Integer.MAX_VALUE));
-                while (items.size() < call.integer(1)) {
-                    items.add(call.value(2));
-                }
-            }
-            case "drain/2" -> {
-                return taken(call, items, true);
-            }
-            case "retain/2" -> {
-                return taken(call, items, false);
-            }
-            case "reverse/1" -> Collections.reverse(items);
-            case "sort/1" -> items.sort(call::compare);
-            case "sort/2" -> items.sort((left, right) ->
-                    call.call(call.function(1), left, right) instanceof Value.Int(long order)
-                            ? Long.signum(order) : 0);
-            case "dedup/1" -> {
-                var kept = new ArrayList<Value>();
-                for (Value item : items) {
-                    if (kept.isEmpty() || !Operators.isEqual(kept.getLast(), item)) {
-                        kept.add(item);
-                    }
-                }
-                items.clear();
-                items.addAll(kept);
-            }
-            default -> { // splice
-                List<Value> part = part(call, items);
-                part.clear();
-                Value put = call.arguments().getLast();
-                part.addAll(put instanceof Value.Array(var more) ? more : List.of(put));
-            }
-        }
-        return Value.Unit.UNIT;
-    }
-
-    /// Takes away the items for which a function holds, or does not.
-    private static Value taken(Invocation call, List<Value> items, boolean holds) {
-        var taken = new ArrayList<Value>();
+        yield new Value.Array(results);
+      }
+      case "filter/2" -> {
         var kept = new ArrayList<Value>();
         for (int i = 0; i < items.size(); i++) {
-            (holds(call, items, i) == holds ? taken : kept).add(items.get(i));
+          if (holds(call, items, i)) {
+            kept.add(items.get(i));
+          }
+        }
+        yield new Value.Array(kept);
+      }
+      case "for_each/2" -> {
+        for (int i = 0; i < items.size(); i++) { // the item is `this`, as in Rhai
+          call.callOn(i, call.function(1), new Value.Int(i));
+        }
+        yield Value.Unit.UNIT;
+      }
+      case "some/2" -> new Value.Bool(firstThat(call, items, true) >= 0);
+      case "all/2" -> new Value.Bool(firstThat(call, items, false) < 0);
+      case "find/2" -> {
+        int found = firstThat(call, items, true);
+        yield found < 0 ? Value.Unit.UNIT : items.get(found);
+      }
+      case "find_index/2" -> new Value.Int(firstThat(call, items, true));
+      case "reduce/2" -> reduced(call, items, Value.Unit.UNIT);
+      case "reduce/3" -> reduced(call, items, call.value(2));
+      case "reduce_rev/2" -> reduced(call, items.reversed(), Value.Unit.UNIT);
+      case "reduce_rev/3" -> reduced(call, items.reversed(), call.value(2));
+      case "get/2" -> {
+        long index = call.integer(1) < 0 ? call.integer(1) + items.size() : call.integer(1);
+        yield index < 0 || index >= items.size() ? Value.Unit.UNIT : items.get((int) index);
+      }
+      default -> changing(call, items);
+    };
+  }
+
+  private static @Nullable Value changing(Invocation call, List<Value> items) {
+    switch (call.signature()) {
+      case "push/2",
+          "append/2",
+          "insert/3",
+          "pop/1",
+          "shift/1",
+          "remove/2",
+          "clear/1",
+          "truncate/2",
+          "chop/2",
+          "pad/3",
+          "reverse/1",
+          "sort/1",
+          "sort/2",
+          "dedup/1",
+          "drain/2",
+          "retain/2",
+          "splice/3",
+          "splice/4" ->
+          call.requireChangeable();
+      default -> {
+        return null;
+      }
+    }
+    switch (call.signature()) {
+      case "push/2" -> items.add(call.value(1));
+      case "append/2" ->
+          items.addAll(
+              call.value(1) instanceof Value.Array(var more) ? more : List.of(call.value(1)));
+      case "insert/3" -> items.add(call.position(1, items.size()), call.value(2));
+      case "pop/1" -> {
+        return items.isEmpty() ? Value.Unit.UNIT : items.removeLast();
+      }
+      case "shift/1" -> {
+        return items.isEmpty() ? Value.Unit.UNIT : items.removeFirst();
+      }
+      case "remove/2" -> {
+        long index = call.integer(1);
+        return index < 0 || index >= items.size() ? Value.Unit.UNIT : items.remove((int) index);
+      }
+      case "clear/1" -> items.clear();
+      case "truncate/2" -> items.subList(call.position(1, items.size()), items.size()).clear();
+      case "chop/2" -> items.subList(0, items.size() - call.position(1, items.size())).clear();
+      case "pad/3" -> {
+        call.requireItems(Math.clamp(call.integer(1), 0, Integer.MAX_VALUE));
+        while (items.size() < call.integer(1)) {
+          items.add(call.value(2));
+        }
+      }
+      case "drain/2" -> {
+        return taken(call, items, true);
+      }
+      case "retain/2" -> {
+        return taken(call, items, false);
+      }
+      case "reverse/1" -> Collections.reverse(items);
+      case "sort/1" -> items.sort(call::compare);
+      case "sort/2" ->
+          items.sort(
+              (left, right) ->
+                  call.call(call.function(1), left, right) instanceof Value.Int(long order)
+                      ? Long.signum(order)
+                      : 0);
+      case "dedup/1" -> {
+        var kept = new ArrayList<Value>();
+        for (Value item : items) {
+          if (kept.isEmpty() || !Operators.isEqual(kept.getLast(), item)) {
+            kept.add(item);
+          }
         }
         items.clear();
         items.addAll(kept);
-        return new Value.Array(taken);
+      }
+      default -> { // splice
+        List<Value> part = part(call, items);
+        part.clear();
+        Value put = call.arguments().getLast();
+        part.addAll(put instanceof Value.Array(var more) ? more : List.of(put));
+      }
     }
+    return Value.Unit.UNIT;
+  }
 
-    private static int indexOf(Invocation call, List<Value> items) {
-        if (call.value(1) instanceof Value.Function) {
-            return firstThat(call, items, true);
-        }
-        for (int i = 0; i < items.size(); i++) {
-            if (Operators.isEqual(items.get(i), call.value(1))) {
-                return i;
-            }
-        }
-        return -1;
+  /// Takes away the items for which a function holds, or does not.
+  private static Value taken(Invocation call, List<Value> items, boolean holds) {
+    var taken = new ArrayList<Value>();
+    var kept = new ArrayList<Value>();
+    for (int i = 0; i < items.size(); i++) {
+      (holds(call, items, i) == holds ? taken : kept).add(items.get(i));
     }
+    items.clear();
+    items.addAll(kept);
+    return new Value.Array(taken);
+  }
 
-    private static Value joined(List<Value> items, String separator) {
-        return new Value.Text(
-                items.stream().map(Printing::plain).collect(Collectors.joining(separator)));
+  private static int indexOf(Invocation call, List<Value> items) {
+    if (call.value(1) instanceof Value.Function) {
+      return firstThat(call, items, true);
     }
+    for (int i = 0; i < items.size(); i++) {
+      if (Operators.isEqual(items.get(i), call.value(1))) {
+        return i;
+      }
+    }
+    return -1;
+  }
 
-    /// The part that a range, or a first index and a length, name.
-    private static List<Value> part(Invocation call, List<Value> items) {
-        int size = items.size();
-        if (call.value(1) instanceof Value.Span(long from, long to)) {
-            int begin = Math.clamp(from, 0, size);
-            return items.subList(begin, Math.clamp(to, begin, size));
-        }
-        int begin = call.position(1, size);
-        int length = call.arguments().size() == 2 ? size - begin
-                : Math.clamp(call.integer(2), 0, size - begin);
-        return items.subList(begin, begin + length);
-    }
+  private static Value joined(List<Value> items, String separator) {
+    return new Value.Text(
+        items.stream().map(Printing::plain).collect(Collectors.joining(separator)));
+  }
 
-    private static Value ask(Invocation call, List<Value> items, int index) {
-        Value.Function function = call.function(1);
-        return function.parameters().isEmpty() ? call.callOn(index, function)
-                : call.call(function, items.get(index), new Value.Int(index));
+  /// The part that a range, or a first index and a length, name.
+  private static List<Value> part(Invocation call, List<Value> items) {
+    int size = items.size();
+    if (call.value(1) instanceof Value.Span(long from, long to)) {
+      int begin = Math.clamp(from, 0, size);
+      return items.subList(begin, Math.clamp(to, begin, size));
     }
+    int begin = call.position(1, size);
+    int length =
+        call.arguments().size() == 2 ? size - begin : Math.clamp(call.integer(2), 0, size - begin);
+    return items.subList(begin, begin + length);
+  }
 
-    private static boolean holds(Invocation call, List<Value> items, int index) {
-        return call.isTrue(ask(call, items, index));
-    }
+  private static Value ask(Invocation call, List<Value> items, int index) {
+    Value.Function function = call.function(1);
+    return function.parameters().isEmpty()
+        ? call.callOn(index, function)
+        : call.call(function, items.get(index), new Value.Int(index));
+  }
 
-    private static int firstThat(Invocation call, List<Value> items, boolean holds) {
-        for (int i = 0; i < items.size(); i++) {
-            if (holds(call, items, i) == holds) {
-                return i;
-            }
-        }
-        return -1;
-    }
+  private static boolean holds(Invocation call, List<Value> items, int index) {
+    return call.isTrue(ask(call, items, index));
+  }
 
-    private static Value reduced(Invocation call, List<Value> items, Value begin) {
-        Value result = begin;
-        for (int i = 0; i < items.size(); i++) {
-            result = call.call(call.function(1), result, items.get(i), new Value.Int(i));
-        }
-        return result;
+  private static int firstThat(Invocation call, List<Value> items, boolean holds) {
+    for (int i = 0; i < items.size(); i++) {
+      if (holds(call, items, i) == holds) {
+        return i;
+      }
     }
+    return -1;
+  }
+
+  private static Value reduced(Invocation call, List<Value> items, Value begin) {
+    Value result = begin;
+    for (int i = 0; i < items.size(); i++) {
+      result = call.call(call.function(1), result, items.get(i), new Value.Int(i));
+    }
+    return result;
+  }
 }

@@ -7,154 +7,156 @@ import org.jspecify.annotations.Nullable;
 /// The functions that every script has: those for all values, for numbers and for results of
 /// queries; and those for texts, arrays and maps, which have classes of their own.
 final class Builtins {
-    /// What a result has in common with an array of its rows.
-    private static final Set<String> OF_ROWS =
-            Set.of("map", "filter", "find", "some", "all", "reduce", "for_each");
+  /// What a result has in common with an array of its rows.
+  private static final Set<String> OF_ROWS =
+      Set.of("map", "filter", "find", "some", "all", "reduce", "for_each");
 
-    private Builtins() {}
+  private Builtins() {}
 
-    /// @return null if there is no such function for such arguments
-    static @Nullable Value call(Invocation call) {
-        Value general = general(call);
-        if (general != null || call.arguments().isEmpty()) {
-            return general;
-        }
-        return switch (call.value(0)) {
-            case Value.Text _, Value.Letter _ -> TextFunctions.call(call);
-            case Value.Array(var items) -> ArrayFunctions.call(call, items);
-            case Value.ObjectMap(var fields) -> MapFunctions.call(call, fields);
-            case Value.Int(long number) -> ofInteger(call, number);
-            case Value.Real(double number, _) -> ofReal(call, number);
-            case Value.Table table -> ofTable(call, table);
-            case Value.Blob(byte[] bytes) when call.signature().equals("len/1") ->
-                    new Value.Int(bytes.length);
-            case Value.Cell cell -> switch (call.signature()) {
-                case "name/1" -> new Value.Text(cell.column());
-                case "value/1" -> cell.content();
-                default -> null;
-            };
-            case Value.Span range when call.signature().equals("contains/2") ->
-                    Operators.binary("in", call.value(1), range, call.at());
-            case Value.Unit _, Value.Bool _, Value.Blob _, Value.Span _, Value.Function _,
-                    Value.Row _ -> null;
-        };
+  /// @return null if there is no such function for such arguments
+  static @Nullable Value call(Invocation call) {
+    Value general = general(call);
+    if (general != null || call.arguments().isEmpty()) {
+      return general;
     }
-
-    private static @Nullable Value general(Invocation call) {
-        return switch (call.signature()) {
-            case "to_string/1" -> new Value.Text(Printing.plain(call.value(0)));
-            case "to_debug/1" -> new Value.Text(Printing.inside(call.value(0)));
-            case "type_of/1" -> new Value.Text(call.value(0).type());
-            case "Fn/1" -> call.functionNamed(call.text(0));
-            case "set/3" -> call.value(0) instanceof Value.ObjectMap ? null : call.setPart();
-            case "is_null/1" -> new Value.Bool(call.value(0) == Value.Unit.UNIT);
-            case "to_json/1" -> new Value.Text(JsonText.of(call.value(0), false, false));
-            case "to_json/2" -> new Value.Text(JsonText.of(call.value(0),
-                    isSet(call, "pretty"), isSet(call, "row_values_as_array")));
-            case "print/1" -> {
-                call.print(Printing.plain(call.value(0)));
-                yield Value.Unit.UNIT;
-            }
-            case "debug/1" -> {
-                call.print(Printing.inside(call.value(0)));
-                yield Value.Unit.UNIT;
-            }
-            case "range/2", "range/3" -> range(call);
-            case "min/2" -> better(call, -1);
-            case "max/2" -> better(call, 1);
+    return switch (call.value(0)) {
+      case Value.Text _, Value.Letter _ -> TextFunctions.call(call);
+      case Value.Array(var items) -> ArrayFunctions.call(call, items);
+      case Value.ObjectMap(var fields) -> MapFunctions.call(call, fields);
+      case Value.Int(long number) -> ofInteger(call, number);
+      case Value.Real(double number, _) -> ofReal(call, number);
+      case Value.Table table -> ofTable(call, table);
+      case Value.Blob(byte[] bytes) when call.signature().equals("len/1") ->
+          new Value.Int(bytes.length);
+      case Value.Cell cell ->
+          switch (call.signature()) {
+            case "name/1" -> new Value.Text(cell.column());
+            case "value/1" -> cell.content();
             default -> null;
-        };
-    }
+          };
+      case Value.Span range when call.signature().equals("contains/2") ->
+          Operators.binary("in", call.value(1), range, call.at());
+      case Value.Unit _, Value.Bool _, Value.Blob _, Value.Span _, Value.Function _, Value.Row _ ->
+          null;
+    };
+  }
 
-    /// @param sign 1 for the greater, -1 for the smaller of two values. Of two kinds of numbers the
-    ///     result is a `Real`
-    private static Value better(Invocation call, int sign) {
-        Value left = call.value(0);
-        Value right = call.value(1);
-        Value better = call.compare(left, right) * sign >= 0 ? left : right;
-        boolean isMixed = left instanceof Value.Real || right instanceof Value.Real;
-        return isMixed && better instanceof Value.Int(long number) ? new Value.Real(number)
-                : better;
-    }
+  private static @Nullable Value general(Invocation call) {
+    return switch (call.signature()) {
+      case "to_string/1" -> new Value.Text(Printing.plain(call.value(0)));
+      case "to_debug/1" -> new Value.Text(Printing.inside(call.value(0)));
+      case "type_of/1" -> new Value.Text(call.value(0).type());
+      case "Fn/1" -> call.functionNamed(call.text(0));
+      case "set/3" -> call.value(0) instanceof Value.ObjectMap ? null : call.setPart();
+      case "is_null/1" -> new Value.Bool(call.value(0) == Value.Unit.UNIT);
+      case "to_json/1" -> new Value.Text(JsonText.of(call.value(0), false, false));
+      case "to_json/2" ->
+          new Value.Text(
+              JsonText.of(
+                  call.value(0), isSet(call, "pretty"), isSet(call, "row_values_as_array")));
+      case "print/1" -> {
+        call.print(Printing.plain(call.value(0)));
+        yield Value.Unit.UNIT;
+      }
+      case "debug/1" -> {
+        call.print(Printing.inside(call.value(0)));
+        yield Value.Unit.UNIT;
+      }
+      case "range/2", "range/3" -> range(call);
+      case "min/2" -> better(call, -1);
+      case "max/2" -> better(call, 1);
+      default -> null;
+    };
+  }
 
-    /// Options that are missing, unknown or not `true` count as not set.
-    private static boolean isSet(Invocation call, String option) {
-        return call.value(1) instanceof Value.ObjectMap(var options)
-                && new Value.Bool(true).equals(options.get(option));
-    }
+  /// @param sign 1 for the greater, -1 for the smaller of two values. Of two kinds of numbers the
+  ///     result is a `Real`
+  private static Value better(Invocation call, int sign) {
+    Value left = call.value(0);
+    Value right = call.value(1);
+    Value better = call.compare(left, right) * sign >= 0 ? left : right;
+    boolean isMixed = left instanceof Value.Real || right instanceof Value.Real;
+    return isMixed && better instanceof Value.Int(long number) ? new Value.Real(number) : better;
+  }
 
-    private static Value range(Invocation call) {
-        long from = call.integer(0);
-        long end = call.integer(1);
-        if (call.arguments().size() == 2) {
-            return new Value.Span(from, end);
+  /// Options that are missing, unknown or not `true` count as not set.
+  private static boolean isSet(Invocation call, String option) {
+    return call.value(1) instanceof Value.ObjectMap(var options)
+        && new Value.Bool(true).equals(options.get(option));
+  }
+
+  private static Value range(Invocation call) {
+    long from = call.integer(0);
+    long end = call.integer(1);
+    if (call.arguments().size() == 2) {
+      return new Value.Span(from, end);
+    }
+    long step = call.integer(2);
+    if (step == 0) {
+      throw call.failure("a range with steps of 0 has no end");
+    }
+    var numbers = new ArrayList<Value>();
+    for (long i = from; step > 0 ? i < end : i > end; i += step) {
+      numbers.add(new Value.Int(i));
+      call.requireItems(numbers.size());
+      if (step > 0 ? i > Long.MAX_VALUE - step : i < Long.MIN_VALUE - step) {
+        break;
+      }
+    }
+    return new Value.Array(numbers);
+  }
+
+  private static @Nullable Value ofInteger(Invocation call, long number) {
+    return switch (call.signature()) {
+      case "abs/1" -> new Value.Int(Operators.whole(call.at(), () -> Math.absExact(number)));
+      case "sign/1" -> new Value.Int(Long.signum(number));
+      case "to_int/1", "floor/1", "ceiling/1", "round/1" -> call.value(0);
+      case "to_float/1" -> new Value.Real(number);
+      case "to_hex/1" -> new Value.Text(Long.toHexString(number));
+      case "to_octal/1" -> new Value.Text(Long.toOctalString(number));
+      case "to_binary/1" -> new Value.Text(Long.toBinaryString(number));
+      case "is_odd/1" -> new Value.Bool((number & 1) == 1);
+      case "is_even/1" -> new Value.Bool((number & 1) == 0);
+      case "is_zero/1" -> new Value.Bool(number == 0);
+      case "sqrt/1" -> new Value.Real(Math.sqrt((double) number));
+      default -> null;
+    };
+  }
+
+  private static @Nullable Value ofReal(Invocation call, double number) {
+    return switch (call.signature()) {
+      case "abs/1" -> new Value.Real(Math.abs(number));
+      case "sign/1" -> new Value.Int((long) Math.signum(number));
+      case "to_int/1" -> {
+        if (Double.isNaN(number) || Math.abs(number) >= 0x1p63) {
+          throw call.failure(Printing.decimal(number) + " is no number of 64 bits");
         }
-        long step = call.integer(2);
-        if (step == 0) {
-            throw call.failure("a range with steps of 0 has no end");
-        }
-        var numbers = new ArrayList<Value>();
-        for (long i = from; step > 0 ? i < end : i > end; i += step) {
-            numbers.add(new Value.Int(i));
-            call.requireItems(numbers.size());
-            if (step > 0 ? i > Long.MAX_VALUE - step : i < Long.MIN_VALUE - step) {
-                break;
-            }
-        }
-        return new Value.Array(numbers);
-    }
+        yield new Value.Int((long) number);
+      }
+      case "to_float/1" -> new Value.Real(number);
+      case "floor/1" -> new Value.Real(Math.floor(number));
+      case "ceiling/1" -> new Value.Real(Math.ceil(number));
+      // Halves away from zero, unlike `Math.round`.
+      case "round/1" -> new Value.Real(Math.copySign(Math.floor(Math.abs(number) + 0.5), number));
+      case "sqrt/1" -> new Value.Real(Math.sqrt(number));
+      case "is_zero/1" -> new Value.Bool(number == 0);
+      default -> null;
+    };
+  }
 
-    private static @Nullable Value ofInteger(Invocation call, long number) {
-        return switch (call.signature()) {
-            case "abs/1" -> new Value.Int(Operators.whole(call.at(), () -> Math.absExact(number)));
-            case "sign/1" -> new Value.Int(Long.signum(number));
-            case "to_int/1", "floor/1", "ceiling/1", "round/1" -> call.value(0);
-            case "to_float/1" -> new Value.Real(number);
-            case "to_hex/1" -> new Value.Text(Long.toHexString(number));
-            case "to_octal/1" -> new Value.Text(Long.toOctalString(number));
-            case "to_binary/1" -> new Value.Text(Long.toBinaryString(number));
-            case "is_odd/1" -> new Value.Bool((number & 1) == 1);
-            case "is_even/1" -> new Value.Bool((number & 1) == 0);
-            case "is_zero/1" -> new Value.Bool(number == 0);
-            case "sqrt/1" -> new Value.Real(Math.sqrt((double) number));
-            default -> null;
-        };
-    }
-
-    private static @Nullable Value ofReal(Invocation call, double number) {
-        return switch (call.signature()) {
-            case "abs/1" -> new Value.Real(Math.abs(number));
-            case "sign/1" -> new Value.Int((long) Math.signum(number));
-            case "to_int/1" -> {
-                if (Double.isNaN(number) || Math.abs(number) >= 0x1p63) {
-                    throw call.failure(Printing.decimal(number) + " is no number of 64 bits");
-                }
-                yield new Value.Int((long) number);
-            }
-            case "to_float/1" -> new Value.Real(number);
-            case "floor/1" -> new Value.Real(Math.floor(number));
-            case "ceiling/1" -> new Value.Real(Math.ceil(number));
-            // Halves away from zero, unlike `Math.round`.
-            case "round/1" -> new Value.Real(
-                    Math.copySign(Math.floor(Math.abs(number) + 0.5), number));
-            case "sqrt/1" -> new Value.Real(Math.sqrt(number));
-            case "is_zero/1" -> new Value.Bool(number == 0);
-            default -> null;
-        };
-    }
-
-    private static @Nullable Value ofTable(Invocation call, Value.Table table) {
-        return switch (call.signature()) {
-            case "to_csv/1" -> new Value.Text(CsvText.of(table));
-            case "len/1" -> new Value.Int(table.rows().size());
-            case "is_empty/1" -> new Value.Bool(table.rows().isEmpty());
-            case "columns/1" -> Value.Array.of(
-                    table.columns().stream().map(Value.Text::new).toList());
-            case String _ when OF_ROWS.contains(call.name()) -> ArrayFunctions.call(call,
-                    table.rows().stream()
-                            .map(values -> (Value) new Value.Row(table.columns(), values))
-                            .toList());
-            default -> null;
-        };
-    }
+  private static @Nullable Value ofTable(Invocation call, Value.Table table) {
+    return switch (call.signature()) {
+      case "to_csv/1" -> new Value.Text(CsvText.of(table));
+      case "len/1" -> new Value.Int(table.rows().size());
+      case "is_empty/1" -> new Value.Bool(table.rows().isEmpty());
+      case "columns/1" -> Value.Array.of(table.columns().stream().map(Value.Text::new).toList());
+      case String _ when OF_ROWS.contains(call.name()) ->
+          ArrayFunctions.call(
+              call,
+              table.rows().stream()
+                  .map(values -> (Value) new Value.Row(table.columns(), values))
+                  .toList());
+      default -> null;
+    };
+  }
 }

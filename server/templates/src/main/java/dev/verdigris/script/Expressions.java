@@ -8,305 +8,349 @@ import java.util.Set;
 
 /// Reads expressions: what has a value, which in Rhai are also `if`, `switch`, loops and blocks.
 final class Expressions {
-    /// Words that cannot name a variable.
-    static final Set<String> RESERVED = Set.of("true", "false", "let", "const", "if", "else",
-            "switch", "do", "while", "until", "loop", "for", "in", "continue", "break", "return",
-            "throw", "try", "catch", "fn", "private", "import", "export", "as");
+  /// Words that cannot name a variable.
+  static final Set<String> RESERVED =
+      Set.of(
+          "true",
+          "false",
+          "let",
+          "const",
+          "if",
+          "else",
+          "switch",
+          "do",
+          "while",
+          "until",
+          "loop",
+          "for",
+          "in",
+          "continue",
+          "break",
+          "return",
+          "throw",
+          "try",
+          "catch",
+          "fn",
+          "private",
+          "import",
+          "export",
+          "as");
 
-    /// How tightly operators hold their operands.
-    private static final Map<String, Integer> BINDING = Map.ofEntries(
-            Map.entry("||", 30), Map.entry("|", 30), Map.entry("^", 30),
-            Map.entry("&&", 60), Map.entry("&", 60),
-            Map.entry("==", 90), Map.entry("!=", 90),
-            Map.entry("in", 110), Map.entry("!in", 110),
-            Map.entry("<", 130), Map.entry("<=", 130), Map.entry(">", 130), Map.entry(">=", 130),
-            Map.entry("??", 135),
-            Map.entry("..", 140), Map.entry("..=", 140),
-            Map.entry("+", 150), Map.entry("-", 150),
-            Map.entry("*", 180), Map.entry("/", 180), Map.entry("%", 180),
-            Map.entry("**", 190),
-            Map.entry("<<", 210), Map.entry(">>", 210));
+  /// How tightly operators hold their operands.
+  private static final Map<String, Integer> BINDING =
+      Map.ofEntries(
+          Map.entry("||", 30),
+          Map.entry("|", 30),
+          Map.entry("^", 30),
+          Map.entry("&&", 60),
+          Map.entry("&", 60),
+          Map.entry("==", 90),
+          Map.entry("!=", 90),
+          Map.entry("in", 110),
+          Map.entry("!in", 110),
+          Map.entry("<", 130),
+          Map.entry("<=", 130),
+          Map.entry(">", 130),
+          Map.entry(">=", 130),
+          Map.entry("??", 135),
+          Map.entry("..", 140),
+          Map.entry("..=", 140),
+          Map.entry("+", 150),
+          Map.entry("-", 150),
+          Map.entry("*", 180),
+          Map.entry("/", 180),
+          Map.entry("%", 180),
+          Map.entry("**", 190),
+          Map.entry("<<", 210),
+          Map.entry(">>", 210));
 
-    private static final int LOOSEST = 1;
+  private static final int LOOSEST = 1;
 
-    private static final Set<String> ASSIGNMENTS = Set.of("=", "+=", "-=", "*=", "/=", "%=", "**=",
-            "<<=", ">>=", "&=", "|=", "^=");
+  private static final Set<String> ASSIGNMENTS =
+      Set.of("=", "+=", "-=", "*=", "/=", "%=", "**=", "<<=", ">>=", "&=", "|=", "^=");
 
-    private final Parser parser;
+  private final Parser parser;
 
-    Expressions(Parser parser) {
-        this.parser = parser;
+  Expressions(Parser parser) {
+    this.parser = parser;
+  }
+
+  Node read() {
+    parser.enter();
+    Node value = operators(LOOSEST);
+    Token token = parser.peek();
+    if (token.kind() == Kind.SYMBOL && ASSIGNMENTS.contains(token.text())) {
+      boolean isPlace =
+          value instanceof Node.Variable
+              || value instanceof Node.Index
+              || value instanceof Node.Property;
+      if (!isPlace) {
+        throw new ScriptException(
+            token.at(),
+            "nothing can be assigned to what stands" + " before '" + token.text() + "'");
+      }
+      parser.take();
+      String operator = token.text().substring(0, token.text().length() - 1);
+      value = new Node.Assign(token.at(), value, operator.isEmpty() ? null : operator, read());
     }
+    parser.leave();
+    return value;
+  }
 
-    Node read() {
-        parser.enter();
-        Node value = operators(LOOSEST);
-        Token token = parser.peek();
-        if (token.kind() == Kind.SYMBOL && ASSIGNMENTS.contains(token.text())) {
-            boolean isPlace = value instanceof Node.Variable || value instanceof Node.Index
-                    || value instanceof Node.Property;
-            if (!isPlace) {
-                throw new ScriptException(token.at(), "nothing can be assigned to what stands"
-                        + " before '" + token.text() + "'");
-            }
-            parser.take();
-            String operator = token.text().substring(0, token.text().length() - 1);
-            value = new Node.Assign(
-                    token.at(), value, operator.isEmpty() ? null : operator, read());
-        }
-        parser.leave();
+  private Node operators(int binding) {
+    Node left = unary();
+    while (true) {
+      Token token = parser.peek();
+      boolean isNotIn = token.isSymbol("!") && parser.second().isName("in");
+      String operator = isNotIn ? "!in" : token.text();
+      int own =
+          token.kind() == Kind.SYMBOL || token.isName("in") ? BINDING.getOrDefault(operator, 0) : 0;
+      if (own < binding || token.beginsTag()) {
+        return left;
+      }
+      parser.take();
+      if (isNotIn) {
+        parser.take();
+      }
+      Node right = operators(operator.equals("**") ? own : own + 1);
+      left = new Node.Binary(token.at(), operator, left, right);
+    }
+  }
+
+  private Node unary() {
+    Token token = parser.peek();
+    if (token.isSymbol("-") || token.isSymbol("+") || token.isSymbol("!")) {
+      parser.take();
+      Token number = parser.peek();
+      boolean isOneToken =
+          number.at().line() == token.at().line()
+              && number.at().column() == token.at().column() + 1;
+      if (token.isSymbol("-") && number.kind() == Kind.INTEGER && isOneToken) {
+        parser.take(); // the least number has no positive counterpart
+        return parts(new Node.Literal(token.at(), integer(number, "-")));
+      }
+      parser.enter();
+      var value = new Node.Unary(token.at(), token.text(), unary());
+      parser.leave();
+      return value;
+    }
+    return parts(primary());
+  }
+
+  /// What stands behind a value and takes a part of it: `.name`, `.call()`, `[index]`.
+  private Node parts(Node begin) {
+    Node value = begin;
+    while (true) {
+      Token token = parser.peek();
+      if (token.beginsTag()) {
         return value;
-    }
-
-    private Node operators(int binding) {
-        Node left = unary();
-        while (true) {
-            Token token = parser.peek();
-            boolean isNotIn = token.isSymbol("!") && parser.second().isName("in");
-            String operator = isNotIn ? "!in" : token.text();
-            int own = token.kind() == Kind.SYMBOL || token.isName("in")
-                    ? BINDING.getOrDefault(operator, 0) : 0;
-            if (own < binding || token.beginsTag()) {
-                return left;
-            }
-            parser.take();
-            if (isNotIn) {
-                parser.take();
-            }
-            Node right = operators(operator.equals("**") ? own : own + 1);
-            left = new Node.Binary(token.at(), operator, left, right);
+      }
+      if (parser.skip(".") || parser.skip("?.")) {
+        boolean isSafe = token.isSymbol("?.");
+        if (parser.peek().kind() != Kind.NAME) {
+          throw parser.unexpected("a name");
         }
-    }
-
-    private Node unary() {
-        Token token = parser.peek();
-        if (token.isSymbol("-") || token.isSymbol("+") || token.isSymbol("!")) {
-            parser.take();
-            Token number = parser.peek();
-            boolean isOneToken = number.at().line() == token.at().line()
-                    && number.at().column() == token.at().column() + 1;
-            if (token.isSymbol("-") && number.kind() == Kind.INTEGER && isOneToken) {
-                parser.take(); // the least number has no positive counterpart
-                return parts(new Node.Literal(token.at(), integer(number, "-")));
-            }
-            parser.enter();
-            var value = new Node.Unary(token.at(), token.text(), unary());
-            parser.leave();
-            return value;
-        }
-        return parts(primary());
-    }
-
-    /// What stands behind a value and takes a part of it: `.name`, `.call()`, `[index]`.
-    private Node parts(Node begin) {
-        Node value = begin;
-        while (true) {
-            Token token = parser.peek();
-            if (token.beginsTag()) {
-                return value;
-            }
-            if (parser.skip(".") || parser.skip("?.")) {
-                boolean isSafe = token.isSymbol("?.");
-                if (parser.peek().kind() != Kind.NAME) {
-                    throw parser.unexpected("a name");
-                }
-                Token name = parser.take();
-                value = parser.skip("(")
-                        ? new Node.Call(name.at(), value, name.text(), list(")"), isSafe)
-                        : new Node.Property(name.at(), value, name.text(), isSafe);
-            } else if (parser.skip("[") || parser.skip("?[")) {
-                Node index = read();
-                parser.expect("]");
-                value = new Node.Index(token.at(), value, index, token.isSymbol("?["));
-            } else {
-                return value;
-            }
-        }
-    }
-
-    private List<Node> list(String end) {
-        var items = new ArrayList<Node>();
-        while (!parser.skip(end)) {
-            items.add(read());
-            if (!parser.peek().isSymbol(end)) {
-                parser.expect(",");
-            }
-        }
-        return items;
-    }
-
-    private Node primary() {
-        Token token = parser.peek();
-        Position at = token.at();
-        return switch (token.kind()) {
-            case INTEGER -> new Node.Literal(at, integer(parser.take(), ""));
-            case DECIMAL -> new Node.Literal(
-                    at, new Value.Real(Double.parseDouble(parser.take().text())));
-            case STRING -> new Node.Literal(at, new Value.Text(parser.take().text()));
-            case CHARACTER -> new Node.Literal(
-                    at, new Value.Letter(parser.take().text().codePointAt(0)));
-            case NAME -> named(token);
-            case SYMBOL -> bracketed(token);
-            case LITERAL, OUTPUT, OUTPUT_END, END -> throw parser.unexpected("a value");
-        };
-    }
-
-    private static Value integer(Token token, String sign) {
-        String digits = token.text();
-        int radix = switch (digits.length() > 1 ? digits.charAt(1) : '0') {
-            case 'x', 'X' -> 16;
-            case 'o', 'O' -> 8;
-            case 'b', 'B' -> 2;
-            default -> 10;
-        };
-        try {
-            return new Value.Int(radix == 10 ? Long.parseLong(sign + digits)
-                    : Long.parseUnsignedLong(digits.substring(2), radix)
-                            * (sign.isEmpty() ? 1 : -1));
-        } catch (NumberFormatException _) {
-            throw new ScriptException(token.at(), digits + " is no whole number of 64 bits");
-        }
-    }
-
-    private Node bracketed(Token token) {
-        Position at = token.at();
-        return switch (token.text()) {
-            case "(" -> {
-                parser.take();
-                if (parser.skip(")")) {
-                    yield Parser.unit(at);
-                }
-                Node value = read();
-                parser.expect(")");
-                yield value;
-            }
-            case "[" -> {
-                parser.take();
-                yield new Node.ArrayOf(at, list("]"));
-            }
-            case "#{" -> map();
-            case "{" -> parser.block();
-            case "`" -> interpolated();
-            case "|", "||" -> {
-                parser.take();
-                List<String> names = token.isSymbol("||") ? List.of() : parser.parameters("|");
-                yield new Node.Closure(at, names, read());
-            }
-            default -> throw parser.unexpected("a value");
-        };
-    }
-
-    private Node map() {
-        Position at = parser.take().at();
-        var keys = new ArrayList<String>();
-        var values = new ArrayList<Node>();
-        while (!parser.skip("}")) {
-            Token key = parser.take();
-            if (key.kind() != Kind.NAME && key.kind() != Kind.STRING) {
-                throw new ScriptException(key.at(),
-                        "here stands " + key.described() + " instead of a key");
-            }
-            if (keys.contains(key.text())) {
-                throw new ScriptException(key.at(), "the key " + key.text() + " is there already");
-            }
-            keys.add(key.text());
-            parser.expect(":");
-            values.add(read());
-            if (!parser.peek().isSymbol("}")) {
-                parser.expect(",");
-            }
-        }
-        return new Node.MapOf(at, keys, values);
-    }
-
-    private Node interpolated() {
-        Position at = parser.take().at();
-        var parts = new ArrayList<Node>();
-        while (!parser.skip("`")) {
-            Token part = parser.take();
-            if (part.kind() == Kind.STRING) {
-                parts.add(new Node.Literal(part.at(), new Value.Text(part.text())));
-            } else {
-                parts.add(parser.statementsUntilBrace(part.at())); // behind `${`
-            }
-        }
-        return new Node.Interpolated(at, parts);
-    }
-
-    private Node named(Token token) {
-        Position at = token.at();
-        switch (token.text()) {
-            case "if", "switch", "while", "loop", "do" -> {
-                return controlled(parser.take());
-            }
-            case "for" -> {
-                return parser.loopOver();
-            }
-            default -> parser.take();
-        }
-        return switch (token.text()) {
-            case "true" -> new Node.Literal(at, new Value.Bool(true));
-            case "false" -> new Node.Literal(at, new Value.Bool(false));
-            case "break" -> new Node.Break(at, parser.valueIfAny(at));
-            case "return" -> new Node.Return(at, parser.valueIfAny(at));
-            case "throw" -> new Node.Throw(at, parser.valueIfAny(at));
-            case "continue" -> new Node.Continue(at);
-            case String word when RESERVED.contains(word) -> throw new ScriptException(at,
-                    "here stands '" + word + "' instead of a value");
-            case String name when parser.skip("(") ->
-                    new Node.Call(at, null, name, list(")"), false);
-            case String name -> new Node.Variable(at, name);
-        };
-    }
-
-    /// What begins with `if`, `switch` or the word of a loop, which has been taken.
-    Node controlled(Token word) {
-        parser.enter();
-        Position at = word.at();
-        Node value = switch (word.text()) {
-            case "if" -> {
-                Node condition = read();
-                Node then = parser.block();
-                Node otherwise = !parser.skipName("else") ? Parser.unit(at)
-                        : parser.peek().isName("if") ? named(parser.peek()) : parser.block();
-                yield new Node.If(at, condition, then, otherwise);
-            }
-            case "switch" -> choice(at);
-            case "while" -> new Node.Loop(at, read(), true, true, parser.block());
-            case "loop" -> new Node.Loop(at, new Node.Literal(at, new Value.Bool(true)), true,
-                    true, parser.block());
-            default -> { // do { } while condition, do { } until condition
-                Node body = parser.block();
-                boolean isWhile = parser.skipName("while");
-                if (!isWhile && !parser.skipName("until")) {
-                    throw parser.unexpected("'while' or 'until'");
-                }
-                yield new Node.Loop(at, read(), false, isWhile, body);
-            }
-        };
-        parser.leave();
+        Token name = parser.take();
+        value =
+            parser.skip("(")
+                ? new Node.Call(name.at(), value, name.text(), list(")"), isSafe)
+                : new Node.Property(name.at(), value, name.text(), isSafe);
+      } else if (parser.skip("[") || parser.skip("?[")) {
+        Node index = read();
+        parser.expect("]");
+        value = new Node.Index(token.at(), value, index, token.isSymbol("?["));
+      } else {
         return value;
+      }
     }
+  }
 
-    private Node choice(Position at) {
-        Node subject = read();
-        parser.expect("{");
-        var cases = new ArrayList<Node.Case>();
-        while (!parser.skip("}")) {
-            var choices = new ArrayList<Node>();
-            if (!parser.skipName("_")) {
-                do {
-                    choices.add(operators(BINDING.getOrDefault("|", 0) + 1));
-                } while (parser.skip("|"));
-            }
-            Node condition = parser.skipName("if") ? read() : null;
-            parser.expect("=>");
-            boolean isBlock = parser.peek().isSymbol("{");
-            cases.add(new Node.Case(choices, condition, read()));
-            if (!parser.skip(",") && !isBlock && !parser.peek().isSymbol("}")) {
-                throw parser.unexpected("','");
-            }
-        }
-        return new Node.Switch(at, subject, cases);
+  private List<Node> list(String end) {
+    var items = new ArrayList<Node>();
+    while (!parser.skip(end)) {
+      items.add(read());
+      if (!parser.peek().isSymbol(end)) {
+        parser.expect(",");
+      }
     }
+    return items;
+  }
+
+  private Node primary() {
+    Token token = parser.peek();
+    Position at = token.at();
+    return switch (token.kind()) {
+      case INTEGER -> new Node.Literal(at, integer(parser.take(), ""));
+      case DECIMAL ->
+          new Node.Literal(at, new Value.Real(Double.parseDouble(parser.take().text())));
+      case STRING -> new Node.Literal(at, new Value.Text(parser.take().text()));
+      case CHARACTER -> new Node.Literal(at, new Value.Letter(parser.take().text().codePointAt(0)));
+      case NAME -> named(token);
+      case SYMBOL -> bracketed(token);
+      case LITERAL, OUTPUT, OUTPUT_END, END -> throw parser.unexpected("a value");
+    };
+  }
+
+  private static Value integer(Token token, String sign) {
+    String digits = token.text();
+    int radix =
+        switch (digits.length() > 1 ? digits.charAt(1) : '0') {
+          case 'x', 'X' -> 16;
+          case 'o', 'O' -> 8;
+          case 'b', 'B' -> 2;
+          default -> 10;
+        };
+    try {
+      return new Value.Int(
+          radix == 10
+              ? Long.parseLong(sign + digits)
+              : Long.parseUnsignedLong(digits.substring(2), radix) * (sign.isEmpty() ? 1 : -1));
+    } catch (NumberFormatException _) {
+      throw new ScriptException(token.at(), digits + " is no whole number of 64 bits");
+    }
+  }
+
+  private Node bracketed(Token token) {
+    Position at = token.at();
+    return switch (token.text()) {
+      case "(" -> {
+        parser.take();
+        if (parser.skip(")")) {
+          yield Parser.unit(at);
+        }
+        Node value = read();
+        parser.expect(")");
+        yield value;
+      }
+      case "[" -> {
+        parser.take();
+        yield new Node.ArrayOf(at, list("]"));
+      }
+      case "#{" -> map();
+      case "{" -> parser.block();
+      case "`" -> interpolated();
+      case "|", "||" -> {
+        parser.take();
+        List<String> names = token.isSymbol("||") ? List.of() : parser.parameters("|");
+        yield new Node.Closure(at, names, read());
+      }
+      default -> throw parser.unexpected("a value");
+    };
+  }
+
+  private Node map() {
+    Position at = parser.take().at();
+    var keys = new ArrayList<String>();
+    var values = new ArrayList<Node>();
+    while (!parser.skip("}")) {
+      Token key = parser.take();
+      if (key.kind() != Kind.NAME && key.kind() != Kind.STRING) {
+        throw new ScriptException(key.at(), "here stands " + key.described() + " instead of a key");
+      }
+      if (keys.contains(key.text())) {
+        throw new ScriptException(key.at(), "the key " + key.text() + " is there already");
+      }
+      keys.add(key.text());
+      parser.expect(":");
+      values.add(read());
+      if (!parser.peek().isSymbol("}")) {
+        parser.expect(",");
+      }
+    }
+    return new Node.MapOf(at, keys, values);
+  }
+
+  private Node interpolated() {
+    Position at = parser.take().at();
+    var parts = new ArrayList<Node>();
+    while (!parser.skip("`")) {
+      Token part = parser.take();
+      if (part.kind() == Kind.STRING) {
+        parts.add(new Node.Literal(part.at(), new Value.Text(part.text())));
+      } else {
+        parts.add(parser.statementsUntilBrace(part.at())); // behind `${`
+      }
+    }
+    return new Node.Interpolated(at, parts);
+  }
+
+  private Node named(Token token) {
+    Position at = token.at();
+    switch (token.text()) {
+      case "if", "switch", "while", "loop", "do" -> {
+        return controlled(parser.take());
+      }
+      case "for" -> {
+        return parser.loopOver();
+      }
+      default -> parser.take();
+    }
+    return switch (token.text()) {
+      case "true" -> new Node.Literal(at, new Value.Bool(true));
+      case "false" -> new Node.Literal(at, new Value.Bool(false));
+      case "break" -> new Node.Break(at, parser.valueIfAny(at));
+      case "return" -> new Node.Return(at, parser.valueIfAny(at));
+      case "throw" -> new Node.Throw(at, parser.valueIfAny(at));
+      case "continue" -> new Node.Continue(at);
+      case String word when RESERVED.contains(word) ->
+          throw new ScriptException(at, "here stands '" + word + "' instead of a value");
+      case String name when parser.skip("(") -> new Node.Call(at, null, name, list(")"), false);
+      case String name -> new Node.Variable(at, name);
+    };
+  }
+
+  /// What begins with `if`, `switch` or the word of a loop, which has been taken.
+  Node controlled(Token word) {
+    parser.enter();
+    Position at = word.at();
+    Node value =
+        switch (word.text()) {
+          case "if" -> {
+            Node condition = read();
+            Node then = parser.block();
+            Node otherwise =
+                !parser.skipName("else")
+                    ? Parser.unit(at)
+                    : parser.peek().isName("if") ? named(parser.peek()) : parser.block();
+            yield new Node.If(at, condition, then, otherwise);
+          }
+          case "switch" -> choice(at);
+          case "while" -> new Node.Loop(at, read(), true, true, parser.block());
+          case "loop" ->
+              new Node.Loop(
+                  at, new Node.Literal(at, new Value.Bool(true)), true, true, parser.block());
+          default -> { // do { } while condition, do { } until condition
+            Node body = parser.block();
+            boolean isWhile = parser.skipName("while");
+            if (!isWhile && !parser.skipName("until")) {
+              throw parser.unexpected("'while' or 'until'");
+            }
+            yield new Node.Loop(at, read(), false, isWhile, body);
+          }
+        };
+    parser.leave();
+    return value;
+  }
+
+  private Node choice(Position at) {
+    Node subject = read();
+    parser.expect("{");
+    var cases = new ArrayList<Node.Case>();
+    while (!parser.skip("}")) {
+      var choices = new ArrayList<Node>();
+      if (!parser.skipName("_")) {
+        do {
+          choices.add(operators(BINDING.getOrDefault("|", 0) + 1));
+        } while (parser.skip("|"));
+      }
+      Node condition = parser.skipName("if") ? read() : null;
+      parser.expect("=>");
+      boolean isBlock = parser.peek().isSymbol("{");
+      cases.add(new Node.Case(choices, condition, read()));
+      if (!parser.skip(",") && !isBlock && !parser.peek().isSymbol("}")) {
+        throw parser.unexpected("','");
+      }
+    }
+    return new Node.Switch(at, subject, cases);
+  }
 }

@@ -5,6 +5,6 @@ import org.jspecify.annotations.Nullable;
 /// Functions that a script can call besides its own.
 @FunctionalInterface
 public interface Functions {
-    /// @return null if there is no such function for such arguments
-    @Nullable Value call(Invocation call);
+  /// @return null if there is no such function for such arguments
+  @Nullable Value call(Invocation call);
 }

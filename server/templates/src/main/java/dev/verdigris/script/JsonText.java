@@ -8,121 +8,121 @@ import java.util.Map;
 
 /// Values as JSON, laid out as Corrosion's templates have it.
 final class JsonText {
-    /// Above the one, and below the other, numbers have an exponent.
-    private static final double NATURAL_MAX = Math.nextDown(1e16);
-    private static final double NATURAL_MIN = 1e-5;
+  /// Above the one, and below the other, numbers have an exponent.
+  private static final double NATURAL_MAX = Math.nextDown(1e16);
 
-    private static final String INDENT = "  ";
+  private static final double NATURAL_MIN = 1e-5;
 
-    private final StringBuilder out = new StringBuilder();
-    private final boolean isPretty;
-    private final boolean hasBareRows;
-    private int depth;
+  private static final String INDENT = "  ";
 
-    private JsonText(boolean isPretty, boolean hasBareRows) {
-        this.isPretty = isPretty;
-        this.hasBareRows = hasBareRows;
-    }
+  private final StringBuilder out = new StringBuilder();
+  private final boolean isPretty;
+  private final boolean hasBareRows;
+  private int depth;
 
-    /// @param isPretty whether each value has a line of its own, indented by two spaces
-    /// @param hasBareRows whether rows are arrays of values rather than objects
-    static String of(Value value, boolean isPretty, boolean hasBareRows) {
-        var text = new JsonText(isPretty, hasBareRows);
-        text.write(value);
-        return text.out.toString();
-    }
+  private JsonText(boolean isPretty, boolean hasBareRows) {
+    this.isPretty = isPretty;
+    this.hasBareRows = hasBareRows;
+  }
 
-    private void write(Value value) {
-        switch (value) {
-            case Value.Unit _ -> out.append("null");
-            case Value.Bool(boolean truth) -> out.append(truth);
-            case Value.Int(long number) -> out.append(number);
-            case Value.Real(double number, _) -> out.append(number(number));
-            case Value.Text(String text) -> string(text);
-            case Value.Letter letter -> string(letter.text());
-            case Value.Blob(byte[] bytes) -> {
-                var numbers = new ArrayList<Value>(bytes.length);
-                for (byte one : bytes) {
-                    numbers.add(new Value.Int(one & 0xff));
-                }
-                array(numbers);
-            }
-            case Value.Array(var items) -> array(items);
-            case Value.ObjectMap(var fields) -> object(fields);
-            case Value.Row row when hasBareRows -> array(row.values());
-            case Value.Row(var columns, var values) -> {
-                var fields = new LinkedHashMap<String, Value>();
-                for (int i = 0; i < columns.size(); i++) {
-                    fields.put(columns.get(i), values.get(i));
-                }
-                object(fields);
-            }
-            case Value.Table(var columns, var rows) -> array(rows.stream()
-                    .map(values -> (Value) new Value.Row(columns, values)).toList());
-            case Value.Cell(_, Value content) -> write(content);
-            case Value.Span _, Value.Function _ -> string(Printing.plain(value));
+  /// @param isPretty whether each value has a line of its own, indented by two spaces
+  /// @param hasBareRows whether rows are arrays of values rather than objects
+  static String of(Value value, boolean isPretty, boolean hasBareRows) {
+    var text = new JsonText(isPretty, hasBareRows);
+    text.write(value);
+    return text.out.toString();
+  }
+
+  private void write(Value value) {
+    switch (value) {
+      case Value.Unit _ -> out.append("null");
+      case Value.Bool(boolean truth) -> out.append(truth);
+      case Value.Int(long number) -> out.append(number);
+      case Value.Real(double number, _) -> out.append(number(number));
+      case Value.Text(String text) -> string(text);
+      case Value.Letter letter -> string(letter.text());
+      case Value.Blob(byte[] bytes) -> {
+        var numbers = new ArrayList<Value>(bytes.length);
+        for (byte one : bytes) {
+          numbers.add(new Value.Int(one & 0xff));
         }
-    }
-
-    private void array(List<Value> items) {
-        out.append('[');
-        depth++;
-        for (Iterator<Value> rest = items.iterator(); rest.hasNext();) {
-            newLine();
-            write(rest.next());
-            out.append(rest.hasNext() ? "," : "");
+        array(numbers);
+      }
+      case Value.Array(var items) -> array(items);
+      case Value.ObjectMap(var fields) -> object(fields);
+      case Value.Row row when hasBareRows -> array(row.values());
+      case Value.Row(var columns, var values) -> {
+        var fields = new LinkedHashMap<String, Value>();
+        for (int i = 0; i < columns.size(); i++) {
+          fields.put(columns.get(i), values.get(i));
         }
-        close(items.isEmpty(), ']');
+        object(fields);
+      }
+      case Value.Table(var columns, var rows) ->
+          array(rows.stream().map(values -> (Value) new Value.Row(columns, values)).toList());
+      case Value.Cell(_, Value content) -> write(content);
+      case Value.Span _, Value.Function _ -> string(Printing.plain(value));
     }
+  }
 
-    private void object(Map<String, Value> fields) {
-        out.append('{');
-        depth++;
-        for (var rest = fields.entrySet().iterator(); rest.hasNext();) {
-            newLine();
-            var field = rest.next();
-            string(field.getKey());
-            out.append(isPretty ? ": " : ":");
-            write(field.getValue());
-            out.append(rest.hasNext() ? "," : "");
-        }
-        close(fields.isEmpty(), '}');
+  private void array(List<Value> items) {
+    out.append('[');
+    depth++;
+    for (Iterator<Value> rest = items.iterator(); rest.hasNext(); ) {
+      newLine();
+      write(rest.next());
+      out.append(rest.hasNext() ? "," : "");
     }
+    close(items.isEmpty(), ']');
+  }
 
-    private void close(boolean isEmpty, char bracket) {
-        depth--;
-        if (!isEmpty) {
-            newLine();
-        }
-        out.append(bracket);
+  private void object(Map<String, Value> fields) {
+    out.append('{');
+    depth++;
+    for (var rest = fields.entrySet().iterator(); rest.hasNext(); ) {
+      newLine();
+      var field = rest.next();
+      string(field.getKey());
+      out.append(isPretty ? ": " : ":");
+      write(field.getValue());
+      out.append(rest.hasNext() ? "," : "");
     }
+    close(fields.isEmpty(), '}');
+  }
 
-    private void newLine() {
-        if (isPretty) {
-            out.append('\n').repeat(INDENT, depth);
-        }
+  private void close(boolean isEmpty, char bracket) {
+    depth--;
+    if (!isEmpty) {
+      newLine();
     }
+    out.append(bracket);
+  }
 
-    static String number(double number) {
-        return Double.isFinite(number) ? Printing.withPoint(number, NATURAL_MIN, NATURAL_MAX)
-                : "null";
+  private void newLine() {
+    if (isPretty) {
+      out.append('\n').repeat(INDENT, depth);
     }
+  }
 
-    private void string(String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> out.append(c < ' ' ? String.format("\\u%04x", (int) c) : c);
-            }
-        }
-        out.append('"');
+  static String number(double number) {
+    return Double.isFinite(number) ? Printing.withPoint(number, NATURAL_MIN, NATURAL_MAX) : "null";
+  }
+
+  private void string(String text) {
+    out.append('"');
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      switch (c) {
+        case '"' -> out.append("\\\"");
+        case '\\' -> out.append("\\\\");
+        case '\b' -> out.append("\\b");
+        case '\f' -> out.append("\\f");
+        case '\n' -> out.append("\\n");
+        case '\r' -> out.append("\\r");
+        case '\t' -> out.append("\\t");
+        default -> out.append(c < ' ' ? String.format("\\u%04x", (int) c) : c);
+      }
     }
+    out.append('"');
+  }
 }

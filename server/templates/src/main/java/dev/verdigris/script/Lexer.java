@@ -12,293 +12,297 @@ import java.util.stream.IntStream;
 /// Code stands between `<%` or `<%=` and `%>`. A newline right behind a tag without `=` belongs to
 /// the tag, unless nothing else stands between it and the next one.
 final class Lexer {
-    /// Longer ones first, so that the first that fits is the one that is meant.
-    private static final List<String> SYMBOLS = List.of("..=", "**=", "<<=", ">>=", "#{", "=>",
-            "==", "!=", "<=", ">=", "&&", "||", "??", "?.", "?[", "..", "**", "<<", ">>", "+=",
-            "-=", "*=", "/=", "%=", "&=", "|=", "^=", "+", "-", "*", "/", "%", "=", "<", ">", "!",
-            "&", "|", "^", "(", ")", "[", "]", "{", "}", ",", ";", ":", ".");
+  /// Longer ones first, so that the first that fits is the one that is meant.
+  private static final List<String> SYMBOLS =
+      List.of(
+          "..=", "**=", "<<=", ">>=", "#{", "=>", "==", "!=", "<=", ">=", "&&", "||", "??", "?.",
+          "?[", "..", "**", "<<", ">>", "+=", "-=", "*=", "/=", "%=", "&=", "|=", "^=", "+", "-",
+          "*", "/", "%", "=", "<", ">", "!", "&", "|", "^", "(", ")", "[", "]", "{", "}", ",", ";",
+          ":", ".");
 
-    private static final String OPEN = "<%";
-    private static final String CLOSE = "%>";
+  private static final String OPEN = "<%";
+  private static final String CLOSE = "%>";
 
-    private final String text;
-    private final int[] lineStarts;
-    private final List<Token> tokens = new ArrayList<>();
-    private int at;
-    private boolean atTag;
+  private final String text;
+  private final int[] lineStarts;
+  private final List<Token> tokens = new ArrayList<>();
+  private int at;
+  private boolean atTag;
 
-    private Lexer(String text) {
-        this.text = text;
-        lineStarts = IntStream.concat(IntStream.of(0),
+  private Lexer(String text) {
+    this.text = text;
+    lineStarts =
+        IntStream.concat(
+                IntStream.of(0),
                 IntStream.range(0, text.length())
-                        .filter(i -> text.charAt(i) == '\n').map(i -> i + 1)).toArray();
-    }
+                    .filter(i -> text.charAt(i) == '\n')
+                    .map(i -> i + 1))
+            .toArray();
+  }
 
-    static List<Token> read(String template) {
-        var lexer = new Lexer(template);
-        lexer.template();
-        return lexer.tokens;
-    }
+  static List<Token> read(String template) {
+    var lexer = new Lexer(template);
+    lexer.template();
+    return lexer.tokens;
+  }
 
-    private void template() {
-        boolean afterCode = false;
-        while (at < text.length()) {
-            int open = text.indexOf(OPEN, at);
-            literal(open < 0 ? text.length() : open, afterCode);
-            if (open < 0) {
-                break;
-            }
-            atTag = true;
-            boolean isOutput = text.startsWith("=", open + OPEN.length());
-            if (isOutput) {
-                add(Kind.OUTPUT, "", open);
-            }
-            at = open + OPEN.length() + (isOutput ? 1 : 0);
-            code(open, false);
-            if (isOutput) {
-                add(Kind.OUTPUT_END, "", at);
-            }
-            at += CLOSE.length();
-            atTag = true;
-            afterCode = !isOutput;
+  private void template() {
+    boolean afterCode = false;
+    while (at < text.length()) {
+      int open = text.indexOf(OPEN, at);
+      literal(open < 0 ? text.length() : open, afterCode);
+      if (open < 0) {
+        break;
+      }
+      atTag = true;
+      boolean isOutput = text.startsWith("=", open + OPEN.length());
+      if (isOutput) {
+        add(Kind.OUTPUT, "", open);
+      }
+      at = open + OPEN.length() + (isOutput ? 1 : 0);
+      code(open, false);
+      if (isOutput) {
+        add(Kind.OUTPUT_END, "", at);
+      }
+      at += CLOSE.length();
+      atTag = true;
+      afterCode = !isOutput;
+    }
+    add(Kind.END, "", text.length());
+  }
+
+  private void literal(int end, boolean afterCode) {
+    String literal = text.substring(at, end);
+    String newline = literal.startsWith("\r\n") ? "\r\n" : "\n";
+    if (afterCode && literal.startsWith(newline) && !literal.equals(newline)) {
+      literal = literal.substring(newline.length());
+    }
+    if (!literal.isEmpty()) {
+      add(Kind.LITERAL, literal, at);
+    }
+    at = end;
+  }
+
+  /// Up to the end of the tag; or, of code within a string, up to the brace that ends it.
+  private void code(int begin, boolean inString) {
+    int braces = 0;
+    while (true) {
+      skipBlank(begin);
+      if (at >= text.length()) {
+        throw failure(begin, inString ? "'${' is not closed" : "the tag is not closed");
+      }
+      if (text.startsWith(CLOSE, at)) {
+        if (inString) {
+          throw failure(begin, "'${' is not closed");
         }
-        add(Kind.END, "", text.length());
+        return;
+      }
+      char c = text.charAt(at);
+      if (c == '}' && inString && braces == 0) {
+        return;
+      }
+      braces += c == '{' || text.startsWith("#{", at) ? 1 : c == '}' ? -1 : 0;
+      token(c);
     }
+  }
 
-    private void literal(int end, boolean afterCode) {
-        String literal = text.substring(at, end);
-        String newline = literal.startsWith("\r\n") ? "\r\n" : "\n";
-        if (afterCode && literal.startsWith(newline) && !literal.equals(newline)) {
-            literal = literal.substring(newline.length());
+  private void skipBlank(int begin) {
+    while (at < text.length()) {
+      if (Character.isWhitespace(text.charAt(at))) {
+        at++;
+      } else if (text.startsWith("//", at)) {
+        // The end of the tag ends the comment as well.
+        while (at < text.length() && text.charAt(at) != '\n' && !text.startsWith(CLOSE, at)) {
+          at++;
         }
-        if (!literal.isEmpty()) {
-            add(Kind.LITERAL, literal, at);
-        }
-        at = end;
+      } else if (text.startsWith("/*", at)) {
+        skipComment(begin);
+      } else {
+        return;
+      }
     }
+  }
 
-    /// Up to the end of the tag; or, of code within a string, up to the brace that ends it.
-    private void code(int begin, boolean inString) {
-        int braces = 0;
-        while (true) {
-            skipBlank(begin);
-            if (at >= text.length()) {
-                throw failure(begin, inString ? "'${' is not closed" : "the tag is not closed");
-            }
-            if (text.startsWith(CLOSE, at)) {
-                if (inString) {
-                    throw failure(begin, "'${' is not closed");
-                }
-                return;
-            }
-            char c = text.charAt(at);
-            if (c == '}' && inString && braces == 0) {
-                return;
-            }
-            braces += c == '{' || text.startsWith("#{", at) ? 1 : c == '}' ? -1 : 0;
-            token(c);
-        }
+  /// Comments nest, and may hide tags and the text between them.
+  private void skipComment(int begin) {
+    int first = at;
+    int depth = 0;
+    do {
+      if (at >= text.length()) {
+        throw failure(Math.max(first, begin), "the comment is not closed");
+      }
+      int step = text.startsWith("/*", at) ? 1 : text.startsWith("*/", at) ? -1 : 0;
+      depth += step;
+      at += step == 0 ? 1 : 2;
+    } while (depth > 0);
+  }
+
+  private void token(char c) {
+    if (Character.isLetter(c) || c == '_') {
+      int begin = at;
+      while (at < text.length()
+          && (Character.isLetterOrDigit(text.charAt(at)) || text.charAt(at) == '_')) {
+        at++;
+      }
+      add(Kind.NAME, text.substring(begin, at), begin);
+    } else if (isDigit(c)) {
+      number();
+    } else if (c == '"') {
+      int begin = at++;
+      add(Kind.STRING, quoted('"', begin), begin);
+    } else if (c == '\'') {
+      int begin = at++;
+      String content = quoted('\'', begin);
+      if (content.codePointCount(0, content.length()) != 1) {
+        throw failure(begin, "between ' and ' stands one character; a string takes \"");
+      }
+      add(Kind.CHARACTER, content, begin);
+    } else if (c == '`') {
+      interpolated();
+    } else {
+      String symbol =
+          SYMBOLS.stream()
+              .filter(known -> text.startsWith(known, at))
+              .findFirst()
+              .orElseThrow(() -> failure(at, "'" + c + "' means nothing here"));
+      add(Kind.SYMBOL, symbol, at);
+      at += symbol.length();
     }
+  }
 
-    private void skipBlank(int begin) {
-        while (at < text.length()) {
-            if (Character.isWhitespace(text.charAt(at))) {
-                at++;
-            } else if (text.startsWith("//", at)) {
-                // The end of the tag ends the comment as well.
-                while (at < text.length() && text.charAt(at) != '\n'
-                        && !text.startsWith(CLOSE, at)) {
-                    at++;
-                }
-            } else if (text.startsWith("/*", at)) {
-                skipComment(begin);
-            } else {
-                return;
-            }
-        }
+  private void number() {
+    int begin = at;
+    String prefix = text.substring(at, Math.min(at + 2, text.length())).toLowerCase(Locale.ROOT);
+    if (prefix.equals("0x") || prefix.equals("0b") || prefix.equals("0o")) {
+      at += 2;
+      while (at < text.length()
+          && (Character.digit(text.charAt(at), 16) >= 0 || text.charAt(at) == '_')) {
+        at++;
+      }
+      add(Kind.INTEGER, text.substring(begin, at).replace("_", ""), begin);
+      return;
     }
-
-    /// Comments nest, and may hide tags and the text between them.
-    private void skipComment(int begin) {
-        int first = at;
-        int depth = 0;
-        do {
-            if (at >= text.length()) {
-                throw failure(Math.max(first, begin), "the comment is not closed");
-            }
-            int step = text.startsWith("/*", at) ? 1 : text.startsWith("*/", at) ? -1 : 0;
-            depth += step;
-            at += step == 0 ? 1 : 2;
-        } while (depth > 0);
+    digits();
+    boolean isDecimal = false;
+    if (at + 1 < text.length() && text.charAt(at) == '.' && isDigit(text.charAt(at + 1))) {
+      isDecimal = true;
+      at++;
+      digits();
     }
-
-    private void token(char c) {
-        if (Character.isLetter(c) || c == '_') {
-            int begin = at;
-            while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at))
-                    || text.charAt(at) == '_')) {
-                at++;
-            }
-            add(Kind.NAME, text.substring(begin, at), begin);
-        } else if (isDigit(c)) {
-            number();
-        } else if (c == '"') {
-            int begin = at++;
-            add(Kind.STRING, quoted('"', begin), begin);
-        } else if (c == '\'') {
-            int begin = at++;
-            String content = quoted('\'', begin);
-            if (content.codePointCount(0, content.length()) != 1) {
-                throw failure(begin, "between ' and ' stands one character; a string takes \"");
-            }
-            add(Kind.CHARACTER, content, begin);
-        } else if (c == '`') {
-            interpolated();
-        } else {
-            String symbol = SYMBOLS.stream().filter(known -> text.startsWith(known, at)).findFirst()
-                    .orElseThrow(() -> failure(at, "'" + c + "' means nothing here"));
-            add(Kind.SYMBOL, symbol, at);
-            at += symbol.length();
-        }
-    }
-
-    private void number() {
-        int begin = at;
-        String prefix = text.substring(at, Math.min(at + 2, text.length()))
-                .toLowerCase(Locale.ROOT);
-        if (prefix.equals("0x") || prefix.equals("0b") || prefix.equals("0o")) {
-            at += 2;
-            while (at < text.length() && (Character.digit(text.charAt(at), 16) >= 0
-                    || text.charAt(at) == '_')) {
-                at++;
-            }
-            add(Kind.INTEGER, text.substring(begin, at).replace("_", ""), begin);
-            return;
-        }
+    if (at < text.length() && Character.toLowerCase(text.charAt(at)) == 'e') {
+      int exponent = at + 1;
+      if (exponent < text.length() && "+-".indexOf(text.charAt(exponent)) >= 0) {
+        exponent++;
+      }
+      if (exponent < text.length() && isDigit(text.charAt(exponent))) {
+        isDecimal = true;
+        at = exponent;
         digits();
-        boolean isDecimal = false;
-        if (at + 1 < text.length() && text.charAt(at) == '.' && isDigit(text.charAt(at + 1))) {
-            isDecimal = true;
-            at++;
-            digits();
-        }
-        if (at < text.length() && Character.toLowerCase(text.charAt(at)) == 'e') {
-            int exponent = at + 1;
-            if (exponent < text.length() && "+-".indexOf(text.charAt(exponent)) >= 0) {
-                exponent++;
-            }
-            if (exponent < text.length() && isDigit(text.charAt(exponent))) {
-                isDecimal = true;
-                at = exponent;
-                digits();
-            }
-        }
-        add(isDecimal ? Kind.DECIMAL : Kind.INTEGER, text.substring(begin, at).replace("_", ""),
-                begin);
+      }
     }
+    add(isDecimal ? Kind.DECIMAL : Kind.INTEGER, text.substring(begin, at).replace("_", ""), begin);
+  }
 
-    private void digits() {
-        while (at < text.length() && (isDigit(text.charAt(at)) || text.charAt(at) == '_')) {
-            at++;
+  private void digits() {
+    while (at < text.length() && (isDigit(text.charAt(at)) || text.charAt(at) == '_')) {
+      at++;
+    }
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  /// The content of a string, behind its first quote, with its escapes resolved.
+  private String quoted(char quote, int begin) {
+    var content = new StringBuilder();
+    while (true) {
+      if (at >= text.length() || text.charAt(at) == '\n') {
+        throw failure(begin, "the " + (quote == '"' ? "string" : "character") + " is not closed");
+      }
+      char c = text.charAt(at++);
+      if (c == quote) {
+        return content.toString();
+      }
+      if (c == '\\') {
+        escape(content);
+      } else {
+        content.append(c);
+      }
+    }
+  }
+
+  private void escape(StringBuilder content) {
+    char c = at < text.length() ? text.charAt(at++) : 0;
+    switch (c) {
+      case 'n' -> content.append('\n');
+      case 'r' -> content.append('\r');
+      case 't' -> content.append('\t');
+      case '\\', '"', '\'' -> content.append(c);
+      case 'x' -> content.appendCodePoint(hex(2));
+      case 'u' -> content.appendCodePoint(hex(4));
+      case 'U' -> content.appendCodePoint(hex(8));
+      case '\n' -> { // the string goes on where the next line begins to say something
+        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
+          at++;
         }
+      }
+      default -> throw failure(at - 2, "there is no escape '\\" + c + "'");
     }
+  }
 
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
+  private int hex(int digits) {
+    int begin = at;
+    at = Math.min(at + digits, text.length());
+    String number = text.substring(begin, at);
+    if (!number.matches("[0-9A-Fa-f]{" + digits + "}")
+        || Long.parseLong(number, 16) > Character.MAX_CODE_POINT) {
+      throw failure(begin - 2, "the escape wants " + digits + " hexadecimal digits of a character");
     }
+    return Integer.parseInt(number, 16);
+  }
 
-    /// The content of a string, behind its first quote, with its escapes resolved.
-    private String quoted(char quote, int begin) {
-        var content = new StringBuilder();
-        while (true) {
-            if (at >= text.length() || text.charAt(at) == '\n') {
-                throw failure(begin, "the " + (quote == '"' ? "string" : "character")
-                        + " is not closed");
-            }
-            char c = text.charAt(at++);
-            if (c == quote) {
-                return content.toString();
-            }
-            if (c == '\\') {
-                escape(content);
-            } else {
-                content.append(c);
-            }
-        }
-    }
-
-    private void escape(StringBuilder content) {
-        char c = at < text.length() ? text.charAt(at++) : 0;
-        switch (c) {
-            case 'n' -> content.append('\n');
-            case 'r' -> content.append('\r');
-            case 't' -> content.append('\t');
-            case '\\', '"', '\'' -> content.append(c);
-            case 'x' -> content.appendCodePoint(hex(2));
-            case 'u' -> content.appendCodePoint(hex(4));
-            case 'U' -> content.appendCodePoint(hex(8));
-            case '\n' -> { // the string goes on where the next line begins to say something
-                while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-                    at++;
-                }
-            }
-            default -> throw failure(at - 2, "there is no escape '\\" + c + "'");
-        }
-    }
-
-    private int hex(int digits) {
-        int begin = at;
-        at = Math.min(at + digits, text.length());
-        String number = text.substring(begin, at);
-        if (!number.matches("[0-9A-Fa-f]{" + digits + "}")
-                || Long.parseLong(number, 16) > Character.MAX_CODE_POINT) {
-            throw failure(begin - 2, "the escape wants " + digits
-                    + " hexadecimal digits of a character");
-        }
-        return Integer.parseInt(number, 16);
-    }
-
-    /// A string in back-ticks: as it stands, but for `${code}`.
-    private void interpolated() {
-        int begin = at;
+  /// A string in back-ticks: as it stands, but for `${code}`.
+  private void interpolated() {
+    int begin = at;
+    add(Kind.SYMBOL, "`", at++);
+    at += text.startsWith("\r\n", at) ? 2 : text.startsWith("\n", at) ? 1 : 0;
+    int part = at;
+    while (true) {
+      if (at >= text.length()) {
+        throw failure(begin, "the string is not closed");
+      }
+      if (text.charAt(at) == '`') {
+        add(Kind.STRING, text.substring(part, at), part);
         add(Kind.SYMBOL, "`", at++);
-        at += text.startsWith("\r\n", at) ? 2 : text.startsWith("\n", at) ? 1 : 0;
-        int part = at;
-        while (true) {
-            if (at >= text.length()) {
-                throw failure(begin, "the string is not closed");
-            }
-            if (text.charAt(at) == '`') {
-                add(Kind.STRING, text.substring(part, at), part);
-                add(Kind.SYMBOL, "`", at++);
-                return;
-            }
-            if (text.startsWith("${", at)) {
-                add(Kind.STRING, text.substring(part, at), part);
-                add(Kind.SYMBOL, "${", at);
-                int open = at;
-                at += 2;
-                code(open, true);
-                add(Kind.SYMBOL, "}", at++);
-                part = at;
-            } else {
-                at++;
-            }
-        }
+        return;
+      }
+      if (text.startsWith("${", at)) {
+        add(Kind.STRING, text.substring(part, at), part);
+        add(Kind.SYMBOL, "${", at);
+        int open = at;
+        at += 2;
+        code(open, true);
+        add(Kind.SYMBOL, "}", at++);
+        part = at;
+      } else {
+        at++;
+      }
     }
+  }
 
-    private void add(Kind kind, String content, int begin) {
-        tokens.add(new Token(kind, content, position(begin), atTag));
-        atTag = false;
-    }
+  private void add(Kind kind, String content, int begin) {
+    tokens.add(new Token(kind, content, position(begin), atTag));
+    atTag = false;
+  }
 
-    private Position position(int offset) {
-        int found = Arrays.binarySearch(lineStarts, offset);
-        int line = found >= 0 ? found : -found - 2;
-        return new Position(line + 1, text.codePointCount(lineStarts[line], offset) + 1);
-    }
+  private Position position(int offset) {
+    int found = Arrays.binarySearch(lineStarts, offset);
+    int line = found >= 0 ? found : -found - 2;
+    return new Position(line + 1, text.codePointCount(lineStarts[line], offset) + 1);
+  }
 
-    private ScriptException failure(int offset, String message) {
-        return new ScriptException(position(offset), message);
-    }
+  private ScriptException failure(int offset, String message) {
+    return new ScriptException(position(offset), message);
+  }
 }

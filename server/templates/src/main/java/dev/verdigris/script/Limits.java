@@ -7,7 +7,7 @@ package dev.verdigris.script;
 /// @param textChars of one text
 /// @param items of one array or map
 public record Limits(long operations, int outputChars, int textChars, int items) {
-    /// Some seconds of work, and files of up to 64 MiB.
-    public static final Limits DEFAULT =
-            new Limits(100_000_000, 64 * 1024 * 1024, 16 * 1024 * 1024, 1_000_000);
+  /// Some seconds of work, and files of up to 64 MiB.
+  public static final Limits DEFAULT =
+      new Limits(100_000_000, 64 * 1024 * 1024, 16 * 1024 * 1024, 1_000_000);
 }

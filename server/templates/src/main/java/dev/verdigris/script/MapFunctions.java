@@ -5,51 +5,51 @@ import org.jspecify.annotations.Nullable;
 
 /// What can be done with object maps.
 final class MapFunctions {
-    private MapFunctions() {}
+  private MapFunctions() {}
 
-    static @Nullable Value call(Invocation call, Map<String, Value> fields) {
-        switch (call.signature()) {
-            case "len/1" -> {
-                return new Value.Int(fields.size());
-            }
-            case "is_empty/1" -> {
-                return new Value.Bool(fields.isEmpty());
-            }
-            case "keys/1" -> {
-                return Value.Array.of(fields.keySet().stream().map(Value.Text::new).toList());
-            }
-            case "values/1" -> {
-                return Value.Array.of(fields.values().stream().toList());
-            }
-            case "contains/2" -> {
-                return new Value.Bool(fields.containsKey(call.text(1)));
-            }
-            case "get/2" -> {
-                return fields.getOrDefault(call.text(1), Value.Unit.UNIT);
-            }
-            case "remove/2" -> {
-                call.requireChangeable();
-                Value removed = fields.remove(call.text(1));
-                return removed == null ? Value.Unit.UNIT : removed;
-            }
-            case "set/3" -> {
-                call.requireChangeable();
-                fields.put(call.text(1), call.value(2));
-            }
-            case "mixin/2" -> {
-                call.requireChangeable();
-                if (call.value(1) instanceof Value.ObjectMap(var more)) {
-                    fields.putAll(more);
-                }
-            }
-            case "clear/1" -> {
-                call.requireChangeable();
-                fields.clear();
-            }
-            default -> {
-                return null;
-            }
+  static @Nullable Value call(Invocation call, Map<String, Value> fields) {
+    switch (call.signature()) {
+      case "len/1" -> {
+        return new Value.Int(fields.size());
+      }
+      case "is_empty/1" -> {
+        return new Value.Bool(fields.isEmpty());
+      }
+      case "keys/1" -> {
+        return Value.Array.of(fields.keySet().stream().map(Value.Text::new).toList());
+      }
+      case "values/1" -> {
+        return Value.Array.of(fields.values().stream().toList());
+      }
+      case "contains/2" -> {
+        return new Value.Bool(fields.containsKey(call.text(1)));
+      }
+      case "get/2" -> {
+        return fields.getOrDefault(call.text(1), Value.Unit.UNIT);
+      }
+      case "remove/2" -> {
+        call.requireChangeable();
+        Value removed = fields.remove(call.text(1));
+        return removed == null ? Value.Unit.UNIT : removed;
+      }
+      case "set/3" -> {
+        call.requireChangeable();
+        fields.put(call.text(1), call.value(2));
+      }
+      case "mixin/2" -> {
+        call.requireChangeable();
+        if (call.value(1) instanceof Value.ObjectMap(var more)) {
+          fields.putAll(more);
         }
-        return Value.Unit.UNIT;
+      }
+      case "clear/1" -> {
+        call.requireChangeable();
+        fields.clear();
+      }
+      default -> {
+        return null;
+      }
     }
+    return Value.Unit.UNIT;
+  }
 }

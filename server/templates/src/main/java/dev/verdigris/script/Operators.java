@@ -8,217 +8,222 @@ import java.util.stream.IntStream;
 
 /// What operators make of two values. Whole numbers have 64 bits and never overflow in silence.
 final class Operators {
-    private Operators() {}
+  private Operators() {}
 
-    /// All but `&&`, `||` and `??`, which may leave their right side alone.
-    static Value binary(String operator, Value left, Value right, Position at) {
-        return switch (operator) {
-            case "==" -> new Value.Bool(isEqual(left, right));
-            case "!=" -> new Value.Bool(!isEqual(left, right));
-            case "<" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) < 0);
-            case "<=" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) <= 0);
-            case ">" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) > 0);
-            case ">=" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) >= 0);
-            case "in" -> new Value.Bool(isIn(left, right, at));
-            case "!in" -> new Value.Bool(!isIn(left, right, at));
-            case "+" -> sum(left, right, at);
-            case "..", "..=" -> {
-                if (left instanceof Value.Int(long from) && right instanceof Value.Int(long end)) {
-                    yield new Value.Span(from, operator.equals("..") ? end
-                            : whole(at, () -> Math.addExact(end, 1)));
-                }
-                throw unfit(operator, left, right, at);
-            }
-            default -> arithmetic(operator, left, right, at);
-        };
+  /// All but `&&`, `||` and `??`, which may leave their right side alone.
+  static Value binary(String operator, Value left, Value right, Position at) {
+    return switch (operator) {
+      case "==" -> new Value.Bool(isEqual(left, right));
+      case "!=" -> new Value.Bool(!isEqual(left, right));
+      case "<" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) < 0);
+      case "<=" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) <= 0);
+      case ">" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) > 0);
+      case ">=" -> new Value.Bool(isOrdered(left, right) && compare(left, right, at) >= 0);
+      case "in" -> new Value.Bool(isIn(left, right, at));
+      case "!in" -> new Value.Bool(!isIn(left, right, at));
+      case "+" -> sum(left, right, at);
+      case "..", "..=" -> {
+        if (left instanceof Value.Int(long from) && right instanceof Value.Int(long end)) {
+          yield new Value.Span(
+              from, operator.equals("..") ? end : whole(at, () -> Math.addExact(end, 1)));
+        }
+        throw unfit(operator, left, right, at);
+      }
+      default -> arithmetic(operator, left, right, at);
+    };
+  }
+
+  /// Values of different types differ, except that numbers are compared by what they are worth, a
+  /// character is a text, and `true` is the 1 that a database has for it.
+  static boolean isEqual(Value left, Value right) {
+    if (left instanceof Value.Array(var some) && right instanceof Value.Array(var others)) {
+      return some.size() == others.size()
+          && IntStream.range(0, some.size()).allMatch(i -> isEqual(some.get(i), others.get(i)));
     }
-
-    /// Values of different types differ, except that numbers are compared by what they are worth, a
-    /// character is a text, and `true` is the 1 that a database has for it.
-    static boolean isEqual(Value left, Value right) {
-        if (left instanceof Value.Array(var some) && right instanceof Value.Array(var others)) {
-            return some.size() == others.size() && IntStream.range(0, some.size())
-                    .allMatch(i -> isEqual(some.get(i), others.get(i)));
-        }
-        if (left instanceof Value.Bool(boolean truth) && right instanceof Value.Int(long number)) {
-            return number == (truth ? 1 : 0);
-        }
-        if (left instanceof Value.Int && right instanceof Value.Bool) {
-            return isEqual(right, left);
-        }
-        return isOrdered(left, right) ? order(left, right) == 0 : left.equals(right);
+    if (left instanceof Value.Bool(boolean truth) && right instanceof Value.Int(long number)) {
+      return number == (truth ? 1 : 0);
     }
-
-    private static boolean isOrdered(Value left, Value right) {
-        return isNumber(left) && isNumber(right) || isText(left) && isText(right)
-                || left instanceof Value.Bool && right instanceof Value.Bool;
+    if (left instanceof Value.Int && right instanceof Value.Bool) {
+      return isEqual(right, left);
     }
+    return isOrdered(left, right) ? order(left, right) == 0 : left.equals(right);
+  }
 
-    /// `()` comes first; what cannot be compared is an error.
-    static int compare(Value left, Value right, Position at) {
-        if (left == Value.Unit.UNIT || right == Value.Unit.UNIT) {
-            return Boolean.compare(left != Value.Unit.UNIT, right != Value.Unit.UNIT);
-        }
-        if (!isOrdered(left, right)) {
-            throw new ScriptException(at, left.type() + " and " + right.type() + " have no order");
-        }
-        return order(left, right);
+  private static boolean isOrdered(Value left, Value right) {
+    return isNumber(left) && isNumber(right)
+        || isText(left) && isText(right)
+        || left instanceof Value.Bool && right instanceof Value.Bool;
+  }
+
+  /// `()` comes first; what cannot be compared is an error.
+  static int compare(Value left, Value right, Position at) {
+    if (left == Value.Unit.UNIT || right == Value.Unit.UNIT) {
+      return Boolean.compare(left != Value.Unit.UNIT, right != Value.Unit.UNIT);
     }
-
-    private static int order(Value left, Value right) {
-        if (left instanceof Value.Int(long one) && right instanceof Value.Int(long other)) {
-            return Long.compare(one, other);
-        }
-        if (isNumber(left)) {
-            // 0.0 and -0.0 are the same number.
-            return Double.compare(real(left) + 0.0, real(right) + 0.0);
-        }
-        if (left instanceof Value.Bool(boolean one) && right instanceof Value.Bool(boolean other)) {
-            return Boolean.compare(one, other);
-        }
-        return Printing.plain(left).compareTo(Printing.plain(right));
+    if (!isOrdered(left, right)) {
+      throw new ScriptException(at, left.type() + " and " + right.type() + " have no order");
     }
+    return order(left, right);
+  }
 
-    private static boolean isNumber(Value value) {
-        return value instanceof Value.Int || value instanceof Value.Real;
+  private static int order(Value left, Value right) {
+    if (left instanceof Value.Int(long one) && right instanceof Value.Int(long other)) {
+      return Long.compare(one, other);
     }
-
-    private static boolean isText(Value value) {
-        return value instanceof Value.Text || value instanceof Value.Letter;
+    if (isNumber(left)) {
+      // 0.0 and -0.0 are the same number.
+      return Double.compare(real(left) + 0.0, real(right) + 0.0);
     }
-
-    private static double real(Value number) {
-        return number instanceof Value.Int(long whole) ? whole
-                : number instanceof Value.Real(double real, _) ? real : Double.NaN;
+    if (left instanceof Value.Bool(boolean one) && right instanceof Value.Bool(boolean other)) {
+      return Boolean.compare(one, other);
     }
+    return Printing.plain(left).compareTo(Printing.plain(right));
+  }
 
-    /// Whether a condition holds. A database has 0 and 1 for `false` and `true`, and NULL does not
-    /// hold.
-    static boolean truth(Value value, Position at) {
-        return switch (value) {
-            case Value.Bool(boolean truth) -> truth;
-            case Value.Int(long number) -> number != 0;
-            case Value.Unit _ -> false;
-            case Value other -> throw new ScriptException(
-                    at, "a condition is true or false, not " + other.type());
-        };
+  private static boolean isNumber(Value value) {
+    return value instanceof Value.Int || value instanceof Value.Real;
+  }
+
+  private static boolean isText(Value value) {
+    return value instanceof Value.Text || value instanceof Value.Letter;
+  }
+
+  private static double real(Value number) {
+    return number instanceof Value.Int(long whole)
+        ? whole
+        : number instanceof Value.Real(double real, _) ? real : Double.NaN;
+  }
+
+  /// Whether a condition holds. A database has 0 and 1 for `false` and `true`, and NULL does not
+  /// hold.
+  static boolean truth(Value value, Position at) {
+    return switch (value) {
+      case Value.Bool(boolean truth) -> truth;
+      case Value.Int(long number) -> number != 0;
+      case Value.Unit _ -> false;
+      case Value other ->
+          throw new ScriptException(at, "a condition is true or false, not " + other.type());
+    };
+  }
+
+  private static boolean isIn(Value item, Value container, Position at) {
+    return switch (container) {
+      case Value.Array(var items) -> items.stream().anyMatch(one -> isEqual(one, item));
+      case Value.Text(String text) when isText(item) -> text.contains(Printing.plain(item));
+      case Value.ObjectMap(var fields) when isText(item) ->
+          fields.containsKey(Printing.plain(item));
+      case Value.Span(long from, long end) when item instanceof Value.Int(long number) ->
+          number >= from && number < end;
+      case Value _ -> throw unfit("in", item, container, at);
+    };
+  }
+
+  private static Value sum(Value left, Value right, Position at) {
+    if (isText(left) || isText(right)) {
+      return new Value.Text(Printing.plain(left) + Printing.plain(right));
     }
-
-    private static boolean isIn(Value item, Value container, Position at) {
-        return switch (container) {
-            case Value.Array(var items) -> items.stream().anyMatch(one -> isEqual(one, item));
-            case Value.Text(String text) when isText(item) -> text.contains(Printing.plain(item));
-            case Value.ObjectMap(var fields) when isText(item) ->
-                    fields.containsKey(Printing.plain(item));
-            case Value.Span(long from, long end) when item instanceof Value.Int(long number) ->
-                    number >= from && number < end;
-            case Value _ -> throw unfit("in", item, container, at);
-        };
+    if (left instanceof Value.Array(var items)) {
+      var all = new ArrayList<Value>(items);
+      all.addAll(right instanceof Value.Array(var more) ? more : List.of(right));
+      return new Value.Array(all);
     }
-
-    private static Value sum(Value left, Value right, Position at) {
-        if (isText(left) || isText(right)) {
-            return new Value.Text(Printing.plain(left) + Printing.plain(right));
-        }
-        if (left instanceof Value.Array(var items)) {
-            var all = new ArrayList<Value>(items);
-            all.addAll(right instanceof Value.Array(var more) ? more : List.of(right));
-            return new Value.Array(all);
-        }
-        if (left instanceof Value.ObjectMap(var fields)
-                && right instanceof Value.ObjectMap(var more)) {
-            var all = new TreeMap<String, Value>(fields);
-            all.putAll(more);
-            return new Value.ObjectMap(all);
-        }
-        return arithmetic("+", left, right, at);
+    if (left instanceof Value.ObjectMap(var fields) && right instanceof Value.ObjectMap(var more)) {
+      var all = new TreeMap<String, Value>(fields);
+      all.putAll(more);
+      return new Value.ObjectMap(all);
     }
+    return arithmetic("+", left, right, at);
+  }
 
-    private static Value arithmetic(String operator, Value left, Value right, Position at) {
-        if (left instanceof Value.Int(long one) && right instanceof Value.Int(long other)) {
-            return new Value.Int(whole(at, () -> integers(operator, one, other, at)));
-        }
-        if (left instanceof Value.Bool(boolean one) && right instanceof Value.Bool(boolean other)) {
-            return new Value.Bool(switch (operator) {
-                case "&" -> one && other;
-                case "|" -> one || other;
-                case "^" -> one ^ other;
-                default -> throw unfit(operator, left, right, at);
-            });
-        }
-        if (operator.equals("-") && isText(left) && isText(right)) {
-            return new Value.Text(Printing.plain(left).replace(Printing.plain(right), ""));
-        }
-        if (!isNumber(left) || !isNumber(right)) {
-            throw unfit(operator, left, right, at);
-        }
-        double one = real(left);
-        double other = real(right);
-        return new Value.Real(switch (operator) {
-            case "+" -> one + other;
-            case "-" -> one - other;
-            case "*" -> one * other;
-            case "/" -> one / other;
-            case "%" -> one % other;
-            case "**" -> Math.pow(one, other);
+  private static Value arithmetic(String operator, Value left, Value right, Position at) {
+    if (left instanceof Value.Int(long one) && right instanceof Value.Int(long other)) {
+      return new Value.Int(whole(at, () -> integers(operator, one, other, at)));
+    }
+    if (left instanceof Value.Bool(boolean one) && right instanceof Value.Bool(boolean other)) {
+      return new Value.Bool(
+          switch (operator) {
+            case "&" -> one && other;
+            case "|" -> one || other;
+            case "^" -> one ^ other;
             default -> throw unfit(operator, left, right, at);
+          });
+    }
+    if (operator.equals("-") && isText(left) && isText(right)) {
+      return new Value.Text(Printing.plain(left).replace(Printing.plain(right), ""));
+    }
+    if (!isNumber(left) || !isNumber(right)) {
+      throw unfit(operator, left, right, at);
+    }
+    double one = real(left);
+    double other = real(right);
+    return new Value.Real(
+        switch (operator) {
+          case "+" -> one + other;
+          case "-" -> one - other;
+          case "*" -> one * other;
+          case "/" -> one / other;
+          case "%" -> one % other;
+          case "**" -> Math.pow(one, other);
+          default -> throw unfit(operator, left, right, at);
         });
-    }
+  }
 
-    private static long integers(String operator, long left, long right, Position at) {
-        return switch (operator) {
-            case "+" -> Math.addExact(left, right);
-            case "-" -> Math.subtractExact(left, right);
-            case "*" -> Math.multiplyExact(left, right);
-            case "/" -> Math.divideExact(left, right);
-            case "%" -> left % right;
-            case "**" -> power(left, right);
-            case "<<" -> right < 0 || right >= Long.SIZE ? 0 : left << right;
-            case ">>" -> left >> Math.clamp(right, 0, Long.SIZE - 1);
-            case "&" -> left & right;
-            case "|" -> left | right;
-            case "^" -> left ^ right;
-            default -> throw unfit(operator, new Value.Int(left), new Value.Int(right), at);
-        };
-    }
+  private static long integers(String operator, long left, long right, Position at) {
+    return switch (operator) {
+      case "+" -> Math.addExact(left, right);
+      case "-" -> Math.subtractExact(left, right);
+      case "*" -> Math.multiplyExact(left, right);
+      case "/" -> Math.divideExact(left, right);
+      case "%" -> left % right;
+      case "**" -> power(left, right);
+      case "<<" -> right < 0 || right >= Long.SIZE ? 0 : left << right;
+      case ">>" -> left >> Math.clamp(right, 0, Long.SIZE - 1);
+      case "&" -> left & right;
+      case "|" -> left | right;
+      case "^" -> left ^ right;
+      default -> throw unfit(operator, new Value.Int(left), new Value.Int(right), at);
+    };
+  }
 
-    private static long power(long base, long exponent) {
-        if (exponent < 0) {
-            throw new ArithmeticException("a whole number has no power below 0");
-        }
-        long power = 1;
-        long square = base;
-        for (long rest = exponent; rest > 0; rest >>= 1) {
-            if ((rest & 1) == 1) {
-                power = Math.multiplyExact(power, square);
-            }
-            if (rest > 1) {
-                square = Math.multiplyExact(square, square);
-            }
-        }
-        return power;
+  private static long power(long base, long exponent) {
+    if (exponent < 0) {
+      throw new ArithmeticException("a whole number has no power below 0");
     }
+    long power = 1;
+    long square = base;
+    for (long rest = exponent; rest > 0; rest >>= 1) {
+      if ((rest & 1) == 1) {
+        power = Math.multiplyExact(power, square);
+      }
+      if (rest > 1) {
+        square = Math.multiplyExact(square, square);
+      }
+    }
+    return power;
+  }
 
-    static Value unary(String operator, Value operand, Position at) {
-        return switch (operator) {
-            case "!" -> new Value.Bool(!truth(operand, at));
-            case "-" -> binary("-", new Value.Int(0), operand, at) instanceof Value.Int whole
-                    ? whole : new Value.Real(-real(operand));
-            default -> binary("+", new Value.Int(0), operand, at);
-        };
-    }
+  static Value unary(String operator, Value operand, Position at) {
+    return switch (operator) {
+      case "!" -> new Value.Bool(!truth(operand, at));
+      case "-" ->
+          binary("-", new Value.Int(0), operand, at) instanceof Value.Int whole
+              ? whole
+              : new Value.Real(-real(operand));
+      default -> binary("+", new Value.Int(0), operand, at);
+    };
+  }
 
-    /// @throws ScriptException if it takes more than 64 bits, or divides by zero
-    static long whole(Position at, LongSupplier computation) {
-        try {
-            return computation.getAsLong();
-        } catch (ArithmeticException impossible) {
-            throw new ScriptException(at, "no whole number: " + impossible.getMessage());
-        }
+  /// @throws ScriptException if it takes more than 64 bits, or divides by zero
+  static long whole(Position at, LongSupplier computation) {
+    try {
+      return computation.getAsLong();
+    } catch (ArithmeticException impossible) {
+      throw new ScriptException(at, "no whole number: " + impossible.getMessage());
     }
+  }
 
-    private static ScriptException unfit(String operator, Value left, Value right, Position at) {
-        return new ScriptException(at,
-                "'" + operator + "' does not go with " + left.type() + " and " + right.type());
-    }
+  private static ScriptException unfit(String operator, Value left, Value right, Position at) {
+    return new ScriptException(
+        at, "'" + operator + "' does not go with " + left.type() + " and " + right.type());
+  }
 }

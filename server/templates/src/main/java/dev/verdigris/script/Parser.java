@@ -10,249 +10,258 @@ import java.util.Set;
 
 /// Makes statements of tokens; [Expressions] reads what they are made of.
 final class Parser {
-    /// How deep parts may stand in one another.
-    static final int DEPTH_MAX = 100;
+  /// How deep parts may stand in one another.
+  static final int DEPTH_MAX = 100;
 
-    private static final Set<String> BLOCKS = Set.of("if", "for", "while", "loop", "switch", "try");
+  private static final Set<String> BLOCKS = Set.of("if", "for", "while", "loop", "switch", "try");
 
-    private final List<Token> tokens;
-    private final Map<String, Value.Function> functions = new HashMap<>();
-    private final Expressions expressions = new Expressions(this);
-    private int next;
-    private int depth;
+  private final List<Token> tokens;
+  private final Map<String, Value.Function> functions = new HashMap<>();
+  private final Expressions expressions = new Expressions(this);
+  private int next;
+  private int depth;
 
-    Parser(List<Token> tokens) {
-        this.tokens = tokens;
+  Parser(List<Token> tokens) {
+    this.tokens = tokens;
+  }
+
+  /// The whole template.
+  Block script() {
+    Position at = peek().at();
+    var statements = new ArrayList<Node>();
+    while (peek().kind() != Kind.END) {
+      statement(statements, true);
     }
+    return new Block(at, statements);
+  }
 
-    /// The whole template.
-    Block script() {
-        Position at = peek().at();
-        var statements = new ArrayList<Node>();
-        while (peek().kind() != Kind.END) {
-            statement(statements, true);
+  /// The functions that were met, by [#key].
+  Map<String, Value.Function> functions() {
+    return functions;
+  }
+
+  /// Functions of one name differ in how many arguments they take.
+  static String key(String name, int parameters) {
+    return name + "/" + parameters;
+  }
+
+  Token peek() {
+    return tokens.get(next);
+  }
+
+  Token take() {
+    Token token = tokens.get(next);
+    next = Math.min(next + 1, tokens.size() - 1);
+    return token;
+  }
+
+  boolean skip(String symbol) {
+    boolean isNext = peek().isSymbol(symbol);
+    next += isNext ? 1 : 0;
+    return isNext;
+  }
+
+  boolean skipName(String name) {
+    boolean isNext = peek().isName(name);
+    next += isNext ? 1 : 0;
+    return isNext;
+  }
+
+  Token expect(String symbol) {
+    if (!peek().isSymbol(symbol)) {
+      throw unexpected("'" + symbol + "'");
+    }
+    return take();
+  }
+
+  String name(String what) {
+    if (peek().kind() != Kind.NAME || Expressions.RESERVED.contains(peek().text())) {
+      throw unexpected(what);
+    }
+    return take().text();
+  }
+
+  ScriptException unexpected(String wanted) {
+    return new ScriptException(
+        peek().at(), "here stands " + peek().described() + " instead of " + wanted);
+  }
+
+  /// To be called before what may hold its like; [#leave] after it.
+  void enter() {
+    depth++;
+    if (depth > DEPTH_MAX) {
+      throw new ScriptException(
+          peek().at(), "more than " + DEPTH_MAX + " expressions in one another");
+    }
+  }
+
+  void leave() {
+    depth--;
+  }
+
+  Block block() {
+    return statementsUntilBrace(expect("{").at());
+  }
+
+  /// What stands between a brace, which has been taken, and its counterpart.
+  Block statementsUntilBrace(Position at) {
+    enter();
+    var statements = new ArrayList<Node>();
+    while (!peek().isSymbol("}")) {
+      if (peek().kind() == Kind.END) {
+        throw new ScriptException(at, "'{' is not closed");
+      }
+      statement(statements, false);
+    }
+    take();
+    leave();
+    return new Block(at, statements);
+  }
+
+  private void statement(List<Node> statements, boolean isOutermost) {
+    Token first = peek();
+    if (skip(";")) {
+      return;
+    }
+    if (first.kind() == Kind.LITERAL) {
+      take();
+      statements.add(new Node.Write(first.at(), first.text()));
+    } else if (first.kind() == Kind.OUTPUT) {
+      take();
+      Node value = expressions.read();
+      if (take().kind() != Kind.OUTPUT_END) {
+        next--;
+        throw unexpected("'%>'");
+      }
+      statements.add(new Node.Output(first.at(), value));
+    } else if (first.isName("fn") || first.isName("private")) {
+      skipName("private");
+      if (!isOutermost) {
+        throw new ScriptException(first.at(), "a function stands outside of all blocks");
+      }
+      function();
+    } else {
+      statements.add(simple(first));
+      boolean endsItself =
+          first.isSymbol("{") || first.kind() == Kind.NAME && BLOCKS.contains(first.text());
+      Token end = peek();
+      if (!skip(";")
+          && !endsItself
+          && !end.isSymbol("}")
+          && !end.beginsTag()
+          && end.kind() != Kind.END) {
+        throw unexpected("';'");
+      }
+    }
+  }
+
+  private void function() {
+    Position at = take().at();
+    String name = name("the name of the function");
+    expect("(");
+    List<String> parameters = parameters(")");
+    var function = new Value.Function(name, parameters, block(), null);
+    if (functions.putIfAbsent(key(name, parameters.size()), function) != null) {
+      throw new ScriptException(
+          at, "there are two functions " + name + " with " + parameters.size() + " parameters");
+    }
+  }
+
+  /// Names up to and with `end`.
+  List<String> parameters(String end) {
+    var parameters = new ArrayList<String>();
+    while (!skip(end)) {
+      String name = name("a parameter");
+      if (parameters.contains(name)) {
+        throw new ScriptException(peek().at(), "there are two parameters " + name);
+      }
+      parameters.add(name);
+      if (!peek().isSymbol(end)) {
+        expect(",");
+      }
+    }
+    return parameters;
+  }
+
+  private Node simple(Token first) {
+    Position at = first.at();
+    if (first.kind() == Kind.NAME) {
+      switch (first.text()) {
+        case "let", "const" -> {
+          take();
+          String name = name("the name of a variable");
+          Node value = skip("=") ? expressions.read() : unit(at);
+          return new Node.Let(at, name, value, first.text().equals("const"));
         }
-        return new Block(at, statements);
-    }
-
-    /// The functions that were met, by [#key].
-    Map<String, Value.Function> functions() {
-        return functions;
-    }
-
-    /// Functions of one name differ in how many arguments they take.
-    static String key(String name, int parameters) {
-        return name + "/" + parameters;
-    }
-
-    Token peek() {
-        return tokens.get(next);
-    }
-
-    Token take() {
-        Token token = tokens.get(next);
-        next = Math.min(next + 1, tokens.size() - 1);
-        return token;
-    }
-
-    boolean skip(String symbol) {
-        boolean isNext = peek().isSymbol(symbol);
-        next += isNext ? 1 : 0;
-        return isNext;
-    }
-
-    boolean skipName(String name) {
-        boolean isNext = peek().isName(name);
-        next += isNext ? 1 : 0;
-        return isNext;
-    }
-
-    Token expect(String symbol) {
-        if (!peek().isSymbol(symbol)) {
-            throw unexpected("'" + symbol + "'");
+        case "for" -> {
+          return loopOver();
         }
-        return take();
-    }
-
-    String name(String what) {
-        if (peek().kind() != Kind.NAME || Expressions.RESERVED.contains(peek().text())) {
-            throw unexpected(what);
+        case "try" -> {
+          return attempt();
         }
-        return take().text();
-    }
-
-    ScriptException unexpected(String wanted) {
-        return new ScriptException(peek().at(),
-                "here stands " + peek().described() + " instead of " + wanted);
-    }
-
-    /// To be called before what may hold its like; [#leave] after it.
-    void enter() {
-        depth++;
-        if (depth > DEPTH_MAX) {
-            throw new ScriptException(peek().at(),
-                    "more than " + DEPTH_MAX + " expressions in one another");
+        case "import", "export" ->
+            throw new ScriptException(
+                at, "'" + first.text() + "' is not there: a template sees no other file");
+        default -> {
+          if (BLOCKS.contains(first.text())) {
+            return expressions.controlled(take()); // and no operator behind it
+          }
         }
+      }
     }
+    return first.isSymbol("{") ? block() : expressions.read();
+  }
 
-    void leave() {
-        depth--;
+  /// `for x in items { }` and `for (x, i) in items { }`.
+  Node loopOver() {
+    Position at = take().at();
+    boolean counts = skip("(");
+    String name = name("the name of a variable");
+    String counter = null;
+    if (counts) {
+      expect(",");
+      counter = name("the name of a variable");
+      expect(")");
     }
+    if (!skipName("in")) {
+      throw unexpected("'in'");
+    }
+    return new Node.For(at, name, counter, expressions.read(), block());
+  }
 
-    Block block() {
-        return statementsUntilBrace(expect("{").at());
+  private Node attempt() {
+    Position at = take().at();
+    Block body = block();
+    if (!skipName("catch")) {
+      throw unexpected("'catch'");
     }
+    String name = null;
+    if (skip("(")) {
+      name = name("the name of a variable");
+      expect(")");
+    }
+    return new Node.Try(at, body, name, block());
+  }
 
-    /// What stands between a brace, which has been taken, and its counterpart.
-    Block statementsUntilBrace(Position at) {
-        enter();
-        var statements = new ArrayList<Node>();
-        while (!peek().isSymbol("}")) {
-            if (peek().kind() == Kind.END) {
-                throw new ScriptException(at, "'{' is not closed");
-            }
-            statement(statements, false);
-        }
-        take();
-        leave();
-        return new Block(at, statements);
-    }
+  /// `break`, `return` and `throw` may have a value.
+  Node valueIfAny(Position at) {
+    Token end = peek();
+    boolean isOver =
+        end.isSymbol(";")
+            || end.isSymbol("}")
+            || end.isSymbol(",")
+            || end.isSymbol(")")
+            || end.beginsTag()
+            || end.kind() == Kind.END;
+    return isOver ? unit(at) : expressions.read();
+  }
 
-    private void statement(List<Node> statements, boolean isOutermost) {
-        Token first = peek();
-        if (skip(";")) {
-            return;
-        }
-        if (first.kind() == Kind.LITERAL) {
-            take();
-            statements.add(new Node.Write(first.at(), first.text()));
-        } else if (first.kind() == Kind.OUTPUT) {
-            take();
-            Node value = expressions.read();
-            if (take().kind() != Kind.OUTPUT_END) {
-                next--;
-                throw unexpected("'%>'");
-            }
-            statements.add(new Node.Output(first.at(), value));
-        } else if (first.isName("fn") || first.isName("private")) {
-            skipName("private");
-            if (!isOutermost) {
-                throw new ScriptException(first.at(), "a function stands outside of all blocks");
-            }
-            function();
-        } else {
-            statements.add(simple(first));
-            boolean endsItself = first.isSymbol("{")
-                    || first.kind() == Kind.NAME && BLOCKS.contains(first.text());
-            Token end = peek();
-            if (!skip(";") && !endsItself && !end.isSymbol("}") && !end.beginsTag()
-                    && end.kind() != Kind.END) {
-                throw unexpected("';'");
-            }
-        }
-    }
+  static Node unit(Position at) {
+    return new Node.Literal(at, Value.Unit.UNIT);
+  }
 
-    private void function() {
-        Position at = take().at();
-        String name = name("the name of the function");
-        expect("(");
-        List<String> parameters = parameters(")");
-        var function = new Value.Function(name, parameters, block(), null);
-        if (functions.putIfAbsent(key(name, parameters.size()), function) != null) {
-            throw new ScriptException(at, "there are two functions " + name + " with "
-                    + parameters.size() + " parameters");
-        }
-    }
-
-    /// Names up to and with `end`.
-    List<String> parameters(String end) {
-        var parameters = new ArrayList<String>();
-        while (!skip(end)) {
-            String name = name("a parameter");
-            if (parameters.contains(name)) {
-                throw new ScriptException(peek().at(), "there are two parameters " + name);
-            }
-            parameters.add(name);
-            if (!peek().isSymbol(end)) {
-                expect(",");
-            }
-        }
-        return parameters;
-    }
-
-    private Node simple(Token first) {
-        Position at = first.at();
-        if (first.kind() == Kind.NAME) {
-            switch (first.text()) {
-                case "let", "const" -> {
-                    take();
-                    String name = name("the name of a variable");
-                    Node value = skip("=") ? expressions.read() : unit(at);
-                    return new Node.Let(at, name, value, first.text().equals("const"));
-                }
-                case "for" -> {
-                    return loopOver();
-                }
-                case "try" -> {
-                    return attempt();
-                }
-                case "import", "export" -> throw new ScriptException(at,
-                        "'" + first.text() + "' is not there: a template sees no other file");
-                default -> {
-                    if (BLOCKS.contains(first.text())) {
-                        return expressions.controlled(take()); // and no operator behind it
-                    }
-                }
-            }
-        }
-        return first.isSymbol("{") ? block() : expressions.read();
-    }
-
-    /// `for x in items { }` and `for (x, i) in items { }`.
-    Node loopOver() {
-        Position at = take().at();
-        boolean counts = skip("(");
-        String name = name("the name of a variable");
-        String counter = null;
-        if (counts) {
-            expect(",");
-            counter = name("the name of a variable");
-            expect(")");
-        }
-        if (!skipName("in")) {
-            throw unexpected("'in'");
-        }
-        return new Node.For(at, name, counter, expressions.read(), block());
-    }
-
-    private Node attempt() {
-        Position at = take().at();
-        Block body = block();
-        if (!skipName("catch")) {
-            throw unexpected("'catch'");
-        }
-        String name = null;
-        if (skip("(")) {
-            name = name("the name of a variable");
-            expect(")");
-        }
-        return new Node.Try(at, body, name, block());
-    }
-
-    /// `break`, `return` and `throw` may have a value.
-    Node valueIfAny(Position at) {
-        Token end = peek();
-        boolean isOver = end.isSymbol(";") || end.isSymbol("}") || end.isSymbol(",")
-                || end.isSymbol(")") || end.beginsTag() || end.kind() == Kind.END;
-        return isOver ? unit(at) : expressions.read();
-    }
-
-    static Node unit(Position at) {
-        return new Node.Literal(at, Value.Unit.UNIT);
-    }
-
-    /// What stands behind the next token; the last one if there is no more.
-    Token second() {
-        return tokens.get(Math.min(next + 1, tokens.size() - 1));
-    }
+  /// What stands behind the next token; the last one if there is no more.
+  Token second() {
+    return tokens.get(Math.min(next + 1, tokens.size() - 1));
+  }
 }

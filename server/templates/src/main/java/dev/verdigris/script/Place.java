@@ -2,22 +2,22 @@ package dev.verdigris.script;
 
 /// Where a value stands while a script changes it: a variable, or a part of one.
 interface Place {
-    Value value();
+  Value value();
 
-    void put(Value changed);
+  void put(Value changed);
 
-    boolean isConstant();
+  boolean isConstant();
 
-    /// A value that stands nowhere: what becomes of it is lost.
-    record Nowhere(Value value) implements Place {
-        @Override
-        public void put(Value changed) {
-            // Nobody could read it.
-        }
-
-        @Override
-        public boolean isConstant() {
-            return false;
-        }
+  /// A value that stands nowhere: what becomes of it is lost.
+  record Nowhere(Value value) implements Place {
+    @Override
+    public void put(Value changed) {
+      // Nobody could read it.
     }
+
+    @Override
+    public boolean isConstant() {
+      return false;
+    }
+  }
 }

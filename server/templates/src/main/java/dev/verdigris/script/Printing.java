@@ -6,114 +6,129 @@ import java.util.stream.Collectors;
 
 /// Values as text, in the forms that Rhai gives them.
 final class Printing {
-    /// Above the one, and below the other, Rhai writes numbers with an exponent. It has both with
-    /// the precision of a `float`.
-    private static final double NATURAL_MAX = 1e13f;
-    private static final double NATURAL_MIN = 1e-13f;
+  /// Above the one, and below the other, Rhai writes numbers with an exponent. It has both with
+  /// the precision of a `float`.
+  private static final double NATURAL_MAX = 1e13f;
 
-    /// The same within arrays and maps, where Rust decides it.
-    private static final double INSIDE_MAX = Math.nextDown(1e16);
-    private static final double INSIDE_MIN = 1e-4;
+  private static final double NATURAL_MIN = 1e-13f;
 
-    private Printing() {}
+  /// The same within arrays and maps, where Rust decides it.
+  private static final double INSIDE_MAX = Math.nextDown(1e16);
 
-    /// As `<%= %>` writes it.
-    static String plain(Value value) {
-        return switch (value) {
-            case Value.Unit _ -> "";
-            case Value.Text(String text) -> text;
-            case Value.Letter letter -> letter.text();
-            case Value.Cell(_, Value content) -> plain(content);
-            case Value.Real(double number, boolean isPlain) ->
-                    isPlain ? decimal(number) : withPoint(number, NATURAL_MIN, NATURAL_MAX);
-            case Value.Bool _, Value.Int _, Value.Blob _, Value.Array _,
-                    Value.ObjectMap _, Value.Span _, Value.Function _, Value.Table _,
-                    Value.Row _ -> inside(value);
-        };
-    }
+  private static final double INSIDE_MIN = 1e-4;
 
-    /// As it stands within an array or a map.
-    static String inside(Value value) {
-        return switch (value) {
-            case Value.Unit _ -> "()";
-            case Value.Bool(boolean truth) -> Boolean.toString(truth);
-            case Value.Int(long number) -> Long.toString(number);
-            case Value.Real(double number, boolean isPlain) ->
-                    isPlain ? decimal(number) : withPoint(number, INSIDE_MIN, INSIDE_MAX);
-            case Value.Text(String text) -> quoted(text, '"');
-            case Value.Letter letter -> quoted(letter.text(), '\'');
-            case Value.Blob(byte[] bytes) -> HexFormat.of().formatHex(bytes);
-            case Value.Array(var items) -> items.stream().map(Printing::inside)
-                    .collect(Collectors.joining(", ", "[", "]"));
-            case Value.ObjectMap(var fields) -> fields.entrySet().stream()
-                    .map(field -> quoted(field.getKey(), '"') + ": " + inside(field.getValue()))
-                    .collect(Collectors.joining(", ", "#{", "}"));
-            case Value.Span(long from, long end) -> from + ".." + end;
-            case Value.Function function -> "Fn(" + function.name() + ")";
-            case Value.Row(_, var values) -> inside(new Value.Array(values));
-            case Value.Cell(_, Value content) -> inside(content);
-            case Value.Table(_, var rows) -> rows.size() + " rows";
-        };
-    }
+  private Printing() {}
 
-    private static String quoted(String text, char quote) {
-        var quoted = new StringBuilder().append(quote);
-        text.codePoints().forEach(c -> {
-            switch (c) {
+  /// As `<%= %>` writes it.
+  static String plain(Value value) {
+    return switch (value) {
+      case Value.Unit _ -> "";
+      case Value.Text(String text) -> text;
+      case Value.Letter letter -> letter.text();
+      case Value.Cell(_, Value content) -> plain(content);
+      case Value.Real(double number, boolean isPlain) ->
+          isPlain ? decimal(number) : withPoint(number, NATURAL_MIN, NATURAL_MAX);
+      case Value.Bool _,
+          Value.Int _,
+          Value.Blob _,
+          Value.Array _,
+          Value.ObjectMap _,
+          Value.Span _,
+          Value.Function _,
+          Value.Table _,
+          Value.Row _ ->
+          inside(value);
+    };
+  }
+
+  /// As it stands within an array or a map.
+  static String inside(Value value) {
+    return switch (value) {
+      case Value.Unit _ -> "()";
+      case Value.Bool(boolean truth) -> Boolean.toString(truth);
+      case Value.Int(long number) -> Long.toString(number);
+      case Value.Real(double number, boolean isPlain) ->
+          isPlain ? decimal(number) : withPoint(number, INSIDE_MIN, INSIDE_MAX);
+      case Value.Text(String text) -> quoted(text, '"');
+      case Value.Letter letter -> quoted(letter.text(), '\'');
+      case Value.Blob(byte[] bytes) -> HexFormat.of().formatHex(bytes);
+      case Value.Array(var items) ->
+          items.stream().map(Printing::inside).collect(Collectors.joining(", ", "[", "]"));
+      case Value.ObjectMap(var fields) ->
+          fields.entrySet().stream()
+              .map(field -> quoted(field.getKey(), '"') + ": " + inside(field.getValue()))
+              .collect(Collectors.joining(", ", "#{", "}"));
+      case Value.Span(long from, long end) -> from + ".." + end;
+      case Value.Function function -> "Fn(" + function.name() + ")";
+      case Value.Row(_, var values) -> inside(new Value.Array(values));
+      case Value.Cell(_, Value content) -> inside(content);
+      case Value.Table(_, var rows) -> rows.size() + " rows";
+    };
+  }
+
+  private static String quoted(String text, char quote) {
+    var quoted = new StringBuilder().append(quote);
+    text.codePoints()
+        .forEach(
+            c -> {
+              switch (c) {
                 case '\n' -> quoted.append("\\n");
                 case '\r' -> quoted.append("\\r");
                 case '\t' -> quoted.append("\\t");
                 case '\0' -> quoted.append("\\0");
                 case '\\' -> quoted.append("\\\\");
                 default -> {
-                    if (c == quote) {
-                        quoted.append('\\').append(quote);
-                    } else if (Character.isISOControl(c)) {
-                        quoted.append("\\u{").append(Integer.toHexString(c)).append('}');
-                    } else {
-                        quoted.appendCodePoint(c);
-                    }
+                  if (c == quote) {
+                    quoted.append('\\').append(quote);
+                  } else if (Character.isISOControl(c)) {
+                    quoted.append("\\u{").append(Integer.toHexString(c)).append('}');
+                  } else {
+                    quoted.appendCodePoint(c);
+                  }
                 }
-            }
-        });
-        return quoted.append(quote).toString();
-    }
+              }
+            });
+    return quoted.append(quote).toString();
+  }
 
-    /// With a point or an exponent, so that it cannot be taken for a whole number.
-    ///
-    /// @param least below which it has an exponent, as it has above `greatest`
-    static String withPoint(double number, double least, double greatest) {
-        if (!Double.isFinite(number)) {
-            return decimal(number);
-        }
-        double size = Math.abs(number);
-        if (size > greatest || size != 0 && size < least) {
-            return withExponent(number);
-        }
-        String text = decimal(number);
-        return text.indexOf('.') < 0 ? text + ".0" : text;
+  /// With a point or an exponent, so that it cannot be taken for a whole number.
+  ///
+  /// @param least below which it has an exponent, as it has above `greatest`
+  static String withPoint(double number, double least, double greatest) {
+    if (!Double.isFinite(number)) {
+      return decimal(number);
     }
+    double size = Math.abs(number);
+    if (size > greatest || size != 0 && size < least) {
+      return withExponent(number);
+    }
+    String text = decimal(number);
+    return text.indexOf('.') < 0 ? text + ".0" : text;
+  }
 
-    /// The fewest digits that mean this number, and never an exponent.
-    static String decimal(double number) {
-        if (Double.isNaN(number)) {
-            return "NaN";
-        }
-        if (Double.isInfinite(number)) {
-            return number > 0 ? "inf" : "-inf";
-        }
-        if (number == 0) {
-            return "0"; // and never "-0"
-        }
-        return new BigDecimal(Double.toString(number)).stripTrailingZeros().toPlainString();
+  /// The fewest digits that mean this number, and never an exponent.
+  static String decimal(double number) {
+    if (Double.isNaN(number)) {
+      return "NaN";
     }
+    if (Double.isInfinite(number)) {
+      return number > 0 ? "inf" : "-inf";
+    }
+    if (number == 0) {
+      return "0"; // and never "-0"
+    }
+    return new BigDecimal(Double.toString(number)).stripTrailingZeros().toPlainString();
+  }
 
-    /// One digit, the others behind a point, and the exponent: `1.5e300`.
-    private static String withExponent(double number) {
-        BigDecimal exact = new BigDecimal(Double.toString(number)).stripTrailingZeros();
-        String digits = exact.unscaledValue().abs().toString();
-        int exponent = digits.length() - 1 - exact.scale();
-        return (number < 0 ? "-" : "") + digits.charAt(0)
-                + (digits.length() > 1 ? "." + digits.substring(1) : "") + "e" + exponent;
-    }
+  /// One digit, the others behind a point, and the exponent: `1.5e300`.
+  private static String withExponent(double number) {
+    BigDecimal exact = new BigDecimal(Double.toString(number)).stripTrailingZeros();
+    String digits = exact.unscaledValue().abs().toString();
+    int exponent = digits.length() - 1 - exact.scale();
+    return (number < 0 ? "-" : "")
+        + digits.charAt(0)
+        + (digits.length() > 1 ? "." + digits.substring(1) : "")
+        + "e"
+        + exponent;
+  }
 }

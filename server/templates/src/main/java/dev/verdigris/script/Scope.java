@@ -6,50 +6,50 @@ import org.jspecify.annotations.Nullable;
 
 /// The variables of a block, which hide those of the same names around it.
 final class Scope {
-    private final @Nullable Scope outer;
-    private final Map<String, Variable> variables = new HashMap<>();
+  private final @Nullable Scope outer;
+  private final Map<String, Variable> variables = new HashMap<>();
 
-    Scope(@Nullable Scope outer) {
-        this.outer = outer;
+  Scope(@Nullable Scope outer) {
+    this.outer = outer;
+  }
+
+  void declare(String name, Value value, boolean isConstant) {
+    variables.put(name, new Variable(value, isConstant));
+  }
+
+  @Nullable Variable find(String name) {
+    for (Scope scope = this; scope != null; scope = scope.outer) {
+      Variable variable = scope.variables.get(name);
+      if (variable != null) {
+        return variable;
+      }
+    }
+    return null;
+  }
+
+  /// A name and what it stands for at the moment.
+  static final class Variable implements Place {
+    private final boolean isConstant;
+    private Value value;
+
+    private Variable(Value value, boolean isConstant) {
+      this.value = value;
+      this.isConstant = isConstant;
     }
 
-    void declare(String name, Value value, boolean isConstant) {
-        variables.put(name, new Variable(value, isConstant));
+    @Override
+    public Value value() {
+      return value;
     }
 
-    @Nullable Variable find(String name) {
-        for (Scope scope = this; scope != null; scope = scope.outer) {
-            Variable variable = scope.variables.get(name);
-            if (variable != null) {
-                return variable;
-            }
-        }
-        return null;
+    @Override
+    public void put(Value changed) {
+      value = changed;
     }
 
-    /// A name and what it stands for at the moment.
-    static final class Variable implements Place {
-        private final boolean isConstant;
-        private Value value;
-
-        private Variable(Value value, boolean isConstant) {
-            this.value = value;
-            this.isConstant = isConstant;
-        }
-
-        @Override
-        public Value value() {
-            return value;
-        }
-
-        @Override
-        public void put(Value changed) {
-            value = changed;
-        }
-
-        @Override
-        public boolean isConstant() {
-            return isConstant;
-        }
+    @Override
+    public boolean isConstant() {
+      return isConstant;
     }
+  }
 }

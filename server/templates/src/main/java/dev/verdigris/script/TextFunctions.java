@@ -14,160 +14,165 @@ import org.jspecify.annotations.Nullable;
 /// Differs from Rhai: what changes a text in place also returns it, so that `name.trim()` can be
 /// written where Rhai prints nothing.
 final class TextFunctions {
-    private TextFunctions() {}
+  private TextFunctions() {}
 
-    static @Nullable Value call(Invocation call) {
-        String text = call.text(0);
-        return switch (call.signature()) {
-            case "len/1" -> new Value.Int(text.codePointCount(0, text.length()));
-            case "bytes/1" -> new Value.Int(text.getBytes(StandardCharsets.UTF_8).length);
-            case "get/2" -> character(text, call.integer(1));
-            case "pop/1", "pop/2" -> popped(call, text);
-            case "is_empty/1" -> new Value.Bool(text.isEmpty());
-            case "to_upper/1" -> new Value.Text(text.toUpperCase(Locale.ROOT));
-            case "to_lower/1" -> new Value.Text(text.toLowerCase(Locale.ROOT));
-            case "contains/2" -> new Value.Bool(text.contains(call.text(1)));
-            case "starts_with/2" -> new Value.Bool(text.startsWith(call.text(1)));
-            case "ends_with/2" -> new Value.Bool(text.endsWith(call.text(1)));
-            case "index_of/2" -> indexOf(text, call.text(1), 0);
-            case "index_of/3" -> indexOf(text, call.text(1), offset(call, 2, text));
-            case "sub_string/2", "sub_string/3" -> new Value.Text(part(call, text));
-            case "split/1" -> texts(text.isBlank() ? new String[0] : text.strip().split("\\s+"));
-            case "split/2" -> split(call, text);
-            case "split/3" -> texts(text.split(Pattern.quote(call.text(1)),
-                    Math.toIntExact(Math.clamp(call.integer(2), 1, Integer.MAX_VALUE))));
-            case "chars/1", "to_chars/1" -> new Value.Array(characters(text));
-            case "parse_int/1" -> number(call, text, 10);
-            case "parse_int/2" -> number(call, text, radix(call));
-            case "parse_float/1" -> real(call, text);
-            case "to_int/1" -> number(call, text, 10);
-            case "to_float/1" -> real(call, text);
-            default -> changed(call, text);
+  static @Nullable Value call(Invocation call) {
+    String text = call.text(0);
+    return switch (call.signature()) {
+      case "len/1" -> new Value.Int(text.codePointCount(0, text.length()));
+      case "bytes/1" -> new Value.Int(text.getBytes(StandardCharsets.UTF_8).length);
+      case "get/2" -> character(text, call.integer(1));
+      case "pop/1", "pop/2" -> popped(call, text);
+      case "is_empty/1" -> new Value.Bool(text.isEmpty());
+      case "to_upper/1" -> new Value.Text(text.toUpperCase(Locale.ROOT));
+      case "to_lower/1" -> new Value.Text(text.toLowerCase(Locale.ROOT));
+      case "contains/2" -> new Value.Bool(text.contains(call.text(1)));
+      case "starts_with/2" -> new Value.Bool(text.startsWith(call.text(1)));
+      case "ends_with/2" -> new Value.Bool(text.endsWith(call.text(1)));
+      case "index_of/2" -> indexOf(text, call.text(1), 0);
+      case "index_of/3" -> indexOf(text, call.text(1), offset(call, 2, text));
+      case "sub_string/2", "sub_string/3" -> new Value.Text(part(call, text));
+      case "split/1" -> texts(text.isBlank() ? new String[0] : text.strip().split("\\s+"));
+      case "split/2" -> split(call, text);
+      case "split/3" ->
+          texts(
+              text.split(
+                  Pattern.quote(call.text(1)),
+                  Math.toIntExact(Math.clamp(call.integer(2), 1, Integer.MAX_VALUE))));
+      case "chars/1", "to_chars/1" -> new Value.Array(characters(text));
+      case "parse_int/1" -> number(call, text, 10);
+      case "parse_int/2" -> number(call, text, radix(call));
+      case "parse_float/1" -> real(call, text);
+      case "to_int/1" -> number(call, text, 10);
+      case "to_float/1" -> real(call, text);
+      default -> changed(call, text);
+    };
+  }
+
+  private static @Nullable Value changed(Invocation call, String text) {
+    String result =
+        switch (call.signature()) {
+          case "trim/1" -> text.strip();
+          case "make_upper/1" -> text.toUpperCase(Locale.ROOT);
+          case "make_lower/1" -> text.toLowerCase(Locale.ROOT);
+          case "replace/3" -> text.replace(call.text(1), call.text(2));
+          case "crop/2", "crop/3" -> part(call, text);
+          case "truncate/2" -> text.substring(0, offset(call, 1, text));
+          case "remove/2" -> text.replace(call.text(1), "");
+          case "append/2", "push/2" -> text + Printing.plain(call.value(1));
+          case "clear/1" -> "";
+          case "pad/3" -> padded(call, text);
+          default -> null;
         };
-    }
+    return result == null ? null : call.change(new Value.Text(result));
+  }
 
-    private static @Nullable Value changed(Invocation call, String text) {
-        String result = switch (call.signature()) {
-            case "trim/1" -> text.strip();
-            case "make_upper/1" -> text.toUpperCase(Locale.ROOT);
-            case "make_lower/1" -> text.toLowerCase(Locale.ROOT);
-            case "replace/3" -> text.replace(call.text(1), call.text(2));
-            case "crop/2", "crop/3" -> part(call, text);
-            case "truncate/2" -> text.substring(0, offset(call, 1, text));
-            case "remove/2" -> text.replace(call.text(1), "");
-            case "append/2", "push/2" -> text + Printing.plain(call.value(1));
-            case "clear/1" -> "";
-            case "pad/3" -> padded(call, text);
-            default -> null;
-        };
-        return result == null ? null : call.change(new Value.Text(result));
-    }
+  /// Below 0 it counts from the end; `()` where there is none.
+  private static Value character(String text, long index) {
+    int characters = text.codePointCount(0, text.length());
+    long position = index < 0 ? index + characters : index;
+    return position < 0 || position >= characters
+        ? Value.Unit.UNIT
+        : new Value.Letter(text.codePointAt(text.offsetByCodePoints(0, (int) position)));
+  }
 
-    /// Below 0 it counts from the end; `()` where there is none.
-    private static Value character(String text, long index) {
-        int characters = text.codePointCount(0, text.length());
-        long position = index < 0 ? index + characters : index;
-        return position < 0 || position >= characters ? Value.Unit.UNIT
-                : new Value.Letter(
-                        text.codePointAt(text.offsetByCodePoints(0, (int) position)));
-    }
+  /// Takes away the last character, or as many as are asked for.
+  private static Value popped(Invocation call, String text) {
+    int characters = text.codePointCount(0, text.length());
+    boolean isOne = call.arguments().size() == 1;
+    int count = Math.clamp(isOne ? 1 : call.integer(1), 0, characters);
+    int end = text.offsetByCodePoints(0, characters - count);
+    Value taken = isOne ? character(text, -1) : new Value.Text(text.substring(end));
+    call.change(new Value.Text(text.substring(0, end)));
+    return taken;
+  }
 
-    /// Takes away the last character, or as many as are asked for.
-    private static Value popped(Invocation call, String text) {
-        int characters = text.codePointCount(0, text.length());
-        boolean isOne = call.arguments().size() == 1;
-        int count = Math.clamp(isOne ? 1 : call.integer(1), 0, characters);
-        int end = text.offsetByCodePoints(0, characters - count);
-        Value taken = isOne ? character(text, -1) : new Value.Text(text.substring(end));
-        call.change(new Value.Text(text.substring(0, end)));
-        return taken;
-    }
+  private static Value indexOf(String text, String part, int from) {
+    int found = text.indexOf(part, from);
+    return new Value.Int(found < 0 ? -1 : text.codePointCount(0, found));
+  }
 
-    private static Value indexOf(String text, String part, int from) {
-        int found = text.indexOf(part, from);
-        return new Value.Int(found < 0 ? -1 : text.codePointCount(0, found));
-    }
+  /// Where in `text` the character stands whose number is an argument.
+  private static int offset(Invocation call, int argument, String text) {
+    return text.offsetByCodePoints(
+        0, call.position(argument, text.codePointCount(0, text.length())));
+  }
 
-    /// Where in `text` the character stands whose number is an argument.
-    private static int offset(Invocation call, int argument, String text) {
-        return text.offsetByCodePoints(
-                0, call.position(argument, text.codePointCount(0, text.length())));
+  private static String part(Invocation call, String text) {
+    int characters = text.codePointCount(0, text.length());
+    int begin;
+    int end = characters;
+    if (call.value(1) instanceof Value.Span(long from, long to)) {
+      begin = Math.clamp(from, 0, characters);
+      end = Math.clamp(to, begin, characters);
+    } else {
+      begin = call.position(1, characters);
+      if (call.arguments().size() == 3) {
+        end = begin + Math.clamp(call.integer(2), 0, characters - begin);
+      }
     }
+    int first = text.offsetByCodePoints(0, begin);
+    return text.substring(first, text.offsetByCodePoints(first, end - begin));
+  }
 
-    private static String part(Invocation call, String text) {
-        int characters = text.codePointCount(0, text.length());
-        int begin;
-        int end = characters;
-        if (call.value(1) instanceof Value.Span(long from, long to)) {
-            begin = Math.clamp(from, 0, characters);
-            end = Math.clamp(to, begin, characters);
-        } else {
-            begin = call.position(1, characters);
-            if (call.arguments().size() == 3) {
-                end = begin + Math.clamp(call.integer(2), 0, characters - begin);
-            }
-        }
-        int first = text.offsetByCodePoints(0, begin);
-        return text.substring(first, text.offsetByCodePoints(first, end - begin));
+  private static Value split(Invocation call, String text) {
+    if (call.value(1) instanceof Value.Int) {
+      int at = offset(call, 1, text);
+      return texts(text.substring(0, at), text.substring(at));
     }
+    String[] parts = text.split(Pattern.quote(call.text(1)), -1);
+    return texts(
+        call.text(1).isEmpty() // Rust finds nothing before the first character, too
+            ? Stream.concat(Stream.of(""), Arrays.stream(parts)).toArray(String[]::new)
+            : parts);
+  }
 
-    private static Value split(Invocation call, String text) {
-        if (call.value(1) instanceof Value.Int) {
-            int at = offset(call, 1, text);
-            return texts(text.substring(0, at), text.substring(at));
-        }
-        String[] parts = text.split(Pattern.quote(call.text(1)), -1);
-        return texts(call.text(1).isEmpty() // Rust finds nothing before the first character, too
-                ? Stream.concat(Stream.of(""), Arrays.stream(parts)).toArray(String[]::new)
-                : parts);
-    }
+  private static Value texts(String... parts) {
+    return Value.Array.of(Arrays.stream(parts).map(Value.Text::new).toList());
+  }
 
-    private static Value texts(String... parts) {
-        return Value.Array.of(Arrays.stream(parts).map(Value.Text::new).toList());
-    }
+  static List<Value> characters(String text) {
+    var characters = new ArrayList<Value>();
+    text.codePoints().forEach(one -> characters.add(new Value.Letter(one)));
+    return characters;
+  }
 
-    static List<Value> characters(String text) {
-        var characters = new ArrayList<Value>();
-        text.codePoints().forEach(one -> characters.add(new Value.Letter(one)));
-        return characters;
+  private static int radix(Invocation call) {
+    long radix = call.integer(1);
+    if (radix < Character.MIN_RADIX || radix > Character.MAX_RADIX) {
+      throw call.failure("there are no digits to the base " + radix);
     }
+    return (int) radix;
+  }
 
-    private static int radix(Invocation call) {
-        long radix = call.integer(1);
-        if (radix < Character.MIN_RADIX || radix > Character.MAX_RADIX) {
-            throw call.failure("there are no digits to the base " + radix);
-        }
-        return (int) radix;
+  private static Value number(Invocation call, String text, int radix) {
+    try {
+      return new Value.Int(Long.parseLong(text.strip(), radix));
+    } catch (NumberFormatException _) {
+      throw call.failure("'" + text + "' is no whole number");
     }
+  }
 
-    private static Value number(Invocation call, String text, int radix) {
-        try {
-            return new Value.Int(Long.parseLong(text.strip(), radix));
-        } catch (NumberFormatException _) {
-            throw call.failure("'" + text + "' is no whole number");
-        }
+  private static Value real(Invocation call, String text) {
+    try {
+      return new Value.Real(Double.parseDouble(text.strip()));
+    } catch (NumberFormatException _) {
+      throw call.failure("'" + text + "' is no number");
     }
+  }
 
-    private static Value real(Invocation call, String text) {
-        try {
-            return new Value.Real(Double.parseDouble(text.strip()));
-        } catch (NumberFormatException _) {
-            throw call.failure("'" + text + "' is no number");
-        }
+  private static String padded(Invocation call, String text) {
+    String filler = call.text(2);
+    long wanted = call.integer(1);
+    if (wanted > call.textCharsMax()) {
+      throw call.failure("a text of " + wanted + " characters is too long");
     }
-
-    private static String padded(Invocation call, String text) {
-        String filler = call.text(2);
-        long wanted = call.integer(1);
-        if (wanted > call.textCharsMax()) {
-            throw call.failure("a text of " + wanted + " characters is too long");
-        }
-        var padded = new StringBuilder(text);
-        int missing = (int) wanted - text.codePointCount(0, text.length());
-        int each = filler.codePointCount(0, filler.length());
-        for (; missing > 0 && each > 0; missing -= each) {
-            padded.append(filler, 0, filler.offsetByCodePoints(0, Math.min(each, missing)));
-        }
-        return padded.toString();
+    var padded = new StringBuilder(text);
+    int missing = (int) wanted - text.codePointCount(0, text.length());
+    int each = filler.codePointCount(0, filler.length());
+    for (; missing > 0 && each > 0; missing -= each) {
+      padded.append(filler, 0, filler.offsetByCodePoints(0, Math.min(each, missing)));
     }
+    return padded.toString();
+  }
 }

@@ -8,43 +8,44 @@ import java.util.stream.Stream;
 
 /// Runs the command of a template, which has our output streams and no input.
 final class Command {
-    /// Tell it what it is run for.
-    static final String SOURCE_VARIABLE = "VERDIGRIS_TEMPLATE";
-    static final String TARGET_VARIABLE = "VERDIGRIS_TARGET";
+  /// Tell it what it is run for.
+  static final String SOURCE_VARIABLE = "VERDIGRIS_TEMPLATE";
 
-    /// How long a command that is told to end may take for it.
-    private static final long GRACE_SECONDS = 5;
+  static final String TARGET_VARIABLE = "VERDIGRIS_TARGET";
 
-    private Command() {}
+  /// How long a command that is told to end may take for it.
+  private static final long GRACE_SECONDS = 5;
 
-    static CommandEnd run(Template template, Duration limit) throws InterruptedException {
-        if (template.command().isEmpty()) {
-            return new CommandEnd.None();
-        }
-        var builder = new ProcessBuilder(template.command()).inheritIO()
-                .redirectInput(new File("/dev/null"));
-        builder.environment().put(SOURCE_VARIABLE, template.source().toString());
-        builder.environment().put(TARGET_VARIABLE, template.target().toString());
-        Process process;
-        try {
-            process = builder.start();
-        } catch (IOException failure) {
-            return new CommandEnd.NotStarted(String.valueOf(failure.getMessage()));
-        }
-        if (process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-            return new CommandEnd.Exited(process.exitValue());
-        }
-        end(process);
-        return new CommandEnd.TimedOut(limit);
+  private Command() {}
+
+  static CommandEnd run(Template template, Duration limit) throws InterruptedException {
+    if (template.command().isEmpty()) {
+      return new CommandEnd.None();
     }
-
-    /// With all that it has started.
-    private static void end(Process process) throws InterruptedException {
-        var all = Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();
-        all.forEach(ProcessHandle::destroy);
-        if (!process.waitFor(GRACE_SECONDS, TimeUnit.SECONDS)
-                || all.stream().anyMatch(ProcessHandle::isAlive)) {
-            all.forEach(ProcessHandle::destroyForcibly);
-        }
+    var builder =
+        new ProcessBuilder(template.command()).inheritIO().redirectInput(new File("/dev/null"));
+    builder.environment().put(SOURCE_VARIABLE, template.source().toString());
+    builder.environment().put(TARGET_VARIABLE, template.target().toString());
+    Process process;
+    try {
+      process = builder.start();
+    } catch (IOException failure) {
+      return new CommandEnd.NotStarted(String.valueOf(failure.getMessage()));
     }
+    if (process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+      return new CommandEnd.Exited(process.exitValue());
+    }
+    end(process);
+    return new CommandEnd.TimedOut(limit);
+  }
+
+  /// With all that it has started.
+  private static void end(Process process) throws InterruptedException {
+    var all = Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();
+    all.forEach(ProcessHandle::destroy);
+    if (!process.waitFor(GRACE_SECONDS, TimeUnit.SECONDS)
+        || all.stream().anyMatch(ProcessHandle::isAlive)) {
+      all.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
 }

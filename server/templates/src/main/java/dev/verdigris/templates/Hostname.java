@@ -8,20 +8,20 @@ import java.nio.file.Path;
 
 /// The name of this machine.
 final class Hostname {
-    private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
+  private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
 
-    private Hostname() {}
+  private Hostname() {}
 
-    static String read() {
-        try {
-            return Files.readString(KERNEL).strip();
-        } catch (IOException _) {
-            // Not Linux. Elsewhere Java has to ask for the address as well, which may take a while.
-            try {
-                return InetAddress.getLocalHost().getHostName();
-            } catch (UnknownHostException _) {
-                return "localhost";
-            }
-        }
+  static String read() {
+    try {
+      return Files.readString(KERNEL).strip();
+    } catch (IOException _) {
+      // Not Linux. Elsewhere Java has to ask for the address as well, which may take a while.
+      try {
+        return InetAddress.getLocalHost().getHostName();
+      } catch (UnknownHostException _) {
+        return "localhost";
+      }
     }
+  }
 }

@@ -19,121 +19,122 @@ import org.jspecify.annotations.Nullable;
 /// What a template knows of the world: `sql` and `hostname`. For one rendering, within which a
 /// query that is asked twice has one answer.
 final class Queries implements Functions {
-    private static final int CELLS_MAX = 5_000_000;
-    private static final int BAD_REQUEST = 400;
+  private static final int CELLS_MAX = 5_000_000;
+  private static final int BAD_REQUEST = 400;
 
-    private final VerdigrisClient api;
-    private final String hostname;
-    private final Consumer<Statement> before;
-    private final Set<Statement> asked = new LinkedHashSet<>();
-    private final Map<Statement, Value> answers = new HashMap<>();
-    private int cells;
+  private final VerdigrisClient api;
+  private final String hostname;
+  private final Consumer<Statement> before;
+  private final Set<Statement> asked = new LinkedHashSet<>();
+  private final Map<Statement, Value> answers = new HashMap<>();
+  private int cells;
 
-    /// @param before is told of each query before it is sent
-    Queries(VerdigrisClient api, String hostname, Consumer<Statement> before) {
-        this.api = api;
-        this.hostname = hostname;
-        this.before = before;
+  /// @param before is told of each query before it is sent
+  Queries(VerdigrisClient api, String hostname, Consumer<Statement> before) {
+    this.api = api;
+    this.hostname = hostname;
+    this.before = before;
+  }
+
+  /// All that was asked, in order.
+  Set<Statement> asked() {
+    return asked;
+  }
+
+  @Override
+  public @Nullable Value call(Invocation call) {
+    List<Value> arguments = call.arguments();
+    return switch (call.name()) {
+      case "hostname" -> arguments.isEmpty() ? new Value.Text(hostname) : null;
+      case "sql" ->
+          switch (arguments.size()) {
+            case 1 -> answer(call, Statement.of(call.text(0)));
+            case 2 -> answer(call, statement(call.text(0), arguments.get(1)));
+            default -> null;
+          };
+      default -> null;
+    };
+  }
+
+  private static Statement statement(String sql, Value parameters) {
+    return switch (parameters) {
+      case Value.Array(var items) ->
+          new Statement(sql, items.stream().map(Queries::parameter).toList());
+      case Value.ObjectMap(var fields) -> {
+        var values = new HashMap<String, @Nullable Object>();
+        fields.forEach((name, value) -> values.put(name, parameter(value)));
+        yield NamedParameters.bind(sql, values);
+      }
+      case Value single -> Statement.of(sql, parameter(single));
+    };
+  }
+
+  private static @Nullable Object parameter(Value value) {
+    return switch (value) {
+      case Value.Unit _ -> null;
+      case Value.Bool(boolean truth) -> truth;
+      case Value.Int(long number) -> number;
+      case Value.Real(double number, _) -> Double.isFinite(number) ? number : null;
+      case Value.Blob(byte[] bytes) -> bytes;
+      case Value.Cell(_, Value content) -> parameter(content);
+      case Value other -> other.text();
+    };
+  }
+
+  /// A query that makes no sense is an error of the script, which it may catch. A node that does
+  /// not answer is none: what the script would write then would not be what the data says.
+  private Value answer(Invocation call, Statement query) {
+    Value known = answers.get(query);
+    if (known != null) {
+      return known;
     }
+    asked.add(query);
+    var rows = new Rows(call);
+    before.accept(query);
+    try {
+      api.query(query, null, rows);
+    } catch (ClientException refusal) {
+      if (refusal.status() == BAD_REQUEST) {
+        throw call.failure("sql: " + refusal.getMessage());
+      }
+      throw refusal;
+    }
+    var table = new Value.Table(rows.columns, rows.rows);
+    answers.put(query, table);
+    return table;
+  }
 
-    /// All that was asked, in order.
-    Set<Statement> asked() {
-        return asked;
+  private final class Rows implements RowSink {
+    private final Invocation call;
+    private final List<List<Value>> rows = new ArrayList<>();
+    private List<String> columns = List.of();
+
+    Rows(Invocation call) {
+      this.call = call;
     }
 
     @Override
-    public @Nullable Value call(Invocation call) {
-        List<Value> arguments = call.arguments();
-        return switch (call.name()) {
-            case "hostname" -> arguments.isEmpty() ? new Value.Text(hostname) : null;
-            case "sql" -> switch (arguments.size()) {
-                case 1 -> answer(call, Statement.of(call.text(0)));
-                case 2 -> answer(call, statement(call.text(0), arguments.get(1)));
-                default -> null;
-            };
-            default -> null;
-        };
+    public void columns(List<String> names) {
+      columns = names;
     }
 
-    private static Statement statement(String sql, Value parameters) {
-        return switch (parameters) {
-            case Value.Array(var items) ->
-                    new Statement(sql, items.stream().map(Queries::parameter).toList());
-            case Value.ObjectMap(var fields) -> {
-                var values = new HashMap<String, @Nullable Object>();
-                fields.forEach((name, value) -> values.put(name, parameter(value)));
-                yield NamedParameters.bind(sql, values);
-            }
-            case Value single -> Statement.of(sql, parameter(single));
-        };
+    @Override
+    public void row(List<@Nullable Object> values) {
+      cells += values.size();
+      if (cells > CELLS_MAX) {
+        throw call.atLimit("the queries have more than " + CELLS_MAX + " values");
+      }
+      rows.add(values.stream().map(Queries::value).toList());
     }
+  }
 
-    private static @Nullable Object parameter(Value value) {
-        return switch (value) {
-            case Value.Unit _ -> null;
-            case Value.Bool(boolean truth) -> truth;
-            case Value.Int(long number) -> number;
-            case Value.Real(double number, _) -> Double.isFinite(number) ? number : null;
-            case Value.Blob(byte[] bytes) -> bytes;
-            case Value.Cell(_, Value content) -> parameter(content);
-            case Value other -> other.text();
-        };
-    }
-
-    /// A query that makes no sense is an error of the script, which it may catch. A node that does
-    /// not answer is none: what the script would write then would not be what the data says.
-    private Value answer(Invocation call, Statement query) {
-        Value known = answers.get(query);
-        if (known != null) {
-            return known;
-        }
-        asked.add(query);
-        var rows = new Rows(call);
-        before.accept(query);
-        try {
-            api.query(query, null, rows);
-        } catch (ClientException refusal) {
-            if (refusal.status() == BAD_REQUEST) {
-                throw call.failure("sql: " + refusal.getMessage());
-            }
-            throw refusal;
-        }
-        var table = new Value.Table(rows.columns, rows.rows);
-        answers.put(query, table);
-        return table;
-    }
-
-    private final class Rows implements RowSink {
-        private final Invocation call;
-        private final List<List<Value>> rows = new ArrayList<>();
-        private List<String> columns = List.of();
-
-        Rows(Invocation call) {
-            this.call = call;
-        }
-
-        @Override
-        public void columns(List<String> names) {
-            columns = names;
-        }
-
-        @Override
-        public void row(List<@Nullable Object> values) {
-            cells += values.size();
-            if (cells > CELLS_MAX) {
-                throw call.atLimit("the queries have more than " + CELLS_MAX + " values");
-            }
-            rows.add(values.stream().map(Queries::value).toList());
-        }
-    }
-
-    private static Value value(@Nullable Object value) {
-        return switch (value) {
-            case null -> Value.Unit.UNIT;
-            case Long number -> new Value.Int(number);
-            case Double number -> new Value.Real(number, true);
-            case byte[] bytes -> new Value.Blob(bytes);
-            case Object text -> new Value.Text(text.toString());
-        };
-    }
+  private static Value value(@Nullable Object value) {
+    return switch (value) {
+      case null -> Value.Unit.UNIT;
+      case Long number -> new Value.Int(number);
+      case Double number -> new Value.Real(number, true);
+      case byte[] bytes -> new Value.Blob(bytes);
+      case Object text -> new Value.Text(text.toString());
+    };
+  }
 }

@@ -9,7 +9,7 @@ import java.util.Set;
 /// @param bytes of the file
 /// @param queries whose rows it shows
 public record Rendering(boolean isWritten, int bytes, CommandEnd command, Set<Statement> queries) {
-    public Rendering {
-        queries = Set.copyOf(queries);
-    }
+  public Rendering {
+    queries = Set.copyOf(queries);
+  }
 }

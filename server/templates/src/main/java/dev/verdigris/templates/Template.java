@@ -10,10 +10,10 @@ import java.util.List;
 /// @param command the program, and its arguments, that is run when the file has changed; empty for
 ///     none
 public record Template(Path source, Path target, List<String> command) {
-    public Template {
-        command = List.copyOf(command);
-        if (source.toString().isEmpty() || target.toString().isEmpty()) {
-            throw new IllegalArgumentException("a template has a source and a target");
-        }
+  public Template {
+    command = List.copyOf(command);
+    if (source.toString().isEmpty() || target.toString().isEmpty()) {
+      throw new IllegalArgumentException("a template has a source and a target");
     }
+  }
 }

@@ -10,23 +10,25 @@ import java.nio.file.Path;
 
 /// A template was not rendered, and its file is as it was.
 public final class TemplateException extends Exception {
-    private static final long serialVersionUID = 1;
+  private static final long serialVersionUID = 1;
 
-    TemplateException(Path file, ScriptException failure) {
-        super(file + ":" + failure.getMessage(), failure);
-    }
+  TemplateException(Path file, ScriptException failure) {
+    super(file + ":" + failure.getMessage(), failure);
+  }
 
-    TemplateException(Path file, RuntimeException failure) {
-        super(file + ": " + failure.getMessage(), failure);
-    }
+  TemplateException(Path file, RuntimeException failure) {
+    super(file + ": " + failure.getMessage(), failure);
+  }
 
-    TemplateException(Path file, IOException failure) {
-        super(switch (failure) {
-            case NoSuchFileException absent -> "there is no " + absent.getFile();
-            case AccessDeniedException denied -> "no permission for " + denied.getFile();
-            case CharacterCodingException _ -> file + " is not UTF-8";
-            case FileSystemException named -> String.valueOf(named.getMessage());
-            default -> file + ": " + failure.getMessage();
-        }, failure);
-    }
+  TemplateException(Path file, IOException failure) {
+    super(
+        switch (failure) {
+          case NoSuchFileException absent -> "there is no " + absent.getFile();
+          case AccessDeniedException denied -> "no permission for " + denied.getFile();
+          case CharacterCodingException _ -> file + " is not UTF-8";
+          case FileSystemException named -> String.valueOf(named.getMessage());
+          default -> file + ": " + failure.getMessage();
+        },
+        failure);
+  }
 }

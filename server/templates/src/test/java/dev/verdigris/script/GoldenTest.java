@@ -13,57 +13,66 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each template has its text beside it, which was written by hand from the rules.
 class GoldenTest {
-    private static final Value.Table TASKS = new Value.Table(List.of("name", "done_at"), List.of(
-            List.of(new Value.Text("water the plants"), Value.Unit.UNIT),
-            List.of(new Value.Text("\"quote\" & <escape>"), new Value.Int(1_700_000_000))));
+  private static final Value.Table TASKS =
+      new Value.Table(
+          List.of("name", "done_at"),
+          List.of(
+              List.of(new Value.Text("water the plants"), Value.Unit.UNIT),
+              List.of(new Value.Text("\"quote\" & <escape>"), new Value.Int(1_700_000_000))));
 
-    private static final Value.Table KINDS = new Value.Table(
-            List.of("id", "real", "text", "blob", "nothing"), List.of(
-            List.of(new Value.Int(1), new Value.Real(1, true), new Value.Text("a \"b\"\n\u0001é"),
-                    new Value.Blob(new byte[] {0, -1}), Value.Unit.UNIT),
-            List.of(new Value.Int(-2), new Value.Real(1e16, true), new Value.Text(""),
-                    new Value.Blob(new byte[0]), Value.Unit.UNIT)));
+  private static final Value.Table KINDS =
+      new Value.Table(
+          List.of("id", "real", "text", "blob", "nothing"),
+          List.of(
+              List.of(
+                  new Value.Int(1),
+                  new Value.Real(1, true),
+                  new Value.Text("a \"b\"\n\u0001é"),
+                  new Value.Blob(new byte[] {0, -1}),
+                  Value.Unit.UNIT),
+              List.of(
+                  new Value.Int(-2),
+                  new Value.Real(1e16, true),
+                  new Value.Text(""),
+                  new Value.Blob(new byte[0]),
+                  Value.Unit.UNIT)));
 
-    @ParameterizedTest
-    @ValueSource(strings = {
-        "checklist", "checklist-newline", "pretty", "compact", "csv", "cells"
-    })
-    void templatesOfCorrosionGiveTheSameBytes(String name) throws IOException {
-        String text = Script.parse(read(name + ".rhai"))
-                .run(GoldenTest::call, Limits.DEFAULT, _ -> { });
+  @ParameterizedTest
+  @ValueSource(strings = {"checklist", "checklist-newline", "pretty", "compact", "csv", "cells"})
+  void templatesOfCorrosionGiveTheSameBytes(String name) throws IOException {
+    String text = Script.parse(read(name + ".rhai")).run(GoldenTest::call, Limits.DEFAULT, _ -> {});
 
-        assertThat(text).isEqualTo(read(name + ".txt"));
+    assertThat(text).isEqualTo(read(name + ".txt"));
+  }
+
+  /// Any other failure would escape here.
+  @ParameterizedTest
+  @ValueSource(strings = {"checklist", "pretty", "cells"})
+  void aTemplateThatIsCutOffAnywhereIsRunOrRefused(String name) throws IOException {
+    String template = read(name + ".rhai");
+    int refused = 0;
+    for (int end = 0; end < template.length(); end++) {
+      try {
+        Script.parse(template.substring(0, end)).run(GoldenTest::call, Limits.DEFAULT, _ -> {});
+      } catch (ScriptException _) {
+        refused++;
+      }
     }
 
-    /// Any other failure would escape here.
-    @ParameterizedTest
-    @ValueSource(strings = {"checklist", "pretty", "cells"})
-    void aTemplateThatIsCutOffAnywhereIsRunOrRefused(String name) throws IOException {
-        String template = read(name + ".rhai");
-        int refused = 0;
-        for (int end = 0; end < template.length(); end++) {
-            try {
-                Script.parse(template.substring(0, end))
-                        .run(GoldenTest::call, Limits.DEFAULT, _ -> { });
-            } catch (ScriptException _) {
-                refused++;
-            }
-        }
+    assertThat(refused).isPositive();
+  }
 
-        assertThat(refused).isPositive();
-    }
+  private static @Nullable Value call(Invocation call) {
+    return switch (call.signature()) {
+      case "sql/1" -> call.text(0).contains("tasks") ? TASKS : KINDS;
+      case "hostname/0" -> new Value.Text("node-1");
+      default -> null;
+    };
+  }
 
-    private static @Nullable Value call(Invocation call) {
-        return switch (call.signature()) {
-            case "sql/1" -> call.text(0).contains("tasks") ? TASKS : KINDS;
-            case "hostname/0" -> new Value.Text("node-1");
-            default -> null;
-        };
+  private static String read(String file) throws IOException {
+    try (InputStream in = Objects.requireNonNull(GoldenTest.class.getResourceAsStream(file))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
-
-    private static String read(String file) throws IOException {
-        try (InputStream in = Objects.requireNonNull(GoldenTest.class.getResourceAsStream(file))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
+  }
 }

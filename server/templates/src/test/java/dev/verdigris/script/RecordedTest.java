@@ -14,21 +14,24 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// What Rhai 1.22.2 and rhai-tpl 0.1.2, with which Corrosion renders, made of the same templates.
 /// `server/templates/recorder` records it.
 class RecordedTest {
-    private static List<String> lines() throws IOException {
-        try (var in = new BufferedReader(new InputStreamReader(Objects.requireNonNull(
-                RecordedTest.class.getResourceAsStream("recorded.tsv")), StandardCharsets.UTF_8))) {
-            return in.lines().toList();
-        }
+  private static List<String> lines() throws IOException {
+    try (var in =
+        new BufferedReader(
+            new InputStreamReader(
+                Objects.requireNonNull(RecordedTest.class.getResourceAsStream("recorded.tsv")),
+                StandardCharsets.UTF_8))) {
+      return in.lines().toList();
     }
+  }
 
-    @ParameterizedTest
-    @MethodSource("lines")
-    void aTemplateGivesWhatItGivesInCorrosion(String line) {
-        String[] parts = line.replace("\\n", "\n").replace("\\r", "\r").split("\t", 2);
-        var text = new StringBuilder();
+  @ParameterizedTest
+  @MethodSource("lines")
+  void aTemplateGivesWhatItGivesInCorrosion(String line) {
+    String[] parts = line.replace("\\n", "\n").replace("\\r", "\r").split("\t", 2);
+    var text = new StringBuilder();
 
-        text.append(Script.parse(parts[0]).run(_ -> null, Limits.DEFAULT, text::append));
+    text.append(Script.parse(parts[0]).run(_ -> null, Limits.DEFAULT, text::append));
 
-        assertThat(text).hasToString(parts[1]);
-    }
+    assertThat(text).hasToString(parts[1]);
+  }
 }

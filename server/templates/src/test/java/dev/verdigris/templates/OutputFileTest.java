@@ -15,86 +15,85 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class OutputFileTest {
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    private static boolean write(Path file, String content) throws IOException {
-        return new OutputFile(file).write(content.getBytes(StandardCharsets.UTF_8), true);
+  private static boolean write(Path file, String content) throws IOException {
+    return new OutputFile(file).write(content.getBytes(StandardCharsets.UTF_8), true);
+  }
+
+  private List<String> names() throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
     }
+  }
 
-    private List<String> names() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
-        }
-    }
+  @Test
+  void aNewFileIsMadeWithItsFoldersAndTheModeOfAnyOther() throws IOException {
+    Path file = folder.resolve("a/b/new.conf");
 
-    @Test
-    void aNewFileIsMadeWithItsFoldersAndTheModeOfAnyOther() throws IOException {
-        Path file = folder.resolve("a/b/new.conf");
+    assertThat(write(file, "text")).isTrue();
 
-        assertThat(write(file, "text")).isTrue();
+    Path other = Files.createFile(folder.resolve("other"));
+    assertThat(file).hasContent("text");
+    assertThat(Files.getPosixFilePermissions(file)).isEqualTo(Files.getPosixFilePermissions(other));
+  }
 
-        Path other = Files.createFile(folder.resolve("other"));
-        assertThat(file).hasContent("text");
-        assertThat(Files.getPosixFilePermissions(file))
-                .isEqualTo(Files.getPosixFilePermissions(other));
-    }
+  @Test
+  void theSameBytesLeaveTheFileAlone() throws IOException {
+    Path file = Files.writeString(folder.resolve("x.conf"), "same");
+    Object identity = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
 
-    @Test
-    void theSameBytesLeaveTheFileAlone() throws IOException {
-        Path file = Files.writeString(folder.resolve("x.conf"), "same");
-        Object identity = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    assertThat(write(file, "same")).isFalse();
 
-        assertThat(write(file, "same")).isFalse();
+    assertThat(Files.readAttributes(file, BasicFileAttributes.class).fileKey()).isEqualTo(identity);
+    assertThat(names()).containsExactly("x.conf");
+  }
 
-        assertThat(Files.readAttributes(file, BasicFileAttributes.class).fileKey())
-                .isEqualTo(identity);
-        assertThat(names()).containsExactly("x.conf");
-    }
+  @Test
+  void aChangedFileIsReplacedWithItsModeAndWhatWasThereStays() throws IOException {
+    Path file = Files.writeString(folder.resolve("x.conf"), "old");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r----x"));
+    Object identity = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
 
-    @Test
-    void aChangedFileIsReplacedWithItsModeAndWhatWasThereStays() throws IOException {
-        Path file = Files.writeString(folder.resolve("x.conf"), "old");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r----x"));
-        Object identity = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    assertThat(write(file, "new")).isTrue();
 
-        assertThat(write(file, "new")).isTrue();
+    assertThat(file).hasContent("new");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-r----x");
+    assertThat(Files.readAttributes(file, BasicFileAttributes.class).fileKey())
+        .as("who has it open goes on reading the old one")
+        .isNotEqualTo(identity);
+    assertThat(names()).containsExactly(".x.conf.previous", "x.conf");
+    assertThat(new OutputFile(file).previous()).hasContent("old");
+  }
 
-        assertThat(file).hasContent("new");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                .isEqualTo("rw-r----x");
-        assertThat(Files.readAttributes(file, BasicFileAttributes.class).fileKey())
-                .as("who has it open goes on reading the old one").isNotEqualTo(identity);
-        assertThat(names()).containsExactly(".x.conf.previous", "x.conf");
-        assertThat(new OutputFile(file).previous()).hasContent("old");
-    }
+  @Test
+  void whatIsNotWorthKeepingDoesNotReplaceWhatWasKept() throws IOException {
+    Path file = Files.writeString(folder.resolve("x.conf"), "good");
+    write(file, "refused");
 
-    @Test
-    void whatIsNotWorthKeepingDoesNotReplaceWhatWasKept() throws IOException {
-        Path file = Files.writeString(folder.resolve("x.conf"), "good");
-        write(file, "refused");
+    new OutputFile(file).write("next".getBytes(StandardCharsets.UTF_8), false);
 
-        new OutputFile(file).write("next".getBytes(StandardCharsets.UTF_8), false);
+    assertThat(new OutputFile(file).previous()).hasContent("good");
+  }
 
-        assertThat(new OutputFile(file).previous()).hasContent("good");
-    }
+  @Test
+  void aLinkStaysOneAndItsFileIsWritten() throws IOException {
+    Path file = Files.writeString(folder.resolve("x.conf"), "old");
+    Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("x.conf"));
 
-    @Test
-    void aLinkStaysOneAndItsFileIsWritten() throws IOException {
-        Path file = Files.writeString(folder.resolve("x.conf"), "old");
-        Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("x.conf"));
+    write(link, "new");
 
-        write(link, "new");
+    assertThat(link).isSymbolicLink().hasContent("new");
+    assertThat(file).isRegularFile().hasContent("new");
+  }
 
-        assertThat(link).isSymbolicLink().hasContent("new");
-        assertThat(file).isRegularFile().hasContent("new");
-    }
+  @Test
+  void whatCannotBeWrittenLeavesNothingBehind() throws IOException {
+    Path file = folder.resolve("x");
+    Files.createDirectories(file);
 
-    @Test
-    void whatCannotBeWrittenLeavesNothingBehind() throws IOException {
-        Path file = folder.resolve("x");
-        Files.createDirectories(file);
-
-        assertThatThrownBy(() -> write(file, "new")).isInstanceOf(IOException.class);
-        assertThat(names()).containsExactly("x");
-    }
+    assertThatThrownBy(() -> write(file, "new")).isInstanceOf(IOException.class);
+    assertThat(names()).containsExactly("x");
+  }
 }

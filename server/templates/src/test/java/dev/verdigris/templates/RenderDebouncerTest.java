@@ -7,65 +7,65 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RenderDebouncerTest {
-    private static final Delays DELAYS = new Delays(Duration.ofMillis(100), Duration.ofMillis(250));
+  private static final Delays DELAYS = new Delays(Duration.ofMillis(100), Duration.ofMillis(250));
 
-    private final RenderDebouncer pace = new RenderDebouncer(DELAYS, new Random(1));
+  private final RenderDebouncer pace = new RenderDebouncer(DELAYS, new Random(1));
 
-    private long waitMillis(long nowMillis) {
-        return Duration.ofNanos(pace.waitNanos(millis(nowMillis))).toMillis();
+  private long waitMillis(long nowMillis) {
+    return Duration.ofNanos(pace.waitNanos(millis(nowMillis))).toMillis();
+  }
+
+  private static long millis(long count) {
+    return Duration.ofMillis(count).toNanos();
+  }
+
+  @Test
+  void changesThatComeTogetherAreOne() {
+    pace.changed(millis(0));
+    pace.changed(millis(60));
+
+    assertThat(waitMillis(100)).isEqualTo(60);
+    assertThat(waitMillis(160)).isZero();
+  }
+
+  @Test
+  void changesWithoutEndDoNotPutItOffForEver() {
+    for (int i = 0; i <= 240; i += 40) {
+      pace.changed(millis(i));
     }
 
-    private static long millis(long count) {
-        return Duration.ofMillis(count).toNanos();
+    assertThat(waitMillis(250)).isZero();
+  }
+
+  @Test
+  void nothingIsDueWhenNothingChanges() {
+    assertThat(waitMillis(0)).isGreaterThan(Duration.ofDays(365).toMillis());
+    pace.changed(millis(0));
+    pace.began();
+    assertThat(waitMillis(1_000)).isGreaterThan(Duration.ofDays(365).toMillis());
+  }
+
+  @Test
+  void failuresAreTriedAgainEverMoreRarelyUntilItGoesWell() {
+    long last = 0;
+    for (int i = 0; i < 10; i++) {
+      long pause = pace.failed(0).toMillis();
+      assertThat(pause).isBetween(last / 2, 60_000L);
+      last = pause;
     }
+    assertThat(last).isGreaterThanOrEqualTo(30_000);
 
-    @Test
-    void changesThatComeTogetherAreOne() {
-        pace.changed(millis(0));
-        pace.changed(millis(60));
+    pace.succeeded();
+    assertThat(pace.failed(0)).isLessThanOrEqualTo(RenderDebouncer.RETRY_FIRST);
+  }
 
-        assertThat(waitMillis(100)).isEqualTo(60);
-        assertThat(waitMillis(160)).isZero();
+  @Test
+  void aChangeDoesNotWaitForTheNextTry() {
+    for (int i = 0; i < 10; i++) {
+      pace.failed(0);
     }
+    pace.changed(0);
 
-    @Test
-    void changesWithoutEndDoNotPutItOffForEver() {
-        for (int i = 0; i <= 240; i += 40) {
-            pace.changed(millis(i));
-        }
-
-        assertThat(waitMillis(250)).isZero();
-    }
-
-    @Test
-    void nothingIsDueWhenNothingChanges() {
-        assertThat(waitMillis(0)).isGreaterThan(Duration.ofDays(365).toMillis());
-        pace.changed(millis(0));
-        pace.began();
-        assertThat(waitMillis(1_000)).isGreaterThan(Duration.ofDays(365).toMillis());
-    }
-
-    @Test
-    void failuresAreTriedAgainEverMoreRarelyUntilItGoesWell() {
-        long last = 0;
-        for (int i = 0; i < 10; i++) {
-            long pause = pace.failed(0).toMillis();
-            assertThat(pause).isBetween(last / 2, 60_000L);
-            last = pause;
-        }
-        assertThat(last).isGreaterThanOrEqualTo(30_000);
-
-        pace.succeeded();
-        assertThat(pace.failed(0)).isLessThanOrEqualTo(RenderDebouncer.RETRY_FIRST);
-    }
-
-    @Test
-    void aChangeDoesNotWaitForTheNextTry() {
-        for (int i = 0; i < 10; i++) {
-            pace.failed(0);
-        }
-        pace.changed(0);
-
-        assertThat(waitMillis(0)).isEqualTo(100);
-    }
+    assertThat(waitMillis(0)).isEqualTo(100);
+  }
 }

@@ -13,40 +13,45 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Of templates that ask nothing, and so need no node.
 class RendererTest {
-    @TempDir private Path folder;
+  @TempDir private Path folder;
 
-    @Test
-    void aCommandThatFailedIsRunAgainUntilItGoesWell() throws Exception {
-        Path source = Files.writeString(folder.resolve("t.rhai"), "good");
-        Path target = folder.resolve("out");
-        Path allowed = Files.createFile(folder.resolve("allowed"));
-        var renderer = new Renderer(
-                new Template(source, target, List.of("test", "-f", allowed.toString())),
-                new VerdigrisClient(URI.create("http://127.0.0.1"), null), Duration.ofMinutes(1),
-                _ -> { });
-        renderer.render();
+  @Test
+  void aCommandThatFailedIsRunAgainUntilItGoesWell() throws Exception {
+    Path source = Files.writeString(folder.resolve("t.rhai"), "good");
+    Path target = folder.resolve("out");
+    Path allowed = Files.createFile(folder.resolve("allowed"));
+    var renderer =
+        new Renderer(
+            new Template(source, target, List.of("test", "-f", allowed.toString())),
+            new VerdigrisClient(URI.create("http://127.0.0.1"), null),
+            Duration.ofMinutes(1),
+            _ -> {});
+    renderer.render();
 
-        Files.delete(allowed);
-        Files.writeString(source, "refused");
-        assertThat(renderer.render().command()).isEqualTo(new CommandEnd.Exited(1));
-        Files.writeString(source, "refused as well");
-        assertThat(renderer.render().command()).isEqualTo(new CommandEnd.Exited(1));
-        assertThat(new OutputFile(target).previous()).hasContent("good");
+    Files.delete(allowed);
+    Files.writeString(source, "refused");
+    assertThat(renderer.render().command()).isEqualTo(new CommandEnd.Exited(1));
+    Files.writeString(source, "refused as well");
+    assertThat(renderer.render().command()).isEqualTo(new CommandEnd.Exited(1));
+    assertThat(new OutputFile(target).previous()).hasContent("good");
 
-        Files.createFile(allowed);
-        Rendering again = renderer.render();
-        assertThat(again.isWritten()).isFalse();
-        assertThat(again.command()).isEqualTo(new CommandEnd.Exited(0));
-        assertThat(renderer.render().command()).isEqualTo(new CommandEnd.None());
-    }
+    Files.createFile(allowed);
+    Rendering again = renderer.render();
+    assertThat(again.isWritten()).isFalse();
+    assertThat(again.command()).isEqualTo(new CommandEnd.Exited(0));
+    assertThat(renderer.render().command()).isEqualTo(new CommandEnd.None());
+  }
 
-    @Test
-    void theByteOrderMarkOfAnEditorIsNoPartOfTheFile() throws Exception {
-        Path source = Files.writeString(folder.resolve("t.rhai"), "\ufeffuser nginx;\n");
-        Path target = folder.resolve("nginx.conf");
-        new Renderer(new Template(source, target, List.of()),
-                new VerdigrisClient(URI.create("http://127.0.0.1"), null), Duration.ofMinutes(1),
-                _ -> { }).render();
-        assertThat(target).hasContent("user nginx;\n");
-    }
+  @Test
+  void theByteOrderMarkOfAnEditorIsNoPartOfTheFile() throws Exception {
+    Path source = Files.writeString(folder.resolve("t.rhai"), "\ufeffuser nginx;\n");
+    Path target = folder.resolve("nginx.conf");
+    new Renderer(
+            new Template(source, target, List.of()),
+            new VerdigrisClient(URI.create("http://127.0.0.1"), null),
+            Duration.ofMinutes(1),
+            _ -> {})
+        .render();
+    assertThat(target).hasContent("user nginx;\n");
+  }
 }

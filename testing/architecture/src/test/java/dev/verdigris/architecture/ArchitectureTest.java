@@ -12,42 +12,42 @@ import org.junit.jupiter.api.TestInstance;
 /// That each rule can fail is the matter of the tests beside this one.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // reads all files once
 class ArchitectureTest {
-    private final Repository house = Repository.find();
-    private final List<SourceText> sources = house.sources();
-    private final List<Bytecode> classes = house.classes();
+  private final Repository house = Repository.find();
+  private final List<SourceText> sources = house.sources();
+  private final List<Bytecode> classes = house.classes();
 
-    @Test
-    void everyMainSourceIsCompiledAndEveryRoomHasItsSign() {
-        assertThat(house.modules()).contains("core", "cli");
-        assertThat(sources).isNotEmpty();
-        assertTidy(PackageRules.check(sources, classes));
-    }
+  @Test
+  void everyMainSourceIsCompiledAndEveryRoomHasItsSign() {
+    assertThat(house.modules()).contains("core", "cli");
+    assertThat(sources).isNotEmpty();
+    assertTidy(PackageRules.check(sources, classes));
+  }
 
-    @Test
-    void everySourceKeepsItsShape() {
-        assertTidy(sources.stream().flatMap(s -> SourceRules.check(s).stream()).toList());
-    }
+  @Test
+  void everySourceKeepsItsShape() {
+    assertTidy(sources.stream().flatMap(s -> SourceRules.check(s).stream()).toList());
+  }
 
-    @Test
-    void nobodyTouchesWhatItsRoomMayNot() {
-        assertTidy(classes.stream().flatMap(c -> ClassRules.check(c).stream()).toList());
-    }
+  @Test
+  void nobodyTouchesWhatItsRoomMayNot() {
+    assertTidy(classes.stream().flatMap(c -> ClassRules.check(c).stream()).toList());
+  }
 
-    @Test
-    void thePackagesUseEachOtherAsListed() {
-        var allowed = Repository.read(house.root().resolve(PackageDependencies.LIST)).lines().toList();
-        assertTidy(PackageDependencies.check(classes, allowed));
-    }
+  @Test
+  void thePackagesUseEachOtherAsListed() {
+    var allowed = Repository.read(house.root().resolve(PackageDependencies.LIST)).lines().toList();
+    assertTidy(PackageDependencies.check(classes, allowed));
+  }
 
-    @Test
-    void everyFileHasANameThatAnySystemTakes() {
-        assertThat(house.files()).contains("verdigris");
-        assertTidy(FileNameRules.check(house.files()));
-    }
+  @Test
+  void everyFileHasANameThatAnySystemTakes() {
+    assertThat(house.files()).contains("verdigris");
+    assertTidy(FileNameRules.check(house.files()));
+  }
 
-    private static void assertTidy(List<Finding> findings) {
-        if (!findings.isEmpty()) {
-            fail(findings.size() + " untidy:\n" + Finding.list(findings));
-        }
+  private static void assertTidy(List<Finding> findings) {
+    if (!findings.isEmpty()) {
+      fail(findings.size() + " untidy:\n" + Finding.list(findings));
     }
+  }
 }

@@ -7,15 +7,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FileNameRulesTest {
-    @ParameterizedTest
-    @ValueSource(strings = {"store/:memory:", "a?b", "docs/aux.md", "nul", "end.", "x /y", "a\\b"})
-    void aNameThatWindowsRefusesIsFound(String file) {
-        assertThat(FileNameRules.check(List.of(file))).hasSize(1);
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {"store/:memory:", "a?b", "docs/aux.md", "nul", "end.", "x /y", "a\\b"})
+  void aNameThatWindowsRefusesIsFound(String file) {
+    assertThat(FileNameRules.check(List.of(file))).hasSize(1);
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {".mvn/jvm.config", "docs/auxiliary.md", "store/src/A.java", "a b"})
-    void anOrdinaryNameIsFine(String file) {
-        assertThat(FileNameRules.check(List.of(file))).isEmpty();
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {".mvn/jvm.config", "docs/auxiliary.md", "store/src/A.java", "a b"})
+  void anOrdinaryNameIsFine(String file) {
+    assertThat(FileNameRules.check(List.of(file))).isEmpty();
+  }
 }

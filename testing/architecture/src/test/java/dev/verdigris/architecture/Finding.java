@@ -9,21 +9,21 @@ import java.util.stream.Collectors;
 /// @param line from 1; 1 also when the whole file is meant
 /// @param advice what is wrong and what to do instead, one sentence each
 record Finding(String file, int line, String advice) implements Comparable<Finding> {
-    @Override
-    public String toString() {
-        return file + ":" + line + ": " + advice;
-    }
+  @Override
+  public String toString() {
+    return file + ":" + line + ": " + advice;
+  }
 
-    @Override
-    public int compareTo(Finding other) {
-        return toString().compareTo(other.toString());
-    }
+  @Override
+  public int compareTo(Finding other) {
+    return toString().compareTo(other.toString());
+  }
 
-    static String list(List<Finding> findings) {
-        return findings.stream()
-                .sorted()
-                .distinct()
-                .map(Finding::toString)
-                .collect(Collectors.joining("\n"));
-    }
+  static String list(List<Finding> findings) {
+    return findings.stream()
+        .sorted()
+        .distinct()
+        .map(Finding::toString)
+        .collect(Collectors.joining("\n"));
+  }
 }

@@ -27,13 +27,25 @@ import org.jspecify.annotations.Nullable;
 /// @param virtual how long the run took on its own clock
 /// @param took processor time
 /// @param events inputs handled by all nodes
-public record FleetReport(FleetConfig config, long seed, Distribution perNode,
-        Distribution allNodes, double delivered, double extraCopies, double sendsPerDelivery,
-        double longHaulShare, Map<Traffic.Kind, Traffic.Amount> traffic, Duration measured,
-        Membership.Report members, Queues queues, @Nullable Duration recovery, Duration virtual,
-        Duration took, long events) {
-    /// Virtual time per processor time.
-    public double speed() {
-        return (double) virtual.toNanos() / Math.max(1, took.toNanos());
-    }
+public record FleetReport(
+    FleetConfig config,
+    long seed,
+    Distribution perNode,
+    Distribution allNodes,
+    double delivered,
+    double extraCopies,
+    double sendsPerDelivery,
+    double longHaulShare,
+    Map<Traffic.Kind, Traffic.Amount> traffic,
+    Duration measured,
+    Membership.Report members,
+    Queues queues,
+    @Nullable Duration recovery,
+    Duration virtual,
+    Duration took,
+    long events) {
+  /// Virtual time per processor time.
+  public double speed() {
+    return (double) virtual.toNanos() / Math.max(1, took.toNanos());
+  }
 }

@@ -6,69 +6,69 @@ import java.util.function.Consumer;
 
 /// What faults do to the hosts of a world.
 final class HostFaults implements FaultyHosts {
-    private final World world;
-    private final Consumer<SimHost> crash;
-    private final Consumer<SimHost> restart;
-    private final Consumer<SimHost> changed;
+  private final World world;
+  private final Consumer<SimHost> crash;
+  private final Consumer<SimHost> restart;
+  private final Consumer<SimHost> changed;
 
-    /// @param changed what a host does that has just got another schema
-    HostFaults(World world, Consumer<SimHost> crash, Consumer<SimHost> restart,
-            Consumer<SimHost> changed) {
-        this.world = world;
-        this.crash = crash;
-        this.restart = restart;
-        this.changed = changed;
-    }
+  /// @param changed what a host does that has just got another schema
+  HostFaults(
+      World world, Consumer<SimHost> crash, Consumer<SimHost> restart, Consumer<SimHost> changed) {
+    this.world = world;
+    this.crash = crash;
+    this.restart = restart;
+    this.changed = changed;
+  }
 
-    @Override
-    public int count() {
-        return world.hosts.size();
-    }
+  @Override
+  public int count() {
+    return world.hosts.size();
+  }
 
-    @Override
-    public boolean isUp(int host) {
-        return world.hosts.get(host).isUp();
-    }
+  @Override
+  public boolean isUp(int host) {
+    return world.hosts.get(host).isUp();
+  }
 
-    @Override
-    public void crash(int host) {
-        crash.accept(world.hosts.get(host));
-    }
+  @Override
+  public void crash(int host) {
+    crash.accept(world.hosts.get(host));
+  }
 
-    @Override
-    public void losePower(int host) {
-        world.losePower(world.hosts.get(host));
-    }
+  @Override
+  public void losePower(int host) {
+    world.losePower(world.hosts.get(host));
+  }
 
-    @Override
-    public void refuseChanges(int host, boolean refuses) {
-        world.hosts.get(host).store.refuseChanges(refuses);
-    }
+  @Override
+  public void refuseChanges(int host, boolean refuses) {
+    world.hosts.get(host).store.refuseChanges(refuses);
+  }
 
-    @Override
-    public void changeSchema(int host) {
-        world.schemaChanged = true;
-        world.hosts.get(host).store.changeSchema();
-        changed.accept(world.hosts.get(host));
-    }
+  @Override
+  public void changeSchema(int host) {
+    world.schemaChanged = true;
+    world.hosts.get(host).store.changeSchema();
+    changed.accept(world.hosts.get(host));
+  }
 
-    @Override
-    public void restart(int host) {
-        restart.accept(world.hosts.get(host));
-    }
+  @Override
+  public void restart(int host) {
+    restart.accept(world.hosts.get(host));
+  }
 
-    @Override
-    public void slowDisk(int host, Duration perCommit) {
-        world.hosts.get(host).commitDelay = perCommit;
-    }
+  @Override
+  public void slowDisk(int host, Duration perCommit) {
+    world.hosts.get(host).commitDelay = perCommit;
+  }
 
-    @Override
-    public void failApplies(int host, double share) {
-        world.hosts.get(host).failingApplies = share;
-    }
+  @Override
+  public void failApplies(int host, double share) {
+    world.hosts.get(host).failingApplies = share;
+  }
 
-    @Override
-    public void shiftClock(int host, Duration by) {
-        world.hosts.get(host).shiftClock(by);
-    }
+  @Override
+  public void shiftClock(int host, Duration by) {
+    world.hosts.get(host).shiftClock(by);
+  }
 }

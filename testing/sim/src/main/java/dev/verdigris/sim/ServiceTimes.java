@@ -11,20 +11,38 @@ import java.time.Duration;
 /// @param readPerRow either of both, for each row in it
 /// @param handle taking one input in, decoding included
 /// @param send putting one message on the wire, encoding included
-record ServiceTimes(Duration commit, Duration commitPerRow, Duration produce, Duration readNeed,
-        Duration readPerRow, Duration handle, Duration send) {
-    /// Coarse, so that faults meet: a writer is often busy.
-    static final ServiceTimes COARSE = new ServiceTimes(Duration.ofMillis(1), Duration.ZERO,
-            Duration.ofMillis(1), Duration.ofMillis(1), Duration.ZERO, Duration.ZERO,
-            Duration.ZERO);
+record ServiceTimes(
+    Duration commit,
+    Duration commitPerRow,
+    Duration produce,
+    Duration readNeed,
+    Duration readPerRow,
+    Duration handle,
+    Duration send) {
+  /// Coarse, so that faults meet: a writer is often busy.
+  static final ServiceTimes COARSE =
+      new ServiceTimes(
+          Duration.ofMillis(1),
+          Duration.ZERO,
+          Duration.ofMillis(1),
+          Duration.ofMillis(1),
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO);
 
-    /// As measured; see `docs/simulator.md`.
-    static final ServiceTimes MEASURED = new ServiceTimes(Duration.ofNanos(250_000),
-            Duration.ofNanos(4_000), Duration.ofNanos(100_000), Duration.ofNanos(200_000),
-            Duration.ofNanos(3_000), Duration.ofNanos(10_000), Duration.ofNanos(20_000));
+  /// As measured; see `docs/simulator.md`.
+  static final ServiceTimes MEASURED =
+      new ServiceTimes(
+          Duration.ofNanos(250_000),
+          Duration.ofNanos(4_000),
+          Duration.ofNanos(100_000),
+          Duration.ofNanos(200_000),
+          Duration.ofNanos(3_000),
+          Duration.ofNanos(10_000),
+          Duration.ofNanos(20_000));
 
-    /// Reading a transaction back, between its commit and its broadcast.
-    Duration produce(long rows) {
-        return produce.plus(readPerRow.multipliedBy(rows));
-    }
+  /// Reading a transaction back, between its commit and its broadcast.
+  Duration produce(long rows) {
+    return produce.plus(readPerRow.multipliedBy(rows));
+  }
 }

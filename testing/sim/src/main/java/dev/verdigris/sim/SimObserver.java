@@ -1,7 +1,7 @@
 package dev.verdigris.sim;
 
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.SyncMessage;
@@ -10,21 +10,21 @@ import java.util.SortedMap;
 
 /// Sees what happens in a world and changes nothing. The default sees nothing.
 interface SimObserver {
-    SimObserver NONE = new SimObserver() {};
+  SimObserver NONE = new SimObserver() {};
 
-    /// A host's own transaction is durable.
-    default void committed(SimHost host, Commit commit) {}
+  /// A host's own transaction is durable.
+  default void committed(SimHost host, Commit commit) {}
 
-    /// A batch is durable.
-    default void applied(SimHost host, SortedMap<ActorId, ActorVersions> moved) {}
+  /// A batch is durable.
+  default void applied(SimHost host, SortedMap<ActorId, ActorVersions> moved) {}
 
-    /// A message leaves, towards a host that may be down.
-    default void sent(SimHost from, int to, Message message) {}
+  /// A message leaves, towards a host that may be down.
+  default void sent(SimHost from, int to, Message message) {}
 
-    /// A message arrives at a process.
-    default void received(SimHost at, Message message) {}
+  /// A message arrives at a process.
+  default void received(SimHost at, Message message) {}
 
-    default void sent(SimHost from, SyncMessage message) {}
+  default void sent(SimHost from, SyncMessage message) {}
 
-    default void announced(SimHost host, Event event) {}
+  default void announced(SimHost host, Event event) {}
 }

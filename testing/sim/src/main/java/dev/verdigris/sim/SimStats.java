@@ -11,5 +11,13 @@ package dev.verdigris.sim;
 /// @param syncs begun as a client
 /// @param crashes hosts that went down
 /// @param traceHash equal for runs that went the same way
-public record SimStats(long events, long packets, long virtualMillis, long commits, long batches,
-        long suspicions, long syncs, long crashes, long traceHash) {}
+public record SimStats(
+    long events,
+    long packets,
+    long virtualMillis,
+    long commits,
+    long batches,
+    long suspicions,
+    long syncs,
+    long crashes,
+    long traceHash) {}

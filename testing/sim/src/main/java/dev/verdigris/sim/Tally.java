@@ -4,24 +4,36 @@ import dev.verdigris.protocol.Event;
 
 /// Counts what nodes announce and what happens to them.
 final class Tally {
-    long suspicions;
-    long syncs;
-    long dropped;
-    long batches;
-    long crashes;
-    long begunAnew;
+  long suspicions;
+  long syncs;
+  long dropped;
+  long batches;
+  long crashes;
+  long begunAnew;
 
-    void count(Event event) {
-        switch (event) {
-            case Event.MemberSuspected _ -> suspicions++;
-            case Event.SyncStarted _ -> syncs++;
-            case Event.ChangesDropped(_, var count) -> dropped += count;
-            case Event.MemberUp _, Event.MemberDown _, Event.SuspicionRefuted _,
-                    Event.Rejoined _, Event.Left _, Event.SyncEnded _, Event.ClockDrift _,
-                    Event.HistoryLost _, Event.LeftBehind _, Event.SaidLeftBehind _,
-                    Event.ActorShared _, Event.ClockBehind _,
-                    Event.OwnClockWrong _, Event.ClockSetBack _, Event.ClockUnset _,
-                    Event.Unreachable _, Event.ReachedAgain _, Event.Alone _ -> { }
-        }
+  void count(Event event) {
+    switch (event) {
+      case Event.MemberSuspected _ -> suspicions++;
+      case Event.SyncStarted _ -> syncs++;
+      case Event.ChangesDropped(_, var count) -> dropped += count;
+      case Event.MemberUp _,
+          Event.MemberDown _,
+          Event.SuspicionRefuted _,
+          Event.Rejoined _,
+          Event.Left _,
+          Event.SyncEnded _,
+          Event.ClockDrift _,
+          Event.HistoryLost _,
+          Event.LeftBehind _,
+          Event.SaidLeftBehind _,
+          Event.ActorShared _,
+          Event.ClockBehind _,
+          Event.OwnClockWrong _,
+          Event.ClockSetBack _,
+          Event.ClockUnset _,
+          Event.Unreachable _,
+          Event.ReachedAgain _,
+          Event.Alone _ -> {}
     }
+  }
 }

@@ -2,16 +2,16 @@ package dev.verdigris.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.Timestamp;
-import dev.verdigris.statemachine.ProtocolConfig;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sim.network.UniformLatency;
 import dev.verdigris.sim.schedule.SeededRandom;
+import dev.verdigris.statemachine.ProtocolConfig;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Objects;
@@ -20,76 +20,93 @@ import org.junit.jupiter.api.Test;
 
 /// What a sync takes, in round trips and messages, between two nodes 100 ms apart.
 class CatchUpTest {
-    private static final Duration ROUND_TRIP = Duration.ofMillis(200);
-    private static final ServiceTimes NO_TIME = new ServiceTimes(Duration.ZERO, Duration.ZERO,
-            Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO);
-    private static final ActorId WRITER = new ActorId(7, 7);
-    private static final int VERSIONS = 1_000_000;
-    private static final int MISSING = 1_000;
+  private static final Duration ROUND_TRIP = Duration.ofMillis(200);
+  private static final ServiceTimes NO_TIME =
+      new ServiceTimes(
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO,
+          Duration.ZERO);
+  private static final ActorId WRITER = new ActorId(7, 7);
+  private static final int VERSIONS = 1_000_000;
+  private static final int MISSING = 1_000;
 
-    private final Archive archive = new Archive();
-    private long syncBegun;
-    private int messages;
+  private final Archive archive = new Archive();
+  private long syncBegun;
+  private int messages;
 
-    private World world() {
-        var onlooker = new SimObserver() {
-            private @Nullable World world;
+  private World world() {
+    var onlooker =
+        new SimObserver() {
+          private @Nullable World world;
 
-            @Override
-            public void announced(SimHost host, Event event) {
-                if (host.index == 1 && event instanceof Event.SyncStarted && syncBegun == 0) {
-                    syncBegun = Objects.requireNonNull(world).schedule.elapsedNanos();
-                }
+          @Override
+          public void announced(SimHost host, Event event) {
+            if (host.index == 1 && event instanceof Event.SyncStarted && syncBegun == 0) {
+              syncBegun = Objects.requireNonNull(world).schedule.elapsedNanos();
             }
+          }
 
-            @Override
-            public void sent(SimHost from, SyncMessage message) {
-                messages++;
-            }
+          @Override
+          public void sent(SimHost from, SyncMessage message) {
+            messages++;
+          }
         };
-        var world = new World(new Setting(UniformLatency.glomers(2), ProtocolConfig.DEFAULT, NO_TIME,
-                (_, actor) -> new ModelStore(actor, archive, Collections.emptyList()), false, false,
-                onlooker, BugInjection.NONE), new SeededRandom(1));
-        onlooker.world = world;
-        return world;
-    }
+    var world =
+        new World(
+            new Setting(
+                UniformLatency.glomers(2),
+                ProtocolConfig.DEFAULT,
+                NO_TIME,
+                (_, actor) -> new ModelStore(actor, archive, Collections.emptyList()),
+                false,
+                false,
+                onlooker,
+                BugInjection.NONE),
+            new SeededRandom(1));
+    onlooker.world = world;
+    return world;
+  }
 
-    private static ActorVersions upTo(int head, RangeSet gaps) {
-        return new ActorVersions(new DbVersion(head), gaps, Collections.emptyNavigableMap());
-    }
+  private static ActorVersions upTo(int head, RangeSet gaps) {
+    return new ActorVersions(new DbVersion(head), gaps, Collections.emptyNavigableMap());
+  }
 
-    @Test
-    void aThousandVersionsScatteredAmongManyAreHereAfterTwoRoundTrips() {
-        World world = world();
-        RangeSet gaps = RangeSet.EMPTY;
-        for (int version = 1; version <= VERSIONS; version++) {
-            archive.commit(WRITER, new DbVersion(version), 1, Timestamp.ZERO);
-            gaps = version % (VERSIONS / MISSING) == 0 ? gaps.plus(version, version) : gaps;
-        }
-        ((ModelStore) world.hosts.get(0).store).hold(WRITER, upTo(VERSIONS, RangeSet.EMPTY));
-        ((ModelStore) world.hosts.get(1).store).hold(WRITER, upTo(VERSIONS, gaps));
-        world.hosts.forEach(world::start);
-        while (!world.hosts.get(1).books().getOrDefault(WRITER, ActorVersions.EMPTY).isComplete()) {
-            world.run(Duration.ofMillis(10));
-        }
-        long took = world.schedule.elapsedNanos() - syncBegun;
-        assertThat(Duration.ofNanos(took)).isBetween(
-                ROUND_TRIP.multipliedBy(2), ROUND_TRIP.multipliedBy(2).plusMillis(50));
+  @Test
+  void aThousandVersionsScatteredAmongManyAreHereAfterTwoRoundTrips() {
+    World world = world();
+    RangeSet gaps = RangeSet.EMPTY;
+    for (int version = 1; version <= VERSIONS; version++) {
+      archive.commit(WRITER, new DbVersion(version), 1, Timestamp.ZERO);
+      gaps = version % (VERSIONS / MISSING) == 0 ? gaps.plus(version, version) : gaps;
     }
+    ((ModelStore) world.hosts.get(0).store).hold(WRITER, upTo(VERSIONS, RangeSet.EMPTY));
+    ((ModelStore) world.hosts.get(1).store).hold(WRITER, upTo(VERSIONS, gaps));
+    world.hosts.forEach(world::start);
+    while (!world.hosts.get(1).books().getOrDefault(WRITER, ActorVersions.EMPTY).isComplete()) {
+      world.run(Duration.ofMillis(10));
+    }
+    long took = world.schedule.elapsedNanos() - syncBegun;
+    assertThat(Duration.ofNanos(took))
+        .isBetween(ROUND_TRIP.multipliedBy(2), ROUND_TRIP.multipliedBy(2).plusMillis(50));
+  }
 
-    @Test
-    void equalReplicasSayOneThingEach() {
-        World world = world();
-        world.hosts.forEach(host ->
-                ((ModelStore) host.store).hold(WRITER, upTo(VERSIONS, RangeSet.EMPTY)));
-        world.start(world.hosts.get(0));
-        world.run(Duration.ofMillis(500));
-        world.start(world.hosts.get(1));
-        while (syncBegun == 0) {
-            world.run(Duration.ofMillis(1));
-        }
-        int before = messages;
-        world.run(ROUND_TRIP);
-        assertThat(messages - before).isLessThanOrEqualTo(3);
+  @Test
+  void equalReplicasSayOneThingEach() {
+    World world = world();
+    world.hosts.forEach(
+        host -> ((ModelStore) host.store).hold(WRITER, upTo(VERSIONS, RangeSet.EMPTY)));
+    world.start(world.hosts.get(0));
+    world.run(Duration.ofMillis(500));
+    world.start(world.hosts.get(1));
+    while (syncBegun == 0) {
+      world.run(Duration.ofMillis(1));
     }
+    int before = messages;
+    world.run(ROUND_TRIP);
+    assertThat(messages - before).isLessThanOrEqualTo(3);
+  }
 }

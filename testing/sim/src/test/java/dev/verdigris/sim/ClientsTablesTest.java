@@ -14,64 +14,72 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// drop tables while nodes do not hear each other. `-Dverdigris.sim.table-seeds=N` runs so many,
 /// `-Dverdigris.sim.table-seed=N` replays one; both together run so many from that one on.
 class ClientsTablesTest {
-    /// Each of the rules that [RulesOfTablesTest] breaks shows in at least two of them.
-    private static final int SEEDS = 40;
-    private static final int NODES = 3;
-    private static final String SCHEMA = "SELECT t.name, c.name, c.type, c.pk, c.dflt_value,"
-            + " c.hidden, c.\"notnull\" FROM pragma_table_list t, pragma_table_xinfo(t.name) c"
-            + " WHERE t.schema = 'main' AND t.type = 'table'"
-            + " AND (t.name LIKE 'made%' OR t.name IN ('journal', 'member'))"
-            + " AND t.name NOT LIKE '%\\_\\_vg%'"
-            + " ESCAPE '\\' UNION ALL SELECT t.name, f.\"from\", f.\"table\", f.on_delete, 0, 0, 0"
-            + " FROM sqlite_schema t, pragma_foreign_key_list(t.name) f WHERE t.type = 'table'"
-            + " UNION ALL SELECT tbl_name, name, sql, 0, 0, 0, 0 FROM sqlite_schema"
-            + " WHERE type = 'index' AND name LIKE 'by%' ORDER BY 1, 2";
+  /// Each of the rules that [RulesOfTablesTest] breaks shows in at least two of them.
+  private static final int SEEDS = 40;
 
-    /// For what nodes do in the place of others.
-    private static final Duration SETTLED_MAX = Duration.ofMinutes(2);
+  private static final int NODES = 3;
+  private static final String SCHEMA =
+      "SELECT t.name, c.name, c.type, c.pk, c.dflt_value,"
+          + " c.hidden, c.\"notnull\" FROM pragma_table_list t, pragma_table_xinfo(t.name) c"
+          + " WHERE t.schema = 'main' AND t.type = 'table'"
+          + " AND (t.name LIKE 'made%' OR t.name IN ('journal', 'member'))"
+          + " AND t.name NOT LIKE '%\\_\\_vg%'"
+          + " ESCAPE '\\' UNION ALL SELECT t.name, f.\"from\", f.\"table\", f.on_delete, 0, 0, 0"
+          + " FROM sqlite_schema t, pragma_foreign_key_list(t.name) f WHERE t.type = 'table'"
+          + " UNION ALL SELECT tbl_name, name, sql, 0, 0, 0, 0 FROM sqlite_schema"
+          + " WHERE type = 'index' AND name LIKE 'by%' ORDER BY 1, 2";
 
-    static LongStream seeds() {
-        Long first = Long.getLong("verdigris.sim.table-seed");
-        long count = Long.getLong("verdigris.sim.table-seeds", first == null ? SEEDS : 1);
-        return LongStream.range(0, count).map(seed -> seed + (first == null ? 1 : first));
+  /// For what nodes do in the place of others.
+  private static final Duration SETTLED_MAX = Duration.ofMinutes(2);
+
+  static LongStream seeds() {
+    Long first = Long.getLong("verdigris.sim.table-seed");
+    long count = Long.getLong("verdigris.sim.table-seeds", first == null ? SEEDS : 1);
+    return LongStream.range(0, count).map(seed -> seed + (first == null ? 1 : first));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void allNodesEndWithTheSameTablesAndRows(long seed) {
+    run(seed, BugInjection.NONE);
+  }
+
+  static void run(long seed, BugInjection bug) {
+    try (var cluster = new SimCluster(SimConfig.swarm(NODES, seed).changingTables(), seed, bug)) {
+      cluster.runToRest(); // which compares the rows
+      ConflictsAtRest.await(cluster, NODES, SETTLED_MAX);
+      List<List<@Nullable String>> first = cluster.query(0, SCHEMA);
+      for (int node = 1; node < NODES; node++) {
+        assertThat(cluster.query(node, SCHEMA)).isEqualTo(first);
+      }
+      ConflictsAtRest.check(cluster, NODES);
+      for (String table : List.of("made0", "made1", "made2", "made3")) {
+        checkRows(cluster, table);
+      }
     }
+  }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void allNodesEndWithTheSameTablesAndRows(long seed) {
-        run(seed, BugInjection.NONE);
+  /// Columns stand in the order in which a node has got them.
+  private static void checkRows(SimCluster cluster, String table) {
+    String columns =
+        cluster
+            .query(
+                0,
+                "SELECT group_concat(name) FROM (SELECT name FROM "
+                    + "pragma_table_xinfo('"
+                    + table
+                    + "') ORDER BY name)")
+            .getFirst()
+            .getFirst();
+    if (columns != null) {
+      String rows = "SELECT " + columns + " FROM " + table + " ORDER BY id";
+      List<List<@Nullable String>> first = cluster.query(0, rows);
+      for (int node = 1; node < NODES; node++) {
+        assertThat(cluster.query(node, rows)).as("%s of node %d", table, node).isEqualTo(first);
+      }
+      assertThatCode(() -> cluster.query(0, "EXPLAIN INSERT INTO " + table + " DEFAULT VALUES"))
+          .as("what clients write to %s", table)
+          .doesNotThrowAnyException();
     }
-
-    static void run(long seed, BugInjection bug) {
-        try (var cluster = new SimCluster(
-                SimConfig.swarm(NODES, seed).changingTables(), seed, bug)) {
-            cluster.runToRest(); // which compares the rows
-            ConflictsAtRest.await(cluster, NODES, SETTLED_MAX);
-            List<List<@Nullable String>> first = cluster.query(0, SCHEMA);
-            for (int node = 1; node < NODES; node++) {
-                assertThat(cluster.query(node, SCHEMA)).isEqualTo(first);
-            }
-            ConflictsAtRest.check(cluster, NODES);
-            for (String table : List.of("made0", "made1", "made2", "made3")) {
-                checkRows(cluster, table);
-            }
-        }
-    }
-
-    /// Columns stand in the order in which a node has got them.
-    private static void checkRows(SimCluster cluster, String table) {
-        String columns = cluster.query(0, "SELECT group_concat(name) FROM (SELECT name FROM "
-                + "pragma_table_xinfo('" + table + "') ORDER BY name)").getFirst().getFirst();
-        if (columns != null) {
-            String rows = "SELECT " + columns + " FROM " + table + " ORDER BY id";
-            List<List<@Nullable String>> first = cluster.query(0, rows);
-            for (int node = 1; node < NODES; node++) {
-                assertThat(cluster.query(node, rows)).as("%s of node %d", table, node)
-                        .isEqualTo(first);
-            }
-            assertThatCode(() ->
-                    cluster.query(0, "EXPLAIN INSERT INTO " + table + " DEFAULT VALUES"))
-                    .as("what clients write to %s", table).doesNotThrowAnyException();
-        }
-    }
+  }
 }

@@ -11,57 +11,71 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SameSeedSameRunTest {
-    private static final int NODES = 5;
-    private static final int SEEDS = 2;
-    private static final List<SimStats> FIRST =
-            LongStream.rangeClosed(1, SEEDS).mapToObj(SameSeedSameRunTest::run).toList();
+  private static final int NODES = 5;
+  private static final int SEEDS = 2;
+  private static final List<SimStats> FIRST =
+      LongStream.rangeClosed(1, SEEDS).mapToObj(SameSeedSameRunTest::run).toList();
 
-    @Test
-    void aSeedRunsTheSameWayAgain() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            assertThat(run(seed)).as("seed %d", seed).isEqualTo(FIRST.get((int) seed - 1));
-        }
+  @Test
+  void aSeedRunsTheSameWayAgain() {
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      assertThat(run(seed)).as("seed %d", seed).isEqualTo(FIRST.get((int) seed - 1));
     }
+  }
 
-    @Test
-    void seedsDiffer() {
-        assertThat(FIRST).extracting(SimStats::traceHash).doesNotHaveDuplicates();
-    }
+  @Test
+  void seedsDiffer() {
+    assertThat(FIRST).extracting(SimStats::traceHash).doesNotHaveDuplicates();
+  }
 
-    @Test
-    void aSeedRunsTheSameWayInAnotherJvm() throws Exception {
-        String java = ProcessHandle.current().info().command().orElseThrow();
-        var process = new ProcessBuilder(java, "--enable-native-access=ALL-UNNAMED",
-                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp",
-                System.getProperty("java.class.path"), SameSeedSameRunTest.class.getName())
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).isZero();
-        assertThat(said.trim()).isEqualTo(hashes());
-    }
+  @Test
+  void aSeedRunsTheSameWayInAnotherJvm() throws Exception {
+    String java = ProcessHandle.current().info().command().orElseThrow();
+    var process =
+        new ProcessBuilder(
+                java,
+                "--enable-native-access=ALL-UNNAMED",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SameSeedSameRunTest.class.getName())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).isZero();
+    assertThat(said.trim()).isEqualTo(hashes());
+  }
 
-    @Test
-    void turningMessagesIntoBytesChangesNothing() {
-        assertThat(run(3, true).traceHash()).isEqualTo(run(3, false).traceHash());
-    }
+  @Test
+  void turningMessagesIntoBytesChangesNothing() {
+    assertThat(run(3, true).traceHash()).isEqualTo(run(3, false).traceHash());
+  }
 
-    public static void main(String[] args) {
-        System.out.println(hashes());
-    }
+  public static void main(String[] args) {
+    System.out.println(hashes());
+  }
 
-    private static String hashes() {
-        return FIRST.stream().map(SimStats::traceHash).toList().toString();
-    }
+  private static String hashes() {
+    return FIRST.stream().map(SimStats::traceHash).toList().toString();
+  }
 
-    private static SimStats run(long seed) {
-        return run(seed, false);
-    }
+  private static SimStats run(long seed) {
+    return run(seed, false);
+  }
 
-    private static SimStats run(long seed, boolean encoded) {
-        var config = new SimConfig(NODES, EnumSet.allOf(Fault.class), Duration.ofSeconds(5), 15,
-                150, encoded, Duration.ofMinutes(5));
-        try (var cluster = new SimCluster(config, seed)) {
-            return cluster.runToRest();
-        }
+  private static SimStats run(long seed, boolean encoded) {
+    var config =
+        new SimConfig(
+            NODES,
+            EnumSet.allOf(Fault.class),
+            Duration.ofSeconds(5),
+            15,
+            150,
+            encoded,
+            Duration.ofMinutes(5));
+    try (var cluster = new SimCluster(config, seed)) {
+      return cluster.runToRest();
     }
+  }
 }

@@ -19,65 +19,66 @@ import org.junit.jupiter.api.Test;
 /// `-Dverdigris.sim.nodes=N` with so many nodes.
 @Order(1)
 class SimulationTest {
-    /// One of them with many nodes. All of [Bugs] that show at rest do in the first 16.
-    private static final int SEEDS = 20;
-    private static final int FEW_NODES_MIN = 5;
-    private static final int FEW_NODES_MAX = 19;
-    private static final int MANY_NODES_MIN = 41;
-    private static final int MANY_NODES_MAX = 50;
+  /// One of them with many nodes. All of [Bugs] that show at rest do in the first 16.
+  private static final int SEEDS = 20;
 
-    @Test
-    void everySeedComesToRestWithEqualRows() throws Exception {
-        run(chosen());
+  private static final int FEW_NODES_MIN = 5;
+  private static final int FEW_NODES_MAX = 19;
+  private static final int MANY_NODES_MIN = 41;
+  private static final int MANY_NODES_MAX = 50;
+
+  @Test
+  void everySeedComesToRestWithEqualRows() throws Exception {
+    run(chosen());
+  }
+
+  @Test
+  void seedsThatOnceFailedStayMended() throws Exception {
+    run(kept());
+  }
+
+  private static void run(List<Swarm.Seed> seeds) throws Exception {
+    Swarm.Report report = Swarm.run(seeds);
+    System.out.println(report.summary());
+    assertThat(
+            report.failures().stream().map(Throwable::getMessage).collect(Collectors.joining("\n")))
+        .isEmpty();
+    assertThat(report.stats()).hasSameSizeAs(seeds);
+  }
+
+  private static List<Swarm.Seed> chosen() {
+    Long single = Long.getLong("verdigris.sim.seed");
+    if (single != null) {
+      return List.of(withNodes(single));
     }
+    int count = Integer.getInteger("verdigris.sim.seeds", SEEDS);
+    return LongStream.rangeClosed(1, count).mapToObj(SimulationTest::withNodes).toList();
+  }
 
-    @Test
-    void seedsThatOnceFailedStayMended() throws Exception {
-        run(kept());
-    }
+  private static Swarm.Seed withNodes(long seed) {
+    int nodes =
+        seed % 20 == 0
+            ? spread(seed / 20, MANY_NODES_MIN, MANY_NODES_MAX)
+            : spread(seed, FEW_NODES_MIN, FEW_NODES_MAX);
+    return new Swarm.Seed(seed, Integer.getInteger("verdigris.sim.nodes", nodes));
+  }
 
-    private static void run(List<Swarm.Seed> seeds) throws Exception {
-        Swarm.Report report = Swarm.run(seeds);
-        System.out.println(report.summary());
-        assertThat(report.failures().stream().map(Throwable::getMessage)
-                .collect(Collectors.joining("\n"))).isEmpty();
-        assertThat(report.stats()).hasSameSizeAs(seeds);
-    }
+  private static int spread(long seed, int min, int max) {
+    return min + (int) (seed * 7 % (max - min + 1));
+  }
 
-    private static List<Swarm.Seed> chosen() {
-        Long single = Long.getLong("verdigris.sim.seed");
-        if (single != null) {
-            return List.of(withNodes(single));
+  private static List<Swarm.Seed> kept() throws IOException {
+    var seeds = new ArrayList<Swarm.Seed>();
+    try (InputStream file =
+        Objects.requireNonNull(SimulationTest.class.getResourceAsStream("/seeds.txt"))) {
+      String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
+      for (String line : text.lines().toList()) {
+        if (!line.isBlank() && !line.startsWith("#")) {
+          String[] fields = line.trim().split("\\s+", 3);
+          seeds.add(new Swarm.Seed(Long.parseLong(fields[0]), Integer.parseInt(fields[1])));
         }
-        int count = Integer.getInteger("verdigris.sim.seeds", SEEDS);
-        return LongStream.rangeClosed(1, count)
-                .mapToObj(SimulationTest::withNodes).toList();
+      }
     }
-
-    private static Swarm.Seed withNodes(long seed) {
-        int nodes = seed % 20 == 0
-                ? spread(seed / 20, MANY_NODES_MIN, MANY_NODES_MAX)
-                : spread(seed, FEW_NODES_MIN, FEW_NODES_MAX);
-        return new Swarm.Seed(seed, Integer.getInteger("verdigris.sim.nodes", nodes));
-    }
-
-    private static int spread(long seed, int min, int max) {
-        return min + (int) (seed * 7 % (max - min + 1));
-    }
-
-    private static List<Swarm.Seed> kept() throws IOException {
-        var seeds = new ArrayList<Swarm.Seed>();
-        try (InputStream file = Objects.requireNonNull(
-                SimulationTest.class.getResourceAsStream("/seeds.txt"))) {
-            String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
-            for (String line : text.lines().toList()) {
-                if (!line.isBlank() && !line.startsWith("#")) {
-                    String[] fields = line.trim().split("\\s+", 3);
-                    seeds.add(new Swarm.Seed(
-                            Long.parseLong(fields[0]), Integer.parseInt(fields[1])));
-                }
-            }
-        }
-        return seeds;
-    }
+    return seeds;
+  }
 }

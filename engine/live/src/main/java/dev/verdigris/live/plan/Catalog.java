@@ -15,121 +15,132 @@ import org.jspecify.annotations.Nullable;
 
 /// Tables as they were defined when this was read.
 public final class Catalog implements dev.verdigris.sql.Catalog {
-    /// Of `json_each` and `json_tree`.
-    private static final List<String> JSON_COLUMNS =
-            List.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path");
+  /// Of `json_each` and `json_tree`.
+  private static final List<String> JSON_COLUMNS =
+      List.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path");
 
+  private final Map<String, Table> tables;
 
-    private final Map<String, Table> tables;
+  private Catalog(Map<String, Table> tables) {
+    this.tables = tables;
+  }
 
-    private Catalog(Map<String, Table> tables) {
-        this.tables = tables;
+  /// @param names of tables that have a primary key
+  public static Catalog read(Connection connection, Collection<String> names) {
+    var tables = new HashMap<String, Table>();
+    for (String name : names) {
+      tables.put(Name.of(name).folded(), Table.read(connection, name));
     }
+    return new Catalog(tables);
+  }
 
-    /// @param names of tables that have a primary key
-    public static Catalog read(Connection connection, Collection<String> names) {
-        var tables = new HashMap<String, Table>();
-        for (String name : names) {
-            tables.put(Name.of(name).folded(), Table.read(connection, name));
+  /// As they are in the schema.
+  List<String> names() {
+    return tables.values().stream().map(Table::name).toList();
+  }
+
+  /// @param name in any letters
+  @Nullable Table find(String name) {
+    return tables.get(Name.of(name).folded());
+  }
+
+  @Override
+  public @Nullable Relation relation(@Nullable String schema, String name) {
+    Catalog.Table table = schema == null || Name.of(schema).is("main") ? find(name) : null;
+    if (table != null) {
+      return new dev.verdigris.sql.Catalog.Table(
+          "main",
+          table.name,
+          Kind.STORED,
+          table.columns.stream().map(Column::name).toList(),
+          List.of(),
+          table.rowid);
+    }
+    return switch (Name.of(name).folded()) {
+      case "json_each", "json_tree" ->
+          new dev.verdigris.sql.Catalog.Table(
+              "main", name, Kind.COMPUTED, JSON_COLUMNS, List.of("json", "root"), null);
+      default -> null;
+    };
+  }
+
+  /// @param name as in the schema
+  /// @param columns in the order of `*`
+  /// @param keys names of the columns of the primary key, in its order
+  /// @param rowid the column that is the row's number; `rowid` if none is
+  record Table(String name, List<Column> columns, List<String> keys, String rowid) {
+    private static Table read(Connection connection, String name) {
+      var columns = new ArrayList<Column>();
+      var keys = new TreeMap<Long, String>();
+      String number = "rowid";
+      boolean isStrict = isStrict(connection, name);
+      try (Statement rows =
+          connection.prepare(
+              "SELECT name, type, pk, "
+                  + "\"notnull\" FROM pragma_table_xinfo(?1) WHERE hidden <> 1 ORDER BY cid")) {
+        rows.bindText(1, name);
+        while (rows.step()) {
+          String column = Objects.requireNonNull(rows.columnText(0));
+          String type = Objects.requireNonNull(rows.columnText(1));
+          String collation = connection.collation(name, column);
+          Affinity affinity =
+              isStrict && type.equalsIgnoreCase("ANY") ? Affinity.NONE : Affinity.of(type);
+          columns.add(
+              new Column(
+                  column, affinity, collation.equalsIgnoreCase("BINARY"), rows.columnLong(3) != 0));
+          if (rows.columnLong(2) > 0) {
+            keys.put(rows.columnLong(2), column);
+            number = type.equalsIgnoreCase("INTEGER") ? column : number;
+          }
         }
-        return new Catalog(tables);
+      }
+      return new Table(
+          name,
+          List.copyOf(columns),
+          List.copyOf(keys.values()),
+          keys.size() == 1 ? number : "rowid");
     }
 
-    /// As they are in the schema.
-    List<String> names() {
-        return tables.values().stream().map(Table::name).toList();
+    private static boolean isStrict(Connection connection, String name) {
+      try (Statement row =
+          connection.prepare("SELECT strict FROM pragma_table_list(?1) WHERE schema = 'main'")) {
+        return row.bindText(1, name).step() && row.columnLong(0) != 0;
+      }
     }
 
-    /// @param name in any letters
-    @Nullable Table find(String name) {
-        return tables.get(Name.of(name).folded());
+    @Nullable Column find(String column) {
+      Name wanted = Name.of(column);
+      return columns.stream().filter(one -> wanted.is(one.name())).findFirst().orElse(null);
     }
+  }
 
-    @Override
-    public @Nullable Relation relation(@Nullable String schema, String name) {
-        Catalog.Table table = schema == null || Name.of(schema).is("main") ? find(name) : null;
-        if (table != null) {
-            return new dev.verdigris.sql.Catalog.Table("main", table.name, Kind.STORED,
-                    table.columns.stream().map(Column::name).toList(), List.of(), table.rowid);
-        }
-        return switch (Name.of(name).folded()) {
-            case "json_each", "json_tree" -> new dev.verdigris.sql.Catalog.Table("main", name,
-                    Kind.COMPUTED, JSON_COLUMNS, List.of("json", "root"), null);
-            default -> null;
-        };
+  /// @param binary texts are equal only if they are the same
+  record Column(String name, Affinity affinity, boolean binary, boolean notNull) {}
+
+  /// What a column makes of the values it is given. All but [#NONE] leave one form of a number,
+  /// so that 1 and 1.0 cannot both be there.
+  ///
+  /// Sources: sqlite.org/datatype3.html, section 3.
+  enum Affinity {
+    INTEGER,
+    TEXT,
+    REAL,
+    NUMERIC,
+    NONE;
+
+    static Affinity of(String declared) {
+      String type = declared.toUpperCase(Locale.ROOT);
+      if (type.contains("INT")) {
+        return INTEGER;
+      }
+      if (type.contains("CHAR") || type.contains("CLOB") || type.contains("TEXT")) {
+        return TEXT;
+      }
+      if (type.isEmpty() || type.contains("BLOB")) {
+        return NONE;
+      }
+      boolean real = type.contains("REAL") || type.contains("FLOA") || type.contains("DOUB");
+      return real ? REAL : NUMERIC;
     }
-
-    /// @param name as in the schema
-    /// @param columns in the order of `*`
-    /// @param keys names of the columns of the primary key, in its order
-    /// @param rowid the column that is the row's number; `rowid` if none is
-    record Table(String name, List<Column> columns, List<String> keys, String rowid) {
-        private static Table read(Connection connection, String name) {
-            var columns = new ArrayList<Column>();
-            var keys = new TreeMap<Long, String>();
-            String number = "rowid";
-            boolean isStrict = isStrict(connection, name);
-            try (Statement rows = connection.prepare("SELECT name, type, pk, "
-                    + "\"notnull\" FROM pragma_table_xinfo(?1) WHERE hidden <> 1 ORDER BY cid")) {
-                rows.bindText(1, name);
-                while (rows.step()) {
-                    String column = Objects.requireNonNull(rows.columnText(0));
-                    String type = Objects.requireNonNull(rows.columnText(1));
-                    String collation = connection.collation(name, column);
-                    Affinity affinity = isStrict && type.equalsIgnoreCase("ANY")
-                            ? Affinity.NONE : Affinity.of(type);
-                    columns.add(new Column(column, affinity,
-                            collation.equalsIgnoreCase("BINARY"), rows.columnLong(3) != 0));
-                    if (rows.columnLong(2) > 0) {
-                        keys.put(rows.columnLong(2), column);
-                        number = type.equalsIgnoreCase("INTEGER") ? column : number;
-                    }
-                }
-            }
-            return new Table(name, List.copyOf(columns), List.copyOf(keys.values()),
-                    keys.size() == 1 ? number : "rowid");
-        }
-
-        private static boolean isStrict(Connection connection, String name) {
-            try (Statement row = connection.prepare(
-                    "SELECT strict FROM pragma_table_list(?1) WHERE schema = 'main'")) {
-                return row.bindText(1, name).step() && row.columnLong(0) != 0;
-            }
-        }
-
-        @Nullable Column find(String column) {
-            Name wanted = Name.of(column);
-            return columns.stream().filter(one -> wanted.is(one.name())).findFirst().orElse(null);
-        }
-    }
-
-    /// @param binary texts are equal only if they are the same
-    record Column(String name, Affinity affinity, boolean binary, boolean notNull) {}
-
-    /// What a column makes of the values it is given. All but [#NONE] leave one form of a number,
-    /// so that 1 and 1.0 cannot both be there.
-    ///
-    /// Sources: sqlite.org/datatype3.html, section 3.
-    enum Affinity {
-        INTEGER,
-        TEXT,
-        REAL,
-        NUMERIC,
-        NONE;
-
-        static Affinity of(String declared) {
-            String type = declared.toUpperCase(Locale.ROOT);
-            if (type.contains("INT")) {
-                return INTEGER;
-            }
-            if (type.contains("CHAR") || type.contains("CLOB") || type.contains("TEXT")) {
-                return TEXT;
-            }
-            if (type.isEmpty() || type.contains("BLOB")) {
-                return NONE;
-            }
-            boolean real = type.contains("REAL") || type.contains("FLOA") || type.contains("DOUB");
-            return real ? REAL : NUMERIC;
-        }
-    }
+  }
 }

@@ -11,17 +11,21 @@ import java.util.Objects;
 /// @param on what must be true of a partner
 /// @param occurrences of tables whose rows it shows; none for a function
 /// @param identity tells its rows apart, given the rows of the other sources
-record Item(Source source, boolean nullable, List<Expression> on, List<Occurrence> occurrences,
-        List<Expression> identity) {
-    String alias() {
-        return Objects.requireNonNull(source.alias()).text();
-    }
+record Item(
+    Source source,
+    boolean nullable,
+    List<Expression> on,
+    List<Occurrence> occurrences,
+    List<Expression> identity) {
+  String alias() {
+    return Objects.requireNonNull(source.alias()).text();
+  }
 
-    Item with(boolean changed) {
-        return new Item(source, changed, on, occurrences, identity);
-    }
+  Item with(boolean changed) {
+    return new Item(source, changed, on, occurrences, identity);
+  }
 
-    boolean isFunction() {
-        return source instanceof Source.Function;
-    }
+  boolean isFunction() {
+    return source instanceof Source.Function;
+  }
 }

@@ -23,32 +23,38 @@ import java.util.SortedMap;
 ///
 /// Plans are values: equal plans are the same shape.
 public sealed interface Plan {
-    /// By the name of a table in the schema, one probe for each time the query uses it. They take
-    /// the values of the primary key, in its order. Rows of other tables do not matter.
-    SortedMap<String, List<Probe>> touched();
+  /// By the name of a table in the schema, one probe for each time the query uses it. They take
+  /// the values of the primary key, in its order. Rows of other tables do not matter.
+  SortedMap<String, List<Probe>> touched();
 
-    List<ResultPartition> parts();
+  List<ResultPartition> parts();
 
-    /// The whole result, in the order that was asked for; its parameters are the routes.
-    Rows all();
+  /// The whole result, in the order that was asked for; its parameters are the routes.
+  Rows all();
 
-    /// How many routes there are.
-    int routes();
+  /// How many routes there are.
+  int routes();
 
-    /// Each part is looked at by itself.
-    ///
-    /// A row may belong to several parts, and then it is returned for each of them. Its identity
-    /// occurs once in the whole result.
-    record Keyed(SortedMap<String, List<Probe>> touched, List<ResultPartition> parts, Rows all, int routes)
-            implements Plan {}
+  /// Each part is looked at by itself.
+  ///
+  /// A row may belong to several parts, and then it is returned for each of them. Its identity
+  /// occurs once in the whole result.
+  record Keyed(
+      SortedMap<String, List<Probe>> touched, List<ResultPartition> parts, Rows all, int routes)
+      implements Plan {}
 
-    /// Whatever matters changes the result as a whole: the only part with rows is all of it, and
-    /// has no key but the routes.
-    ///
-    /// The result must be run again and compared with what it was. An identity may occur more than
-    /// once in it; rows of the same identity are then told apart by their cells.
-    ///
-    /// @param reason why it cannot be taken in parts, to be shown to people
-    record Whole(SortedMap<String, List<Probe>> touched, List<ResultPartition> parts, Rows all, int routes,
-            String reason) implements Plan {}
+  /// Whatever matters changes the result as a whole: the only part with rows is all of it, and
+  /// has no key but the routes.
+  ///
+  /// The result must be run again and compared with what it was. An identity may occur more than
+  /// once in it; rows of the same identity are then told apart by their cells.
+  ///
+  /// @param reason why it cannot be taken in parts, to be shown to people
+  record Whole(
+      SortedMap<String, List<Probe>> touched,
+      List<ResultPartition> parts,
+      Rows all,
+      int routes,
+      String reason)
+      implements Plan {}
 }

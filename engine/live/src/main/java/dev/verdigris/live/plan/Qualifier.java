@@ -33,349 +33,373 @@ import org.jspecify.annotations.Nullable;
 /// Every source gets an alias that no other one has, every column names its source, result columns
 /// have names, and `*`, `USING`, `NATURAL` and `WITH` are written out. The result is the same.
 final class Qualifier extends Rewriter {
-    /// A query of `WITH` is written out each time it is used, which may grow without measure.
-    static final int SOURCES_MAX = 64;
+  /// A query of `WITH` is written out each time it is used, which may grow without measure.
+  static final int SOURCES_MAX = 64;
 
-    /// @param tables by their aliases
-    /// @param outer aliases of sources that a row of a join may lack
-    record Qualified(Select select, Map<String, Catalog.Table> tables, Set<String> outer) {}
+  /// @param tables by their aliases
+  /// @param outer aliases of sources that a row of a join may lack
+  record Qualified(Select select, Map<String, Catalog.Table> tables, Set<String> outer) {}
 
-    /// The queries of a `WITH`, and of those around it.
-    private record Commons(List<With.Table> tables, @Nullable Commons around) {}
+  /// The queries of a `WITH`, and of those around it.
+  private record Commons(List<With.Table> tables, @Nullable Commons around) {}
 
-    private final Catalog catalog;
-    private final Resolution names;
-    private final Map<String, Catalog.Table> tables = new HashMap<>();
-    private final Set<String> outer = new HashSet<>();
-    private final Set<With.Table> open = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Catalog catalog;
+  private final Resolution names;
+  private final Map<String, Catalog.Table> tables = new HashMap<>();
+  private final Set<String> outer = new HashSet<>();
+  private final Set<With.Table> open = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /// What each source is called now. One in a `WITH` gets another alias each time it is written.
-    private final IdentityHashMap<Source, String> aliases = new IdentityHashMap<>();
+  /// What each source is called now. One in a `WITH` gets another alias each time it is written.
+  private final IdentityHashMap<Source, String> aliases = new IdentityHashMap<>();
 
-    /// Those of each source, by its alias.
-    private final Map<String, List<Name>> columns = new HashMap<>();
+  /// Those of each source, by its alias.
+  private final Map<String, List<Name>> columns = new HashMap<>();
 
-    /// Result columns that can be named, by folded alias; the innermost query first.
-    private final Deque<Map<String, Expression>> results = new ArrayDeque<>();
+  /// Result columns that can be named, by folded alias; the innermost query first.
+  private final Deque<Map<String, Expression>> results = new ArrayDeque<>();
 
-    private @Nullable Commons commons;
-    private int count;
+  private @Nullable Commons commons;
+  private int count;
 
-    private Qualifier(Catalog catalog, Resolution names) {
-        this.catalog = catalog;
-        this.names = names;
+  private Qualifier(Catalog catalog, Resolution names) {
+    this.catalog = catalog;
+    this.names = names;
+  }
+
+  /// @throws NotIncrementalException if it has something that is not known here
+  static Qualified qualify(Select select, Catalog catalog) {
+    try {
+      var qualifier = new Qualifier(catalog, Resolver.resolve(select, catalog));
+      Select qualified = qualifier.select(select);
+      return new Qualified(qualified, Map.copyOf(qualifier.tables), Set.copyOf(qualifier.outer));
+    } catch (UnknownName unknown) { // SQLite has compiled it, so it is known there
+      throw new NotIncrementalException("it reads a view, or a function that gives rows");
     }
+  }
 
-    /// @throws NotIncrementalException if it has something that is not known here
-    static Qualified qualify(Select select, Catalog catalog) {
-        try {
-            var qualifier = new Qualifier(catalog, Resolver.resolve(select, catalog));
-            Select qualified = qualifier.select(select);
-            return new Qualified(
-                    qualified, Map.copyOf(qualifier.tables), Set.copyOf(qualifier.outer));
-        } catch (UnknownName unknown) { // SQLite has compiled it, so it is known there
-            throw new NotIncrementalException("it reads a view, or a function that gives rows");
-        }
+  // Queries.
+
+  @Override
+  public Select select(Select select) {
+    Commons known = commons;
+    if (select.with() != null) {
+      commons = new Commons(select.with().tables(), known);
     }
-
-    // Queries.
-
-    @Override
-    public Select select(Select select) {
-        Commons known = commons;
-        if (select.with() != null) {
-            commons = new Commons(select.with().tables(), known);
-        }
-        var arms = new ArrayList<Select.Arm>();
-        for (Select.Arm arm : select.arms()) {
-            results.push(new HashMap<>());
-            arms.add(new Select.Arm(arm.combination(), core(arm.core()), Span.MADE));
-            results.pop();
-        }
-        results.push(new HashMap<>());
-        Select.Core core = core(select.core());
-        List<OrderTerm> orderBy = arms.isEmpty()
-                ? select.orderBy().stream().map(this::resultOrder).toList()
-                : select.orderBy();
-        Select.Limit limit = select.limit() == null ? null : limit(select.limit());
-        results.pop();
-        commons = known;
-        return new Select(null, core, arms, orderBy, limit, Span.MADE);
+    var arms = new ArrayList<Select.Arm>();
+    for (Select.Arm arm : select.arms()) {
+      results.push(new HashMap<>());
+      arms.add(new Select.Arm(arm.combination(), core(arm.core()), Span.MADE));
+      results.pop();
     }
+    results.push(new HashMap<>());
+    Select.Core core = core(select.core());
+    List<OrderTerm> orderBy =
+        arms.isEmpty()
+            ? select.orderBy().stream().map(this::resultOrder).toList()
+            : select.orderBy();
+    Select.Limit limit = select.limit() == null ? null : limit(select.limit());
+    results.pop();
+    commons = known;
+    return new Select(null, core, arms, orderBy, limit, Span.MADE);
+  }
 
-    @Override
-    public Select.Core core(Select.Core core) {
-        if (!(core instanceof Select.Plain plain)) {
-            return super.core(core);
-        }
-        if (!plain.windows().isEmpty()) {
-            throw new NotIncrementalException("it has a WINDOW clause");
-        }
-        From from = plain.from() == null ? null : from(plain.from());
-        List<ResultColumn> columns = columns(plain.columns());
-        for (ResultColumn column : columns) {
-            var single = (ResultColumn.Single) column;
-            if (single.alias() != null) {
-                results.element().putIfAbsent(single.alias().folded(), single.expression());
-            }
-        }
-        Expression where = plain.where() == null ? null : expression(plain.where());
-        List<Expression> groupBy = plain.groupBy().stream()
-                .map(term -> ordinal(term) > 0 && ordinal(term) <= columns.size()
+  @Override
+  public Select.Core core(Select.Core core) {
+    if (!(core instanceof Select.Plain plain)) {
+      return super.core(core);
+    }
+    if (!plain.windows().isEmpty()) {
+      throw new NotIncrementalException("it has a WINDOW clause");
+    }
+    From from = plain.from() == null ? null : from(plain.from());
+    List<ResultColumn> columns = columns(plain.columns());
+    for (ResultColumn column : columns) {
+      var single = (ResultColumn.Single) column;
+      if (single.alias() != null) {
+        results.element().putIfAbsent(single.alias().folded(), single.expression());
+      }
+    }
+    Expression where = plain.where() == null ? null : expression(plain.where());
+    List<Expression> groupBy =
+        plain.groupBy().stream()
+            .map(
+                term ->
+                    ordinal(term) > 0 && ordinal(term) <= columns.size()
                         ? ((ResultColumn.Single) columns.get(ordinal(term) - 1)).expression()
                         : expression(term))
-                .toList();
-        Expression having = plain.having() == null ? null : expression(plain.having());
-        return new Select.Plain(plain.distinct(), columns, from, where, groupBy, having, List.of(),
-                Span.MADE);
-    }
+            .toList();
+    Expression having = plain.having() == null ? null : expression(plain.having());
+    return new Select.Plain(
+        plain.distinct(), columns, from, where, groupBy, having, List.of(), Span.MADE);
+  }
 
-    /// Names them all, no two alike, as SQLite does for whoever selects from this.
-    private List<ResultColumn> columns(List<ResultColumn> written) {
-        var taken = new HashSet<String>();
-        var named = new ArrayList<ResultColumn>();
-        for (ResultColumn column : written) {
-            for (ResultColumn.Single single : names.expanded(column)) {
-                String wanted = nameOf(single);
-                String name = wanted;
-                for (int i = 1; !taken.add(Name.of(name).folded()); i++) {
-                    name = wanted + ":" + i;
-                }
-                named.add(new ResultColumn.Single(expression(single.expression()), Name.of(name)));
-            }
+  /// Names them all, no two alike, as SQLite does for whoever selects from this.
+  private List<ResultColumn> columns(List<ResultColumn> written) {
+    var taken = new HashSet<String>();
+    var named = new ArrayList<ResultColumn>();
+    for (ResultColumn column : written) {
+      for (ResultColumn.Single single : names.expanded(column)) {
+        String wanted = nameOf(single);
+        String name = wanted;
+        for (int i = 1; !taken.add(Name.of(name).folded()); i++) {
+          name = wanted + ":" + i;
         }
-        return named;
+        named.add(new ResultColumn.Single(expression(single.expression()), Name.of(name)));
+      }
     }
+    return named;
+  }
 
-    private String nameOf(ResultColumn.Single single) {
-        if (single.alias() != null) {
-            return single.alias().text();
-        }
-        if (withoutCollation(single.expression()) instanceof Expression.Column column) {
-            ColumnUse use = names.column(column);
-            return use == null ? column.name().text() : use.name();
-        }
-        return single.span().text();
+  private String nameOf(ResultColumn.Single single) {
+    if (single.alias() != null) {
+      return single.alias().text();
     }
-
-    /// A term that is a number or the name of a result column stays what it is.
-    private OrderTerm resultOrder(OrderTerm term) {
-        Expression bare = withoutCollation(term.expression());
-        boolean result = bare instanceof Expression.Column column && column.table() == null
-                && results.element().containsKey(column.name().folded());
-        return result || ordinal(bare) > 0 ? term : orderTerm(term);
+    if (withoutCollation(single.expression()) instanceof Expression.Column column) {
+      ColumnUse use = names.column(column);
+      return use == null ? column.name().text() : use.name();
     }
+    return single.span().text();
+  }
 
-    private static Expression withoutCollation(Expression expression) {
-        Expression bare = expression;
-        while (bare instanceof Expression.Collate collate) {
-            bare = collate.left();
-        }
-        return bare;
+  /// A term that is a number or the name of a result column stays what it is.
+  private OrderTerm resultOrder(OrderTerm term) {
+    Expression bare = withoutCollation(term.expression());
+    boolean result =
+        bare instanceof Expression.Column column
+            && column.table() == null
+            && results.element().containsKey(column.name().folded());
+    return result || ordinal(bare) > 0 ? term : orderTerm(term);
+  }
+
+  private static Expression withoutCollation(Expression expression) {
+    Expression bare = expression;
+    while (bare instanceof Expression.Collate collate) {
+      bare = collate.left();
     }
+    return bare;
+  }
 
-    /// The number that the term is, or 0.
-    static int ordinal(Expression term) {
-        return term instanceof Expression.Literal(var kind, var text, _)
-                && kind == Expression.Literal.Kind.INTEGER && text.length() < 6
-                && text.chars().allMatch(Character::isDigit) ? Integer.parseInt(text) : 0;
+  /// The number that the term is, or 0.
+  static int ordinal(Expression term) {
+    return term instanceof Expression.Literal(var kind, var text, _)
+            && kind == Expression.Literal.Kind.INTEGER
+            && text.length() < 6
+            && text.chars().allMatch(Character::isDigit)
+        ? Integer.parseInt(text)
+        : 0;
+  }
+
+  // Sources.
+
+  @Override
+  public From from(From from) {
+    if (from.first() instanceof Source.Group(var inner, var alias, _) && alias == null) {
+      var joins = new ArrayList<>(inner.joins());
+      joins.addAll(from.joins());
+      return from(new From(inner.first(), joins, Span.MADE));
     }
-
-    // Sources.
-
-    @Override
-    public From from(From from) {
-        if (from.first() instanceof Source.Group(var inner, var alias, _) && alias == null) {
-            var joins = new ArrayList<>(inner.joins());
-            joins.addAll(from.joins());
-            return from(new From(inner.first(), joins, Span.MADE));
-        }
-        var left = new ArrayList<Source>(List.of(from.first()));
-        Source first = source(from.first());
-        var joins = new ArrayList<Join>();
-        for (Join join : from.joins()) {
-            joins.add(join(join, left));
-            left.add(join.source());
-        }
-        return new From(first, joins, Span.MADE);
+    var left = new ArrayList<Source>(List.of(from.first()));
+    Source first = source(from.first());
+    var joins = new ArrayList<Join>();
+    for (Join join : from.joins()) {
+      joins.add(join(join, left));
+      left.add(join.source());
     }
+    return new From(first, joins, Span.MADE);
+  }
 
-    private Join join(Join join, List<Source> left) {
-        Source source = source(join.source());
-        if (join.kind() == Join.Kind.LEFT || join.kind() == Join.Kind.FULL) {
-            outer.add(aliasOf(join.source()));
-        }
-        if (join.kind() == Join.Kind.RIGHT || join.kind() == Join.Kind.FULL) {
-            left.forEach(one -> outer.add(aliasOf(one)));
-        }
-        Expression on = join.condition() instanceof Join.On(var condition, _)
-                ? expression(condition) : sharedAreEqual(join, left);
-        return new Join(join.kind() == Join.Kind.CROSS ? Join.Kind.INNER : join.kind(), source,
-                on == null ? null : new Join.On(on));
+  private Join join(Join join, List<Source> left) {
+    Source source = source(join.source());
+    if (join.kind() == Join.Kind.LEFT || join.kind() == Join.Kind.FULL) {
+      outer.add(aliasOf(join.source()));
     }
+    if (join.kind() == Join.Kind.RIGHT || join.kind() == Join.Kind.FULL) {
+      left.forEach(one -> outer.add(aliasOf(one)));
+    }
+    Expression on =
+        join.condition() instanceof Join.On(var condition, _)
+            ? expression(condition)
+            : sharedAreEqual(join, left);
+    return new Join(
+        join.kind() == Join.Kind.CROSS ? Join.Kind.INNER : join.kind(),
+        source,
+        on == null ? null : new Join.On(on));
+  }
 
-    /// What `USING` and `NATURAL` say.
-    private @Nullable Expression sharedAreEqual(Join join, List<Source> left) {
-        String right = aliasOf(join.source());
-        List<Name> shared = join.condition() instanceof Join.Using(var columns, _) ? columns
-                : join.natural() ? columnsOf(right).stream()
-                        .filter(name -> left.stream().anyMatch(one -> has(one, name))).toList()
+  /// What `USING` and `NATURAL` say.
+  private @Nullable Expression sharedAreEqual(Join join, List<Source> left) {
+    String right = aliasOf(join.source());
+    List<Name> shared =
+        join.condition() instanceof Join.Using(var columns, _)
+            ? columns
+            : join.natural()
+                ? columnsOf(right).stream()
+                    .filter(name -> left.stream().anyMatch(one -> has(one, name)))
+                    .toList()
                 : List.of();
-        if (!shared.isEmpty() && outer.contains(aliasOf(left.getFirst()))) {
-            throw new NotIncrementalException("it has a RIGHT or FULL join with USING");
-        }
-        Expression equal = null;
-        for (Name name : shared) {
-            String first = left.stream().filter(one -> has(one, name)).findFirst()
-                    .map(this::aliasOf).orElseThrow();
-            equal = Expression.and(equal, Terms.equal(
-                    Terms.column(first, name.text()), Terms.column(right, name.text())));
-        }
-        return equal;
+    if (!shared.isEmpty() && outer.contains(aliasOf(left.getFirst()))) {
+      throw new NotIncrementalException("it has a RIGHT or FULL join with USING");
     }
-
-    private boolean has(Source source, Name column) {
-        return columnsOf(aliasOf(source)).stream().anyMatch(column::is);
+    Expression equal = null;
+    for (Name name : shared) {
+      String first =
+          left.stream().filter(one -> has(one, name)).findFirst().map(this::aliasOf).orElseThrow();
+      equal =
+          Expression.and(
+              equal,
+              Terms.equal(Terms.column(first, name.text()), Terms.column(right, name.text())));
     }
+    return equal;
+  }
 
-    private List<Name> columnsOf(String alias) {
-        return columns.getOrDefault(alias, List.of());
-    }
+  private boolean has(Source source, Name column) {
+    return columnsOf(aliasOf(source)).stream().anyMatch(column::is);
+  }
 
-    @Override
-    public Source source(Source source) {
-        return switch (source) {
-            case Source.Table table -> table(table);
-            case Source.Subselect(var select, _, _) -> subselect(select(select), source);
-            case Source.Function(_, var name, var arguments, _, _) -> {
-                List<Expression> values = arguments.stream().map(this::expression).toList();
-                yield new Source.Function(null, name, values, Name.of(called(source)), Span.MADE);
-            }
-            case Source.Group _ -> throw new NotIncrementalException("it has a join in parentheses");
-        };
-    }
+  private List<Name> columnsOf(String alias) {
+    return columns.getOrDefault(alias, List.of());
+  }
 
-    private Source table(Source.Table table) {
-        for (Commons at = table.schema() == null ? commons : null; at != null; at = at.around()) {
-            for (With.Table common : at.tables()) {
-                if (common.name().is(table.name())) {
-                    return common(common, at, table);
-                }
-            }
+  @Override
+  public Source source(Source source) {
+    return switch (source) {
+      case Source.Table table -> table(table);
+      case Source.Subselect(var select, _, _) -> subselect(select(select), source);
+      case Source.Function(_, var name, var arguments, _, _) -> {
+        List<Expression> values = arguments.stream().map(this::expression).toList();
+        yield new Source.Function(null, name, values, Name.of(called(source)), Span.MADE);
+      }
+      case Source.Group _ -> throw new NotIncrementalException("it has a join in parentheses");
+    };
+  }
+
+  private Source table(Source.Table table) {
+    for (Commons at = table.schema() == null ? commons : null; at != null; at = at.around()) {
+      for (With.Table common : at.tables()) {
+        if (common.name().is(table.name())) {
+          return common(common, at, table);
         }
-        Catalog.Table known = catalog.find(table.name().text());
-        if (known == null) {
-            throw new IllegalStateException("a table that was resolved: " + table.sql());
-        }
-        String alias = called(table);
-        tables.put(alias, known);
-        columns.put(alias, known.columns().stream().map(one -> Name.of(one.name())).toList());
-        return new Source.Table(null, Name.of(known.name()), Name.of(alias));
+      }
     }
-
-    private Source common(With.Table common, Commons where, Source.Table use) {
-        if (!open.add(common)) {
-            throw new NotIncrementalException("it is recursive");
-        }
-        Commons known = commons;
-        commons = where;
-        Select inner = select(common.select());
-        commons = known;
-        open.remove(common);
-        if (!common.columns().isEmpty()) {
-            inner = renamed(inner, common.columns());
-        }
-        return subselect(inner, use);
+    Catalog.Table known = catalog.find(table.name().text());
+    if (known == null) {
+      throw new IllegalStateException("a table that was resolved: " + table.sql());
     }
+    String alias = called(table);
+    tables.put(alias, known);
+    columns.put(alias, known.columns().stream().map(one -> Name.of(one.name())).toList());
+    return new Source.Table(null, Name.of(known.name()), Name.of(alias));
+  }
 
-    private Source subselect(Select inner, Source written) {
-        String alias = called(written);
-        if (inner.core() instanceof Select.Plain plain) {
-            columns.put(alias, plain.columns().stream()
-                    .map(column -> ((ResultColumn.Single) column).alias())
-                    .filter(Objects::nonNull).toList());
-        }
-        return new Source.Subselect(inner, Name.of(alias));
+  private Source common(With.Table common, Commons where, Source.Table use) {
+    if (!open.add(common)) {
+      throw new NotIncrementalException("it is recursive");
     }
-
-    private static Select renamed(Select select, List<Name> names) {
-        if (!(select.core() instanceof Select.Plain plain)) {
-            throw new NotIncrementalException("it has VALUES in a WITH");
-        }
-        var columns = new ArrayList<ResultColumn>();
-        for (int i = 0; i < names.size(); i++) {
-            columns.add(new ResultColumn.Single(
-                    ((ResultColumn.Single) plain.columns().get(i)).expression(), names.get(i)));
-        }
-        return select.withCore(plain.withColumns(columns));
+    Commons known = commons;
+    commons = where;
+    Select inner = select(common.select());
+    commons = known;
+    open.remove(common);
+    if (!common.columns().isEmpty()) {
+      inner = renamed(inner, common.columns());
     }
+    return subselect(inner, use);
+  }
 
-    /// Gives a source the next alias.
-    private String called(Source source) {
-        if (++count > SOURCES_MAX) {
-            throw new NotIncrementalException("it has more than " + SOURCES_MAX + " sources");
-        }
-        String alias = "s" + count;
-        aliases.put(source, alias);
-        return alias;
+  private Source subselect(Select inner, Source written) {
+    String alias = called(written);
+    if (inner.core() instanceof Select.Plain plain) {
+      columns.put(
+          alias,
+          plain.columns().stream()
+              .map(column -> ((ResultColumn.Single) column).alias())
+              .filter(Objects::nonNull)
+              .toList());
     }
+    return new Source.Subselect(inner, Name.of(alias));
+  }
 
-    private String aliasOf(Source source) {
-        String alias = aliases.get(source);
-        if (alias == null) {
-            throw new IllegalStateException("a source before it is written: " + source.sql());
-        }
-        return alias;
+  private static Select renamed(Select select, List<Name> names) {
+    if (!(select.core() instanceof Select.Plain plain)) {
+      throw new NotIncrementalException("it has VALUES in a WITH");
     }
-
-    // Columns.
-
-    @Override
-    public Expression expression(Expression expression) {
-        return switch (expression) {
-            case Expression.Column column -> column(column);
-            case Expression.InTable _ -> throw new NotIncrementalException("it has IN with a table's name");
-            case Expression.Call call when Aggregates.isAggregate(call) -> {
-                requireOwn(call);
-                yield super.expression(call);
-            }
-            default -> super.expression(expression);
-        };
+    var columns = new ArrayList<ResultColumn>();
+    for (int i = 0; i < names.size(); i++) {
+      columns.add(
+          new ResultColumn.Single(
+              ((ResultColumn.Single) plain.columns().get(i)).expression(), names.get(i)));
     }
+    return select.withCore(plain.withColumns(columns));
+  }
 
-    /// An aggregate belongs to the query around the subquery it is written in if it is made of that
-    /// one's columns only.
-    private void requireOwn(Expression.Call aggregate) {
-        var uses = new ArrayList<ColumnUse>();
-        aggregate.walk(node -> {
-            if (node instanceof Expression.Column column && names.column(column) != null) {
-                uses.add(names.column(column));
-            }
-            return !(node instanceof Select);
+  /// Gives a source the next alias.
+  private String called(Source source) {
+    if (++count > SOURCES_MAX) {
+      throw new NotIncrementalException("it has more than " + SOURCES_MAX + " sources");
+    }
+    String alias = "s" + count;
+    aliases.put(source, alias);
+    return alias;
+  }
+
+  private String aliasOf(Source source) {
+    String alias = aliases.get(source);
+    if (alias == null) {
+      throw new IllegalStateException("a source before it is written: " + source.sql());
+    }
+    return alias;
+  }
+
+  // Columns.
+
+  @Override
+  public Expression expression(Expression expression) {
+    return switch (expression) {
+      case Expression.Column column -> column(column);
+      case Expression.InTable _ ->
+          throw new NotIncrementalException("it has IN with a table's name");
+      case Expression.Call call when Aggregates.isAggregate(call) -> {
+        requireOwn(call);
+        yield super.expression(call);
+      }
+      default -> super.expression(expression);
+    };
+  }
+
+  /// An aggregate belongs to the query around the subquery it is written in if it is made of that
+  /// one's columns only.
+  private void requireOwn(Expression.Call aggregate) {
+    var uses = new ArrayList<ColumnUse>();
+    aggregate.walk(
+        node -> {
+          if (node instanceof Expression.Column column && names.column(column) != null) {
+            uses.add(names.column(column));
+          }
+          return !(node instanceof Select);
         });
-        if (!uses.isEmpty() && uses.stream().allMatch(ColumnUse::correlated)) {
-            throw new NotIncrementalException("it has an aggregate of an outer query");
-        }
+    if (!uses.isEmpty() && uses.stream().allMatch(ColumnUse::correlated)) {
+      throw new NotIncrementalException("it has an aggregate of an outer query");
     }
+  }
 
-    private Expression column(Expression.Column column) {
-        ColumnUse use = names.column(column);
-        if (use != null) {
-            String alias = aliasOf(use.source());
-            Catalog.Table table = tables.get(alias);
-            if (table != null && table.find(use.name()) == null) {
-                throw new NotIncrementalException("it reads the number of a row, which is no column");
-            }
-            return Terms.column(alias, use.name());
-        }
-        if (column.table() == null) {
-            for (Map<String, Expression> known : results) {
-                Expression result = known.get(column.name().folded());
-                if (result != null) {
-                    return result;
-                }
-            }
-        }
-        return column; // a constant
+  private Expression column(Expression.Column column) {
+    ColumnUse use = names.column(column);
+    if (use != null) {
+      String alias = aliasOf(use.source());
+      Catalog.Table table = tables.get(alias);
+      if (table != null && table.find(use.name()) == null) {
+        throw new NotIncrementalException("it reads the number of a row, which is no column");
+      }
+      return Terms.column(alias, use.name());
     }
+    if (column.table() == null) {
+      for (Map<String, Expression> known : results) {
+        Expression result = known.get(column.name().folded());
+        if (result != null) {
+          return result;
+        }
+      }
+    }
+    return column; // a constant
+  }
 }

@@ -29,115 +29,131 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two nodes merge each other's writes while four clients write on each, at random and to the same
 /// rows. Others follow, and believe what they are told.
 class LiveReplicaTest {
-    private static final int WRITERS = 4;
-    private static final int TRANSACTIONS = 400;
-    private static final int KEYS = 40;
-    private static final String SCHEMA = "CREATE TABLE items(id INTEGER NOT NULL PRIMARY KEY, "
-            + "n INTEGER, s TEXT)";
-    private static final List<String> QUERIES = List.of(
-            "SELECT * FROM items",
-            "SELECT id, s FROM items WHERE n = 1",
-            "SELECT a.id, b.id FROM items a LEFT JOIN items b ON b.id = a.n",
-            "SELECT n, count(*), max(s) FROM items GROUP BY n",
-            "SELECT count(*) FROM items",
-            "SELECT id FROM items ORDER BY id LIMIT 5");
+  private static final int WRITERS = 4;
+  private static final int TRANSACTIONS = 400;
+  private static final int KEYS = 40;
+  private static final String SCHEMA =
+      "CREATE TABLE items(id INTEGER NOT NULL PRIMARY KEY, " + "n INTEGER, s TEXT)";
+  private static final List<String> QUERIES =
+      List.of(
+          "SELECT * FROM items",
+          "SELECT id, s FROM items WHERE n = 1",
+          "SELECT a.id, b.id FROM items a LEFT JOIN items b ON b.id = a.n",
+          "SELECT n, count(*), max(s) FROM items GROUP BY n",
+          "SELECT count(*) FROM items",
+          "SELECT id FROM items ORDER BY id LIMIT 5");
 
-    @TempDir
-    private Path directory = Path.of("");
+  @TempDir private Path directory = Path.of("");
 
-    @Test
-    void whatClientsBuildFromEventsIsTheResultOnceNobodyWrites() throws Exception {
-        try (Store one = open(1); Store other = open(2);
-                var liveOne = LiveQueries.open(one, LiveConfig.of(directory.resolve("live1")));
-                var liveOther =
-                        LiveQueries.open(other, LiveConfig.of(directory.resolve("live2")))) {
-            Map<LiveQueries, Map<String, ClientResult>> clients = Map.of(
-                    liveOne, follow(liveOne), liveOther, follow(liveOther));
-            EventStream updates = liveOne.updates("items").events();
-            write(one, other);
-            liveOne.awaitTold();
-            liveOther.awaitTold();
-            assertThat(one.digest()).isEqualTo(other.digest());
-            clients.values().forEach(results -> results.forEach((sql, client) -> {
-                client.take();
-                assertThat(client.rows()).as(sql)
-                        .containsExactlyInAnyOrderElementsOf(TwoNodes.select(one, sql));
-            }));
-            Map<String, String> last = lastUpdates(updates);
-            for (String id : TwoNodes.select(one, "SELECT id FROM items")) {
-                assertThat(last.remove(id)).as("the last news of %s", id).isEqualTo("update");
-            }
-            assertThat(last.values()).containsOnly("delete");
-        }
+  @Test
+  void whatClientsBuildFromEventsIsTheResultOnceNobodyWrites() throws Exception {
+    try (Store one = open(1);
+        Store other = open(2);
+        var liveOne = LiveQueries.open(one, LiveConfig.of(directory.resolve("live1")));
+        var liveOther = LiveQueries.open(other, LiveConfig.of(directory.resolve("live2")))) {
+      Map<LiveQueries, Map<String, ClientResult>> clients =
+          Map.of(liveOne, follow(liveOne), liveOther, follow(liveOther));
+      EventStream updates = liveOne.updates("items").events();
+      write(one, other);
+      liveOne.awaitTold();
+      liveOther.awaitTold();
+      assertThat(one.digest()).isEqualTo(other.digest());
+      clients
+          .values()
+          .forEach(
+              results ->
+                  results.forEach(
+                      (sql, client) -> {
+                        client.take();
+                        assertThat(client.rows())
+                            .as(sql)
+                            .containsExactlyInAnyOrderElementsOf(TwoNodes.select(one, sql));
+                      }));
+      Map<String, String> last = lastUpdates(updates);
+      for (String id : TwoNodes.select(one, "SELECT id FROM items")) {
+        assertThat(last.remove(id)).as("the last news of %s", id).isEqualTo("update");
+      }
+      assertThat(last.values()).containsOnly("delete");
     }
+  }
 
-    private Store open(int id) {
-        var config = StoreConfig.of(
-                ReplicaConfig.file(directory.resolve(id + ".db"), new ActorId(0, id)));
-        Store store = Store.open(config, new HybridClock(() -> 1_000_000_000L), _ -> { });
-        store.applySchema(Deadline.NONE, List.of(SCHEMA));
-        return store;
+  private Store open(int id) {
+    var config =
+        StoreConfig.of(ReplicaConfig.file(directory.resolve(id + ".db"), new ActorId(0, id)));
+    Store store = Store.open(config, new HybridClock(() -> 1_000_000_000L), _ -> {});
+    store.applySchema(Deadline.NONE, List.of(SCHEMA));
+    return store;
+  }
+
+  private static Map<String, ClientResult> follow(LiveQueries live) {
+    var clients = new HashMap<String, ClientResult>();
+    for (String sql : QUERIES) {
+      clients.put(
+          sql,
+          new ClientResult(live.subscribe(sql, Statement::expandedSql, new Start.Rows()).events()));
     }
+    return clients;
+  }
 
-    private static Map<String, ClientResult> follow(LiveQueries live) {
-        var clients = new HashMap<String, ClientResult>();
-        for (String sql : QUERIES) {
-            clients.put(sql, new ClientResult(
-                    live.subscribe(sql, Statement::expandedSql, new Start.Rows()).events()));
-        }
-        return clients;
-    }
-
-    /// Has all write, and the nodes exchange what was written until both have all of it.
-    private static void write(Store one, Store other)
-            throws InterruptedException, ExecutionException {
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var writers = new ArrayList<Future<?>>();
-            for (int i = 0; i < 2 * WRITERS; i++) {
-                var random = new Random(i);
-                Store store = i % 2 == 0 ? one : other;
-                writers.add(threads.submit(() -> {
-                    for (int written = 0; written < TRANSACTIONS; written++) {
-                        store.transact(Deadline.NONE,
-                                session -> session.execute(statement(random)));
-                    }
+  /// Has all write, and the nodes exchange what was written until both have all of it.
+  private static void write(Store one, Store other)
+      throws InterruptedException, ExecutionException {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var writers = new ArrayList<Future<?>>();
+      for (int i = 0; i < 2 * WRITERS; i++) {
+        var random = new Random(i);
+        Store store = i % 2 == 0 ? one : other;
+        writers.add(
+            threads.submit(
+                () -> {
+                  for (int written = 0; written < TRANSACTIONS; written++) {
+                    store.transact(Deadline.NONE, session -> session.execute(statement(random)));
+                  }
                 }));
-            }
-            while (!writers.stream().allMatch(Future::isDone)) {
-                TwoNodes.exchange(one, other);
-                TwoNodes.exchange(other, one);
-            }
-            for (Future<?> writer : writers) {
-                writer.get();
-            }
-        }
+      }
+      while (!writers.stream().allMatch(Future::isDone)) {
         TwoNodes.exchange(one, other);
         TwoNodes.exchange(other, one);
+      }
+      for (Future<?> writer : writers) {
+        writer.get();
+      }
     }
+    TwoNodes.exchange(one, other);
+    TwoNodes.exchange(other, one);
+  }
 
-    private static String statement(Random random) {
-        int id = random.nextInt(KEYS);
-        return switch (random.nextInt(4)) {
-            case 0 -> "DELETE FROM items WHERE id = " + id;
-            case 1 -> "UPDATE items SET n = " + random.nextInt(4) + " WHERE id = " + id;
-            case 2 -> "UPDATE OR REPLACE items SET id = " + random.nextInt(KEYS) + " WHERE id = "
-                    + id;
-            default -> "INSERT OR REPLACE INTO items VALUES (" + id + ", " + random.nextInt(4)
-                    + ", 's" + random.nextInt(9) + "')";
-        };
-    }
+  private static String statement(Random random) {
+    int id = random.nextInt(KEYS);
+    return switch (random.nextInt(4)) {
+      case 0 -> "DELETE FROM items WHERE id = " + id;
+      case 1 -> "UPDATE items SET n = " + random.nextInt(4) + " WHERE id = " + id;
+      case 2 -> "UPDATE OR REPLACE items SET id = " + random.nextInt(KEYS) + " WHERE id = " + id;
+      default ->
+          "INSERT OR REPLACE INTO items VALUES ("
+              + id
+              + ", "
+              + random.nextInt(4)
+              + ", 's"
+              + random.nextInt(9)
+              + "')";
+    };
+  }
 
-    /// By the key as JSON, the last word about it.
-    private static Map<String, String> lastUpdates(EventStream updates) {
-        var last = new HashMap<String, String>();
-        byte[] lines = updates.next(() -> { });
-        while (lines != null) {
-            new String(lines, StandardCharsets.UTF_8).lines().forEach(line -> {
+  /// By the key as JSON, the last word about it.
+  private static Map<String, String> lastUpdates(EventStream updates) {
+    var last = new HashMap<String, String>();
+    byte[] lines = updates.next(() -> {});
+    while (lines != null) {
+      new String(lines, StandardCharsets.UTF_8)
+          .lines()
+          .forEach(
+              line -> {
                 String[] words = line.split("[\"\\[\\]]+"); // {"notify":["update",[7]]}
                 last.put("[" + words[5] + "]", words[3]);
-            });
-            lines = updates.next(() -> { });
-        }
-        return last;
+              });
+      lines = updates.next(() -> {});
     }
+    return last;
+  }
 }

@@ -24,68 +24,75 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// many: 1000 are the 10,000 cases of a release.
 @Order(1)
 class LiveResultsTest {
-    private static final int SEEDS = 20;
-    private static final int QUERIES = 10;
-    private static final int TRANSACTIONS = 50;
+  private static final int SEEDS = 20;
+  private static final int QUERIES = 10;
+  private static final int TRANSACTIONS = 50;
 
-    @TempDir
-    private Path directory = Path.of("");
+  @TempDir private Path directory = Path.of("");
 
-    static LongStream seeds() {
-        Long one = Long.getLong("verdigris.live.seed");
-        return one != null ? LongStream.of(one)
-                : LongStream.range(0, Integer.getInteger("verdigris.live.seeds", SEEDS));
-    }
+  static LongStream seeds() {
+    Long one = Long.getLong("verdigris.live.seed");
+    return one != null
+        ? LongStream.of(one)
+        : LongStream.range(0, Integer.getInteger("verdigris.live.seeds", SEEDS));
+  }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void eventsMakeTheResult(long seed) throws InterruptedException {
-        var random = new Random(seed);
-        RandomSchema schema = RandomSchema.make(random);
-        var writes = new RandomWrites(schema, random);
-        var what = new ArrayList<Object>(List.of("replay with mvn -B test -pl engine/store -am "
-                + "-Dtest=LiveResultsTest -Dsurefire.failIfNoSpecifiedTests=false "
-                + "-Dverdigris.live.seed=" + seed, schema.statements()));
-        try (var nodes = new TwoNodes(directory.resolve("state.db"), schema.statements());
-                var live = LiveQueries.open(
-                        nodes.store(), LiveConfig.of(directory.resolve("live")))) {
-            Map<String, ClientResult> clients = new LinkedHashMap<>();
-            for (int i = 0; i < TRANSACTIONS; i++) {
-                if (i % 2 == 0 && clients.size() < QUERIES) {
-                    String sql = RandomQuery.make(schema, random);
-                    clients.put(sql, follow(live, sql));
-                }
-                List<String> statements = writes.transaction();
-                what.add(statements);
-                if (random.nextInt(3) > 0) {
-                    nodes.writeHere(statements);
-                } else {
-                    nodes.writeThere(statements);
-                    nodes.pull();
-                }
-                if (random.nextInt(4) == 0) {
-                    nodes.push();
-                }
-                live.awaitTold();
-                clients.forEach((sql, client) -> {
-                    client.take();
-                    assertThat(client.rows()).as("%s%n%s", sql, what)
-                            .containsExactlyInAnyOrderElementsOf(nodes.select(sql));
-                });
-            }
-            clients.forEach((sql, client) -> {
-                ClientResult newcomer = follow(live, sql);
-                assertThat(newcomer.rowsById()).as(sql).isEqualTo(client.rowsById());
-                assertThat(newcomer.lastChange()).as(sql).isEqualTo(client.lastChange());
-            });
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void eventsMakeTheResult(long seed) throws InterruptedException {
+    var random = new Random(seed);
+    RandomSchema schema = RandomSchema.make(random);
+    var writes = new RandomWrites(schema, random);
+    var what =
+        new ArrayList<Object>(
+            List.of(
+                "replay with mvn -B test -pl engine/store -am "
+                    + "-Dtest=LiveResultsTest -Dsurefire.failIfNoSpecifiedTests=false "
+                    + "-Dverdigris.live.seed="
+                    + seed,
+                schema.statements()));
+    try (var nodes = new TwoNodes(directory.resolve("state.db"), schema.statements());
+        var live = LiveQueries.open(nodes.store(), LiveConfig.of(directory.resolve("live")))) {
+      Map<String, ClientResult> clients = new LinkedHashMap<>();
+      for (int i = 0; i < TRANSACTIONS; i++) {
+        if (i % 2 == 0 && clients.size() < QUERIES) {
+          String sql = RandomQuery.make(schema, random);
+          clients.put(sql, follow(live, sql));
         }
-    }
-
-    private static ClientResult follow(LiveQueries live, String sql) {
-        var client = new ClientResult(live
-                .subscribe(sql, Statement::expandedSql, new Start.Rows()).events());
+        List<String> statements = writes.transaction();
+        what.add(statements);
+        if (random.nextInt(3) > 0) {
+          nodes.writeHere(statements);
+        } else {
+          nodes.writeThere(statements);
+          nodes.pull();
+        }
+        if (random.nextInt(4) == 0) {
+          nodes.push();
+        }
         live.awaitTold();
-        client.take();
-        return client;
+        clients.forEach(
+            (sql, client) -> {
+              client.take();
+              assertThat(client.rows())
+                  .as("%s%n%s", sql, what)
+                  .containsExactlyInAnyOrderElementsOf(nodes.select(sql));
+            });
+      }
+      clients.forEach(
+          (sql, client) -> {
+            ClientResult newcomer = follow(live, sql);
+            assertThat(newcomer.rowsById()).as(sql).isEqualTo(client.rowsById());
+            assertThat(newcomer.lastChange()).as(sql).isEqualTo(client.lastChange());
+          });
     }
+  }
+
+  private static ClientResult follow(LiveQueries live, String sql) {
+    var client =
+        new ClientResult(live.subscribe(sql, Statement::expandedSql, new Start.Rows()).events());
+    live.awaitTold();
+    client.take();
+    return client;
+  }
 }

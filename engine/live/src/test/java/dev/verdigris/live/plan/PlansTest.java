@@ -14,35 +14,37 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which plan a query gets. That plans are right is for [PlannerTest].
 class PlansTest {
-    private final Connection connection = Connection.openMemory();
-    private final Catalog catalog;
-    private final Scans scans = new Scans(connection);
+  private final Connection connection = Connection.openMemory();
+  private final Catalog catalog;
+  private final Scans scans = new Scans(connection);
 
-    PlansTest() {
-        connection.exec("CREATE TABLE item(id INTEGER NOT NULL PRIMARY KEY, owner INTEGER, "
-                + "name TEXT, tag TEXT COLLATE NOCASE, price REAL, any, list TEXT);"
-                + "CREATE TABLE owner(id INTEGER NOT NULL PRIMARY KEY, name TEXT, region TEXT);"
-                + "CREATE TABLE region(id TEXT NOT NULL PRIMARY KEY, title TEXT) WITHOUT ROWID;"
-                + "CREATE INDEX item_owner ON item(owner);"
-                + "CREATE INDEX item_name ON item(name);"
-                + "CREATE INDEX owner_region ON owner(region);");
-        catalog = Catalog.read(connection, List.of("item", "owner", "region"));
-    }
+  PlansTest() {
+    connection.exec(
+        "CREATE TABLE item(id INTEGER NOT NULL PRIMARY KEY, owner INTEGER, "
+            + "name TEXT, tag TEXT COLLATE NOCASE, price REAL, any, list TEXT);"
+            + "CREATE TABLE owner(id INTEGER NOT NULL PRIMARY KEY, name TEXT, region TEXT);"
+            + "CREATE TABLE region(id TEXT NOT NULL PRIMARY KEY, title TEXT) WITHOUT ROWID;"
+            + "CREATE INDEX item_owner ON item(owner);"
+            + "CREATE INDEX item_name ON item(name);"
+            + "CREATE INDEX owner_region ON owner(region);");
+    catalog = Catalog.read(connection, List.of("item", "owner", "region"));
+  }
 
-    @AfterEach
-    void close() {
-        connection.close();
-    }
+  @AfterEach
+  void close() {
+    connection.close();
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
         "SELECT * FROM item",
         "SELECT id FROM item WHERE owner = 17 AND price > 2",
         "SELECT * FROM item JOIN owner ON owner.id = item.owner",
         "SELECT * FROM item a, item b WHERE a.owner = b.id",
         "SELECT * FROM owner o LEFT JOIN item i ON i.owner = o.id",
         "SELECT * FROM item i LEFT JOIN owner o ON o.id = i.owner LEFT JOIN region r "
-                + "ON r.id = o.region",
+            + "ON r.id = o.region",
         "SELECT * FROM owner o LEFT JOIN item i ON i.owner = o.id WHERE i.id IS NULL",
         "SELECT * FROM item i RIGHT JOIN owner o ON i.owner = o.id",
         "SELECT * FROM owner o FULL JOIN item i ON i.owner = o.id",
@@ -52,24 +54,26 @@ class PlansTest {
         "SELECT name, (SELECT count(*) FROM item i WHERE i.owner = o.id) FROM owner o",
         "SELECT owner, count(*), max(id) FROM item GROUP BY owner",
         "SELECT o.name, count(i.id) FROM owner o LEFT JOIN item i ON i.owner = o.id GROUP BY o.id, "
-                + "o.name",
+            + "o.name",
         "SELECT DISTINCT name FROM item",
         "SELECT id FROM item UNION SELECT id FROM owner",
         "SELECT id, name FROM item UNION ALL SELECT DISTINCT name, region FROM owner ORDER BY 2",
         "WITH x AS (SELECT * FROM item WHERE price > 1) SELECT * FROM x JOIN owner o "
-                + "ON o.id = x.owner",
+            + "ON o.id = x.owner",
         "SELECT i.id, j.value FROM item i, json_each(i.list) j",
-    })
-    void isTakenInPartsThatAreFoundByIndex(String sql) {
-        assertThat(Planner.plan(sql, catalog, scans).plan()).isInstanceOf(Plan.Keyed.class);
-    }
+      })
+  void isTakenInPartsThatAreFoundByIndex(String sql) {
+    assertThat(Planner.plan(sql, catalog, scans).plan()).isInstanceOf(Plan.Keyed.class);
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "SELECT * FROM item ORDER BY id LIMIT 3 | LIMIT",
         "SELECT count(*) FROM item | all rows make one value",
         "SELECT * FROM item a LEFT JOIN item b ON a.price = b.price | no index leads to the rows "
-                + "of item",
+            + "of item",
         "SELECT price, count(*) FROM item GROUP BY price | no index leads to the rows of item",
         "SELECT id, rank() OVER (ORDER BY price) FROM item | a window function",
         "SELECT DISTINCT tag FROM item | may be equal and yet differ",
@@ -80,55 +84,76 @@ class PlansTest {
         "SELECT * FROM item WHERE price > (SELECT avg(price) FROM item) | any row of the result",
         "SELECT id FROM item UNION SELECT id FROM item UNION ALL SELECT id FROM owner | UNION ALL",
         "WITH RECURSIVE n(i) AS (SELECT id FROM item UNION SELECT i + 1 FROM n WHERE i < 9) "
-                + "SELECT * FROM n | recursive",
-    })
-    void saysWhyAResultIsRunAgainAsAWhole(String sql, String reason) {
-        assertThat(Planner.plan(sql, catalog, scans).plan())
-                .isInstanceOfSatisfying(Plan.Whole.class,
-                        whole -> assertThat(whole.reason()).contains(reason));
-    }
+            + "SELECT * FROM n | recursive",
+      })
+  void saysWhyAResultIsRunAgainAsAWhole(String sql, String reason) {
+    assertThat(Planner.plan(sql, catalog, scans).plan())
+        .isInstanceOfSatisfying(
+            Plan.Whole.class, whole -> assertThat(whole.reason()).contains(reason));
+  }
 
-    @Test
-    void queriesThatDifferInALiteralShareAPlan() {
-        String query = "SELECT * FROM item WHERE owner = ";
-        Planned one = Planner.plan(query + "17 AND name = 'it''s'", catalog, scans);
-        Planned other = Planner.plan(query + "-4 AND name='b'", catalog, scans);
-        assertThat(one.plan()).isEqualTo(other.plan());
-        assertThat(one.routes()).containsExactly(SqlValue.of(17), SqlValue.of("it's"));
-        assertThat(other.routes()).containsExactly(SqlValue.of(-4), SqlValue.of("b"));
-    }
+  @Test
+  void queriesThatDifferInALiteralShareAPlan() {
+    String query = "SELECT * FROM item WHERE owner = ";
+    Planned one = Planner.plan(query + "17 AND name = 'it''s'", catalog, scans);
+    Planned other = Planner.plan(query + "-4 AND name='b'", catalog, scans);
+    assertThat(one.plan()).isEqualTo(other.plan());
+    assertThat(one.routes()).containsExactly(SqlValue.of(17), SqlValue.of("it's"));
+    assertThat(other.routes()).containsExactly(SqlValue.of(-4), SqlValue.of("b"));
+  }
 
-    @Test
-    void aRowBehindAnOuterJoinLeadsToTheSubscriptionsAtOnce() {
-        Plan plan = Planner.plan("SELECT * FROM owner o LEFT JOIN item i ON i.owner = o.id "
-                + "WHERE o.region = 'north'", catalog, scans).plan();
-        assertThat(plan.touched().get("item")).singleElement().satisfies(probe -> {
-            ResultPartition part = plan.parts().get(probe.part());
-            assertThat(part.keyColumns()).isEqualTo(2); // the region and the owner
-            assertThat(part.rows()).isNotNull();
-        });
-    }
+  @Test
+  void aRowBehindAnOuterJoinLeadsToTheSubscriptionsAtOnce() {
+    Plan plan =
+        Planner.plan(
+                "SELECT * FROM owner o LEFT JOIN item i ON i.owner = o.id "
+                    + "WHERE o.region = 'north'",
+                catalog,
+                scans)
+            .plan();
+    assertThat(plan.touched().get("item"))
+        .singleElement()
+        .satisfies(
+            probe -> {
+              ResultPartition part = plan.parts().get(probe.part());
+              assertThat(part.keyColumns()).isEqualTo(2); // the region and the owner
+              assertThat(part.rows()).isNotNull();
+            });
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"owner = '17'", "owner = 17.0", "tag = 'a'", "price = 1", "any = 1",
-        "name = 17", "owner = 9007199254740993", "owner IS 17", "owner > 17",
-        "owner = 17 OR id = 3"})
-    void aComparisonThatIsNotSamenessIsNoRoute(String condition) {
-        String sql = "SELECT * FROM item WHERE " + condition;
-        assertThat(Planner.plan(sql, catalog, scans).routes()).isEmpty();
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "owner = '17'",
+        "owner = 17.0",
+        "tag = 'a'",
+        "price = 1",
+        "any = 1",
+        "name = 17",
+        "owner = 9007199254740993",
+        "owner IS 17",
+        "owner > 17",
+        "owner = 17 OR id = 3"
+      })
+  void aComparisonThatIsNotSamenessIsNoRoute(String condition) {
+    String sql = "SELECT * FROM item WHERE " + condition;
+    assertThat(Planner.plan(sql, catalog, scans).routes()).isEmpty();
+  }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "SELECT * FROM item ORDER BY random() | another result each time",
         "SELECT * FROM item WHERE name > datetime('now') | without a write",
         "SELECT * FROM item WHERE name > CURRENT_DATE | without a write",
         "SELECT * FROM item WHERE price > unixepoch('subsec') | without a write",
         "SELECT strftime('%s', 'SubSecond') FROM item | without a write",
         "SELECT crsql_site_id(), crsql_db_version() FROM item | every write",
-    })
-    void refusesWhatCannotBeLive(String sql, String message) {
-        assertThatThrownBy(() -> Planner.plan(sql, catalog, scans))
-                .isInstanceOf(QueryRefused.class).hasMessageContaining(message);
-    }
+      })
+  void refusesWhatCannotBeLive(String sql, String message) {
+    assertThatThrownBy(() -> Planner.plan(sql, catalog, scans))
+        .isInstanceOf(QueryRefused.class)
+        .hasMessageContaining(message);
+  }
 }

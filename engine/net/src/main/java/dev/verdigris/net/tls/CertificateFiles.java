@@ -45,294 +45,313 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A file may hold PEM or DER, whatever its name. Keys are written as PKCS #8.
 public final class CertificateFiles {
-    /// A certificate or key file larger than this is refused: something else was meant.
-    static final int FILE_BYTES_MAX = 1 << 20;
+  /// A certificate or key file larger than this is refused: something else was meant.
+  static final int FILE_BYTES_MAX = 1 << 20;
 
-    /// What to do when the file to write is there already.
-    public enum Existing {
-        /// Fail with [TlsException.Code#EXISTS] and change nothing.
-        REFUSE,
-        /// Replace it atomically.
-        REPLACE
+  /// What to do when the file to write is there already.
+  public enum Existing {
+    /// Fail with [TlsException.Code#EXISTS] and change nothing.
+    REFUSE,
+    /// Replace it atomically.
+    REPLACE
+  }
+
+  /// What a file holds first.
+  public enum Content {
+    CERTIFICATES,
+    REVOCATIONS,
+    KEY
+  }
+
+  private CertificateFiles() {}
+
+  /// @throws TlsException if the file is unreadable or holds nothing of that
+  public static Content contentOf(Path file) throws TlsException {
+    byte[] content = read(file, Revocations.LIST_BYTES_MAX);
+    for (PemText.Block block : PemText.of(content).blocks()) {
+      if (block.type().endsWith("PRIVATE KEY")) {
+        return Content.KEY;
+      } else if (block.type().endsWith("CRL")) {
+        return Content.REVOCATIONS;
+      } else if (block.type().endsWith("CERTIFICATE")) {
+        return Content.CERTIFICATES;
+      }
     }
-
-    /// What a file holds first.
-    public enum Content {
-        CERTIFICATES,
-        REVOCATIONS,
-        KEY
+    if (isDer(content)) {
+      for (Content each : Content.values()) {
+        if (holds(file, each)) {
+          return each;
+        }
+      }
     }
+    throw new TlsException(
+        Code.FORMAT,
+        "no certificate, revocation list or key in "
+            + file
+            + ", which holds "
+            + PemText.of(content).described());
+  }
 
-    private CertificateFiles() {}
-
-    /// @throws TlsException if the file is unreadable or holds nothing of that
-    public static Content contentOf(Path file) throws TlsException {
-        byte[] content = read(file, Revocations.LIST_BYTES_MAX);
-        for (PemText.Block block : PemText.of(content).blocks()) {
-            if (block.type().endsWith("PRIVATE KEY")) {
-                return Content.KEY;
-            } else if (block.type().endsWith("CRL")) {
-                return Content.REVOCATIONS;
-            } else if (block.type().endsWith("CERTIFICATE")) {
-                return Content.CERTIFICATES;
-            }
-        }
-        if (isDer(content)) {
-            for (Content each : Content.values()) {
-                if (holds(file, each)) {
-                    return each;
-                }
-            }
-        }
-        throw new TlsException(Code.FORMAT, "no certificate, revocation list or key in " + file
-                + ", which holds " + PemText.of(content).described());
+  private static boolean holds(Path file, Content what) {
+    try {
+      return switch (what) {
+        case CERTIFICATES -> !readCertificates(file).isEmpty();
+        case REVOCATIONS -> !Revocations.load(List.of(file)).lists().isEmpty();
+        case KEY -> keyIn(file) != null;
+      };
+    } catch (TlsException _) {
+      return false;
     }
+  }
 
-    private static boolean holds(Path file, Content what) {
-        try {
-            return switch (what) {
-                case CERTIFICATES -> !readCertificates(file).isEmpty();
-                case REVOCATIONS -> !Revocations.load(List.of(file)).lists().isEmpty();
-                case KEY -> keyIn(file) != null;
-            };
-        } catch (TlsException _) {
-            return false;
-        }
+  /// All certificates of a file in their order; at least one.
+  ///
+  /// @throws TlsException if the file is unreadable or holds none
+  public static List<X509Certificate> readCertificates(Path file) throws TlsException {
+    byte[] content = read(file, FILE_BYTES_MAX);
+    PemText pem = PemText.of(content);
+    List<PemText.Block> blocks = pem.ending("CERTIFICATE");
+    var certificates = new ArrayList<X509Certificate>();
+    try {
+      var factory = CertificateFactory.getInstance("X.509");
+      if (isDer(content)) {
+        addAll(certificates, factory.generateCertificates(new ByteArrayInputStream(content)));
+      }
+      for (PemText.Block block : blocks) {
+        addAll(
+            certificates,
+            factory.generateCertificates(
+                new ByteArrayInputStream(block.text().getBytes(StandardCharsets.US_ASCII))));
+      }
+    } catch (CertificateException e) {
+      throw new TlsException(Code.FORMAT, "cannot read a certificate from " + file, e);
     }
-
-    /// All certificates of a file in their order; at least one.
-    ///
-    /// @throws TlsException if the file is unreadable or holds none
-    public static List<X509Certificate> readCertificates(Path file) throws TlsException {
-        byte[] content = read(file, FILE_BYTES_MAX);
-        PemText pem = PemText.of(content);
-        List<PemText.Block> blocks = pem.ending("CERTIFICATE");
-        var certificates = new ArrayList<X509Certificate>();
-        try {
-            var factory = CertificateFactory.getInstance("X.509");
-            if (isDer(content)) {
-                addAll(certificates, factory.generateCertificates(
-                        new ByteArrayInputStream(content)));
-            }
-            for (PemText.Block block : blocks) {
-                addAll(certificates, factory.generateCertificates(new ByteArrayInputStream(
-                        block.text().getBytes(StandardCharsets.US_ASCII))));
-            }
-        } catch (CertificateException e) {
-            throw new TlsException(Code.FORMAT, "cannot read a certificate from " + file, e);
-        }
-        if (certificates.isEmpty()) {
-            throw new TlsException(Code.FORMAT,
-                    "no certificate in " + file + ", which holds " + pem.described());
-        }
-        return List.copyOf(certificates);
+    if (certificates.isEmpty()) {
+      throw new TlsException(
+          Code.FORMAT, "no certificate in " + file + ", which holds " + pem.described());
     }
+    return List.copyOf(certificates);
+  }
 
-    private static void addAll(List<X509Certificate> to, Collection<? extends Certificate> found) {
-        found.forEach(each -> to.add((X509Certificate) each));
+  private static void addAll(List<X509Certificate> to, Collection<? extends Certificate> found) {
+    found.forEach(each -> to.add((X509Certificate) each));
+  }
+
+  /// The private key of a file: PKCS #8, or the older `EC`/`RSA PRIVATE KEY` PEM blocks.
+  ///
+  /// @param password that opens it; null for none, and not looked at if the key needs none
+  /// @throws TlsException if the file is unreadable or holds no key, or the password is wrong
+  public static PrivateKey readKey(Path file, @Nullable String password) throws TlsException {
+    Object key = keyIn(file);
+    if (isEncrypted(key) && password == null) {
+      throw new TlsException(
+          Code.FORMAT,
+          "the private key in "
+              + file
+              + " is encrypted:"
+              + " name a file with its password as key_password-file beside key_file, or save"
+              + " the key without one (openssl pkey -in "
+              + file
+              + " -out NEW_FILE)");
     }
-
-    /// The private key of a file: PKCS #8, or the older `EC`/`RSA PRIVATE KEY` PEM blocks.
-    ///
-    /// @param password that opens it; null for none, and not looked at if the key needs none
-    /// @throws TlsException if the file is unreadable or holds no key, or the password is wrong
-    public static PrivateKey readKey(Path file, @Nullable String password) throws TlsException {
-        Object key = keyIn(file);
-        if (isEncrypted(key) && password == null) {
-            throw new TlsException(Code.FORMAT, "the private key in " + file + " is encrypted:"
-                    + " name a file with its password as key_password-file beside key_file, or save"
-                    + " the key without one (openssl pkey -in " + file + " -out NEW_FILE)");
-        }
-        try {
-            return new JcaPEMKeyConverter().getPrivateKey(switch (key) {
+    try {
+      return new JcaPEMKeyConverter()
+          .getPrivateKey(
+              switch (key) {
                 case PrivateKeyInfo plain -> plain;
                 case PEMKeyPair pair -> pair.getPrivateKeyInfo();
                 case PKCS8EncryptedPrivateKeyInfo encrypted ->
-                        EncryptedKeys.open(encrypted, String.valueOf(password));
+                    EncryptedKeys.open(encrypted, String.valueOf(password));
                 case PEMEncryptedKeyPair encrypted ->
-                        EncryptedKeys.open(encrypted, String.valueOf(password));
+                    EncryptedKeys.open(encrypted, String.valueOf(password));
                 default -> throw new IOException("no key");
-            });
-        } catch (IOException | IllegalArgumentException _) {
-            // The cause may quote the input, and the input is a key: it is left out on purpose.
-            throw new TlsException(Code.FORMAT, isEncrypted(key)
-                    ? "the password does not open the private key in " + file
-                    : "cannot read a private key from " + file);
+              });
+    } catch (IOException | IllegalArgumentException _) {
+      // The cause may quote the input, and the input is a key: it is left out on purpose.
+      throw new TlsException(
+          Code.FORMAT,
+          isEncrypted(key)
+              ? "the password does not open the private key in " + file
+              : "cannot read a private key from " + file);
+    }
+  }
+
+  /// Whether a password is needed for the private key of a file.
+  ///
+  /// @throws TlsException if the file is unreadable or holds no key
+  public static boolean isKeyEncrypted(Path file) throws TlsException {
+    return isEncrypted(keyIn(file));
+  }
+
+  private static boolean isEncrypted(Object key) {
+    return key instanceof PKCS8EncryptedPrivateKeyInfo || key instanceof PEMEncryptedKeyPair;
+  }
+
+  /// One of the types that BouncyCastle has for keys, encrypted or not.
+  private static Object keyIn(Path file) throws TlsException {
+    byte[] content = read(file, FILE_BYTES_MAX);
+    PemText pem = PemText.of(content);
+    try {
+      if (isDer(content)) {
+        return derKey(content);
+      }
+      List<PemText.Block> keys = pem.ending("PRIVATE KEY");
+      if (!keys.isEmpty()) {
+        try (var parser = new PEMParser(new StringReader(keys.getFirst().text()))) {
+          return parser.readObject();
         }
+      }
+    } catch (IOException | IllegalArgumentException _) { // may quote the key
+      throw new TlsException(Code.FORMAT, "cannot read a private key from " + file);
     }
+    throw new TlsException(
+        Code.FORMAT, "no private key in " + file + ", which holds " + pem.described());
+  }
 
-    /// Whether a password is needed for the private key of a file.
-    ///
-    /// @throws TlsException if the file is unreadable or holds no key
-    public static boolean isKeyEncrypted(Path file) throws TlsException {
-        return isEncrypted(keyIn(file));
+  /// A key begins with the number of its version, an encrypted one with how it was encrypted.
+  private static Object derKey(byte[] content) throws IOException {
+    boolean isPlain = ASN1Sequence.getInstance(content).getObjectAt(0) instanceof ASN1Integer;
+    return isPlain
+        ? PrivateKeyInfo.getInstance(content)
+        : new PKCS8EncryptedPrivateKeyInfo(content);
+  }
+
+  /// Writes `key` as PKCS #8 PEM, readable by its owner only.
+  public static void writeKey(Path file, PrivateKey key, Existing existing) throws TlsException {
+    write(
+        file, pem(List.of(new PemObject("PRIVATE KEY", key.getEncoded()))), "rw-------", existing);
+  }
+
+  /// Writes `chain` as PEM, own certificate first.
+  public static void writeCertificates(Path file, List<X509Certificate> chain, Existing existing)
+      throws TlsException {
+    var blocks = new ArrayList<PemObject>();
+    try {
+      for (X509Certificate one : chain) {
+        blocks.add(new PemObject("CERTIFICATE", one.getEncoded()));
+      }
+    } catch (CertificateException e) {
+      throw new TlsException(Code.FORMAT, "cannot encode a certificate", e);
     }
+    write(file, pem(blocks), "rw-r--r--", existing);
+  }
 
-    private static boolean isEncrypted(Object key) {
-        return key instanceof PKCS8EncryptedPrivateKeyInfo || key instanceof PEMEncryptedKeyPair;
+  /// Writes a list of revoked certificates as PEM, in the place of the former.
+  public static void writeRevocations(Path file, X509CRL list) throws TlsException {
+    try {
+      write(
+          file,
+          pem(List.of(new PemObject("X509 CRL", list.getEncoded()))),
+          "rw-r--r--",
+          Existing.REPLACE);
+    } catch (CRLException e) {
+      throw new TlsException(Code.FORMAT, "cannot encode a revocation list", e);
     }
+  }
 
-    /// One of the types that BouncyCastle has for keys, encrypted or not.
-    private static Object keyIn(Path file) throws TlsException {
-        byte[] content = read(file, FILE_BYTES_MAX);
-        PemText pem = PemText.of(content);
-        try {
-            if (isDer(content)) {
-                return derKey(content);
-            }
-            List<PemText.Block> keys = pem.ending("PRIVATE KEY");
-            if (!keys.isEmpty()) {
-                try (var parser = new PEMParser(new StringReader(keys.getFirst().text()))) {
-                    return parser.readObject();
-                }
-            }
-        } catch (IOException | IllegalArgumentException _) { // may quote the key
-            throw new TlsException(Code.FORMAT, "cannot read a private key from " + file);
+  /// Fails if one of `files` exists and may not be replaced, so that a pair is written whole.
+  static void refuseExisting(Existing existing, Path... files) throws TlsException {
+    for (Path file : files) {
+      if (existing == Existing.REFUSE && Files.exists(file)) {
+        throw new TlsException(Code.EXISTS, file + " exists already");
+      }
+    }
+  }
+
+  /// Whether it begins as ASN.1 structures do, and text hardly ever.
+  static boolean isDer(byte[] content) {
+    return content.length > 1
+        && content[0] == 0x30
+        && (content[1] < 0 || content[1] + 2 == content.length);
+  }
+
+  static byte[] read(Path file, int bytesMax) throws TlsException {
+    try (var in = Files.newInputStream(file)) {
+      byte[] content = in.readNBytes(bytesMax + 1);
+      if (content.length > bytesMax) {
+        throw new TlsException(
+            Code.FORMAT,
+            file + " is too large for what it should hold:" + " more than " + bytesMax + " bytes");
+      }
+      return content;
+    } catch (IOException e) {
+      throw new TlsException(Code.FILE, "cannot read " + file + ": " + reason(e), e);
+    }
+  }
+
+  /// The JDK says no more than the file's name where it means these.
+  private static String reason(IOException failure) {
+    return switch (failure) {
+      case NoSuchFileException _ -> "there is no such file or folder";
+      case AccessDeniedException _ -> "permission denied";
+      default -> String.valueOf(failure.getMessage());
+    };
+  }
+
+  private static byte[] pem(List<PemObject> blocks) {
+    var text = new StringWriter();
+    try (var writer = new PemWriter(text)) {
+      for (PemObject block : blocks) {
+        writer.writeObject(block);
+      }
+    } catch (IOException e) {
+      throw new AssertionError("writing to memory", e);
+    }
+    return text.toString().getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /// Temporary file, fsync, then one step into place: a reader sees the old file or the new one.
+  ///
+  /// Where a file may not be replaced the step is a hard link, which unlike a rename fails when
+  /// the name is taken, however close the race.
+  private static void write(Path file, byte[] content, String mode, Existing existing)
+      throws TlsException {
+    Path target = file.toAbsolutePath();
+    Path folder = target.getParent();
+    if (folder == null) {
+      throw new TlsException(Code.FILE, "not a file: " + file);
+    }
+    try {
+      Path temporary = Files.createTempFile(folder, ".verdigris", ".tmp", attributes(folder, mode));
+      try {
+        writeAndSync(temporary, content);
+        if (existing == Existing.REPLACE) {
+          Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+        } else {
+          Files.createLink(target, temporary);
         }
-        throw new TlsException(Code.FORMAT,
-                "no private key in " + file + ", which holds " + pem.described());
+        syncFolder(folder);
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
+    } catch (FileAlreadyExistsException e) {
+      throw new TlsException(Code.EXISTS, file + " exists already", e);
+    } catch (IOException e) {
+      throw new TlsException(Code.FILE, "cannot write " + file + ": " + reason(e), e);
     }
+  }
 
-    /// A key begins with the number of its version, an encrypted one with how it was encrypted.
-    private static Object derKey(byte[] content) throws IOException {
-        boolean isPlain = ASN1Sequence.getInstance(content).getObjectAt(0) instanceof ASN1Integer;
-        return isPlain ? PrivateKeyInfo.getInstance(content)
-                : new PKCS8EncryptedPrivateKeyInfo(content);
+  private static FileAttribute<?>[] attributes(Path folder, String mode) {
+    if (!folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      return new FileAttribute<?>[0];
     }
+    Set<PosixFilePermission> permissions = PosixFilePermissions.fromString(mode);
+    return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)};
+  }
 
-    /// Writes `key` as PKCS #8 PEM, readable by its owner only.
-    public static void writeKey(Path file, PrivateKey key, Existing existing) throws TlsException {
-        write(file, pem(List.of(new PemObject("PRIVATE KEY", key.getEncoded()))), "rw-------",
-                existing);
+  private static void writeAndSync(Path file, byte[] content) throws IOException {
+    try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      var buffer = ByteBuffer.wrap(content);
+      while (buffer.hasRemaining()) {
+        channel.write(buffer);
+      }
+      channel.force(true);
     }
+  }
 
-    /// Writes `chain` as PEM, own certificate first.
-    public static void writeCertificates(
-            Path file, List<X509Certificate> chain, Existing existing) throws TlsException {
-        var blocks = new ArrayList<PemObject>();
-        try {
-            for (X509Certificate one : chain) {
-                blocks.add(new PemObject("CERTIFICATE", one.getEncoded()));
-            }
-        } catch (CertificateException e) {
-            throw new TlsException(Code.FORMAT, "cannot encode a certificate", e);
-        }
-        write(file, pem(blocks), "rw-r--r--", existing);
+  private static void syncFolder(Path folder) throws IOException {
+    try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+      channel.force(true);
     }
-
-    /// Writes a list of revoked certificates as PEM, in the place of the former.
-    public static void writeRevocations(Path file, X509CRL list) throws TlsException {
-        try {
-            write(file, pem(List.of(new PemObject("X509 CRL", list.getEncoded()))), "rw-r--r--",
-                    Existing.REPLACE);
-        } catch (CRLException e) {
-            throw new TlsException(Code.FORMAT, "cannot encode a revocation list", e);
-        }
-    }
-
-    /// Fails if one of `files` exists and may not be replaced, so that a pair is written whole.
-    static void refuseExisting(Existing existing, Path... files) throws TlsException {
-        for (Path file : files) {
-            if (existing == Existing.REFUSE && Files.exists(file)) {
-                throw new TlsException(Code.EXISTS, file + " exists already");
-            }
-        }
-    }
-
-    /// Whether it begins as ASN.1 structures do, and text hardly ever.
-    static boolean isDer(byte[] content) {
-        return content.length > 1 && content[0] == 0x30
-                && (content[1] < 0 || content[1] + 2 == content.length);
-    }
-
-    static byte[] read(Path file, int bytesMax) throws TlsException {
-        try (var in = Files.newInputStream(file)) {
-            byte[] content = in.readNBytes(bytesMax + 1);
-            if (content.length > bytesMax) {
-                throw new TlsException(Code.FORMAT, file + " is too large for what it should hold:"
-                        + " more than " + bytesMax + " bytes");
-            }
-            return content;
-        } catch (IOException e) {
-            throw new TlsException(Code.FILE, "cannot read " + file + ": " + reason(e), e);
-        }
-    }
-
-    /// The JDK says no more than the file's name where it means these.
-    private static String reason(IOException failure) {
-        return switch (failure) {
-            case NoSuchFileException _ -> "there is no such file or folder";
-            case AccessDeniedException _ -> "permission denied";
-            default -> String.valueOf(failure.getMessage());
-        };
-    }
-
-    private static byte[] pem(List<PemObject> blocks) {
-        var text = new StringWriter();
-        try (var writer = new PemWriter(text)) {
-            for (PemObject block : blocks) {
-                writer.writeObject(block);
-            }
-        } catch (IOException e) {
-            throw new AssertionError("writing to memory", e);
-        }
-        return text.toString().getBytes(StandardCharsets.US_ASCII);
-    }
-
-    /// Temporary file, fsync, then one step into place: a reader sees the old file or the new one.
-    ///
-    /// Where a file may not be replaced the step is a hard link, which unlike a rename fails when
-    /// the name is taken, however close the race.
-    private static void write(Path file, byte[] content, String mode, Existing existing)
-            throws TlsException {
-        Path target = file.toAbsolutePath();
-        Path folder = target.getParent();
-        if (folder == null) {
-            throw new TlsException(Code.FILE, "not a file: " + file);
-        }
-        try {
-            Path temporary = Files.createTempFile(
-                    folder, ".verdigris", ".tmp", attributes(folder, mode));
-            try {
-                writeAndSync(temporary, content);
-                if (existing == Existing.REPLACE) {
-                    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-                } else {
-                    Files.createLink(target, temporary);
-                }
-                syncFolder(folder);
-            } finally {
-                Files.deleteIfExists(temporary);
-            }
-        } catch (FileAlreadyExistsException e) {
-            throw new TlsException(Code.EXISTS, file + " exists already", e);
-        } catch (IOException e) {
-            throw new TlsException(Code.FILE, "cannot write " + file + ": " + reason(e), e);
-        }
-    }
-
-    private static FileAttribute<?>[] attributes(Path folder, String mode) {
-        if (!folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            return new FileAttribute<?>[0];
-        }
-        Set<PosixFilePermission> permissions =
-                PosixFilePermissions.fromString(mode);
-        return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(permissions)};
-    }
-
-    private static void writeAndSync(Path file, byte[] content) throws IOException {
-        try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            var buffer = ByteBuffer.wrap(content);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
-            channel.force(true);
-        }
-    }
-
-    private static void syncFolder(Path folder) throws IOException {
-        try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
+  }
 }

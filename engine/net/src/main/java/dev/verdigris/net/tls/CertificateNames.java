@@ -9,29 +9,30 @@ import java.util.Objects;
 
 /// Whom a certificate is for: its alternative names (RFC 5280 4.2.1.6).
 public record CertificateNames(List<InetAddress> addresses, List<String> dnsNames) {
-    private static final Integer DNS = 2;
-    private static final Integer IP = 7;
+  private static final Integer DNS = 2;
+  private static final Integer IP = 7;
 
-    public CertificateNames {
-        addresses = List.copyOf(addresses);
-        dnsNames = List.copyOf(dnsNames);
-    }
+  public CertificateNames {
+    addresses = List.copyOf(addresses);
+    dnsNames = List.copyOf(dnsNames);
+  }
 
-    /// Names that cannot be read are none.
-    public static CertificateNames of(X509Certificate certificate) {
-        try {
-            Collection<List<?>> names = Objects.requireNonNullElse(
-                    certificate.getSubjectAlternativeNames(), List.of());
-            return new CertificateNames(
-                    texts(names, IP).stream().map(InetAddress::ofLiteral).toList(),
-                    texts(names, DNS));
-        } catch (CertificateParsingException _) {
-            return new CertificateNames(List.of(), List.of());
-        }
+  /// Names that cannot be read are none.
+  public static CertificateNames of(X509Certificate certificate) {
+    try {
+      Collection<List<?>> names =
+          Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
+      return new CertificateNames(
+          texts(names, IP).stream().map(InetAddress::ofLiteral).toList(), texts(names, DNS));
+    } catch (CertificateParsingException _) {
+      return new CertificateNames(List.of(), List.of());
     }
+  }
 
-    private static List<String> texts(Collection<List<?>> names, Integer kind) {
-        return names.stream().filter(name -> kind.equals(name.get(0)))
-                .map(name -> (String) name.get(1)).toList();
-    }
+  private static List<String> texts(Collection<List<?>> names, Integer kind) {
+    return names.stream()
+        .filter(name -> kind.equals(name.get(0)))
+        .map(name -> (String) name.get(1))
+        .toList();
+  }
 }

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /// @param key its private key
 /// @param password that opens the key; null if it has none
 public record KeyFiles(Path certificate, Path key, @Nullable String password) {
-    /// Of a key without a password.
-    public KeyFiles(Path certificate, Path key) {
-        this(certificate, key, null);
-    }
+  /// Of a key without a password.
+  public KeyFiles(Path certificate, Path key) {
+    this(certificate, key, null);
+  }
 
-    /// Keeps the password out of logs.
-    @Override
-    public String toString() {
-        return "KeyFiles[" + certificate + ", " + key + "]";
-    }
+  /// Keeps the password out of logs.
+  @Override
+  public String toString() {
+    return "KeyFiles[" + certificate + ", " + key + "]";
+  }
 }

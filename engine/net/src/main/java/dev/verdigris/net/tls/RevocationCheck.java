@@ -16,41 +16,40 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It is cloned for each path.
 final class RevocationCheck extends PKIXCertPathChecker {
-    private final Revocations revocations;
-    private final List<X509Certificate> authorities;
-    private @Nullable X509Certificate issuer;
+  private final Revocations revocations;
+  private final List<X509Certificate> authorities;
+  private @Nullable X509Certificate issuer;
 
-    RevocationCheck(Revocations revocations, List<X509Certificate> authorities) {
-        this.revocations = revocations;
-        this.authorities = authorities;
-    }
+  RevocationCheck(Revocations revocations, List<X509Certificate> authorities) {
+    this.revocations = revocations;
+    this.authorities = authorities;
+  }
 
-    @Override
-    public void init(boolean forward) {
-        issuer = null;
-    }
+  @Override
+  public void init(boolean forward) {
+    issuer = null;
+  }
 
-    /// The first is the one below the authority.
-    @Override
-    public boolean isForwardCheckingSupported() {
-        return false;
-    }
+  /// The first is the one below the authority.
+  @Override
+  public boolean isForwardCheckingSupported() {
+    return false;
+  }
 
-    @Override
-    public @Nullable Set<String> getSupportedExtensions() {
-        return null;
-    }
+  @Override
+  public @Nullable Set<String> getSupportedExtensions() {
+    return null;
+  }
 
-    @Override
-    public void check(Certificate certificate, Collection<String> unresolved)
-            throws CertPathValidatorException {
-        var next = (X509Certificate) certificate;
-        Optional<String> revoked = revocations.against(
-                next, issuer == null ? authorities : List.of(issuer));
-        if (revoked.isPresent()) {
-            throw new CertPathValidatorException(
-                    revoked.get(), null, null, -1, BasicReason.REVOKED);
-        }
-        issuer = next;
+  @Override
+  public void check(Certificate certificate, Collection<String> unresolved)
+      throws CertPathValidatorException {
+    var next = (X509Certificate) certificate;
+    Optional<String> revoked =
+        revocations.against(next, issuer == null ? authorities : List.of(issuer));
+    if (revoked.isPresent()) {
+      throw new CertPathValidatorException(revoked.get(), null, null, -1, BasicReason.REVOKED);
     }
+    issuer = next;
+  }
 }

@@ -14,40 +14,53 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// One key, as `openssl pkcs8 -topk8` and `openssl ec` of OpenSSL 3.0 encrypt it.
 class EncryptedKeysTest {
-    private static final String PASSWORD = "p\u00e455 w\u00f6rd";
+  private static final String PASSWORD = "p\u00e455 w\u00f6rd";
 
-    private static Path file(String name) {
-        return Path.of("src/test/resources/encrypted-keys", name);
-    }
+  private static Path file(String name) {
+    return Path.of("src/test/resources/encrypted-keys", name);
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"plain.pem", "pkcs8-aes256.pem", "pkcs8-aes256.der", "pkcs8-des3.pem",
-        "pkcs8-scrypt.pem", "pkcs8-v1.pem", "old-aes256.pem", "old-des3.pem"})
-    void aPasswordOpensAKeyHoweverItIsEncrypted(String name) throws Exception {
-        assertThat(secret(file(name), PASSWORD)).isEqualTo(secret(file("plain.pem"), null));
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "plain.pem",
+        "pkcs8-aes256.pem",
+        "pkcs8-aes256.der",
+        "pkcs8-des3.pem",
+        "pkcs8-scrypt.pem",
+        "pkcs8-v1.pem",
+        "old-aes256.pem",
+        "old-des3.pem"
+      })
+  void aPasswordOpensAKeyHoweverItIsEncrypted(String name) throws Exception {
+    assertThat(secret(file(name), PASSWORD)).isEqualTo(secret(file("plain.pem"), null));
+  }
 
-    /// Without what some files add to it, as the public key.
-    private static BigInteger secret(Path file, @Nullable String password) throws TlsException {
-        return ((ECPrivateKey) CertificateFiles.readKey(file, password)).getS();
-    }
+  /// Without what some files add to it, as the public key.
+  private static BigInteger secret(Path file, @Nullable String password) throws TlsException {
+    return ((ECPrivateKey) CertificateFiles.readKey(file, password)).getS();
+  }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"pkcs8-aes256.pem", "pkcs8-aes256.der", "old-aes256.pem"})
-    void aWrongPasswordAndNoneAreToldApart(String name) throws Exception {
-        assertThatThrownBy(() -> CertificateFiles.readKey(file(name), "other"))
-                .hasMessageContaining("the password does not open the private key in " + file(name))
-                .hasNoCause();
-        assertThatThrownBy(() -> CertificateFiles.readKey(file(name), null))
-                .hasMessageContaining("is encrypted").hasMessageContaining("key_password-file");
-        assertThat(CertificateFiles.isKeyEncrypted(file(name))).isTrue();
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {"pkcs8-aes256.pem", "pkcs8-aes256.der", "old-aes256.pem"})
+  void aWrongPasswordAndNoneAreToldApart(String name) throws Exception {
+    assertThatThrownBy(() -> CertificateFiles.readKey(file(name), "other"))
+        .hasMessageContaining("the password does not open the private key in " + file(name))
+        .hasNoCause();
+    assertThatThrownBy(() -> CertificateFiles.readKey(file(name), null))
+        .hasMessageContaining("is encrypted")
+        .hasMessageContaining("key_password-file");
+    assertThat(CertificateFiles.isKeyEncrypted(file(name))).isTrue();
+  }
 
-    @Test
-    void thePasswordIsNotPrinted() {
-        assertThat(new KeyFiles(file("a"), file("b"), PASSWORD).toString())
-                .contains("a", "b").doesNotContain(PASSWORD);
-        assertThat(new TlsFiles(new KeyFiles(file("a"), file("b"), PASSWORD), null,
-                List.of(), true, null).toString()).doesNotContain(PASSWORD);
-    }
+  @Test
+  void thePasswordIsNotPrinted() {
+    assertThat(new KeyFiles(file("a"), file("b"), PASSWORD).toString())
+        .contains("a", "b")
+        .doesNotContain(PASSWORD);
+    assertThat(
+            new TlsFiles(new KeyFiles(file("a"), file("b"), PASSWORD), null, List.of(), true, null)
+                .toString())
+        .doesNotContain(PASSWORD);
+  }
 }

@@ -10,136 +10,165 @@ import org.jspecify.annotations.Nullable;
 
 /// Calls of functions that SQLite has under other names, or not at all.
 final class Calls {
-    private final Translator translator;
-    private final Types types;
+  private final Translator translator;
+  private final Types types;
 
-    Calls(Translator translator) {
-        this.translator = translator;
-        this.types = translator.types;
-    }
+  Calls(Translator translator) {
+    this.translator = translator;
+    this.types = translator.types;
+  }
 
-    /// @param name in small letters
-    /// @param call with arguments as SQLite has them
-    Expression call(String name, Expression.Call call) {
-        Expression special = special(name, call);
-        if (special != null) {
-            translator.noteChange();
-            return special;
-        }
-        KnownFunction known = KnownFunction.of(name);
-        if (known == null) {
-            return name.equals("sum") ? types.note(call, ofSum(call)) : call;
-        }
-        if (known.ofCatalogs()) {
-            translator.noteCatalogs();
-        }
-        TypeHint type = expectArguments(call.arguments(), known);
-        if (known.sql() == null) {
-            return types.note(call, type);
-        }
-        translator.noteChange();
-        return types.note(renamed(call, known.sql(), call.arguments()), type);
+  /// @param name in small letters
+  /// @param call with arguments as SQLite has them
+  Expression call(String name, Expression.Call call) {
+    Expression special = special(name, call);
+    if (special != null) {
+      translator.noteChange();
+      return special;
     }
+    KnownFunction known = KnownFunction.of(name);
+    if (known == null) {
+      return name.equals("sum") ? types.note(call, ofSum(call)) : call;
+    }
+    if (known.ofCatalogs()) {
+      translator.noteCatalogs();
+    }
+    TypeHint type = expectArguments(call.arguments(), known);
+    if (known.sql() == null) {
+      return types.note(call, type);
+    }
+    translator.noteChange();
+    return types.note(renamed(call, known.sql(), call.arguments()), type);
+  }
 
-    private TypeHint ofSum(Expression.Call call) {
-        if (call.arguments().isEmpty()) {
-            return TypeHint.UNKNOWN;
-        }
-        TypeHint type = types.of(call.arguments().getFirst());
-        return types.isInteger(type) ? Types.INT8
-                : types.name(type).isEmpty() ? TypeHint.UNKNOWN : Types.FLOAT8;
+  private TypeHint ofSum(Expression.Call call) {
+    if (call.arguments().isEmpty()) {
+      return TypeHint.UNKNOWN;
     }
+    TypeHint type = types.of(call.arguments().getFirst());
+    return types.isInteger(type)
+        ? Types.INT8
+        : types.name(type).isEmpty() ? TypeHint.UNKNOWN : Types.FLOAT8;
+  }
 
-    private static Expression.Call renamed(
-            Expression.Call call, String name, List<Expression> arguments) {
-        return new Expression.Call(Name.of(name), call.star(), call.distinct(), arguments,
-                call.orderBy(), call.filter(), call.over(), call.span());
-    }
+  private static Expression.Call renamed(
+      Expression.Call call, String name, List<Expression> arguments) {
+    return new Expression.Call(
+        Name.of(name),
+        call.star(),
+        call.distinct(),
+        arguments,
+        call.orderBy(),
+        call.filter(),
+        call.over(),
+        call.span());
+  }
 
-    /// @return the type of the result
-    private TypeHint expectArguments(List<Expression> arguments, KnownFunction known) {
-        for (int i = 0; i < arguments.size(); i++) {
-            String type = known.argument(i);
-            if (type.equals("=")) {
-                types.alike(arguments);
-            } else if (!type.equals("-")) {
-                types.expect(arguments.get(i), Types.named(type));
-            }
-        }
-        String result = known.result();
-        return switch (result) {
-            case "=" -> types.alike(arguments);
-            case "-" -> TypeHint.UNKNOWN;
-            case "1", "2" -> {
-                int index = result.charAt(0) - '1';
-                yield index < arguments.size()
-                        ? types.of(arguments.get(index)) : TypeHint.UNKNOWN;
-            }
-            default -> Types.named(result);
-        };
+  /// @return the type of the result
+  private TypeHint expectArguments(List<Expression> arguments, KnownFunction known) {
+    for (int i = 0; i < arguments.size(); i++) {
+      String type = known.argument(i);
+      if (type.equals("=")) {
+        types.alike(arguments);
+      } else if (!type.equals("-")) {
+        types.expect(arguments.get(i), Types.named(type));
+      }
     }
+    String result = known.result();
+    return switch (result) {
+      case "=" -> types.alike(arguments);
+      case "-" -> TypeHint.UNKNOWN;
+      case "1", "2" -> {
+        int index = result.charAt(0) - '1';
+        yield index < arguments.size() ? types.of(arguments.get(index)) : TypeHint.UNKNOWN;
+      }
+      default -> Types.named(result);
+    };
+  }
 
-    /// What takes more than another name; null if nothing does.
-    private @Nullable Expression special(String name, Expression.Call call) {
-        List<Expression> arguments = call.arguments();
-        int count = arguments.size();
-        return switch (name) {
-            case "array_agg" -> types.note(Casts.call("nullif",
-                    renamed(call, "json_group_array", arguments), Literal.text("[]")),
-                    new TypeHint.ArrayOf(types.of(arguments.getFirst())));
-            case "array_length", "array_upper" -> {
-                Expression length = Casts.call("nullif",
-                        Casts.call("json_array_length", arguments.getFirst()), Literal.integer(0));
-                boolean fromZero = name.equals("array_upper")
-                        && types.isVector(arguments.getFirst());
-                yield types.note(!fromZero ? length : new Expression.Binary(
-                        length, BinaryOperator.MINUS, Literal.integer(1)), Types.INT4);
-            }
-            case "array_lower" -> types.note(
-                    Literal.integer(types.isVector(arguments.getFirst()) ? 0 : 1), Types.INT4);
-            case "array_append" -> types.note(Casts.call("json_insert", arguments.getFirst(),
-                    Literal.text("$[#]"), arguments.getLast()), types.of(arguments.getFirst()));
-            case "string_agg" -> !call.distinct() || count < 2 ? null : types.note(Casts.call(
-                    "pg_array_to_string",
-                    renamed(call, "json_group_array", arguments.subList(0, 1)), arguments.get(1)),
-                    Types.TEXT);
-            case "position" -> {
-                types.expect(arguments.getFirst(), Types.TEXT);
-                types.expect(arguments.getLast(), Types.TEXT);
-                yield types.note(
-                        Casts.call("instr", arguments.getLast(), arguments.getFirst()), Types.INT4);
-            }
-            case "substring" -> {
-                types.expect(arguments.getFirst(), Types.TEXT);
-                boolean pattern = count == 2 && types.of(arguments.getLast()).equals(Types.TEXT);
-                yield types.note(renamed(call, pattern ? "pg_regexp_part" : "substr", arguments),
-                        Types.TEXT);
-            }
-            case "format" -> count > 0 && arguments.getFirst() instanceof Literal literal
-                    && isOfPostgres(literal.text())
-                            ? types.note(renamed(call, "pg_format", arguments), Types.TEXT) : null;
-            case "date_trunc" -> !types.name(types.of(arguments.get(Math.min(1, count - 1))))
-                    .equals("date") ? null : types.note(renamed(call, "pg_date_trunc", arguments),
-                            new TypeHint.Named("timestamptz"));
-            case "timezone" -> zoned(arguments.getFirst(), arguments.getLast());
-            case "jsonb_set" -> arguments.get(Math.min(1, count - 1)) instanceof Literal literal
-                    && literal.text().startsWith("'$") ? null
-                            : types.note(renamed(call, "pg_json_set", arguments),
-                                    Types.JSONB);
-            default -> null;
-        };
-    }
+  /// What takes more than another name; null if nothing does.
+  private @Nullable Expression special(String name, Expression.Call call) {
+    List<Expression> arguments = call.arguments();
+    int count = arguments.size();
+    return switch (name) {
+      case "array_agg" ->
+          types.note(
+              Casts.call(
+                  "nullif", renamed(call, "json_group_array", arguments), Literal.text("[]")),
+              new TypeHint.ArrayOf(types.of(arguments.getFirst())));
+      case "array_length", "array_upper" -> {
+        Expression length =
+            Casts.call(
+                "nullif",
+                Casts.call("json_array_length", arguments.getFirst()),
+                Literal.integer(0));
+        boolean fromZero = name.equals("array_upper") && types.isVector(arguments.getFirst());
+        yield types.note(
+            !fromZero
+                ? length
+                : new Expression.Binary(length, BinaryOperator.MINUS, Literal.integer(1)),
+            Types.INT4);
+      }
+      case "array_lower" ->
+          types.note(Literal.integer(types.isVector(arguments.getFirst()) ? 0 : 1), Types.INT4);
+      case "array_append" ->
+          types.note(
+              Casts.call(
+                  "json_insert", arguments.getFirst(), Literal.text("$[#]"), arguments.getLast()),
+              types.of(arguments.getFirst()));
+      case "string_agg" ->
+          !call.distinct() || count < 2
+              ? null
+              : types.note(
+                  Casts.call(
+                      "pg_array_to_string",
+                      renamed(call, "json_group_array", arguments.subList(0, 1)),
+                      arguments.get(1)),
+                  Types.TEXT);
+      case "position" -> {
+        types.expect(arguments.getFirst(), Types.TEXT);
+        types.expect(arguments.getLast(), Types.TEXT);
+        yield types.note(
+            Casts.call("instr", arguments.getLast(), arguments.getFirst()), Types.INT4);
+      }
+      case "substring" -> {
+        types.expect(arguments.getFirst(), Types.TEXT);
+        boolean pattern = count == 2 && types.of(arguments.getLast()).equals(Types.TEXT);
+        yield types.note(
+            renamed(call, pattern ? "pg_regexp_part" : "substr", arguments), Types.TEXT);
+      }
+      case "format" ->
+          count > 0
+                  && arguments.getFirst() instanceof Literal literal
+                  && isOfPostgres(literal.text())
+              ? types.note(renamed(call, "pg_format", arguments), Types.TEXT)
+              : null;
+      case "date_trunc" ->
+          !types.name(types.of(arguments.get(Math.min(1, count - 1)))).equals("date")
+              ? null
+              : types.note(
+                  renamed(call, "pg_date_trunc", arguments), new TypeHint.Named("timestamptz"));
+      case "timezone" -> zoned(arguments.getFirst(), arguments.getLast());
+      case "jsonb_set" ->
+          arguments.get(Math.min(1, count - 1)) instanceof Literal literal
+                  && literal.text().startsWith("'$")
+              ? null
+              : types.note(renamed(call, "pg_json_set", arguments), Types.JSONB);
+      default -> null;
+    };
+  }
 
-    /// SQLite's `format` is that of C.
-    private static boolean isOfPostgres(String format) {
-        return format.contains("%I") || format.contains("%L") || format.contains("$s");
-    }
+  /// SQLite's `format` is that of C.
+  private static boolean isOfPostgres(String format) {
+    return format.contains("%I") || format.contains("%L") || format.contains("$s");
+  }
 
-    /// `x AT TIME ZONE zone`: from UTC to the zone, but from there to UTC if `x` has none.
-    private Expression zoned(Expression zone, Expression time) {
-        types.expect(zone, Types.TEXT);
-        boolean fromZone = types.name(types.of(time)).equals("timestamp");
-        return types.note(Casts.call(fromZone ? "pg_from_zone" : "pg_to_zone", time, zone),
-                fromZone ? new TypeHint.Named("timestamptz") : Types.TIMESTAMP);
-    }
+  /// `x AT TIME ZONE zone`: from UTC to the zone, but from there to UTC if `x` has none.
+  private Expression zoned(Expression zone, Expression time) {
+    types.expect(zone, Types.TEXT);
+    boolean fromZone = types.name(types.of(time)).equals("timestamp");
+    return types.note(
+        Casts.call(fromZone ? "pg_from_zone" : "pg_to_zone", time, zone),
+        fromZone ? new TypeHint.Named("timestamptz") : Types.TIMESTAMP);
+  }
 }

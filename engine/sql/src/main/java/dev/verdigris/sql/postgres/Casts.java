@@ -11,138 +11,173 @@ import java.util.regex.Pattern;
 
 /// Casts as PostgreSQL means them: to SQLite, `CAST('a' AS JSON)` is the number 0.
 final class Casts {
-    private static final Set<String> TEXTS =
-            Set.of("text", "varchar", "bpchar", "name", "\"char\"", "citext", "xml");
-    private static final Set<String> INTEGERS = Set.of("int2", "int4", "int8", "oid", "xid");
-    private static final Set<String> CHECKED = Set.of("bool", "float4", "float8", "numeric",
-            "date", "time", "timetz", "timestamp", "timestamptz", "interval", "uuid", "bytea",
-            "inet", "cidr", "macaddr");
+  private static final Set<String> TEXTS =
+      Set.of("text", "varchar", "bpchar", "name", "\"char\"", "citext", "xml");
+  private static final Set<String> INTEGERS = Set.of("int2", "int4", "int8", "oid", "xid");
+  private static final Set<String> CHECKED =
+      Set.of(
+          "bool",
+          "float4",
+          "float8",
+          "numeric",
+          "date",
+          "time",
+          "timetz",
+          "timestamp",
+          "timestamptz",
+          "interval",
+          "uuid",
+          "bytea",
+          "inet",
+          "cidr",
+          "macaddr");
 
-    /// Types that SQLite knows by their names as well as PostgreSQL does.
-    private static final Set<String> OF_SQLITE = Set.of("int2", "int4", "int8", "text", "varchar",
-            "bpchar", "float4", "float8", "numeric", "blob");
+  /// Types that SQLite knows by their names as well as PostgreSQL does.
+  private static final Set<String> OF_SQLITE =
+      Set.of(
+          "int2", "int4", "int8", "text", "varchar", "bpchar", "float4", "float8", "numeric",
+          "blob");
 
-    /// Numbers that name something of the catalogs, with the function that gives that name.
-    private static final Set<String> CATALOGS =
-            Set.of("regclass", "regtype", "regproc", "regnamespace", "regrole");
+  /// Numbers that name something of the catalogs, with the function that gives that name.
+  private static final Set<String> CATALOGS =
+      Set.of("regclass", "regtype", "regproc", "regnamespace", "regrole");
 
-    private static final Pattern INTEGER = Pattern.compile("'\\s*(-?\\d{1,18})\\s*'");
-    private static final Pattern LENGTHS = Pattern.compile("\\((\\d+)(?:, *(\\d+))?\\)");
+  private static final Pattern INTEGER = Pattern.compile("'\\s*(-?\\d{1,18})\\s*'");
+  private static final Pattern LENGTHS = Pattern.compile("\\((\\d+)(?:, *(\\d+))?\\)");
 
-    private final Translator translator;
-    private final Types types;
+  private final Translator translator;
+  private final Types types;
 
-    Casts(Translator translator) {
-        this.translator = translator;
-        this.types = translator.types;
+  Casts(Translator translator) {
+    this.translator = translator;
+    this.types = translator.types;
+  }
+
+  /// Whether `CAST(x AS type)` means to SQLite what it says.
+  static boolean isOfSqlite(String written) {
+    String name = Types.name(written);
+    return OF_SQLITE.contains(name)
+        || !INTEGERS.contains(name)
+            && !TEXTS.contains(name)
+            && !CHECKED.contains(name)
+            && !CATALOGS.contains(name)
+            && !name.endsWith("]")
+            && !name.equals("json")
+            && !name.equals("jsonb");
+  }
+
+  /// @param operand as SQLite has it
+  /// @param written the type as the client names it
+  Expression cast(Expression operand, String written) {
+    String name = Types.name(written);
+    TypeHint type = Types.named(written);
+    if (CATALOGS.contains(name)) {
+      translator.noteCatalogs();
+      types.expect(operand, Types.TEXT);
+      return types.note(number(operand, name), type);
     }
-
-    /// Whether `CAST(x AS type)` means to SQLite what it says.
-    static boolean isOfSqlite(String written) {
-        String name = Types.name(written);
-        return OF_SQLITE.contains(name)
-                || !INTEGERS.contains(name) && !TEXTS.contains(name) && !CHECKED.contains(name)
-                        && !CATALOGS.contains(name) && !name.endsWith("]")
-                        && !name.equals("json") && !name.equals("jsonb");
+    types.expect(operand, type);
+    if (name.endsWith("]")) {
+      // Some have a type of their own, and count from 0; they keep it.
+      return types.isVector(operand) || operand instanceof Expression.Parameter
+          ? operand
+          : types.note(
+              types.isArray(types.of(operand))
+                  ? operand
+                  : call("pg_cast", operand, Literal.text(name)),
+              type);
     }
-
-    /// @param operand as SQLite has it
-    /// @param written the type as the client names it
-    Expression cast(Expression operand, String written) {
-        String name = Types.name(written);
-        TypeHint type = Types.named(written);
-        if (CATALOGS.contains(name)) {
-            translator.noteCatalogs();
-            types.expect(operand, Types.TEXT);
-            return types.note(number(operand, name), type);
-        }
-        types.expect(operand, type);
-        if (name.endsWith("]")) {
-            // Some have a type of their own, and count from 0; they keep it.
-            return types.isVector(operand) || operand instanceof Expression.Parameter ? operand
-                    : types.note(types.isArray(types.of(operand)) ? operand
-                            : call("pg_cast", operand, Literal.text(name)), type);
-        }
-        if (TEXTS.contains(name)) {
-            return types.note(text(operand, written), type);
-        }
-        if (INTEGERS.contains(name)) {
-            return types.note(integer(operand, name), type);
-        }
-        if (name.equals("json") || name.equals("jsonb")) {
-            return types.note(call("json", operand), type);
-        }
-        if (!CHECKED.contains(name)) {
-            return operand; // a type that someone has made: an enumeration, a domain
-        }
-        Expression made = call("pg_cast", operand, Literal.text(name));
-        Matcher lengths = LENGTHS.matcher(written);
-        if (name.equals("numeric") && lengths.find()) {
-            String scale = lengths.group(2) == null ? "0" : lengths.group(2);
-            made = call("round", made, Literal.integer(Integer.parseInt(scale)));
-        }
-        return types.note(made, type);
+    if (TEXTS.contains(name)) {
+      return types.note(text(operand, written), type);
     }
-
-    private Expression integer(Expression operand, String name) {
-        if (operand instanceof Literal literal) {
-            Matcher digits = INTEGER.matcher(literal.text());
-            if (digits.matches() && !name.equals("int2")) {
-                return Literal.integer(Long.parseLong(digits.group(1)));
-            }
-        }
-        TypeHint from = types.of(operand);
-        boolean narrower = name.equals("int2") || name.equals("int4") && !from.equals(Types.INT4);
-        boolean integer = !narrower
-                && (types.isInteger(from) || CATALOGS.contains(types.name(from)));
-        boolean decimal = operand instanceof Literal literal && literal.kind() == Literal.Kind.REAL
-                || from.equals(Types.NUMERIC); // others are rounded to the next even number
-        if (decimal) {
-            return call("pg_cast", call("round", operand), Literal.text(name));
-        }
-        return integer && !(operand instanceof Expression.Parameter)
-                ? operand : call("pg_cast", operand, Literal.text(name));
+    if (INTEGERS.contains(name)) {
+      return types.note(integer(operand, name), type);
     }
+    if (name.equals("json") || name.equals("jsonb")) {
+      return types.note(call("json", operand), type);
+    }
+    if (!CHECKED.contains(name)) {
+      return operand; // a type that someone has made: an enumeration, a domain
+    }
+    Expression made = call("pg_cast", operand, Literal.text(name));
+    Matcher lengths = LENGTHS.matcher(written);
+    if (name.equals("numeric") && lengths.find()) {
+      String scale = lengths.group(2) == null ? "0" : lengths.group(2);
+      made = call("round", made, Literal.integer(Integer.parseInt(scale)));
+    }
+    return types.note(made, type);
+  }
 
-    private Expression text(Expression operand, String written) {
-        TypeHint from = types.of(operand);
-        String name = types.name(from);
-        Expression text = CATALOGS.contains(name) ? named(operand)
-                : operand instanceof Literal literal && literal.kind() == Literal.Kind.TEXT
-                        ? operand
-                : name.isEmpty() || TEXTS.contains(name) || INTEGERS.contains(name)
+  private Expression integer(Expression operand, String name) {
+    if (operand instanceof Literal literal) {
+      Matcher digits = INTEGER.matcher(literal.text());
+      if (digits.matches() && !name.equals("int2")) {
+        return Literal.integer(Long.parseLong(digits.group(1)));
+      }
+    }
+    TypeHint from = types.of(operand);
+    boolean narrower = name.equals("int2") || name.equals("int4") && !from.equals(Types.INT4);
+    boolean integer = !narrower && (types.isInteger(from) || CATALOGS.contains(types.name(from)));
+    boolean decimal =
+        operand instanceof Literal literal && literal.kind() == Literal.Kind.REAL
+            || from.equals(Types.NUMERIC); // others are rounded to the next even number
+    if (decimal) {
+      return call("pg_cast", call("round", operand), Literal.text(name));
+    }
+    return integer && !(operand instanceof Expression.Parameter)
+        ? operand
+        : call("pg_cast", operand, Literal.text(name));
+  }
+
+  private Expression text(Expression operand, String written) {
+    TypeHint from = types.of(operand);
+    String name = types.name(from);
+    Expression text =
+        CATALOGS.contains(name)
+            ? named(operand)
+            : operand instanceof Literal literal && literal.kind() == Literal.Kind.TEXT
+                ? operand
+                : name.isEmpty()
+                        || TEXTS.contains(name)
+                        || INTEGERS.contains(name)
                         || operand instanceof Expression.Parameter
-                                ? new Expression.Cast(operand, "TEXT", operand.span())
-                : call("pg_text", operand, Literal.text(
-                        types.isArray(from) ? types.name(Types.element(from)) + "[]" : name));
-        Matcher length = LENGTHS.matcher(written);
-        return !length.find() ? text : call("substr", text, Literal.integer(1),
-                Literal.integer(Long.parseLong(length.group(1))));
-    }
+                    ? new Expression.Cast(operand, "TEXT", operand.span())
+                    : call(
+                        "pg_text",
+                        operand,
+                        Literal.text(
+                            types.isArray(from) ? types.name(Types.element(from)) + "[]" : name));
+    Matcher length = LENGTHS.matcher(written);
+    return !length.find()
+        ? text
+        : call(
+            "substr", text, Literal.integer(1), Literal.integer(Long.parseLong(length.group(1))));
+  }
 
-    /// The number that `'name'::regclass` stands for.
-    private Expression number(Expression operand, String name) {
-        String from = types.name(types.of(operand));
-        boolean text = operand instanceof Expression.Parameter || TEXTS.contains(from);
-        if (operand instanceof Literal literal) {
-            Matcher digits = INTEGER.matcher(literal.text());
-            return digits.matches() ? Literal.integer(Long.parseLong(digits.group(1)))
-                    : call(name + "in", operand);
-        }
-        return text ? call(name + "in", operand) : operand;
+  /// The number that `'name'::regclass` stands for.
+  private Expression number(Expression operand, String name) {
+    String from = types.name(types.of(operand));
+    boolean text = operand instanceof Expression.Parameter || TEXTS.contains(from);
+    if (operand instanceof Literal literal) {
+      Matcher digits = INTEGER.matcher(literal.text());
+      return digits.matches()
+          ? Literal.integer(Long.parseLong(digits.group(1)))
+          : call(name + "in", operand);
     }
+    return text ? call(name + "in", operand) : operand;
+  }
 
-    /// What clients see of a number that names something of the catalogs; others stay as they are.
-    Expression named(Expression value) {
-        String name = types.name(types.of(value));
-        if (!CATALOGS.contains(name)) {
-            return value;
-        }
-        translator.noteCatalogs();
-        return types.note(call(name + "out", value), Types.TEXT);
+  /// What clients see of a number that names something of the catalogs; others stay as they are.
+  Expression named(Expression value) {
+    String name = types.name(types.of(value));
+    if (!CATALOGS.contains(name)) {
+      return value;
     }
+    translator.noteCatalogs();
+    return types.note(call(name + "out", value), Types.TEXT);
+  }
 
-    static Expression.Call call(String function, Expression... arguments) {
-        return new Expression.Call(Name.of(function), List.of(arguments));
-    }
+  static Expression.Call call(String function, Expression... arguments) {
+    return new Expression.Call(Name.of(function), List.of(arguments));
+  }
 }

@@ -24,218 +24,277 @@ import org.jspecify.annotations.Nullable;
 
 /// Translates whole statements.
 final class Changes {
-    private final Translator translator;
-    private final Types types;
-    private final Literals literals;
-    private List<Output> outputs = List.of();
+  private final Translator translator;
+  private final Types types;
+  private final Literals literals;
+  private List<Output> outputs = List.of();
 
-    Changes(Translator translator) {
-        this.translator = translator;
-        this.types = translator.types;
-        this.literals = new Literals(translator);
+  Changes(Translator translator) {
+    this.translator = translator;
+    this.types = translator.types;
+    this.literals = new Literals(translator);
+  }
+
+  /// What `RETURNING` gives; empty if there is none.
+  List<Output> outputs() {
+    return outputs;
+  }
+
+  /// Queries are left to the [Translator]; what defines something stays as it is.
+  Command command(Command command) {
+    return switch (command) {
+      case Select select -> translator.select(select);
+      case Insert insert -> insert(insert);
+      case Update update -> update(update);
+      case Delete delete -> delete(delete);
+      case Command.Explain explain ->
+          new Command.Explain(explain.queryPlan(), command(explain.command()), explain.span());
+      default -> command;
+    };
+  }
+
+  private @Nullable With with(@Nullable With with) {
+    return with == null ? null : translator.with(with);
+  }
+
+  private @Nullable Expression optional(@Nullable Expression expression) {
+    return expression == null ? null : translator.expression(expression);
+  }
+
+  private List<ResultColumn> returning(List<ResultColumn> written, Source.Table table) {
+    List<ResultColumn> made =
+        written.stream()
+            .map(
+                column -> {
+                  if (column instanceof ResultColumn.AllOf all
+                      && all.table().is(table.calledAs())) {
+                    translator.noteChange();
+                    return new ResultColumn.All(all.span()); // SQLite has them of this table only
+                  }
+                  return translator.resultColumn(column);
+                })
+            .toList();
+    outputs = translator.outputs(written, made);
+    return made;
+  }
+
+  // INSERT.
+
+  private Insert insert(Insert insert) {
+    With with = with(insert.with());
+    translator.enter(new Scope(translator.scope()));
+    Insert plain = withoutDefaults(insert);
+    Select rows = plain.rows() == null ? null : translator.select(plain.rows());
+    var table = (Source.Table) translator.source(insert.table());
+    List<String> targets = targets(plain);
+    if (rows != null) {
+      rows = rows.withCore(fitted(rows.core(), insert.table(), targets));
+      rows.arms().forEach(arm -> fitted(arm.core(), insert.table(), targets));
     }
-
-    /// What `RETURNING` gives; empty if there is none.
-    List<Output> outputs() {
-        return outputs;
+    if (rows != null && !insert.upserts().isEmpty()) {
+      rows = distinguished(rows);
     }
+    List<Insert.Upsert> upserts =
+        insert.upserts().stream().map(upsert -> upsert(upsert, insert.table())).toList();
+    return new Insert(
+        with,
+        insert.conflict(),
+        table,
+        plain.columns(),
+        rows,
+        upserts,
+        returning(insert.returning(), table),
+        insert.span());
+  }
 
-    /// Queries are left to the [Translator]; what defines something stays as it is.
-    Command command(Command command) {
-        return switch (command) {
-            case Select select -> translator.select(select);
-            case Insert insert -> insert(insert);
-            case Update update -> update(update);
-            case Delete delete -> delete(delete);
-            case Command.Explain explain -> new Command.Explain(
-                    explain.queryPlan(), command(explain.command()), explain.span());
-            default -> command;
-        };
+  /// Without the columns for which all rows say `DEFAULT`.
+  private Insert withoutDefaults(Insert insert) {
+    if (insert.rows() == null
+        || !(insert.rows().core() instanceof Select.Values values)
+        || values.tuples().stream()
+            .noneMatch(tuple -> tuple.values().stream().anyMatch(Changes::isDefault))) {
+      return insert;
     }
-
-    private @Nullable With with(@Nullable With with) {
-        return with == null ? null : translator.with(with);
+    List<Name> named = insert.columns();
+    if (named.isEmpty()) {
+      named = targets(insert).stream().map(Name::of).toList();
     }
-
-    private @Nullable Expression optional(@Nullable Expression expression) {
-        return expression == null ? null : translator.expression(expression);
-    }
-
-    private List<ResultColumn> returning(List<ResultColumn> written, Source.Table table) {
-        List<ResultColumn> made = written.stream().map(column -> {
-            if (column instanceof ResultColumn.AllOf all && all.table().is(table.calledAs())) {
-                translator.noteChange();
-                return new ResultColumn.All(all.span()); // SQLite has them of this table only
-            }
-            return translator.resultColumn(column);
-        }).toList();
-        outputs = translator.outputs(written, made);
-        return made;
-    }
-
-    // INSERT.
-
-    private Insert insert(Insert insert) {
-        With with = with(insert.with());
-        translator.enter(new Scope(translator.scope()));
-        Insert plain = withoutDefaults(insert);
-        Select rows = plain.rows() == null ? null : translator.select(plain.rows());
-        var table = (Source.Table) translator.source(insert.table());
-        List<String> targets = targets(plain);
-        if (rows != null) {
-            rows = rows.withCore(fitted(rows.core(), insert.table(), targets));
-            rows.arms().forEach(arm -> fitted(arm.core(), insert.table(), targets));
+    var columns = new ArrayList<Name>();
+    var kept = new ArrayList<Integer>();
+    for (int i = 0; i < values.tuples().getFirst().values().size(); i++) {
+      int column = i;
+      if (!values.tuples().stream().allMatch(tuple -> isDefault(tuple.values().get(column)))) {
+        kept.add(i);
+        if (i < named.size()) {
+          columns.add(named.get(i));
         }
-        if (rows != null && !insert.upserts().isEmpty()) {
-            rows = distinguished(rows);
-        }
-        List<Insert.Upsert> upserts =
-                insert.upserts().stream().map(upsert -> upsert(upsert, insert.table())).toList();
-        return new Insert(with, insert.conflict(), table, plain.columns(), rows, upserts,
-                returning(insert.returning(), table), insert.span());
+      }
     }
-
-    /// Without the columns for which all rows say `DEFAULT`.
-    private Insert withoutDefaults(Insert insert) {
-        if (insert.rows() == null || !(insert.rows().core() instanceof Select.Values values)
-                || values.tuples().stream()
-                        .noneMatch(tuple -> tuple.values().stream().anyMatch(Changes::isDefault))) {
-            return insert;
-        }
-        List<Name> named = insert.columns();
-        if (named.isEmpty()) {
-            named = targets(insert).stream().map(Name::of).toList();
-        }
-        var columns = new ArrayList<Name>();
-        var kept = new ArrayList<Integer>();
-        for (int i = 0; i < values.tuples().getFirst().values().size(); i++) {
-            int column = i;
-            if (!values.tuples().stream()
-                    .allMatch(tuple -> isDefault(tuple.values().get(column)))) {
-                kept.add(i);
-                if (i < named.size()) {
-                    columns.add(named.get(i));
-                }
-            }
-        }
-        Select rows = kept.isEmpty() ? null : insert.rows().withCore(new Select.Values(
-                values.tuples().stream().map(tuple -> new Select.Tuple(
-                        kept.stream().map(tuple.values()::get).toList(), tuple.span())).toList(),
-                values.span()));
-        if (rows == null && values.tuples().size() > 1 || columns.size() < kept.size()) {
-            throw new UnsupportedSql("DEFAULT needs the names of the columns, and one row if all"
-                    + " columns are left to it");
-        }
-        translator.noteChange();
-        return new Insert(insert.with(), insert.conflict(), insert.table(), columns, rows,
-                insert.upserts(), insert.returning(), insert.span());
+    Select rows =
+        kept.isEmpty()
+            ? null
+            : insert
+                .rows()
+                .withCore(
+                    new Select.Values(
+                        values.tuples().stream()
+                            .map(
+                                tuple ->
+                                    new Select.Tuple(
+                                        kept.stream().map(tuple.values()::get).toList(),
+                                        tuple.span()))
+                            .toList(),
+                        values.span()));
+    if (rows == null && values.tuples().size() > 1 || columns.size() < kept.size()) {
+      throw new UnsupportedSql(
+          "DEFAULT needs the names of the columns, and one row if all" + " columns are left to it");
     }
+    translator.noteChange();
+    return new Insert(
+        insert.with(),
+        insert.conflict(),
+        insert.table(),
+        columns,
+        rows,
+        insert.upserts(),
+        insert.returning(),
+        insert.span());
+  }
 
-    private static boolean isDefault(Expression value) {
-        return value instanceof Expression.Call call && call.function().is("default");
+  private static boolean isDefault(Expression value) {
+    return value instanceof Expression.Call call && call.function().is("default");
+  }
+
+  /// The columns that get values; empty if they are not known.
+  private List<String> targets(Insert insert) {
+    if (!insert.columns().isEmpty()) {
+      return insert.columns().stream().map(Name::text).toList();
     }
+    List<Known> columns = translator.columns(insert.table().name().text());
+    return columns == null ? List.of() : columns.stream().map(Known::name).toList();
+  }
 
-    /// The columns that get values; empty if they are not known.
-    private List<String> targets(Insert insert) {
-        if (!insert.columns().isEmpty()) {
-            return insert.columns().stream().map(Name::text).toList();
-        }
-        List<Known> columns = translator.columns(insert.table().name().text());
-        return columns == null ? List.of() : columns.stream().map(Known::name).toList();
+  private Select.Core fitted(Select.Core rows, Source.Table table, List<String> targets) {
+    if (!(rows instanceof Select.Values values)) {
+      fitted(Translator.values(rows), table, targets);
+      return rows;
     }
+    return new Select.Values(
+        values.tuples().stream()
+            .map(tuple -> new Select.Tuple(fitted(tuple.values(), table, targets), tuple.span()))
+            .toList(),
+        values.span());
+  }
 
-    private Select.Core fitted(Select.Core rows, Source.Table table, List<String> targets) {
-        if (!(rows instanceof Select.Values values)) {
-            fitted(Translator.values(rows), table, targets);
-            return rows;
-        }
-        return new Select.Values(values.tuples().stream().map(tuple -> new Select.Tuple(
-                fitted(tuple.values(), table, targets), tuple.span())).toList(), values.span());
+  /// The values as they fit into these columns. Tells what parameters are.
+  private List<Expression> fitted(List<Expression> row, Source.Table table, List<String> targets) {
+    var fitted = new ArrayList<>(row);
+    for (int i = 0; i < Math.min(row.size(), targets.size()); i++) {
+      TypeHint type = type(table, targets.get(i));
+      types.expect(row.get(i), type);
+      fitted.set(i, literals.fitted(row.get(i), type));
     }
+    return fitted;
+  }
 
-    /// The values as they fit into these columns. Tells what parameters are.
-    private List<Expression> fitted(
-            List<Expression> row, Source.Table table, List<String> targets) {
-        var fitted = new ArrayList<>(row);
-        for (int i = 0; i < Math.min(row.size(), targets.size()); i++) {
-            TypeHint type = type(table, targets.get(i));
-            types.expect(row.get(i), type);
-            fitted.set(i, literals.fitted(row.get(i), type));
-        }
-        return fitted;
+  private static TypeHint type(Source.Table table, String column) {
+    return new TypeHint.Like(table.name().text(), column);
+  }
+
+  /// SQLite takes `ON` behind a query for the condition of a join, unless there is a `WHERE`.
+  private Select distinguished(Select rows) {
+    if (!rows.arms().isEmpty()
+        || !(rows.core() instanceof Select.Plain plain)
+        || plain.from() == null
+        || plain.where() != null
+        || !plain.groupBy().isEmpty()
+        || !rows.orderBy().isEmpty()
+        || rows.limit() != null) {
+      return rows;
     }
+    translator.noteChange();
+    return rows.withCore(plain.withWhere(Literal.integer(1)));
+  }
 
-    private static TypeHint type(Source.Table table, String column) {
-        return new TypeHint.Like(table.name().text(), column);
+  private Insert.Upsert upsert(Insert.Upsert upsert, Source.Table table) {
+    List<OrderTerm> target = upsert.target();
+    if (!target.isEmpty()
+        && target.getFirst().expression() instanceof Expression.Call call
+        && call.function().is("on constraint")) {
+      String constraint = ((Column) call.arguments().getFirst()).name().text();
+      Schema schema = translator.schema();
+      List<String> columns =
+          schema == null ? List.of() : schema.unique(table.name().text(), constraint);
+      target =
+          columns.stream()
+              .map(column -> new OrderTerm(new Column(null, null, Name.of(column))))
+              .toList();
+    } else {
+      target = target.stream().map(translator::orderTerm).toList();
     }
+    Expression targetWhere = optional(upsert.targetWhere());
+    translator
+        .scope()
+        .add(
+            new Relation(
+                Name.of("excluded"), table.name().text(), translator.columns(table.name().text())));
+    List<Update.Assignment> assignments = assignments(upsert.assignments(), table);
+    Expression where = optional(upsert.where());
+    translator.scope().relations().removeLast();
+    return new Insert.Upsert(target, targetWhere, assignments, where, upsert.span());
+  }
 
-    /// SQLite takes `ON` behind a query for the condition of a join, unless there is a `WHERE`.
-    private Select distinguished(Select rows) {
-        if (!rows.arms().isEmpty() || !(rows.core() instanceof Select.Plain plain)
-                || plain.from() == null || plain.where() != null || !plain.groupBy().isEmpty()
-                || !rows.orderBy().isEmpty() || rows.limit() != null) {
-            return rows;
-        }
-        translator.noteChange();
-        return rows.withCore(plain.withWhere(Literal.integer(1)));
-    }
+  // UPDATE and DELETE.
 
-    private Insert.Upsert upsert(Insert.Upsert upsert, Source.Table table) {
-        List<OrderTerm> target = upsert.target();
-        if (!target.isEmpty() && target.getFirst().expression() instanceof Expression.Call call
-                && call.function().is("on constraint")) {
-            String constraint = ((Column) call.arguments().getFirst()).name().text();
-            Schema schema = translator.schema();
-            List<String> columns = schema == null
-                    ? List.of() : schema.unique(table.name().text(), constraint);
-            target = columns.stream()
-                    .map(column -> new OrderTerm(new Column(null, null, Name.of(column)))).toList();
-        } else {
-            target = target.stream().map(translator::orderTerm).toList();
-        }
-        Expression targetWhere = optional(upsert.targetWhere());
-        translator.scope().add(new Relation(Name.of("excluded"), table.name().text(),
-                translator.columns(table.name().text())));
-        List<Update.Assignment> assignments = assignments(upsert.assignments(), table);
-        Expression where = optional(upsert.where());
-        translator.scope().relations().removeLast();
-        return new Insert.Upsert(target, targetWhere, assignments, where, upsert.span());
-    }
+  private List<Update.Assignment> assignments(
+      List<Update.Assignment> assignments, Source.Table table) {
+    return assignments.stream()
+        .map(
+            assignment -> {
+              Expression value = translator.expression(assignment.value());
+              List<String> columns = assignment.columns().stream().map(Name::text).toList();
+              Expression fitted =
+                  value instanceof Expression.Row row
+                      ? new Expression.Row(fitted(row.values(), table, columns), row.span())
+                      : fitted(List.of(value), table, columns).getFirst();
+              return new Update.Assignment(assignment.columns(), fitted, assignment.span());
+            })
+        .toList();
+  }
 
-    // UPDATE and DELETE.
+  private Update update(Update update) {
+    With with = with(update.with());
+    translator.enter(new Scope(translator.scope()));
+    var table = (Source.Table) translator.source(update.table());
+    From from = update.from() == null ? null : translator.from(update.from());
+    List<Update.Assignment> assignments = assignments(update.assignments(), update.table());
+    Expression where = optional(update.where());
+    List<ResultColumn> returning = returning(update.returning(), table);
+    return new Update(
+        with,
+        update.conflict(),
+        table,
+        assignments,
+        from,
+        where,
+        returning,
+        update.orderBy().stream().map(translator::orderTerm).toList(),
+        update.limit() == null ? null : translator.limit(update.limit()),
+        update.span());
+  }
 
-    private List<Update.Assignment> assignments(
-            List<Update.Assignment> assignments, Source.Table table) {
-        return assignments.stream().map(assignment -> {
-            Expression value = translator.expression(assignment.value());
-            List<String> columns = assignment.columns().stream().map(Name::text).toList();
-            Expression fitted = value instanceof Expression.Row row
-                    ? new Expression.Row(fitted(row.values(), table, columns), row.span())
-                    : fitted(List.of(value), table, columns).getFirst();
-            return new Update.Assignment(assignment.columns(), fitted, assignment.span());
-        }).toList();
-    }
-
-    private Update update(Update update) {
-        With with = with(update.with());
-        translator.enter(new Scope(translator.scope()));
-        var table = (Source.Table) translator.source(update.table());
-        From from = update.from() == null ? null : translator.from(update.from());
-        List<Update.Assignment> assignments = assignments(update.assignments(), update.table());
-        Expression where = optional(update.where());
-        List<ResultColumn> returning = returning(update.returning(), table);
-        return new Update(with, update.conflict(), table, assignments, from, where, returning,
-                update.orderBy().stream().map(translator::orderTerm).toList(),
-                update.limit() == null ? null : translator.limit(update.limit()), update.span());
-    }
-
-    private Delete delete(Delete delete) {
-        With with = with(delete.with());
-        translator.enter(new Scope(translator.scope()));
-        var table = (Source.Table) translator.source(delete.table());
-        Expression where = optional(delete.where());
-        return new Delete(with, table, where, returning(delete.returning(), table),
-                delete.orderBy().stream().map(translator::orderTerm).toList(),
-                delete.limit() == null ? null : translator.limit(delete.limit()), delete.span());
-    }
+  private Delete delete(Delete delete) {
+    With with = with(delete.with());
+    translator.enter(new Scope(translator.scope()));
+    var table = (Source.Table) translator.source(delete.table());
+    Expression where = optional(delete.where());
+    return new Delete(
+        with,
+        table,
+        where,
+        returning(delete.returning(), table),
+        delete.orderBy().stream().map(translator::orderTerm).toList(),
+        delete.limit() == null ? null : translator.limit(delete.limit()),
+        delete.span());
+  }
 }

@@ -23,127 +23,142 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: postgresql.org/docs/current/sql-copy.html.
 final class CopyStatements {
-    private final PostgresScript script;
-    private final @Nullable Schema schema;
+  private final PostgresScript script;
+  private final @Nullable Schema schema;
 
-    CopyStatements(PostgresScript script, @Nullable Schema schema) {
-        this.script = script;
-        this.schema = schema;
+  CopyStatements(PostgresScript script, @Nullable Schema schema) {
+    this.script = script;
+    this.schema = schema;
+  }
+
+  PostgresCommand copy() {
+    script.skip(1);
+    if (script.accept("(")) {
+      Run query = PostgresSql.run(script.part(), script.wasForeign(), schema);
+      script.expect(")");
+      script.expect("TO");
+      requireClient("STDOUT");
+      return new CopyOut(query, options());
     }
-
-    PostgresCommand copy() {
-        script.skip(1);
-        if (script.accept("(")) {
-            Run query = PostgresSql.run(script.part(), script.wasForeign(), schema);
-            script.expect(")");
-            script.expect("TO");
-            requireClient("STDOUT");
-            return new CopyOut(query, options());
-        }
-        boolean binary = script.accept("BINARY");
-        String table = script.name();
-        if (script.accept(".")) {
-            table = script.name();
-        }
-        List<String> columns = script.is("(") ? columns() : List.of();
-        boolean in = script.accept("FROM");
-        if (!in) {
-            script.expect("TO");
-        }
-        requireClient(in ? "STDIN" : "STDOUT");
-        Map<String, String> options = options();
-        if (binary) {
-            options.put("format", "binary");
-        }
-        return in ? new CopyIn(table, columns, target(table, columns), options)
-                : new CopyOut(PostgresSql.run(rows(table, columns), true, schema), options);
+    boolean binary = script.accept("BINARY");
+    String table = script.name();
+    if (script.accept(".")) {
+      table = script.name();
     }
-
-    private void requireClient(String word) {
-        if (!script.accept(word)) {
-            throw new UnsupportedSql("COPY goes through the client, with STDIN or STDOUT; psql has"
-                    + " \\copy for its own files");
-        }
+    List<String> columns = script.is("(") ? columns() : List.of();
+    boolean in = script.accept("FROM");
+    if (!in) {
+      script.expect("TO");
     }
-
-    private List<String> columns() {
-        var columns = new ArrayList<String>();
-        script.expect("(");
-        do {
-            columns.add(script.name());
-        } while (script.accept(","));
-        script.expect(")");
-        return columns;
+    requireClient(in ? "STDIN" : "STDOUT");
+    Map<String, String> options = options();
+    if (binary) {
+      options.put("format", "binary");
     }
+    return in
+        ? new CopyIn(table, columns, target(table, columns), options)
+        : new CopyOut(PostgresSql.run(rows(table, columns), true, schema), options);
+  }
 
-    private static String target(String table, List<String> columns) {
-        String names = columns.stream().map(column -> Name.of(column).sql())
-                .collect(Collectors.joining(", ", " (", ")"));
-        return Name.of(table).sql() + (columns.isEmpty() ? "" : names);
+  private void requireClient(String word) {
+    if (!script.accept(word)) {
+      throw new UnsupportedSql(
+          "COPY goes through the client, with STDIN or STDOUT; psql has"
+              + " \\copy for its own files");
     }
+  }
 
-    private static Select rows(String table, List<String> columns) {
-        List<ResultColumn> all = columns.isEmpty() ? List.of(new ResultColumn.All(Span.MADE))
-                : columns.stream().<ResultColumn>map(column -> new ResultColumn.Single(
-                        new Column(null, null, Name.of(column)), null)).toList();
-        return new Select(new Select.Plain(
-                all, new From(new Source.Table(null, Name.of(table), null)), null));
+  private List<String> columns() {
+    var columns = new ArrayList<String>();
+    script.expect("(");
+    do {
+      columns.add(script.name());
+    } while (script.accept(","));
+    script.expect(")");
+    return columns;
+  }
+
+  private static String target(String table, List<String> columns) {
+    String names =
+        columns.stream()
+            .map(column -> Name.of(column).sql())
+            .collect(Collectors.joining(", ", " (", ")"));
+    return Name.of(table).sql() + (columns.isEmpty() ? "" : names);
+  }
+
+  private static Select rows(String table, List<String> columns) {
+    List<ResultColumn> all =
+        columns.isEmpty()
+            ? List.of(new ResultColumn.All(Span.MADE))
+            : columns.stream()
+                .<ResultColumn>map(
+                    column ->
+                        new ResultColumn.Single(new Column(null, null, Name.of(column)), null))
+                .toList();
+    return new Select(
+        new Select.Plain(all, new From(new Source.Table(null, Name.of(table), null)), null));
+  }
+
+  // Options, in brackets or as PostgreSQL 8 had them.
+
+  private Map<String, String> options() {
+    var options = new LinkedHashMap<String, String>();
+    script.accept("WITH");
+    if (script.accept("(")) {
+      do {
+        String name = script.name().toLowerCase(Locale.ROOT);
+        options.put(name, script.is(",") || script.is(")") ? "" : value());
+      } while (script.accept(","));
+      script.expect(")");
     }
-
-    // Options, in brackets or as PostgreSQL 8 had them.
-
-    private Map<String, String> options() {
-        var options = new LinkedHashMap<String, String>();
-        script.accept("WITH");
-        if (script.accept("(")) {
-            do {
-                String name = script.name().toLowerCase(Locale.ROOT);
-                options.put(name, script.is(",") || script.is(")") ? "" : value());
-            } while (script.accept(","));
-            script.expect(")");
-        }
-        while (!script.atEnd()) {
-            former(options);
-        }
-        return options;
+    while (!script.atEnd()) {
+      former(options);
     }
+    return options;
+  }
 
-    private String value() {
-        if (script.accept("*")) {
-            return "*";
-        }
-        return script.is("(") ? list(columns()) : script.value();
+  private String value() {
+    if (script.accept("*")) {
+      return "*";
     }
+    return script.is("(") ? list(columns()) : script.value();
+  }
 
-    private static String list(List<String> columns) {
-        return columns.stream().map(column -> column.equals(column.toLowerCase(Locale.ROOT))
-                && column.indexOf(',') < 0 ? column : '"' + column.replace("\"", "\"\"") + '"')
-                .collect(Collectors.joining(","));
-    }
+  private static String list(List<String> columns) {
+    return columns.stream()
+        .map(
+            column ->
+                column.equals(column.toLowerCase(Locale.ROOT)) && column.indexOf(',') < 0
+                    ? column
+                    : '"' + column.replace("\"", "\"\"") + '"')
+        .collect(Collectors.joining(","));
+  }
 
-    private void former(Map<String, String> options) {
-        if (script.is("WHERE")) {
-            throw new UnsupportedSql("COPY ... WHERE is not supported; delete rows afterwards");
-        }
-        if (script.is("CSV") || script.is("BINARY")) {
-            options.put("format", script.name());
-            return;
-        }
-        if (script.accept("FORCE")) {
-            String name = script.accept("QUOTE") ? "force_quote"
-                    : script.accept("NOT", "NULL") ? "force_not_null" : "force_null";
-            if (name.equals("force_null")) {
-                script.expect("NULL");
-            }
-            var columns = new ArrayList<String>();
-            do {
-                columns.add(script.accept("*") ? "*" : script.name());
-            } while (script.accept(","));
-            options.put(name, list(columns));
-            return;
-        }
-        String name = script.name();
-        script.accept("AS");
-        options.put(name, name.equals("header") || name.equals("freeze") ? "" : script.value());
+  private void former(Map<String, String> options) {
+    if (script.is("WHERE")) {
+      throw new UnsupportedSql("COPY ... WHERE is not supported; delete rows afterwards");
     }
+    if (script.is("CSV") || script.is("BINARY")) {
+      options.put("format", script.name());
+      return;
+    }
+    if (script.accept("FORCE")) {
+      String name =
+          script.accept("QUOTE")
+              ? "force_quote"
+              : script.accept("NOT", "NULL") ? "force_not_null" : "force_null";
+      if (name.equals("force_null")) {
+        script.expect("NULL");
+      }
+      var columns = new ArrayList<String>();
+      do {
+        columns.add(script.accept("*") ? "*" : script.name());
+      } while (script.accept(","));
+      options.put(name, list(columns));
+      return;
+    }
+    String name = script.name();
+    script.accept("AS");
+    options.put(name, name.equals("header") || name.equals("freeze") ? "" : script.value());
+  }
 }

@@ -15,95 +15,94 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: postgresql.org/docs/current/sql-commands.html.
 final class CursorReader {
-    private static final Set<String> BACKWARDS =
-            Set.of("PRIOR", "BACKWARD", "FIRST", "LAST", "ABSOLUTE", "RELATIVE");
+  private static final Set<String> BACKWARDS =
+      Set.of("PRIOR", "BACKWARD", "FIRST", "LAST", "ABSOLUTE", "RELATIVE");
 
-    private final PostgresScript script;
-    private final @Nullable Schema schema;
+  private final PostgresScript script;
+  private final @Nullable Schema schema;
 
-    CursorReader(PostgresScript script, @Nullable Schema schema) {
-        this.script = script;
-        this.schema = schema;
+  CursorReader(PostgresScript script, @Nullable Schema schema) {
+    this.script = script;
+    this.schema = schema;
+  }
+
+  /// @return null if the next statement is another one; then no word of it was taken
+  @Nullable PostgresCommand command() {
+    return switch (script.word(0)) {
+      case "PREPARE" -> prepare();
+      case "EXECUTE" -> execute();
+      case "DECLARE" -> declare();
+      case "FETCH" -> fetch(false);
+      case "MOVE" -> fetch(true);
+      case "CLOSE" -> close();
+      default -> null;
+    };
+  }
+
+  /// What runs a statement that is written within another one.
+  private Run part() {
+    return PostgresSql.run(script.part(), script.wasForeign(), schema);
+  }
+
+  private PostgresCommand prepare() {
+    script.skip(1);
+    String name = script.name();
+    var types = new ArrayList<String>();
+    if (script.accept("(")) {
+      do {
+        types.add(script.type());
+      } while (script.accept(","));
+      script.expect(")");
     }
+    script.expect("AS");
+    return new Prepare(name, types, part());
+  }
 
-    /// @return null if the next statement is another one; then no word of it was taken
-    @Nullable PostgresCommand command() {
-        return switch (script.word(0)) {
-            case "PREPARE" -> prepare();
-            case "EXECUTE" -> execute();
-            case "DECLARE" -> declare();
-            case "FETCH" -> fetch(false);
-            case "MOVE" -> fetch(true);
-            case "CLOSE" -> close();
-            default -> null;
-        };
-    }
+  private PostgresCommand execute() {
+    script.skip(1);
+    String name = script.name();
+    return new Execute(name, !script.is("(") ? null : PostgresSql.run(script.row(), true, schema));
+  }
 
-    /// What runs a statement that is written within another one.
-    private Run part() {
-        return PostgresSql.run(script.part(), script.wasForeign(), schema);
+  private PostgresCommand declare() {
+    script.skip(1);
+    String name = script.name();
+    while (!script.is("CURSOR")) { // BINARY, INSENSITIVE, NO SCROLL
+      script.skip(1);
     }
+    script.skip(1);
+    boolean hold = script.accept("WITH", "HOLD");
+    script.accept("WITHOUT", "HOLD");
+    script.expect("FOR");
+    return new Declare(name, hold, part());
+  }
 
-    private PostgresCommand prepare() {
-        script.skip(1);
-        String name = script.name();
-        var types = new ArrayList<String>();
-        if (script.accept("(")) {
-            do {
-                types.add(script.type());
-            } while (script.accept(","));
-            script.expect(")");
-        }
-        script.expect("AS");
-        return new Prepare(name, types, part());
+  private PostgresCommand fetch(boolean move) {
+    script.skip(1);
+    if (BACKWARDS.contains(script.word(0))) {
+      throw new UnsupportedSql("cursors go forwards only, with NEXT, FORWARD or a number");
     }
+    script.accept("FORWARD");
+    long count = 1;
+    if (script.accept("ALL")) {
+      count = Long.MAX_VALUE;
+    } else if (!script.accept("NEXT") && script.isNumber()) {
+      count = count(script.value());
+    }
+    boolean _ = script.accept("FROM") || script.accept("IN");
+    return new Fetch(script.name(), count, move);
+  }
 
-    private PostgresCommand execute() {
-        script.skip(1);
-        String name = script.name();
-        return new Execute(name, !script.is("(") ? null
-                : PostgresSql.run(script.row(), true, schema));
+  private static long count(String number) {
+    if (!number.matches("\\d{1,18}")) {
+      throw new UnsupportedSql("cursors go forwards only, by a whole number of rows");
     }
+    return Long.parseLong(number);
+  }
 
-    private PostgresCommand declare() {
-        script.skip(1);
-        String name = script.name();
-        while (!script.is("CURSOR")) { // BINARY, INSENSITIVE, NO SCROLL
-            script.skip(1);
-        }
-        script.skip(1);
-        boolean hold = script.accept("WITH", "HOLD");
-        script.accept("WITHOUT", "HOLD");
-        script.expect("FOR");
-        return new Declare(name, hold, part());
-    }
-
-    private PostgresCommand fetch(boolean move) {
-        script.skip(1);
-        if (BACKWARDS.contains(script.word(0))) {
-            throw new UnsupportedSql("cursors go forwards only, with NEXT, FORWARD or a number");
-        }
-        script.accept("FORWARD");
-        long count = 1;
-        if (script.accept("ALL")) {
-            count = Long.MAX_VALUE;
-        } else if (!script.accept("NEXT") && script.isNumber()) {
-            count = count(script.value());
-        }
-        boolean _ = script.accept("FROM") || script.accept("IN");
-        return new Fetch(script.name(), count, move);
-    }
-
-    private static long count(String number) {
-        if (!number.matches("\\d{1,18}")) {
-            throw new UnsupportedSql("cursors go forwards only, by a whole number of rows");
-        }
-        return Long.parseLong(number);
-    }
-
-    private PostgresCommand close() {
-        script.skip(1);
-        String name = script.name();
-        return new CloseCursor(name.equals("all") ? null : name);
-    }
+  private PostgresCommand close() {
+    script.skip(1);
+    String name = script.name();
+    return new CloseCursor(name.equals("all") ? null : name);
+  }
 }

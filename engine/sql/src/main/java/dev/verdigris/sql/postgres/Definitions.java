@@ -7,10 +7,10 @@ import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.CreateTrigger;
 import dev.verdigris.sql.Expression;
+import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Name;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.OrderTerm;
-import dev.verdigris.sql.GeneratedDefault;
 import dev.verdigris.sql.Rewriter;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Span;
@@ -25,232 +25,329 @@ import org.jspecify.annotations.Nullable;
 
 /// Statements that define the schema, in the words of SQLite: all clients use what they make.
 final class Definitions {
-    private static final Pattern SERIAL = Pattern.compile("(?:big|small)?serial[248]?");
-    private static final Set<String> NOW = Set.of("now", "transaction_timestamp",
-            "statement_timestamp", "clock_timestamp", "localtimestamp");
-    private static final Set<String> RANDOM_UUID = Set.of("gen_random_uuid", "uuid_generate_v4");
+  private static final Pattern SERIAL = Pattern.compile("(?:big|small)?serial[248]?");
+  private static final Set<String> NOW =
+      Set.of(
+          "now",
+          "transaction_timestamp",
+          "statement_timestamp",
+          "clock_timestamp",
+          "localtimestamp");
+  private static final Set<String> RANDOM_UUID = Set.of("gen_random_uuid", "uuid_generate_v4");
 
-    /// With milliseconds, as `CURRENT_TIMESTAMP` has only seconds.
-    private static final Expression TIME_NOW =
-            Sql.parseExpression("strftime('%Y-%m-%d %H:%M:%f', 'now')");
-    private static final Expression UUID = Sql.parseExpression("""
-            lower(hex(randomblob(4)) || '-' || hex(randomblob(2)) || '-4' || \
-            substr(hex(randomblob(2)), 2) || '-' || substr('89ab', 1 + (random() & 3), 1) || \
-            substr(hex(randomblob(2)), 2) || '-' || hex(randomblob(6)))""");
+  /// With milliseconds, as `CURRENT_TIMESTAMP` has only seconds.
+  private static final Expression TIME_NOW =
+      Sql.parseExpression("strftime('%Y-%m-%d %H:%M:%f', 'now')");
 
-    private final Translator translator;
+  private static final Expression UUID =
+      Sql.parseExpression(
+          """
+          lower(hex(randomblob(4)) || '-' || hex(randomblob(2)) || '-4' || \
+          substr(hex(randomblob(2)), 2) || '-' || substr('89ab', 1 + (random() & 3), 1) || \
+          substr(hex(randomblob(2)), 2) || '-' || hex(randomblob(6)))\
+          """);
 
-    private Definitions(Translator translator) {
-        this.translator = translator;
-    }
+  private final Translator translator;
 
-    /// @param foreign whether SQLite cannot read its text
-    /// @return the same if SQLite can
-    /// @throws UnsupportedSql if it has no like in SQLite
-    static Command inSqlite(Command command, boolean foreign, Translator translator) {
-        translator.enter(new Scope(translator.scope()));
-        var definitions = new Definitions(translator);
-        return switch (command) {
-            case CreateTable table when table.temporary() -> throw new UnsupportedSql("there are no"
-                    + " temporary tables, as all clients write by one connection: make a plain one,"
-                    + " and drop it in the same transaction");
-            case CreateTable table when table.select() == null -> definitions.table(table);
-            case AlterTable alter -> new AlterTable(alter.ifExists(), alter.schema(), alter.table(),
-                    alter.changes().stream()
-                            .map(change -> definitions.change(change, alter.table())).toList(),
-                    alter.span());
-            case Command.CreateIndex index -> foreign ? definitions.index(index) : index;
-            case Command.CreateView view when foreign -> definitions.view(view);
-            case Command.Drop _, Command.RenameIndex _ -> command;
-            case Command.DropTables all -> new Command.DropTables(all.drops().stream()
-                    .map(drop -> new Command.Drop(drop.what(), drop.ifExists(),
-                            drop.schema() != null && drop.schema().is("public")
-                                    ? null : drop.schema(), drop.name(), Span.MADE)).toList(),
-                    all.cascade(), all.span());
-            default -> {
-                if (foreign) {
-                    throw notOfSqlite();
-                }
-                yield command;
-            }
-        };
-    }
+  private Definitions(Translator translator) {
+    this.translator = translator;
+  }
 
-    private static UnsupportedSql notOfSqlite() {
-        return new UnsupportedSql("other clients use what is defined, too; define it in the dialect"
-                + " of SQLite, without ::, ARRAY and their like");
-    }
+  /// @param foreign whether SQLite cannot read its text
+  /// @return the same if SQLite can
+  /// @throws UnsupportedSql if it has no like in SQLite
+  static Command inSqlite(Command command, boolean foreign, Translator translator) {
+    translator.enter(new Scope(translator.scope()));
+    var definitions = new Definitions(translator);
+    return switch (command) {
+      case CreateTable table when table.temporary() ->
+          throw new UnsupportedSql(
+              "there are no"
+                  + " temporary tables, as all clients write by one connection: make a plain one,"
+                  + " and drop it in the same transaction");
+      case CreateTable table when table.select() == null -> definitions.table(table);
+      case AlterTable alter ->
+          new AlterTable(
+              alter.ifExists(),
+              alter.schema(),
+              alter.table(),
+              alter.changes().stream()
+                  .map(change -> definitions.change(change, alter.table()))
+                  .toList(),
+              alter.span());
+      case Command.CreateIndex index -> foreign ? definitions.index(index) : index;
+      case Command.CreateView view when foreign -> definitions.view(view);
+      case Command.Drop _, Command.RenameIndex _ -> command;
+      case Command.DropTables all ->
+          new Command.DropTables(
+              all.drops().stream()
+                  .map(
+                      drop ->
+                          new Command.Drop(
+                              drop.what(),
+                              drop.ifExists(),
+                              drop.schema() != null && drop.schema().is("public")
+                                  ? null
+                                  : drop.schema(),
+                              drop.name(),
+                              Span.MADE))
+                  .toList(),
+              all.cascade(),
+              all.span());
+      default -> {
+        if (foreign) {
+          throw notOfSqlite();
+        }
+        yield command;
+      }
+    };
+  }
 
-    private CreateTable table(CreateTable table) {
-        List<Name> keys = table.constraints().stream()
-                .filter(Constraint.PrimaryKey.class::isInstance)
-                .flatMap(key -> ((Constraint.PrimaryKey) key).columns().stream())
-                .filter(term -> term.expression() instanceof Expression.Column)
-                .map(term -> ((Expression.Column) term.expression()).name()).toList();
-        return new CreateTable(table.temporary(), table.ifNotExists(), table.schema(),
-                table.name(), table.columns().stream()
-                        .map(column -> column(column, table.name(), keys)).toList(),
-                table.constraints().stream().map(this::constraint).toList(), table.withoutRowid(),
-                table.strict(), null, table.span());
-    }
+  private static UnsupportedSql notOfSqlite() {
+    return new UnsupportedSql(
+        "other clients use what is defined, too; define it in the dialect"
+            + " of SQLite, without ::, ARRAY and their like");
+  }
 
-    private Command index(Command.CreateIndex index) {
-        Expression where = index.where();
-        return new Command.CreateIndex(index.unique(), index.ifNotExists(), index.schema(),
-                index.name(), index.table(), index.columns().stream()
-                        .map(term -> new OrderTerm(indexed(term.expression(), index.table()),
-                                term.descending(), term.nulls(), term.span())).toList(),
-                where == null ? null : indexed(where, index.table()), index.span());
-    }
+  private CreateTable table(CreateTable table) {
+    List<Name> keys =
+        table.constraints().stream()
+            .filter(Constraint.PrimaryKey.class::isInstance)
+            .flatMap(key -> ((Constraint.PrimaryKey) key).columns().stream())
+            .filter(term -> term.expression() instanceof Expression.Column)
+            .map(term -> ((Expression.Column) term.expression()).name())
+            .toList();
+    return new CreateTable(
+        table.temporary(),
+        table.ifNotExists(),
+        table.schema(),
+        table.name(),
+        table.columns().stream().map(column -> column(column, table.name(), keys)).toList(),
+        table.constraints().stream().map(this::constraint).toList(),
+        table.withoutRowid(),
+        table.strict(),
+        null,
+        table.span());
+  }
 
-    private Command view(Command.CreateView view) {
-        Select select = translator.select(new Plainly().select(view.select()));
-        return new Command.CreateView(view.temporary(), view.ifNotExists(), view.schema(),
-                view.name(), view.columns(), forAll(select), view.span());
-    }
+  private Command index(Command.CreateIndex index) {
+    Expression where = index.where();
+    return new Command.CreateIndex(
+        index.unique(),
+        index.ifNotExists(),
+        index.schema(),
+        index.name(),
+        index.table(),
+        index.columns().stream()
+            .map(
+                term ->
+                    new OrderTerm(
+                        indexed(term.expression(), index.table()),
+                        term.descending(),
+                        term.nulls(),
+                        term.span()))
+            .toList(),
+        where == null ? null : indexed(where, index.table()),
+        index.span());
+  }
 
-    /// Without the casts that PostgreSQL adds to each `varchar`: queries have none, and would not
-    /// find the index.
-    private Expression indexed(Expression written, Name table) {
-        return expression(new Rewriter() {
-            @Override
-            public Expression expression(Expression part) {
-                return part instanceof Expression.Call call
-                        && call.operandOfCast() instanceof Expression.Column column
-                        && call.arguments().getLast().sql().equals("'text'")
-                        && translator.types.name(new TypeHint.Like(
-                                table.text(), column.name().text())).equals("text")
-                        ? column : super.expression(part);
-            }
+  private Command view(Command.CreateView view) {
+    Select select = translator.select(new Plainly().select(view.select()));
+    return new Command.CreateView(
+        view.temporary(),
+        view.ifNotExists(),
+        view.schema(),
+        view.name(),
+        view.columns(),
+        forAll(select),
+        view.span());
+  }
+
+  /// Without the casts that PostgreSQL adds to each `varchar`: queries have none, and would not
+  /// find the index.
+  private Expression indexed(Expression written, Name table) {
+    return expression(
+        new Rewriter() {
+          @Override
+          public Expression expression(Expression part) {
+            return part instanceof Expression.Call call
+                    && call.operandOfCast() instanceof Expression.Column column
+                    && call.arguments().getLast().sql().equals("'text'")
+                    && translator
+                        .types
+                        .name(new TypeHint.Like(table.text(), column.name().text()))
+                        .equals("text")
+                ? column
+                : super.expression(part);
+          }
         }.expression(written));
-    }
+  }
 
-    private AlterTable.Change change(AlterTable.Change change, Name table) {
-        return switch (change) {
-            case AlterTable.AddColumn add -> new AlterTable.AddColumn(
-                    add.ifNotExists(), column(add.column(), table, List.of()), add.span());
-            case AlterTable.AddConstraint add -> new AlterTable.AddConstraint(
-                    add.constraints().stream().map(this::constraint).toList(), add.span());
-            case AlterTable.SetDefault set when set.value() != null -> new AlterTable.SetDefault(
-                    set.column(), GeneratedDefault.is(set.value()) ? GeneratedDefault.of(table)
-                            : (Constraint.Default) constraint(set.value()), set.span());
-            default -> change;
-        };
-    }
+  private AlterTable.Change change(AlterTable.Change change, Name table) {
+    return switch (change) {
+      case AlterTable.AddColumn add ->
+          new AlterTable.AddColumn(
+              add.ifNotExists(), column(add.column(), table, List.of()), add.span());
+      case AlterTable.AddConstraint add ->
+          new AlterTable.AddConstraint(
+              add.constraints().stream().map(this::constraint).toList(), add.span());
+      case AlterTable.SetDefault set when set.value() != null ->
+          new AlterTable.SetDefault(
+              set.column(),
+              GeneratedDefault.is(set.value())
+                  ? GeneratedDefault.of(table)
+                  : (Constraint.Default) constraint(set.value()),
+              set.span());
+      default -> change;
+    };
+  }
 
-    /// Nodes pick the keys of rows that have none, if the key is SQLite's own: an `INTEGER`. In all
-    /// other columns they do so by a default.
-    ///
-    /// @param keys of the table, if they stand behind its columns
-    private ColumnDefinition column(ColumnDefinition column, Name table, List<Name> keys) {
-        var constraints = new ArrayList<>(column.constraints().stream()
-                .filter(constraint -> !isPicked(constraint)).map(this::constraint).toList());
-        String type = column.type().toLowerCase(Locale.ROOT);
-        boolean isSerial = SERIAL.matcher(type).matches();
-        boolean isPicked = isSerial || constraints.size() < column.constraints().size();
-        boolean isKey = keys.size() == 1 && keys.getFirst().is(column.name())
-                || constraints.stream().anyMatch(Constraint.PrimaryKey.class::isInstance);
-        if (isPicked && isKey) {
-            return GeneratedDefault.key(column, constraints);
-        }
-        if (isPicked) {
-            constraints.removeIf(Constraint.NotNull.class::isInstance);
-            constraints.add(new Constraint.NotNull(null, Span.MADE));
-            constraints.add(GeneratedDefault.of(table));
-        }
-        return new ColumnDefinition(column.name(), !isSerial ? column.type()
-                : type.startsWith("big") || type.endsWith("8") ? "bigint" : "integer",
-                constraints, column.span());
+  /// Nodes pick the keys of rows that have none, if the key is SQLite's own: an `INTEGER`. In all
+  /// other columns they do so by a default.
+  ///
+  /// @param keys of the table, if they stand behind its columns
+  private ColumnDefinition column(ColumnDefinition column, Name table, List<Name> keys) {
+    var constraints =
+        new ArrayList<>(
+            column.constraints().stream()
+                .filter(constraint -> !isPicked(constraint))
+                .map(this::constraint)
+                .toList());
+    String type = column.type().toLowerCase(Locale.ROOT);
+    boolean isSerial = SERIAL.matcher(type).matches();
+    boolean isPicked = isSerial || constraints.size() < column.constraints().size();
+    boolean isKey =
+        keys.size() == 1 && keys.getFirst().is(column.name())
+            || constraints.stream().anyMatch(Constraint.PrimaryKey.class::isInstance);
+    if (isPicked && isKey) {
+      return GeneratedDefault.key(column, constraints);
     }
-
-    private static boolean isPicked(Constraint constraint) {
-        return constraint instanceof Constraint.Identity || GeneratedDefault.is(constraint);
+    if (isPicked) {
+      constraints.removeIf(Constraint.NotNull.class::isInstance);
+      constraints.add(new Constraint.NotNull(null, Span.MADE));
+      constraints.add(GeneratedDefault.of(table));
     }
+    return new ColumnDefinition(
+        column.name(),
+        !isSerial
+            ? column.type()
+            : type.startsWith("big") || type.endsWith("8") ? "bigint" : "integer",
+        constraints,
+        column.span());
+  }
 
-    private Constraint constraint(Constraint constraint) {
-        return switch (constraint) {
-            case Constraint.Default(var value, var span) ->
-                    new Constraint.Default(expression(value), span);
-            case Constraint.Check(var condition, var conflict, var span) ->
-                    new Constraint.Check(expression(condition), conflict, span);
-            case Constraint.Generated(var value, var stored, var span) ->
-                    new Constraint.Generated(expression(value), stored, span);
-            default -> constraint;
-        };
+  private static boolean isPicked(Constraint constraint) {
+    return constraint instanceof Constraint.Identity || GeneratedDefault.is(constraint);
+  }
+
+  private Constraint constraint(Constraint constraint) {
+    return switch (constraint) {
+      case Constraint.Default(var value, var span) ->
+          new Constraint.Default(expression(value), span);
+      case Constraint.Check(var condition, var conflict, var span) ->
+          new Constraint.Check(expression(condition), conflict, span);
+      case Constraint.Generated(var value, var stored, var span) ->
+          new Constraint.Generated(expression(value), stored, span);
+      default -> constraint;
+    };
+  }
+
+  private Expression expression(Expression written) {
+    return forAll(translator.expression(new Plainly().expression(written)));
+  }
+
+  /// Says without PostgreSQL's functions what SQLite has words for.
+  private final class Plainly extends Rewriter {
+    @Override
+    public Expression expression(Expression part) {
+      Expression cast = part.operandOfCast();
+      return cast != null && isConstant(cast)
+          ? constant(part, cast)
+          : switch (part) {
+            case Expression.Call call when NOW.contains(call.function().folded()) -> TIME_NOW;
+            case Expression.Call call when RANDOM_UUID.contains(call.function().folded()) -> UUID;
+            default -> super.expression(part);
+          };
     }
+  }
 
-    private Expression expression(Expression written) {
-        return forAll(translator.expression(new Plainly().expression(written)));
-    }
-
-    /// Says without PostgreSQL's functions what SQLite has words for.
-    private final class Plainly extends Rewriter {
-        @Override
-        public Expression expression(Expression part) {
-            Expression cast = part.operandOfCast();
-            return cast != null && isConstant(cast) ? constant(part, cast) : switch (part) {
-                case Expression.Call call when NOW.contains(call.function().folded()) -> TIME_NOW;
-                case Expression.Call call when RANDOM_UUID.contains(
-                        call.function().folded()) -> UUID;
-                default -> super.expression(part);
-            };
-        }
-    }
-
-    /// @throws UnsupportedSql if it has a function that only PostgreSQL's clients have
-    private static <T extends Node> T forAll(T made) {
-        made.walk(part -> {
-            if (part instanceof Expression.Call call
-                    && call.function().folded().startsWith("pg_")) {
-                throw notOfSqlite();
-            }
-            return true;
+  /// @throws UnsupportedSql if it has a function that only PostgreSQL's clients have
+  private static <T extends Node> T forAll(T made) {
+    made.walk(
+        part -> {
+          if (part instanceof Expression.Call call && call.function().folded().startsWith("pg_")) {
+            throw notOfSqlite();
+          }
+          return true;
         });
-        return made;
-    }
+    return made;
+  }
 
-    /// The column makes of a text what the cast would.
-    private Expression constant(Expression cast, Expression operand) {
-        Expression made = translator.expression(cast);
-        return isConstant(made) ? made : operand;
-    }
+  /// The column makes of a text what the cast would.
+  private Expression constant(Expression cast, Expression operand) {
+    Expression made = translator.expression(cast);
+    return isConstant(made) ? made : operand;
+  }
 
-    private static boolean isConstant(Expression value) {
-        return value instanceof Expression.Literal
-                || value instanceof Expression.Unary signed && isConstant(signed.operand());
-    }
+  private static boolean isConstant(Expression value) {
+    return value instanceof Expression.Literal
+        || value instanceof Expression.Unary signed && isConstant(signed.operand());
+  }
 
-    /// The same without `public`, where all tables are.
-    static Command withoutSchema(Command command) {
-        Name schema = schema(command);
-        return schema == null || !schema.is("public") ? command : switch (command) {
-            case CreateTable table -> new CreateTable(table.temporary(), table.ifNotExists(), null,
-                    table.name(), table.columns(), table.constraints(), table.withoutRowid(),
-                    table.strict(), table.select(), table.span());
-            case AlterTable alter ->
-                    new AlterTable(alter.ifExists(), null, alter.table(), alter.changes(),
-                            alter.span());
-            case Command.CreateIndex index -> new Command.CreateIndex(index.unique(),
-                    index.ifNotExists(), null, index.name(), index.table(), index.columns(),
-                    index.where(), index.span());
-            case Command.CreateView view -> new Command.CreateView(view.temporary(),
-                    view.ifNotExists(), null, view.name(), view.columns(), view.select(),
-                    view.span());
-            default -> command;
+  /// The same without `public`, where all tables are.
+  static Command withoutSchema(Command command) {
+    Name schema = schema(command);
+    return schema == null || !schema.is("public")
+        ? command
+        : switch (command) {
+          case CreateTable table ->
+              new CreateTable(
+                  table.temporary(),
+                  table.ifNotExists(),
+                  null,
+                  table.name(),
+                  table.columns(),
+                  table.constraints(),
+                  table.withoutRowid(),
+                  table.strict(),
+                  table.select(),
+                  table.span());
+          case AlterTable alter ->
+              new AlterTable(alter.ifExists(), null, alter.table(), alter.changes(), alter.span());
+          case Command.CreateIndex index ->
+              new Command.CreateIndex(
+                  index.unique(),
+                  index.ifNotExists(),
+                  null,
+                  index.name(),
+                  index.table(),
+                  index.columns(),
+                  index.where(),
+                  index.span());
+          case Command.CreateView view ->
+              new Command.CreateView(
+                  view.temporary(),
+                  view.ifNotExists(),
+                  null,
+                  view.name(),
+                  view.columns(),
+                  view.select(),
+                  view.span());
+          default -> command;
         };
-    }
+  }
 
-    /// The schema that a statement names; null if it names none.
-    static @Nullable Name schema(Command command) {
-        return switch (command) {
-            case CreateTable table -> table.schema();
-            case CreateTrigger trigger -> trigger.schema();
-            case AlterTable table -> table.schema();
-            case Command.CreateIndex index -> index.schema();
-            case Command.CreateView view -> view.schema();
-            case Command.CreateVirtualTable table -> table.schema();
-            case Command.Drop drop -> drop.schema();
-            default -> null;
-        };
-    }
+  /// The schema that a statement names; null if it names none.
+  static @Nullable Name schema(Command command) {
+    return switch (command) {
+      case CreateTable table -> table.schema();
+      case CreateTrigger trigger -> trigger.schema();
+      case AlterTable table -> table.schema();
+      case Command.CreateIndex index -> index.schema();
+      case Command.CreateView view -> view.schema();
+      case Command.CreateVirtualTable table -> table.schema();
+      case Command.Drop drop -> drop.schema();
+      default -> null;
+    };
+  }
 }

@@ -23,97 +23,115 @@ import org.jspecify.annotations.Nullable;
 /// To SQLite it is three queries in each other: the innermost computes the columns and all terms,
 /// the next one numbers the rows of each `a`, and the outermost takes those with the number 1.
 final class DistinctOn {
-    private static final Name RANK = Name.of("pg_rank");
+  private static final Name RANK = Name.of("pg_rank");
 
-    private final List<Expression> terms;
-    private final Select.Plain rest;
-    private final List<ResultColumn> computed = new ArrayList<>();
+  private final List<Expression> terms;
+  private final Select.Plain rest;
+  private final List<ResultColumn> computed = new ArrayList<>();
 
-    private DistinctOn(List<Expression> terms, Select.Plain rest) {
-        this.terms = terms;
-        this.rest = rest;
+  private DistinctOn(List<Expression> terms, Select.Plain rest) {
+    this.terms = terms;
+    this.rest = rest;
+  }
+
+  /// @return null if a query has none
+  static @Nullable DistinctOn of(Select.Core core) {
+    if (core instanceof Select.Plain plain
+        && !plain.columns().isEmpty()
+        && plain.columns().getFirst() instanceof ResultColumn.Single single
+        && single.expression() instanceof Expression.Call call
+        && call.function().is("distinct on")) {
+      List<ResultColumn> columns = plain.columns();
+      return new DistinctOn(
+          call.arguments(), plain.withColumns(columns.subList(1, columns.size())));
     }
+    return null;
+  }
 
-    /// @return null if a query has none
-    static @Nullable DistinctOn of(Select.Core core) {
-        if (core instanceof Select.Plain plain && !plain.columns().isEmpty()
-                && plain.columns().getFirst() instanceof ResultColumn.Single single
-                && single.expression() instanceof Expression.Call call
-                && call.function().is("distinct on")) {
-            List<ResultColumn> columns = plain.columns();
-            return new DistinctOn(
-                    call.arguments(), plain.withColumns(columns.subList(1, columns.size())));
-        }
-        return null;
-    }
+  /// The query without it.
+  Select.Plain rest() {
+    return rest;
+  }
 
-    /// The query without it.
-    Select.Plain rest() {
-        return rest;
+  /// @param select the rest, translated
+  /// @param outputs its columns
+  /// @param translated for the terms
+  Select apply(Select select, List<Output> outputs, UnaryOperator<Expression> translated) {
+    var plain = (Select.Plain) select.core();
+    var shown = new ArrayList<ResultColumn>();
+    for (ResultColumn column : plain.columns()) {
+      if (!(column instanceof ResultColumn.Single single)) {
+        throw new UnsupportedSql("DISTINCT ON with * is not supported; name the columns");
+      }
+      String name = String.valueOf(outputs.get(shown.size()).name());
+      shown.add(new ResultColumn.Single(column(single.expression()), Name.of(name)));
     }
+    List<Expression> partition = new ArrayList<>();
+    for (Expression term : terms) {
+      Column column = ofResult(term);
+      partition.add(column != null ? column : column(translated.apply(term)));
+    }
+    List<OrderTerm> orderBy = new ArrayList<>();
+    for (OrderTerm term : select.orderBy()) {
+      Column column = ofResult(term.expression());
+      orderBy.add(
+          new OrderTerm(
+              column != null ? column : column(term.expression()),
+              term.descending(),
+              term.nulls(),
+              term.span()));
+    }
+    var rank =
+        new Expression.Call(
+            Name.of("row_number"),
+            false,
+            false,
+            List.of(),
+            List.of(),
+            null,
+            new Over.Window(null, partition, orderBy, null, Span.MADE),
+            Span.MADE);
+    Select ranked =
+        reading(
+            plain.withColumns(computed),
+            List.of(new ResultColumn.All(Span.MADE), new ResultColumn.Single(rank, RANK)),
+            null);
+    var isFirst =
+        new Expression.Binary(
+            new Column(null, null, RANK), BinaryOperator.EQUAL, Literal.integer(1));
+    return select.withCore(reading(ranked.core(), shown, isFirst).core()).withOrderBy(orderBy);
+  }
 
-    /// @param select the rest, translated
-    /// @param outputs its columns
-    /// @param translated for the terms
-    Select apply(Select select, List<Output> outputs, UnaryOperator<Expression> translated) {
-        var plain = (Select.Plain) select.core();
-        var shown = new ArrayList<ResultColumn>();
-        for (ResultColumn column : plain.columns()) {
-            if (!(column instanceof ResultColumn.Single single)) {
-                throw new UnsupportedSql("DISTINCT ON with * is not supported; name the columns");
-            }
-            String name = String.valueOf(outputs.get(shown.size()).name());
-            shown.add(new ResultColumn.Single(column(single.expression()), Name.of(name)));
-        }
-        List<Expression> partition = new ArrayList<>();
-        for (Expression term : terms) {
-            Column column = ofResult(term);
-            partition.add(column != null ? column : column(translated.apply(term)));
-        }
-        List<OrderTerm> orderBy = new ArrayList<>();
-        for (OrderTerm term : select.orderBy()) {
-            Column column = ofResult(term.expression());
-            orderBy.add(new OrderTerm(column != null ? column : column(term.expression()),
-                    term.descending(), term.nulls(), term.span()));
-        }
-        var rank = new Expression.Call(Name.of("row_number"), false, false, List.of(), List.of(),
-                null, new Over.Window(null, partition, orderBy, null, Span.MADE), Span.MADE);
-        Select ranked = reading(plain.withColumns(computed), List.of(
-                new ResultColumn.All(Span.MADE), new ResultColumn.Single(rank, RANK)), null);
-        var isFirst = new Expression.Binary(
-                new Column(null, null, RANK), BinaryOperator.EQUAL, Literal.integer(1));
-        return select.withCore(reading(ranked.core(), shown, isFirst).core()).withOrderBy(orderBy);
-    }
+  private static Select reading(
+      Select.Core inner, List<ResultColumn> columns, @Nullable Expression where) {
+    var source = new Source.Subselect(new Select(inner), null);
+    return new Select(new Select.Plain(columns, new From(source), where));
+  }
 
-    private static Select reading(
-            Select.Core inner, List<ResultColumn> columns, @Nullable Expression where) {
-        var source = new Source.Subselect(new Select(inner), null);
-        return new Select(new Select.Plain(columns, new From(source), where));
-    }
+  /// Has the innermost query compute it.
+  ///
+  /// @return its name outside
+  private Column column(Expression expression) {
+    Column column = RowSets.column(null, computed.size());
+    computed.add(new ResultColumn.Single(expression, column.name()));
+    return column;
+  }
 
-    /// Has the innermost query compute it.
-    ///
-    /// @return its name outside
-    private Column column(Expression expression) {
-        Column column = RowSets.column(null, computed.size());
-        computed.add(new ResultColumn.Single(expression, column.name()));
-        return column;
+  /// The column that a term means by its number, its alias, or its name.
+  private @Nullable Column ofResult(Expression term) {
+    List<ResultColumn> columns = rest.columns();
+    for (int i = 0; i < columns.size(); i++) {
+      var single = (ResultColumn.Single) columns.get(i);
+      boolean meant =
+          term instanceof Literal literal && literal.text().equals(Integer.toString(i + 1))
+              || term instanceof Column column
+                  && column.table() == null
+                  && column.name().is(single.alias())
+              || term instanceof Column && term.equals(single.expression());
+      if (meant) {
+        return RowSets.column(null, i);
+      }
     }
-
-    /// The column that a term means by its number, its alias, or its name.
-    private @Nullable Column ofResult(Expression term) {
-        List<ResultColumn> columns = rest.columns();
-        for (int i = 0; i < columns.size(); i++) {
-            var single = (ResultColumn.Single) columns.get(i);
-            boolean meant = term instanceof Literal literal
-                    && literal.text().equals(Integer.toString(i + 1))
-                    || term instanceof Column column && column.table() == null
-                            && column.name().is(single.alias())
-                    || term instanceof Column && term.equals(single.expression());
-            if (meant) {
-                return RowSets.column(null, i);
-            }
-        }
-        return null;
-    }
+    return null;
+  }
 }

@@ -10,21 +10,21 @@ import java.util.regex.Pattern;
 /// @param sql for SQLite
 /// @param written the statement of the client
 record ErrorPositionMapper(String sql, Span written) implements PostgresCommand.Offsets {
-    private static final Pattern WORD = Pattern.compile("\"[^\"]+\"|[\\p{L}\\p{N}_$]+");
+  private static final Pattern WORD = Pattern.compile("\"[^\"]+\"|[\\p{L}\\p{N}_$]+");
 
-    @Override
-    public int original(int offset) {
-        Matcher word = WORD.matcher(sql);
-        if (!word.find(Math.clamp(offset, 0, sql.length())) || word.start() != offset) {
-            return -1;
-        }
-        String text = written.text();
-        Matcher found = WORD.matcher(text);
-        while (found.find()) {
-            if (found.group().equalsIgnoreCase(word.group())) {
-                return written.start() + found.start();
-            }
-        }
-        return -1;
+  @Override
+  public int original(int offset) {
+    Matcher word = WORD.matcher(sql);
+    if (!word.find(Math.clamp(offset, 0, sql.length())) || word.start() != offset) {
+      return -1;
     }
+    String text = written.text();
+    Matcher found = WORD.matcher(text);
+    while (found.find()) {
+      if (found.group().equalsIgnoreCase(word.group())) {
+        return written.start() + found.start();
+      }
+    }
+    return -1;
+  }
 }

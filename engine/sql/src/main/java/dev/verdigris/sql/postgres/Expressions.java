@@ -1,7 +1,5 @@
 package dev.verdigris.sql.postgres;
 
-
-
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Expression.BinaryOperator;
 import dev.verdigris.sql.Expression.Column;
@@ -21,287 +19,335 @@ import java.util.Set;
 
 /// Translates expressions, and finds their types.
 final class Expressions {
-    /// Functions that PostgreSQL calls without parentheses.
-    private static final Set<String> BARE_FUNCTIONS = Set.of("current_user", "session_user",
-            "current_role", "current_catalog", "current_schema", "user", "localtimestamp");
+  /// Functions that PostgreSQL calls without parentheses.
+  private static final Set<String> BARE_FUNCTIONS =
+      Set.of(
+          "current_user",
+          "session_user",
+          "current_role",
+          "current_catalog",
+          "current_schema",
+          "user",
+          "localtimestamp");
 
-    /// What PostgreSQL calls SQLite's `BINARY`.
-    private static final Set<String> BYTEWISE = Set.of("c", "posix", "ucs_basic");
+  /// What PostgreSQL calls SQLite's `BINARY`.
+  private static final Set<String> BYTEWISE = Set.of("c", "posix", "ucs_basic");
 
-    private final Translator translator;
-    private final Types types;
-    private final Casts casts;
-    private final Operators operators;
-    private final Calls calls;
-    private final Literals literals;
+  private final Translator translator;
+  private final Types types;
+  private final Casts casts;
+  private final Operators operators;
+  private final Calls calls;
+  private final Literals literals;
 
-    Expressions(Translator translator) {
-        this.translator = translator;
-        this.types = translator.types;
-        this.casts = new Casts(translator);
-        this.operators = new Operators(types, casts);
-        this.calls = new Calls(translator);
-        this.literals = new Literals(translator);
+  Expressions(Translator translator) {
+    this.translator = translator;
+    this.types = translator.types;
+    this.casts = new Casts(translator);
+    this.operators = new Operators(types, casts);
+    this.calls = new Calls(translator);
+    this.literals = new Literals(translator);
+  }
+
+  /// As clients see it in a result.
+  Expression shown(Expression value) {
+    Expression shown = casts.named(value);
+    if (shown != value) {
+      translator.noteChange();
     }
+    return shown;
+  }
 
-    /// As clients see it in a result.
-    Expression shown(Expression value) {
-        Expression shown = casts.named(value);
-        if (shown != value) {
-            translator.noteChange();
-        }
-        return shown;
+  Expression translated(Expression expression) {
+    return switch (expression) {
+      case Expression.Parameter parameter -> {
+        types.see(parameter);
+        yield parameter;
+      }
+      case Column column -> column(column);
+      case Expression.Call call -> call(call);
+      default -> typed(translator.below(expression));
+    };
+  }
+
+  // Columns.
+
+  private Expression column(Column column) {
+    Name name = column.name();
+    boolean bare = column.table() == null && name.quotes() == Name.Quotes.NONE;
+    if (bare && (name.is("true") || name.is("false"))) {
+      return types.note(column, Types.BOOL);
     }
-
-    Expression translated(Expression expression) {
-        return switch (expression) {
-            case Expression.Parameter parameter -> {
-                types.see(parameter);
-                yield parameter;
-            }
-            case Column column -> column(column);
-            case Expression.Call call -> call(call);
-            default -> typed(translator.below(expression));
-        };
+    if (bare
+        && BARE_FUNCTIONS.contains(name.folded())
+        && !translator.scope().has(name)
+        && (!name.is("user")
+            || translator.usesCatalogs()
+            || translator.scope().relations().isEmpty())) {
+      return call(new Expression.Call(Name.of(name.folded()), List.of()));
     }
-
-    // Columns.
-
-    private Expression column(Column column) {
-        Name name = column.name();
-        boolean bare = column.table() == null && name.quotes() == Name.Quotes.NONE;
-        if (bare && (name.is("true") || name.is("false"))) {
-            return types.note(column, Types.BOOL);
-        }
-        if (bare && BARE_FUNCTIONS.contains(name.folded()) && !translator.scope().has(name)
-                && (!name.is("user") || translator.usesCatalogs()
-                        || translator.scope().relations().isEmpty())) {
-            return call(new Expression.Call(Name.of(name.folded()), List.of()));
-        }
-        Known known = translator.scope().find(column);
-        if (known != null && known.instead() != null) {
-            translator.noteChange();
-            return types.note(known.instead(), known.type());
-        }
-        Expression made = column;
-        if (column.schema() != null && column.schema().is("public")) {
-            translator.noteChange();
-            made = new Column(null, column.table(), name, column.span());
-        }
-        return known == null ? made : types.note(made, known.type());
+    Known known = translator.scope().find(column);
+    if (known != null && known.instead() != null) {
+      translator.noteChange();
+      return types.note(known.instead(), known.type());
     }
-
-    // Calls.
-
-    private Expression call(Expression.Call call) {
-        String name = call.function().folded();
-        if (name.equals("array()")) {
-            return arrayOfRows(((Expression.Subquery) call.arguments().getFirst()).select());
-        }
-        if (name.equals("default")) {
-            throw new UnsupportedSql("DEFAULT can stand in VALUES only, for a column that all rows"
-                    + " leave to its default; leave the column out");
-        }
-        var made = (Expression.Call) translator.below(call);
-        if (translator.sets() != null && call.over() == null) {
-            Expression array = RowSets.array(name, made.arguments(), types);
-            if (array != null) {
-                translator.noteChange();
-                return translator.sets().add(array);
-            }
-        }
-        if (Operators.isOperator(name)) {
-            translator.noteChange();
-            return operators.of(name, made.arguments());
-        }
-        return calls.call(name, made);
+    Expression made = column;
+    if (column.schema() != null && column.schema().is("public")) {
+      translator.noteChange();
+      made = new Column(null, column.table(), name, column.span());
     }
+    return known == null ? made : types.note(made, known.type());
+  }
 
-    /// A call of a function whose arguments are translated.
-    Expression called(Expression.Call call) {
-        return calls.call(call.function().folded(), call);
+  // Calls.
+
+  private Expression call(Expression.Call call) {
+    String name = call.function().folded();
+    if (name.equals("array()")) {
+      return arrayOfRows(((Expression.Subquery) call.arguments().getFirst()).select());
     }
-
-    /// `ARRAY(SELECT a FROM b)`
-    private Expression arrayOfRows(Select written) {
-        Select select = translator.select(written);
-        List<Output> outputs = translator.outputs(select);
-        TypeHint type = outputs.isEmpty() ? TypeHint.UNKNOWN : outputs.getFirst().type();
-        Name name = Name.of("column1");
-        if (select.core() instanceof Select.Plain plain
-                && plain.columns().getFirst() instanceof ResultColumn.Single single) {
-            name = single.alias() != null ? single.alias()
-                    : single.expression() instanceof Column column ? column.name()
-                    : RowSets.column(null, 0).name();
-            var columns = new ArrayList<>(plain.columns());
-            columns.set(0, new ResultColumn.Single(single.expression(), name));
-            select = select.withCore(plain.withColumns(columns));
-        }
-        var rows = new Source.Subselect(select, null);
-        var array = Casts.call("json_group_array", new Column(null, null, name));
+    if (name.equals("default")) {
+      throw new UnsupportedSql(
+          "DEFAULT can stand in VALUES only, for a column that all rows"
+              + " leave to its default; leave the column out");
+    }
+    var made = (Expression.Call) translator.below(call);
+    if (translator.sets() != null && call.over() == null) {
+      Expression array = RowSets.array(name, made.arguments(), types);
+      if (array != null) {
         translator.noteChange();
-        return types.note(new Expression.Subquery(new Select(new Select.Plain(
-                List.of(new ResultColumn.Single(array, null)),
-                new From(rows), null))), new TypeHint.ArrayOf(type));
+        return translator.sets().add(array);
+      }
     }
+    if (Operators.isOperator(name)) {
+      translator.noteChange();
+      return operators.of(name, made.arguments());
+    }
+    return calls.call(name, made);
+  }
 
-    // Types.
+  /// A call of a function whose arguments are translated.
+  Expression called(Expression.Call call) {
+    return calls.call(call.function().folded(), call);
+  }
 
-    private Expression typed(Expression made) {
-        return switch (made) {
-            case Literal literal -> types.note(literal, ofLiteral(literal));
-            case Expression.CurrentTime now -> types.note(now, switch (now.part()) {
+  /// `ARRAY(SELECT a FROM b)`
+  private Expression arrayOfRows(Select written) {
+    Select select = translator.select(written);
+    List<Output> outputs = translator.outputs(select);
+    TypeHint type = outputs.isEmpty() ? TypeHint.UNKNOWN : outputs.getFirst().type();
+    Name name = Name.of("column1");
+    if (select.core() instanceof Select.Plain plain
+        && plain.columns().getFirst() instanceof ResultColumn.Single single) {
+      name =
+          single.alias() != null
+              ? single.alias()
+              : single.expression() instanceof Column column
+                  ? column.name()
+                  : RowSets.column(null, 0).name();
+      var columns = new ArrayList<>(plain.columns());
+      columns.set(0, new ResultColumn.Single(single.expression(), name));
+      select = select.withCore(plain.withColumns(columns));
+    }
+    var rows = new Source.Subselect(select, null);
+    var array = Casts.call("json_group_array", new Column(null, null, name));
+    translator.noteChange();
+    return types.note(
+        new Expression.Subquery(
+            new Select(
+                new Select.Plain(
+                    List.of(new ResultColumn.Single(array, null)), new From(rows), null))),
+        new TypeHint.ArrayOf(type));
+  }
+
+  // Types.
+
+  private Expression typed(Expression made) {
+    return switch (made) {
+      case Literal literal -> types.note(literal, ofLiteral(literal));
+      case Expression.CurrentTime now ->
+          types.note(
+              now,
+              switch (now.part()) {
                 case DATE -> Types.DATE;
                 case TIME -> new TypeHint.Named("time");
                 case TIMESTAMP -> new TypeHint.Named("timestamptz");
-            });
-            case Expression.Unary unary -> types.note(unary, switch (unary.operator()) {
+              });
+      case Expression.Unary unary ->
+          types.note(
+              unary,
+              switch (unary.operator()) {
                 case NOT -> Types.BOOL;
                 case MINUS, PLUS, BIT_NOT -> types.of(unary.operand());
-            });
-            case Expression.Binary binary -> binary(binary);
-            case Expression.Like like -> like(like);
-            case Expression.Between between -> {
-                types.alike(List.of(between.left(), between.low(), between.high()));
-                TypeHint type = types.of(between.left());
-                yield types.note(new Expression.Between(between.left(), between.not(),
-                        literals.fitted(between.low(), type), literals.fitted(between.high(), type),
-                        between.span()), Types.BOOL);
-            }
-            case Expression.InList in -> {
-                in.items().forEach(item -> compare(in.left(), item));
-                TypeHint type = types.of(in.left());
-                yield types.note(new Expression.InList(in.left(), in.not(), in.items().stream()
-                        .map(item -> literals.fitted(item, type)).toList(), in.span()), Types.BOOL);
-            }
-            case Expression.InSelect in -> {
-                List<Output> outputs = translator.outputs(in.select());
-                if (!outputs.isEmpty()) {
-                    types.expect(in.left(), outputs.getFirst().type());
-                }
-                yield types.note(in, Types.BOOL);
-            }
-            case Expression.InTable in -> types.note(in, Types.BOOL);
-            case Expression.Exists exists -> types.note(exists, Types.BOOL);
-            case Expression.Subquery subquery -> {
-                List<Output> outputs = translator.outputs(subquery.select());
-                yield outputs.isEmpty()
-                        ? subquery : types.note(subquery, outputs.getFirst().type());
-            }
-            case Expression.Case choice -> choice(choice);
-            case Expression.Cast cast -> cast(cast);
-            case Expression.Collate collate -> types.note(
-                    BYTEWISE.contains(collate.collation().folded()) ? bytewise(collate) : collate,
-                    types.of(collate.left()));
-            case Expression.Row _, Expression.Raise _, Expression.Parameter _, Column _,
-                    Expression.Call _ -> made;
-        };
-    }
-
-    private Expression bytewise(Expression.Collate collate) {
-        translator.noteChange();
-        return new Expression.Collate(collate.left(), Name.of("BINARY"), collate.span());
-    }
-
-    private static TypeHint ofLiteral(Literal literal) {
-        return switch (literal.kind()) {
-            case NULL -> TypeHint.UNKNOWN;
-            case INTEGER -> literal.text().length() < 10 ? Types.INT4 : Types.INT8;
-            case REAL -> Types.FLOAT8;
-            case TEXT -> Types.TEXT;
-            case BLOB -> new TypeHint.Named("bytea");
-        };
-    }
-
-    /// What is compared is of one type; rows are so column by column.
-    private void compare(Expression left, Expression right) {
-        if (left instanceof Expression.Row one && right instanceof Expression.Row other) {
-            for (int i = 0; i < Math.min(one.values().size(), other.values().size()); i++) {
-                compare(one.values().get(i), other.values().get(i));
-            }
-        } else {
-            types.alike(List.of(left, right));
+              });
+      case Expression.Binary binary -> binary(binary);
+      case Expression.Like like -> like(like);
+      case Expression.Between between -> {
+        types.alike(List.of(between.left(), between.low(), between.high()));
+        TypeHint type = types.of(between.left());
+        yield types.note(
+            new Expression.Between(
+                between.left(),
+                between.not(),
+                literals.fitted(between.low(), type),
+                literals.fitted(between.high(), type),
+                between.span()),
+            Types.BOOL);
+      }
+      case Expression.InList in -> {
+        in.items().forEach(item -> compare(in.left(), item));
+        TypeHint type = types.of(in.left());
+        yield types.note(
+            new Expression.InList(
+                in.left(),
+                in.not(),
+                in.items().stream().map(item -> literals.fitted(item, type)).toList(),
+                in.span()),
+            Types.BOOL);
+      }
+      case Expression.InSelect in -> {
+        List<Output> outputs = translator.outputs(in.select());
+        if (!outputs.isEmpty()) {
+          types.expect(in.left(), outputs.getFirst().type());
         }
-    }
+        yield types.note(in, Types.BOOL);
+      }
+      case Expression.InTable in -> types.note(in, Types.BOOL);
+      case Expression.Exists exists -> types.note(exists, Types.BOOL);
+      case Expression.Subquery subquery -> {
+        List<Output> outputs = translator.outputs(subquery.select());
+        yield outputs.isEmpty() ? subquery : types.note(subquery, outputs.getFirst().type());
+      }
+      case Expression.Case choice -> choice(choice);
+      case Expression.Cast cast -> cast(cast);
+      case Expression.Collate collate ->
+          types.note(
+              BYTEWISE.contains(collate.collation().folded()) ? bytewise(collate) : collate,
+              types.of(collate.left()));
+      case Expression.Row _,
+          Expression.Raise _,
+          Expression.Parameter _,
+          Column _,
+          Expression.Call _ ->
+          made;
+    };
+  }
 
-    private Expression binary(Expression.Binary binary) {
-        Expression more = operators.binary(binary);
-        if (more != null) {
-            translator.noteChange();
-            return more;
-        }
-        Expression left = binary.left();
-        Expression right = binary.right();
-        return switch (binary.operator()) {
-            case EQUAL, NOT_EQUAL, IS, IS_NOT, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> {
-                compare(left, right);
-                yield types.note(new Expression.Binary(
-                        literals.fitted(left, types.of(right)), binary.operator(),
-                        literals.fitted(right, types.of(left)), binary.span()), Types.BOOL);
-            }
-            default -> types.note(binary, computed(binary.operator(), left, right));
-        };
-    }
+  private Expression bytewise(Expression.Collate collate) {
+    translator.noteChange();
+    return new Expression.Collate(collate.left(), Name.of("BINARY"), collate.span());
+  }
 
-    private TypeHint computed(BinaryOperator operator, Expression left, Expression right) {
-        return switch (operator) {
-            case OR, AND -> {
-                types.expect(left, Types.BOOL);
-                types.expect(right, Types.BOOL);
-                yield Types.BOOL;
-            }
-            case EQUAL, NOT_EQUAL, IS, IS_NOT, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
-                    Types.BOOL;
-            case PLUS, MINUS, TIMES, DIVIDE, REMAINDER, BIT_AND, BIT_OR -> {
-                compare(left, right);
-                yield types.ofNumbers(types.of(left), types.of(right));
-            }
-            case SHIFT_LEFT, SHIFT_RIGHT -> Types.INT8;
-            case CONCAT -> {
-                types.expect(left, Types.TEXT);
-                types.expect(right, Types.TEXT);
-                yield Types.TEXT;
-            }
-            case JSON -> types.isJsonb(types.of(left)) ? Types.JSONB : Types.JSON;
-            case JSON_VALUE -> Types.TEXT;
-        };
-    }
+  private static TypeHint ofLiteral(Literal literal) {
+    return switch (literal.kind()) {
+      case NULL -> TypeHint.UNKNOWN;
+      case INTEGER -> literal.text().length() < 10 ? Types.INT4 : Types.INT8;
+      case REAL -> Types.FLOAT8;
+      case TEXT -> Types.TEXT;
+      case BLOB -> new TypeHint.Named("bytea");
+    };
+  }
 
-    /// In what clients ask of the catalogs, a `\` takes its meaning from the char behind it.
-    private Expression like(Expression.Like like) {
-        types.expect(like.left(), Types.TEXT);
-        types.expect(like.pattern(), Types.TEXT);
-        boolean escapes = translator.usesCatalogs() && like.matcher() == Matcher.LIKE
-                && like.escape() == null
-                && !(like.pattern() instanceof Literal text && text.text().indexOf('\\') < 0);
-        if (!escapes) {
-            return types.note(like, Types.BOOL);
-        }
-        translator.noteChange();
-        return types.note(new Expression.Like(like.left(), like.not(), like.matcher(),
-                like.pattern(), Literal.text("\\"), like.span()), Types.BOOL);
+  /// What is compared is of one type; rows are so column by column.
+  private void compare(Expression left, Expression right) {
+    if (left instanceof Expression.Row one && right instanceof Expression.Row other) {
+      for (int i = 0; i < Math.min(one.values().size(), other.values().size()); i++) {
+        compare(one.values().get(i), other.values().get(i));
+      }
+    } else {
+      types.alike(List.of(left, right));
     }
+  }
 
-    private Expression choice(Expression.Case choice) {
-        var results = new ArrayList<Expression>();
-        for (Expression.When when : choice.whens()) {
-            results.add(when.result());
-            if (choice.operand() != null) {
-                compare(choice.operand(), when.condition());
-            }
-        }
-        if (choice.otherwise() != null) {
-            results.add(choice.otherwise());
-        }
-        return types.note(choice, types.alike(results));
+  private Expression binary(Expression.Binary binary) {
+    Expression more = operators.binary(binary);
+    if (more != null) {
+      translator.noteChange();
+      return more;
     }
+    Expression left = binary.left();
+    Expression right = binary.right();
+    return switch (binary.operator()) {
+      case EQUAL, NOT_EQUAL, IS, IS_NOT, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> {
+        compare(left, right);
+        yield types.note(
+            new Expression.Binary(
+                literals.fitted(left, types.of(right)), binary.operator(),
+                literals.fitted(right, types.of(left)), binary.span()),
+            Types.BOOL);
+      }
+      default -> types.note(binary, computed(binary.operator(), left, right));
+    };
+  }
 
-    private Expression cast(Expression.Cast cast) {
-        if (Casts.isOfSqlite(cast.type())) {
-            types.expect(cast.operand(), Types.named(cast.type()));
-            return types.note(cast, Types.named(cast.type()));
-        }
-        translator.noteChange();
-        return casts.cast(cast.operand(), cast.type());
+  private TypeHint computed(BinaryOperator operator, Expression left, Expression right) {
+    return switch (operator) {
+      case OR, AND -> {
+        types.expect(left, Types.BOOL);
+        types.expect(right, Types.BOOL);
+        yield Types.BOOL;
+      }
+      case EQUAL, NOT_EQUAL, IS, IS_NOT, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
+          Types.BOOL;
+      case PLUS, MINUS, TIMES, DIVIDE, REMAINDER, BIT_AND, BIT_OR -> {
+        compare(left, right);
+        yield types.ofNumbers(types.of(left), types.of(right));
+      }
+      case SHIFT_LEFT, SHIFT_RIGHT -> Types.INT8;
+      case CONCAT -> {
+        types.expect(left, Types.TEXT);
+        types.expect(right, Types.TEXT);
+        yield Types.TEXT;
+      }
+      case JSON -> types.isJsonb(types.of(left)) ? Types.JSONB : Types.JSON;
+      case JSON_VALUE -> Types.TEXT;
+    };
+  }
+
+  /// In what clients ask of the catalogs, a `\` takes its meaning from the char behind it.
+  private Expression like(Expression.Like like) {
+    types.expect(like.left(), Types.TEXT);
+    types.expect(like.pattern(), Types.TEXT);
+    boolean escapes =
+        translator.usesCatalogs()
+            && like.matcher() == Matcher.LIKE
+            && like.escape() == null
+            && !(like.pattern() instanceof Literal text && text.text().indexOf('\\') < 0);
+    if (!escapes) {
+      return types.note(like, Types.BOOL);
     }
+    translator.noteChange();
+    return types.note(
+        new Expression.Like(
+            like.left(),
+            like.not(),
+            like.matcher(),
+            like.pattern(),
+            Literal.text("\\"),
+            like.span()),
+        Types.BOOL);
+  }
+
+  private Expression choice(Expression.Case choice) {
+    var results = new ArrayList<Expression>();
+    for (Expression.When when : choice.whens()) {
+      results.add(when.result());
+      if (choice.operand() != null) {
+        compare(choice.operand(), when.condition());
+      }
+    }
+    if (choice.otherwise() != null) {
+      results.add(choice.otherwise());
+    }
+    return types.note(choice, types.alike(results));
+  }
+
+  private Expression cast(Expression.Cast cast) {
+    if (Casts.isOfSqlite(cast.type())) {
+      types.expect(cast.operand(), Types.named(cast.type()));
+      return types.note(cast, Types.named(cast.type()));
+    }
+    translator.noteChange();
+    return casts.cast(cast.operand(), cast.type());
+  }
 }

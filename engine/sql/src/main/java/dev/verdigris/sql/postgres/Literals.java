@@ -14,86 +14,91 @@ import java.util.regex.Pattern;
 /// Texts in quotes, which to PostgreSQL are values of whatever type is wanted at their place: what
 /// is none is refused, and what can be written in several ways is stored in one.
 final class Literals {
-    private static final Set<String> TRUE = Set.of("t", "true", "y", "yes", "on", "1");
-    private static final Set<String> FALSE = Set.of("f", "false", "n", "no", "off", "0");
-    private static final Pattern BYTES = Pattern.compile("\\\\x((?:[0-9a-fA-F]{2})*)");
-    private static final Pattern INTEGER = Pattern.compile("\\s*[+-]?\\d{1,18}\\s*");
-    private static final Pattern NUMBER =
-            Pattern.compile("\\s*[+-]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d{1,2})?\\s*");
-    private static final Pattern MOMENT =
-            Pattern.compile("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(?:\\.\\d{0,5}[1-9])?");
-    private static final Pattern UUID =
-            Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+  private static final Set<String> TRUE = Set.of("t", "true", "y", "yes", "on", "1");
+  private static final Set<String> FALSE = Set.of("f", "false", "n", "no", "off", "0");
+  private static final Pattern BYTES = Pattern.compile("\\\\x((?:[0-9a-fA-F]{2})*)");
+  private static final Pattern INTEGER = Pattern.compile("\\s*[+-]?\\d{1,18}\\s*");
+  private static final Pattern NUMBER =
+      Pattern.compile("\\s*[+-]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d{1,2})?\\s*");
+  private static final Pattern MOMENT =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(?:\\.\\d{0,5}[1-9])?");
+  private static final Pattern UUID =
+      Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
-    private final Translator translator;
+  private final Translator translator;
 
-    Literals(Translator translator) {
-        this.translator = translator;
+  Literals(Translator translator) {
+    this.translator = translator;
+  }
+
+  /// The value as SQLite would store it in a column of that type; the same if it is no text.
+  Expression fitted(Expression value, TypeHint type) {
+    if (!(value instanceof Literal literal) || literal.kind() != Literal.Kind.TEXT) {
+      return value;
     }
-
-    /// The value as SQLite would store it in a column of that type; the same if it is no text.
-    Expression fitted(Expression value, TypeHint type) {
-        if (!(value instanceof Literal literal) || literal.kind() != Literal.Kind.TEXT) {
-            return value;
-        }
-        String text = literal.text().substring(1, literal.text().length() - 1);
-        String name = translator.types.name(type);
-        boolean isColumn = type instanceof TypeHint.Like;
-        Expression fitted = switch (name) {
-            case "bool" -> truth(literal, text.toLowerCase(Locale.ROOT));
-            case "blob", "bytea", "binary" -> bytes(literal, text);
-            case "int8", "int4", "int2" -> !isColumn || INTEGER.matcher(text).matches()
-                    ? literal : cast(literal, name);
-            case "float8", "float4", "numeric" -> !isColumn || NUMBER.matcher(text).matches()
-                    ? literal : cast(literal, name);
-            case "date" -> isDate(text) ? literal : cast(literal, name);
-            case "timestamp", "timestamptz" -> isMoment(text) ? literal : cast(literal, name);
-            case "time", "timetz", "interval" -> cast(literal, name);
-            case "uuid" -> UUID.matcher(text).matches() ? literal : cast(literal, name);
-            case "json", "jsonb" -> isColumn ? cast(literal, name) : literal;
-            case "[]" -> isColumn && text.startsWith("{")
-                    ? cast(literal, translator.types.arrayName(type)) : literal;
-            default -> literal;
+    String text = literal.text().substring(1, literal.text().length() - 1);
+    String name = translator.types.name(type);
+    boolean isColumn = type instanceof TypeHint.Like;
+    Expression fitted =
+        switch (name) {
+          case "bool" -> truth(literal, text.toLowerCase(Locale.ROOT));
+          case "blob", "bytea", "binary" -> bytes(literal, text);
+          case "int8", "int4", "int2" ->
+              !isColumn || INTEGER.matcher(text).matches() ? literal : cast(literal, name);
+          case "float8", "float4", "numeric" ->
+              !isColumn || NUMBER.matcher(text).matches() ? literal : cast(literal, name);
+          case "date" -> isDate(text) ? literal : cast(literal, name);
+          case "timestamp", "timestamptz" -> isMoment(text) ? literal : cast(literal, name);
+          case "time", "timetz", "interval" -> cast(literal, name);
+          case "uuid" -> UUID.matcher(text).matches() ? literal : cast(literal, name);
+          case "json", "jsonb" -> isColumn ? cast(literal, name) : literal;
+          case "[]" ->
+              isColumn && text.startsWith("{")
+                  ? cast(literal, translator.types.arrayName(type))
+                  : literal;
+          default -> literal;
         };
-        if (fitted != literal) {
-            translator.noteChange();
-            translator.types.note(fitted, type);
-        }
-        return fitted;
+    if (fitted != literal) {
+      translator.noteChange();
+      translator.types.note(fitted, type);
     }
+    return fitted;
+  }
 
-    private static Expression cast(Literal literal, String type) {
-        return Casts.call("pg_cast", literal, Literal.text(type));
-    }
+  private static Expression cast(Literal literal, String type) {
+    return Casts.call("pg_cast", literal, Literal.text(type));
+  }
 
-    private static Expression truth(Literal literal, String word) {
-        return TRUE.contains(word) ? Literal.integer(1)
-                : FALSE.contains(word) ? Literal.integer(0) : cast(literal, "bool");
-    }
+  private static Expression truth(Literal literal, String word) {
+    return TRUE.contains(word)
+        ? Literal.integer(1)
+        : FALSE.contains(word) ? Literal.integer(0) : cast(literal, "bool");
+  }
 
-    private static Expression bytes(Literal literal, String text) {
-        var bytes = BYTES.matcher(text);
-        return bytes.matches()
-                ? new Literal(Literal.Kind.BLOB, "x'" + bytes.group(1) + '\'', Span.MADE) : literal;
-    }
+  private static Expression bytes(Literal literal, String text) {
+    var bytes = BYTES.matcher(text);
+    return bytes.matches()
+        ? new Literal(Literal.Kind.BLOB, "x'" + bytes.group(1) + '\'', Span.MADE)
+        : literal;
+  }
 
-    private static boolean isDate(String text) {
-        try {
-            return LocalDate.parse(text).toString().equals(text);
-        } catch (DateTimeException e) {
-            return false;
-        }
+  private static boolean isDate(String text) {
+    try {
+      return LocalDate.parse(text).toString().equals(text);
+    } catch (DateTimeException e) {
+      return false;
     }
+  }
 
-    private static boolean isMoment(String text) {
-        if (!MOMENT.matcher(text).matches()) {
-            return false;
-        }
-        try {
-            LocalDateTime.parse(text.replace(' ', 'T'));
-            return true;
-        } catch (DateTimeException e) {
-            return false;
-        }
+  private static boolean isMoment(String text) {
+    if (!MOMENT.matcher(text).matches()) {
+      return false;
     }
+    try {
+      LocalDateTime.parse(text.replace(' ', 'T'));
+      return true;
+    } catch (DateTimeException e) {
+      return false;
+    }
+  }
 }

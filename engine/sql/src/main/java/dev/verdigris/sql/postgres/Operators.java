@@ -19,204 +19,230 @@ import org.jspecify.annotations.Nullable;
 
 /// Operators that SQLite does not have, and those that mean more to PostgreSQL.
 final class Operators {
-    private final Types types;
-    private final Casts casts;
+  private final Types types;
+  private final Casts casts;
 
-    Operators(Types types, Casts casts) {
-        this.types = types;
-        this.casts = casts;
+  Operators(Types types, Casts casts) {
+    this.types = types;
+    this.casts = casts;
+  }
+
+  /// Whether a call is what was made of an operator: no name of a function has such signs.
+  static boolean isOperator(String name) {
+    char first = name.charAt(0);
+    return !Character.isLetter(first) && first != '_'
+        || name.indexOf(' ') > 0
+        || name.endsWith("]")
+        || name.endsWith(")");
+  }
+
+  /// @param arguments as SQLite has them
+  Expression of(String operator, List<Expression> arguments) {
+    if (operator.equals("array[]")) {
+      return array(arguments);
     }
+    Expression left = arguments.getFirst();
+    Expression right = arguments.getLast();
+    return switch (operator) {
+      case "::" -> casts.cast(left, text(right));
+      case "^" -> types.note(call("power", left, right), Types.FLOAT8);
+      case "[]" -> element(left, right);
+      case "." -> new Expression.Binary(left, BinaryOperator.JSON_VALUE, right);
+      case "~", "~*" -> matches(left, right, operator.endsWith("*"));
+      case "!~", "!~*" -> not(matches(left, right, operator.endsWith("*")));
+      case "~~" -> like(arguments);
+      case "!~~" -> not(like(arguments));
+      case "~~*" -> ilike(arguments);
+      case "!~~*" -> not(ilike(arguments));
+      case "similar to" -> bool(call("pg_similar", arguments.toArray(Expression[]::new)));
+      case "@>" -> contains(left, right);
+      case "<@" -> contains(right, left);
+      case "&&" -> bool(call("pg_overlaps", left, right));
+      case "?" -> bool(call("pg_has_key", left, right));
+      case "#>" -> types.note(call("pg_path", left, right), Types.JSON);
+      case "#>>" -> types.note(call("pg_path_text", left, right), Types.TEXT);
+      default -> quantified(operator, left, right);
+    };
+  }
 
-    /// Whether a call is what was made of an operator: no name of a function has such signs.
-    static boolean isOperator(String name) {
-        char first = name.charAt(0);
-        return !Character.isLetter(first) && first != '_' || name.indexOf(' ') > 0
-                || name.endsWith("]") || name.endsWith(")");
+  private static String text(Expression literal) {
+    String text = ((Literal) literal).text();
+    return text.substring(1, text.length() - 1).replace("''", "'");
+  }
+
+  private Expression bool(Expression expression) {
+    return types.note(expression, Types.BOOL);
+  }
+
+  private Expression not(Expression condition) {
+    return bool(new Expression.Unary(UnaryOperator.NOT, condition));
+  }
+
+  private Expression matches(Expression text, Expression pattern, boolean anyCase) {
+    types.expect(text, Types.TEXT);
+    types.expect(pattern, Types.TEXT);
+    return bool(
+        anyCase
+            ? call("pg_matches", text, pattern, Literal.text("i"))
+            : call("pg_matches", text, pattern));
+  }
+
+  private Expression like(List<Expression> arguments) {
+    return bool(
+        new Expression.Like(
+            arguments.getFirst(),
+            false,
+            Matcher.LIKE,
+            arguments.get(1),
+            arguments.size() > 2 ? arguments.get(2) : null,
+            Span.MADE));
+  }
+
+  /// SQLite's `LIKE` knows no case either, but only of ASCII's letters.
+  private Expression ilike(List<Expression> arguments) {
+    types.expect(arguments.getFirst(), Types.TEXT);
+    types.expect(arguments.get(1), Types.TEXT);
+    boolean plain =
+        arguments.size() == 2
+            && arguments.get(1) instanceof Literal literal
+            && literal.text().chars().allMatch(c -> c < 0x80 && c != '\\');
+    return plain ? like(arguments) : bool(call("pg_ilike", arguments.toArray(Expression[]::new)));
+  }
+
+  private Expression contains(Expression whole, Expression part) {
+    types.alike(List.of(whole, part));
+    return bool(call("pg_contains", whole, part));
+  }
+
+  // Arrays.
+
+  private Expression array(List<Expression> elements) {
+    TypeHint element = types.alike(elements);
+    return types.note(
+        call("json_array", elements.toArray(Expression[]::new)), new TypeHint.ArrayOf(element));
+  }
+
+  private Expression element(Expression array, Expression index) {
+    types.expect(index, Types.INT4);
+    Expression place = types.isVector(array) ? index : before(index);
+    return types.note(
+        new Expression.Binary(array, BinaryOperator.JSON_VALUE, place),
+        Types.shownElement(types.of(array)));
+  }
+
+  /// PostgreSQL counts from 1; to SQLite, -1 would be the last element.
+  private static Expression before(Expression index) {
+    if (index instanceof Literal literal && literal.text().matches("[1-9]\\d{0,8}")) {
+      return Literal.integer(Integer.parseInt(literal.text()) - 1);
     }
+    return call(
+        "nullif",
+        new Expression.Binary(index, BinaryOperator.MINUS, Literal.integer(1)),
+        Literal.integer(-1));
+  }
 
-    /// @param arguments as SQLite has them
-    Expression of(String operator, List<Expression> arguments) {
-        if (operator.equals("array[]")) {
-            return array(arguments);
-        }
-        Expression left = arguments.getFirst();
-        Expression right = arguments.getLast();
-        return switch (operator) {
-            case "::" -> casts.cast(left, text(right));
-            case "^" -> types.note(call("power", left, right), Types.FLOAT8);
-            case "[]" -> element(left, right);
-            case "." -> new Expression.Binary(left, BinaryOperator.JSON_VALUE, right);
-            case "~", "~*" -> matches(left, right, operator.endsWith("*"));
-            case "!~", "!~*" -> not(matches(left, right, operator.endsWith("*")));
-            case "~~" -> like(arguments);
-            case "!~~" -> not(like(arguments));
-            case "~~*" -> ilike(arguments);
-            case "!~~*" -> not(ilike(arguments));
-            case "similar to" -> bool(call("pg_similar", arguments.toArray(Expression[]::new)));
-            case "@>" -> contains(left, right);
-            case "<@" -> contains(right, left);
-            case "&&" -> bool(call("pg_overlaps", left, right));
-            case "?" -> bool(call("pg_has_key", left, right));
-            case "#>" -> types.note(call("pg_path", left, right), Types.JSON);
-            case "#>>" -> types.note(call("pg_path_text", left, right), Types.TEXT);
-            default -> quantified(operator, left, right);
-        };
+  /// `x = ANY (array)` and its like.
+  private Expression quantified(String operator, Expression left, Expression array) {
+    boolean any = operator.endsWith(" any");
+    if (!any && !operator.endsWith(" all")) {
+      throw new UnsupportedSql("the operator " + operator + " is not supported");
     }
-
-    private static String text(Expression literal) {
-        String text = ((Literal) literal).text();
-        return text.substring(1, text.length() - 1).replace("''", "'");
+    String sign = operator.substring(0, operator.length() - 4);
+    types.expect(array, new TypeHint.ArrayOf(types.of(left)));
+    types.expect(left, Types.element(types.of(array)));
+    boolean in = any && sign.equals("=");
+    if (!in && (any || !sign.equals("<>"))) {
+      return bool(call(any ? "pg_any" : "pg_all", left, Literal.text(sign), array));
     }
-
-    private Expression bool(Expression expression) {
-        return types.note(expression, Types.BOOL);
+    if (array instanceof Expression.Call call && call.function().is("json_array")) {
+      return bool(new Expression.InList(left, !in, call.arguments(), Span.MADE));
     }
+    return bool(new Expression.InSelect(left, !in, elements(array), Span.MADE));
+  }
 
-    private Expression not(Expression condition) {
-        return bool(new Expression.Unary(UnaryOperator.NOT, condition));
-    }
+  private static Select elements(Expression array) {
+    var rows =
+        new Source.Function(null, Name.of(RowSets.FUNCTION), List.of(array), null, Span.MADE);
+    return new Select(
+        new Select.Plain(
+            List.of(new ResultColumn.Single(RowSets.column(null, 0), null)), new From(rows), null));
+  }
 
-    private Expression matches(Expression text, Expression pattern, boolean anyCase) {
-        types.expect(text, Types.TEXT);
-        types.expect(pattern, Types.TEXT);
-        return bool(anyCase ? call("pg_matches", text, pattern, Literal.text("i"))
-                : call("pg_matches", text, pattern));
-    }
+  // Operators of SQLite that mean more.
 
-    private Expression like(List<Expression> arguments) {
-        return bool(new Expression.Like(arguments.getFirst(), false, Matcher.LIKE,
-                arguments.get(1), arguments.size() > 2 ? arguments.get(2) : null, Span.MADE));
-    }
+  /// @return null if it means to SQLite what it should
+  @Nullable Expression binary(Expression.Binary binary) {
+    Expression left = binary.left();
+    Expression right = binary.right();
+    TypeHint leftType = types.of(left);
+    TypeHint rightType = types.of(right);
+    boolean times = types.isTime(leftType) || types.isTime(rightType);
+    return switch (binary.operator()) {
+      case PLUS -> times ? plus(left, right) : null;
+      case MINUS ->
+          times
+              ? minus(left, right)
+              : types.isJsonb(leftType)
+                  ? types.note(call("pg_json_remove", left, right), leftType)
+                  : null;
+      case TIMES -> !times ? null : types.note(call("pg_multiply", left, right), Types.INTERVAL);
+      case DIVIDE ->
+          times
+              ? types.note(call("pg_divide", left, right), Types.INTERVAL)
+              : leftType.equals(Types.NUMERIC) || rightType.equals(Types.NUMERIC)
+                  ? quotient(left, right)
+                  : null;
+      case CONCAT ->
+          types.isArray(leftType) || types.isArray(rightType)
+              ? types.note(
+                  call("pg_array_cat", left, right), types.isArray(leftType) ? leftType : rightType)
+              : types.isJsonb(leftType) || types.isJsonb(rightType)
+                  ? types.note(call("pg_json_concat", left, right), Types.JSONB)
+                  : null;
+      default -> null;
+    };
+  }
 
-    /// SQLite's `LIKE` knows no case either, but only of ASCII's letters.
-    private Expression ilike(List<Expression> arguments) {
-        types.expect(arguments.getFirst(), Types.TEXT);
-        types.expect(arguments.get(1), Types.TEXT);
-        boolean plain = arguments.size() == 2 && arguments.get(1) instanceof Literal literal
-                && literal.text().chars().allMatch(c -> c < 0x80 && c != '\\');
-        return plain ? like(arguments)
-                : bool(call("pg_ilike", arguments.toArray(Expression[]::new)));
-    }
+  /// Of what was made a number with a fraction, though SQLite may hold it without.
+  private Expression quotient(Expression left, Expression right) {
+    return types.note(
+        new Expression.Binary(
+            new Expression.Cast(left, "REAL", left.span()), BinaryOperator.DIVIDE, right),
+        Types.FLOAT8);
+  }
 
-    private Expression contains(Expression whole, Expression part) {
-        types.alike(List.of(whole, part));
-        return bool(call("pg_contains", whole, part));
-    }
+  private Expression plus(Expression left, Expression right) {
+    types.expect(left, types.isTime(types.of(right)) ? Types.INTERVAL : types.of(right));
+    boolean date = types.name(types.of(left)).equals("date");
+    types.expect(right, date ? Types.INT4 : Types.INTERVAL);
+    return types.note(call("pg_add", left, right), moved(left, right));
+  }
 
-    // Arrays.
+  private Expression minus(Expression left, Expression right) {
+    types.expect(left, types.of(right));
+    types.expect(right, types.of(left));
+    String from = types.name(types.of(left));
+    String by = types.name(types.of(right));
+    boolean between =
+        !from.equals("interval") && types.isTime(types.of(right)) && !by.equals("interval");
+    TypeHint type =
+        !between
+            ? moved(left, right)
+            : from.equals("date") && by.equals("date") ? Types.INT4 : Types.INTERVAL;
+    return types.note(call("pg_subtract", left, right), type);
+  }
 
-    private Expression array(List<Expression> elements) {
-        TypeHint element = types.alike(elements);
-        return types.note(call("json_array", elements.toArray(Expression[]::new)),
-                new TypeHint.ArrayOf(element));
-    }
-
-    private Expression element(Expression array, Expression index) {
-        types.expect(index, Types.INT4);
-        Expression place = types.isVector(array) ? index : before(index);
-        return types.note(new Expression.Binary(array, BinaryOperator.JSON_VALUE, place),
-                Types.shownElement(types.of(array)));
-    }
-
-    /// PostgreSQL counts from 1; to SQLite, -1 would be the last element.
-    private static Expression before(Expression index) {
-        if (index instanceof Literal literal && literal.text().matches("[1-9]\\d{0,8}")) {
-            return Literal.integer(Integer.parseInt(literal.text()) - 1);
-        }
-        return call("nullif", new Expression.Binary(
-                index, BinaryOperator.MINUS, Literal.integer(1)), Literal.integer(-1));
-    }
-
-    /// `x = ANY (array)` and its like.
-    private Expression quantified(String operator, Expression left, Expression array) {
-        boolean any = operator.endsWith(" any");
-        if (!any && !operator.endsWith(" all")) {
-            throw new UnsupportedSql("the operator " + operator + " is not supported");
-        }
-        String sign = operator.substring(0, operator.length() - 4);
-        types.expect(array, new TypeHint.ArrayOf(types.of(left)));
-        types.expect(left, Types.element(types.of(array)));
-        boolean in = any && sign.equals("=");
-        if (!in && (any || !sign.equals("<>"))) {
-            return bool(call(any ? "pg_any" : "pg_all", left, Literal.text(sign), array));
-        }
-        if (array instanceof Expression.Call call && call.function().is("json_array")) {
-            return bool(new Expression.InList(left, !in, call.arguments(), Span.MADE));
-        }
-        return bool(new Expression.InSelect(left, !in, elements(array), Span.MADE));
-    }
-
-    private static Select elements(Expression array) {
-        var rows = new Source.Function(
-                null, Name.of(RowSets.FUNCTION), List.of(array), null, Span.MADE);
-        return new Select(new Select.Plain(List.of(new ResultColumn.Single(
-                RowSets.column(null, 0), null)), new From(rows), null));
-    }
-
-    // Operators of SQLite that mean more.
-
-    /// @return null if it means to SQLite what it should
-    @Nullable Expression binary(Expression.Binary binary) {
-        Expression left = binary.left();
-        Expression right = binary.right();
-        TypeHint leftType = types.of(left);
-        TypeHint rightType = types.of(right);
-        boolean times = types.isTime(leftType) || types.isTime(rightType);
-        return switch (binary.operator()) {
-            case PLUS -> times ? plus(left, right) : null;
-            case MINUS -> times ? minus(left, right)
-                    : types.isJsonb(leftType)
-                            ? types.note(call("pg_json_remove", left, right), leftType) : null;
-            case TIMES -> !times ? null
-                    : types.note(call("pg_multiply", left, right), Types.INTERVAL);
-            case DIVIDE -> times
-                    ? types.note(call("pg_divide", left, right), Types.INTERVAL)
-                    : leftType.equals(Types.NUMERIC) || rightType.equals(Types.NUMERIC)
-                            ? quotient(left, right) : null;
-            case CONCAT -> types.isArray(leftType) || types.isArray(rightType)
-                    ? types.note(call("pg_array_cat", left, right),
-                            types.isArray(leftType) ? leftType : rightType)
-                    : types.isJsonb(leftType) || types.isJsonb(rightType)
-                            ? types.note(call("pg_json_concat", left, right),
-                                    Types.JSONB) : null;
-            default -> null;
-        };
-    }
-
-    /// Of what was made a number with a fraction, though SQLite may hold it without.
-    private Expression quotient(Expression left, Expression right) {
-        return types.note(new Expression.Binary(new Expression.Cast(left, "REAL", left.span()),
-                BinaryOperator.DIVIDE, right), Types.FLOAT8);
-    }
-
-    private Expression plus(Expression left, Expression right) {
-        types.expect(left, types.isTime(types.of(right)) ? Types.INTERVAL : types.of(right));
-        boolean date = types.name(types.of(left)).equals("date");
-        types.expect(right, date ? Types.INT4 : Types.INTERVAL);
-        return types.note(call("pg_add", left, right), moved(left, right));
-    }
-
-    private Expression minus(Expression left, Expression right) {
-        types.expect(left, types.of(right));
-        types.expect(right, types.of(left));
-        String from = types.name(types.of(left));
-        String by = types.name(types.of(right));
-        boolean between = !from.equals("interval") && types.isTime(types.of(right))
-                && !by.equals("interval");
-        TypeHint type = !between ? moved(left, right)
-                : from.equals("date") && by.equals("date") ? Types.INT4 : Types.INTERVAL;
-        return types.note(call("pg_subtract", left, right), type);
-    }
-
-    /// What a date or time becomes by an interval or a number of days.
-    private TypeHint moved(Expression left, Expression right) {
-        TypeHint leftType = types.of(left);
-        TypeHint rightType = types.of(right);
-        boolean isBy = !types.isTime(leftType)
-                || types.name(leftType).equals("interval") && types.isTime(rightType);
-        TypeHint moment = isBy ? rightType : leftType;
-        TypeHint by = isBy ? leftType : rightType;
-        return types.name(moment).equals("date") && types.name(by).equals("interval")
-                ? Types.TIMESTAMP : moment;
-    }
+  /// What a date or time becomes by an interval or a number of days.
+  private TypeHint moved(Expression left, Expression right) {
+    TypeHint leftType = types.of(left);
+    TypeHint rightType = types.of(right);
+    boolean isBy =
+        !types.isTime(leftType)
+            || types.name(leftType).equals("interval") && types.isTime(rightType);
+    TypeHint moment = isBy ? rightType : leftType;
+    TypeHint by = isBy ? leftType : rightType;
+    return types.name(moment).equals("date") && types.name(by).equals("interval")
+        ? Types.TIMESTAMP
+        : moment;
+  }
 }

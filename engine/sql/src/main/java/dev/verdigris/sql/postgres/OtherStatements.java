@@ -12,122 +12,147 @@ import org.jspecify.annotations.Nullable;
 
 /// Statements that have no meaning here, and those that are refused in a sentence.
 final class OtherStatements {
-    /// What SQLite can create, alter and drop, and the words that may stand in front of it.
-    private static final Set<String> OF_SQLITE = Set.of("TABLE", "INDEX", "VIEW", "TRIGGER", "TEMP",
-            "TEMPORARY", "UNIQUE", "VIRTUAL");
+  /// What SQLite can create, alter and drop, and the words that may stand in front of it.
+  private static final Set<String> OF_SQLITE =
+      Set.of("TABLE", "INDEX", "VIEW", "TRIGGER", "TEMP", "TEMPORARY", "UNIQUE", "VIRTUAL");
 
-    private static final List<String[]> OF_STORAGE = Stream.of("SET STATISTICS", "SET STORAGE",
-            "SET COMPRESSION", "SET (", "RESET (", "SET WITHOUT OIDS", "SET TABLESPACE",
-            "SET LOGGED", "SET UNLOGGED", "SET ACCESS METHOD", "CLUSTER ON",
-            "SET WITHOUT CLUSTER", "REPLICA IDENTITY").map(words -> words.split(" ")).toList();
+  private static final List<String[]> OF_STORAGE =
+      Stream.of(
+              "SET STATISTICS",
+              "SET STORAGE",
+              "SET COMPRESSION",
+              "SET (",
+              "RESET (",
+              "SET WITHOUT OIDS",
+              "SET TABLESPACE",
+              "SET LOGGED",
+              "SET UNLOGGED",
+              "SET ACCESS METHOD",
+              "CLUSTER ON",
+              "SET WITHOUT CLUSTER",
+              "REPLICA IDENTITY")
+          .map(words -> words.split(" "))
+          .toList();
 
-    private final PostgresScript script;
+  private final PostgresScript script;
 
-    OtherStatements(PostgresScript script) {
-        this.script = script;
+  OtherStatements(PostgresScript script) {
+    this.script = script;
+  }
+
+  /// @return null if the next statement is another one; then no word of it was taken
+  @Nullable PostgresCommand command() {
+    return switch (script.word(0)) {
+      case "UNLISTEN", "CHECKPOINT" -> nothing(script.word(0));
+      case "COMMENT" -> nothing("COMMENT", "comments are not kept");
+      case "LOCK" -> nothing("LOCK TABLE");
+      case "TRUNCATE" -> truncate();
+      case "LISTEN", "NOTIFY" ->
+          unsupported(
+              "LISTEN and NOTIFY are not supported; to hear of"
+                  + " changed rows, subscribe to a query with POST /v1/subscriptions");
+      case "DO", "CALL" ->
+          unsupported("there is no language for procedures; send the" + " statements themselves");
+      case "GRANT", "REVOKE" ->
+          unsupported(
+              script.word(0)
+                  + " is not supported; who may do"
+                  + " what stands in the configuration of the nodes");
+      case "CREATE" -> create();
+      case "ALTER" -> alter();
+      case "DROP" ->
+          isSequence() ? sequence() : OF_SQLITE.contains(script.word(1)) ? null : noSuch();
+      default -> null;
+    };
+  }
+
+  /// What says who owns something, or how PostgreSQL is to store it, says nothing of what it is.
+  private @Nullable PostgresCommand alter() {
+    if (isSequence()) {
+      return sequence();
     }
-
-    /// @return null if the next statement is another one; then no word of it was taken
-    @Nullable PostgresCommand command() {
-        return switch (script.word(0)) {
-            case "UNLISTEN", "CHECKPOINT" -> nothing(script.word(0));
-            case "COMMENT" -> nothing("COMMENT", "comments are not kept");
-            case "LOCK" -> nothing("LOCK TABLE");
-            case "TRUNCATE" -> truncate();
-            case "LISTEN", "NOTIFY" -> unsupported("LISTEN and NOTIFY are not supported; to hear of"
-                    + " changed rows, subscribe to a query with POST /v1/subscriptions");
-            case "DO", "CALL" -> unsupported("there is no language for procedures; send the"
-                    + " statements themselves");
-            case "GRANT", "REVOKE" -> unsupported(script.word(0) + " is not supported; who may do"
-                    + " what stands in the configuration of the nodes");
-            case "CREATE" -> create();
-            case "ALTER" -> alter();
-            case "DROP" -> isSequence() ? sequence()
-                    : OF_SQLITE.contains(script.word(1)) ? null : noSuch();
-            default -> null;
-        };
+    int name = 2 + (script.is(2, "IF", "EXISTS") ? 2 : 0);
+    name += script.is(name, "ONLY") ? 1 : 0;
+    int change = name + (script.is(name + 1, ".") ? 3 : 1);
+    String tag = "ALTER " + script.word(1);
+    if (script.is(change, "OWNER", "TO")) {
+      return nothing(tag, "who may do what stands in the configuration of the nodes");
     }
-
-    /// What says who owns something, or how PostgreSQL is to store it, says nothing of what it is.
-    private @Nullable PostgresCommand alter() {
-        if (isSequence()) {
-            return sequence();
-        }
-        int name = 2 + (script.is(2, "IF", "EXISTS") ? 2 : 0);
-        name += script.is(name, "ONLY") ? 1 : 0;
-        int change = name + (script.is(name + 1, ".") ? 3 : 1);
-        String tag = "ALTER " + script.word(1);
-        if (script.is(change, "OWNER", "TO")) {
-            return nothing(tag, "who may do what stands in the configuration of the nodes");
-        }
-        int ofColumn = change + (script.is(change, "ALTER", "COLUMN") ? 3 : 2);
-        int words = script.is(change, "ALTER") ? ofColumn : change;
-        if (OF_STORAGE.stream().anyMatch(known -> script.is(words, known))) {
-            return nothing(tag, "SQLite stores all tables in one way");
-        }
-        return OF_SQLITE.contains(script.word(1)) ? null : noSuch();
+    int ofColumn = change + (script.is(change, "ALTER", "COLUMN") ? 3 : 2);
+    int words = script.is(change, "ALTER") ? ofColumn : change;
+    if (OF_STORAGE.stream().anyMatch(known -> script.is(words, known))) {
+      return nothing(tag, "SQLite stores all tables in one way");
     }
+    return OF_SQLITE.contains(script.word(1)) ? null : noSuch();
+  }
 
-    private boolean isSequence() {
-        return script.word(1).equals("SEQUENCE");
-    }
+  private boolean isSequence() {
+    return script.word(1).equals("SEQUENCE");
+  }
 
-    private PostgresCommand sequence() {
-        return nothing(script.word(0) + " SEQUENCE", "there are no sequences: nodes pick a value"
-                + " for each row that has none in a SERIAL or IDENTITY column, or in one whose"
-                + " DEFAULT is nextval()");
-    }
+  private PostgresCommand sequence() {
+    return nothing(
+        script.word(0) + " SEQUENCE",
+        "there are no sequences: nodes pick a value"
+            + " for each row that has none in a SERIAL or IDENTITY column, or in one whose"
+            + " DEFAULT is nextval()");
+  }
 
-    private PostgresCommand nothing(String tag) {
-        return nothing(tag, null);
-    }
+  private PostgresCommand nothing(String tag) {
+    return nothing(tag, null);
+  }
 
-    private PostgresCommand nothing(String tag, @Nullable String remark) {
-        script.rest();
-        return new Nothing(tag, remark);
-    }
+  private PostgresCommand nothing(String tag, @Nullable String remark) {
+    script.rest();
+    return new Nothing(tag, remark);
+  }
 
-    private PostgresCommand unsupported(String message) {
-        script.rest();
-        return new Unsupported(message);
-    }
+  private PostgresCommand unsupported(String message) {
+    script.rest();
+    return new Unsupported(message);
+  }
 
-    private PostgresCommand noSuch() {
-        return unsupported(script.word(0) + " " + script.word(1) + " is not supported; there are"
-                + " tables, indexes, views and triggers, in the dialect of SQLite");
-    }
+  private PostgresCommand noSuch() {
+    return unsupported(
+        script.word(0)
+            + " "
+            + script.word(1)
+            + " is not supported; there are"
+            + " tables, indexes, views and triggers, in the dialect of SQLite");
+  }
 
-    private @Nullable PostgresCommand create() {
-        String what = script.word(1);
-        if (what.equals("EXTENSION")) {
-            return nothing("CREATE EXTENSION"); // its functions are there, or are missed by name
-        }
-        if (isSequence()) {
-            return sequence();
-        }
-        if (what.equals("SCHEMA")) {
-            boolean isPublic = script.is("CREATE", "SCHEMA", "public")
-                    || script.is("CREATE", "SCHEMA", "IF", "NOT", "EXISTS", "public");
-            return isPublic ? nothing("CREATE SCHEMA") : noSuch();
-        }
-        return OF_SQLITE.contains(what) ? null : noSuch();
+  private @Nullable PostgresCommand create() {
+    String what = script.word(1);
+    if (what.equals("EXTENSION")) {
+      return nothing("CREATE EXTENSION"); // its functions are there, or are missed by name
     }
+    if (isSequence()) {
+      return sequence();
+    }
+    if (what.equals("SCHEMA")) {
+      boolean isPublic =
+          script.is("CREATE", "SCHEMA", "public")
+              || script.is("CREATE", "SCHEMA", "IF", "NOT", "EXISTS", "public");
+      return isPublic ? nothing("CREATE SCHEMA") : noSuch();
+    }
+    return OF_SQLITE.contains(what) ? null : noSuch();
+  }
 
-    /// `TRUNCATE TABLE t RESTART IDENTITY`
-    private PostgresCommand truncate() {
-        script.skip(1);
-        script.accept("TABLE");
-        script.accept("ONLY");
-        String table = script.name();
-        if (script.accept(".")) {
-            table = script.name();
-        }
-        boolean _ = script.accept("RESTART", "IDENTITY") || script.accept("CONTINUE", "IDENTITY");
-        boolean _ = script.accept("CASCADE") || script.accept("RESTRICT");
-        if (!script.atEnd()) {
-            throw new UnsupportedSql("TRUNCATE takes one table at a time");
-        }
-        String sql = "DELETE FROM \"" + table.replace("\"", "\"\"") + '"';
-        return new Run("TRUNCATE TABLE", sql, List.<TypeHint>of(), List.of(), false, _ -> -1);
+  /// `TRUNCATE TABLE t RESTART IDENTITY`
+  private PostgresCommand truncate() {
+    script.skip(1);
+    script.accept("TABLE");
+    script.accept("ONLY");
+    String table = script.name();
+    if (script.accept(".")) {
+      table = script.name();
     }
+    boolean _ = script.accept("RESTART", "IDENTITY") || script.accept("CONTINUE", "IDENTITY");
+    boolean _ = script.accept("CASCADE") || script.accept("RESTRICT");
+    if (!script.atEnd()) {
+      throw new UnsupportedSql("TRUNCATE takes one table at a time");
+    }
+    String sql = "DELETE FROM \"" + table.replace("\"", "\"\"") + '"';
+    return new Run("TRUNCATE TABLE", sql, List.<TypeHint>of(), List.of(), false, _ -> -1);
+  }
 }

@@ -23,102 +23,109 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What SQLite can read stays as it is written, but for `?1` in the place of `$1`.
 public final class PostgresSql {
-    private PostgresSql() {}
+  private PostgresSql() {}
 
-    /// Reads a text of any number of statements; none if there are but spaces and comments.
-    ///
-    /// @param schema null if there is none to ask: then less is known of types
-    /// @throws MalformedSql if one of them cannot be read
-    public static List<PostgresCommand> read(String text, @Nullable Schema schema) {
-        var script = new PostgresScript(text);
-        var commands = new ArrayList<PostgresCommand>();
-        while (script.hasNext()) {
-            PostgresCommand command = withoutTree(script, schema);
-            commands.add(command == null ? withTree(script, schema) : command);
-        }
-        return commands;
+  /// Reads a text of any number of statements; none if there are but spaces and comments.
+  ///
+  /// @param schema null if there is none to ask: then less is known of types
+  /// @throws MalformedSql if one of them cannot be read
+  public static List<PostgresCommand> read(String text, @Nullable Schema schema) {
+    var script = new PostgresScript(text);
+    var commands = new ArrayList<PostgresCommand>();
+    while (script.hasNext()) {
+      PostgresCommand command = withoutTree(script, schema);
+      commands.add(command == null ? withTree(script, schema) : command);
     }
+    return commands;
+  }
 
-    /// @return null if the next statement is one for SQLite; then no word of it was taken
-    private static @Nullable PostgresCommand withoutTree(
-            PostgresScript script, @Nullable Schema schema) {
-        PostgresCommand command;
-        try {
-            command = new SessionReader(script).command();
-            command = command == null ? new CursorReader(script, schema).command() : command;
-            command = command == null ? new OtherStatements(script).command() : command;
-            if (command == null && script.is("COPY")) {
-                command = new CopyStatements(script, schema).copy();
-            }
-        } catch (UnsupportedSql e) {
-            script.rest();
-            command = new Unsupported(String.valueOf(e.getMessage()));
-        }
-        if (command != null) {
-            script.end();
-        }
-        return command;
+  /// @return null if the next statement is one for SQLite; then no word of it was taken
+  private static @Nullable PostgresCommand withoutTree(
+      PostgresScript script, @Nullable Schema schema) {
+    PostgresCommand command;
+    try {
+      command = new SessionReader(script).command();
+      command = command == null ? new CursorReader(script, schema).command() : command;
+      command = command == null ? new OtherStatements(script).command() : command;
+      if (command == null && script.is("COPY")) {
+        command = new CopyStatements(script, schema).copy();
+      }
+    } catch (UnsupportedSql e) {
+      script.rest();
+      command = new Unsupported(String.valueOf(e.getMessage()));
     }
-
-    private static PostgresCommand withTree(PostgresScript script, @Nullable Schema schema) {
-        Command command = script.command();
-        try {
-            return run(command, script.wasForeign(), schema);
-        } catch (UnsupportedSql e) {
-            return new Unsupported(String.valueOf(e.getMessage()));
-        }
+    if (command != null) {
+      script.end();
     }
+    return command;
+  }
 
-    /// @param foreign whether SQLite cannot read its text
-    /// @throws UnsupportedSql if it has no like in SQLite
-    static Run run(Command command, boolean foreign, @Nullable Schema schema) {
-        boolean ofRows = switch (command) {
-            case Select _, Insert _, Update _, Delete _, Command.Explain _ -> true;
-            default -> false;
+  private static PostgresCommand withTree(PostgresScript script, @Nullable Schema schema) {
+    Command command = script.command();
+    try {
+      return run(command, script.wasForeign(), schema);
+    } catch (UnsupportedSql e) {
+      return new Unsupported(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// @param foreign whether SQLite cannot read its text
+  /// @throws UnsupportedSql if it has no like in SQLite
+  static Run run(Command command, boolean foreign, @Nullable Schema schema) {
+    boolean ofRows =
+        switch (command) {
+          case Select _, Insert _, Update _, Delete _, Command.Explain _ -> true;
+          default -> false;
         };
-        var translator = new Translator(schema, () -> columns(command));
-        var changes = new Changes(translator);
-        Command made = ofRows ? changes.command(command)
-                : Definitions.inSqlite(command, foreign, translator);
-        List<Output> outputs =
-                made instanceof Select select ? translator.outputs(select) : changes.outputs();
-        boolean changed = foreign || translator.hasChanged() || !ofRows && !made.equals(command);
-        String sql = changed ? Definitions.withoutSchema(made).sql() : written(command);
-        int offset = command.span().start();
-        return new Run(Tags.of(command), sql, translator.types.parameters(), outputs,
-                translator.usesCatalogs(),
-                changed ? new ErrorPositionMapper(sql, command.span()) : at -> at + offset);
-    }
+    var translator = new Translator(schema, () -> columns(command));
+    var changes = new Changes(translator);
+    Command made =
+        ofRows ? changes.command(command) : Definitions.inSqlite(command, foreign, translator);
+    List<Output> outputs =
+        made instanceof Select select ? translator.outputs(select) : changes.outputs();
+    boolean changed = foreign || translator.hasChanged() || !ofRows && !made.equals(command);
+    String sql = changed ? Definitions.withoutSchema(made).sql() : written(command);
+    int offset = command.span().start();
+    return new Run(
+        Tags.of(command),
+        sql,
+        translator.types.parameters(),
+        outputs,
+        translator.usesCatalogs(),
+        changed ? new ErrorPositionMapper(sql, command.span()) : at -> at + offset);
+  }
 
-    private static Set<String> columns(Node node) {
-        var names = new HashSet<String>();
-        node.walk(below -> {
-            if (below instanceof Expression.Column column) {
-                names.add(column.name().folded());
+  private static Set<String> columns(Node node) {
+    var names = new HashSet<String>();
+    node.walk(
+        below -> {
+          if (below instanceof Expression.Column column) {
+            names.add(column.name().folded());
+          }
+          return true;
+        });
+    return names;
+  }
+
+  /// The text as it is written, with `?1` for `$1`, and `t` for `public.t` where it is defined.
+  private static String written(Command command) {
+    int offset = command.span().start();
+    String text = command.span().text();
+    var sql = new StringBuilder(text);
+    if (text.indexOf('$') >= 0) {
+      command.walk(
+          node -> {
+            if (node instanceof Expression.Parameter parameter && parameter.name() == null) {
+              sql.setCharAt(parameter.span().start() - offset, '?');
             }
             return true;
-        });
-        return names;
+          });
     }
-
-    /// The text as it is written, with `?1` for `$1`, and `t` for `public.t` where it is defined.
-    private static String written(Command command) {
-        int offset = command.span().start();
-        String text = command.span().text();
-        var sql = new StringBuilder(text);
-        if (text.indexOf('$') >= 0) {
-            command.walk(node -> {
-                if (node instanceof Expression.Parameter parameter && parameter.name() == null) {
-                    sql.setCharAt(parameter.span().start() - offset, '?');
-                }
-                return true;
-            });
-        }
-        Name schema = Definitions.schema(command);
-        if (schema != null && schema.is("public")) {
-            int start = schema.span().start() - offset;
-            sql.delete(start, sql.indexOf(".", start) + 1);
-        }
-        return sql.toString();
+    Name schema = Definitions.schema(command);
+    if (schema != null && schema.is("public")) {
+      int start = schema.span().start() - offset;
+      sql.delete(start, sql.indexOf(".", start) + 1);
     }
+    return sql.toString();
+  }
 }

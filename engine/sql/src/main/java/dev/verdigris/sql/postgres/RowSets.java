@@ -23,84 +23,83 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Of one select list, in which they may stand too, this collects them.
 final class RowSets {
-    static final String FUNCTION = "pg_rows";
+  static final String FUNCTION = "pg_rows";
 
-    private static final Name ALIAS = Name.of("pg_sets");
+  private static final Name ALIAS = Name.of("pg_sets");
 
-    private final Types types;
-    private final List<Expression> arrays = new ArrayList<>();
+  private final Types types;
+  private final List<Expression> arrays = new ArrayList<>();
 
-    RowSets(Types types) {
-        this.types = types;
+  RowSets(Types types) {
+    this.types = types;
+  }
+
+  /// The array that holds what a function gives row by row; null if it gives no rows.
+  ///
+  /// @param arguments as SQLite has them
+  static @Nullable Expression array(String function, List<Expression> arguments, Types types) {
+    if (arguments.isEmpty()) {
+      return null;
     }
+    Expression first = arguments.getFirst();
+    Expression[] all = arguments.toArray(Expression[]::new);
+    return switch (function) {
+      case "unnest", "corro_unnest" -> first;
+      case "json_array_elements_text", "jsonb_array_elements_text" ->
+          types.note(call("json", first), arrayOf(Types.TEXT));
+      case "json_array_elements", "jsonb_array_elements" ->
+          types.note(
+              call("pg_json_elements", first),
+              arrayOf(function.startsWith("jsonb") ? Types.JSONB : Types.JSON));
+      case "generate_series" -> {
+        TypeHint type = types.alike(arguments.subList(0, Math.min(2, arguments.size())));
+        yield types.note(call("pg_series", all), new TypeHint.ArrayOf(type));
+      }
+      case "generate_subscripts" ->
+          types.note(
+              call("pg_subscripts", first, Literal.integer(types.isVector(first) ? 0 : 1)),
+              arrayOf(Types.INT4));
+      case "_pg_expandarray" -> types.note(call("pg_expand_array", first), arrayOf(Types.JSON));
+      case "regexp_split_to_table" -> types.note(call("pg_regexp_split", all), arrayOf(Types.TEXT));
+      case "string_to_table" -> types.note(call("pg_string_to_array", all), arrayOf(Types.TEXT));
+      case "regexp_matches" ->
+          types.note(call("pg_regexp_matches", all), arrayOf(arrayOf(Types.TEXT)));
+      case "json_object_keys", "jsonb_object_keys" ->
+          types.note(call("pg_json_keys", first), arrayOf(Types.TEXT));
+      // There are no partitions.
+      case "pg_partition_ancestors" -> types.note(Literal.text("[]"), arrayOf(Types.TEXT));
+      default -> null;
+    };
+  }
 
-    /// The array that holds what a function gives row by row; null if it gives no rows.
-    ///
-    /// @param arguments as SQLite has them
-    static @Nullable Expression array(String function, List<Expression> arguments, Types types) {
-        if (arguments.isEmpty()) {
-            return null;
-        }
-        Expression first = arguments.getFirst();
-        Expression[] all = arguments.toArray(Expression[]::new);
-        return switch (function) {
-            case "unnest", "corro_unnest" -> first;
-            case "json_array_elements_text", "jsonb_array_elements_text" ->
-                    types.note(call("json", first), arrayOf(Types.TEXT));
-            case "json_array_elements", "jsonb_array_elements" -> types.note(
-                    call("pg_json_elements", first),
-                    arrayOf(function.startsWith("jsonb") ? Types.JSONB : Types.JSON));
-            case "generate_series" -> {
-                TypeHint type = types.alike(arguments.subList(0, Math.min(2, arguments.size())));
-                yield types.note(call("pg_series", all), new TypeHint.ArrayOf(type));
-            }
-            case "generate_subscripts" -> types.note(call("pg_subscripts", first,
-                    Literal.integer(types.isVector(first) ? 0 : 1)), arrayOf(Types.INT4));
-            case "_pg_expandarray" ->
-                    types.note(call("pg_expand_array", first), arrayOf(Types.JSON));
-            case "regexp_split_to_table" ->
-                    types.note(call("pg_regexp_split", all), arrayOf(Types.TEXT));
-            case "string_to_table" ->
-                    types.note(call("pg_string_to_array", all), arrayOf(Types.TEXT));
-            case "regexp_matches" ->
-                    types.note(call("pg_regexp_matches", all), arrayOf(arrayOf(Types.TEXT)));
-            case "json_object_keys", "jsonb_object_keys" ->
-                    types.note(call("pg_json_keys", first), arrayOf(Types.TEXT));
-            // There are no partitions.
-            case "pg_partition_ancestors" -> types.note(Literal.text("[]"), arrayOf(Types.TEXT));
-            default -> null;
-        };
-    }
+  private static TypeHint arrayOf(TypeHint element) {
+    return new TypeHint.ArrayOf(element);
+  }
 
-    private static TypeHint arrayOf(TypeHint element) {
-        return new TypeHint.ArrayOf(element);
-    }
+  /// Adds one.
+  ///
+  /// @return what stands for its row in the select list
+  Expression add(Expression array) {
+    arrays.add(array);
+    return types.note(column(ALIAS, arrays.size() - 1), Types.shownElement(types.of(array)));
+  }
 
-    /// Adds one.
-    ///
-    /// @return what stands for its row in the select list
-    Expression add(Expression array) {
-        arrays.add(array);
-        return types.note(column(ALIAS, arrays.size() - 1),
-                Types.shownElement(types.of(array)));
-    }
+  boolean isEmpty() {
+    return arrays.isEmpty();
+  }
 
-    boolean isEmpty() {
-        return arrays.isEmpty();
-    }
+  static Column column(@Nullable Name table, int index) {
+    return new Column(null, table, Name.of("pg_" + index));
+  }
 
-    static Column column(@Nullable Name table, int index) {
-        return new Column(null, table, Name.of("pg_" + index));
+  /// What a query has to read to have the rows of all that were added.
+  From joined(@Nullable From from) {
+    Source rows = new Source.Function(null, Name.of(FUNCTION), arrays, ALIAS, Span.MADE);
+    if (from == null) {
+      return new From(rows);
     }
-
-    /// What a query has to read to have the rows of all that were added.
-    From joined(@Nullable From from) {
-        Source rows = new Source.Function(null, Name.of(FUNCTION), arrays, ALIAS, Span.MADE);
-        if (from == null) {
-            return new From(rows);
-        }
-        var joins = new ArrayList<>(from.joins());
-        joins.add(new Join(Join.Kind.INNER, rows, null));
-        return from.withJoins(joins);
-    }
+    var joins = new ArrayList<>(from.joins());
+    joins.add(new Join(Join.Kind.INNER, rows, null));
+    return from.withJoins(joins);
+  }
 }

@@ -20,178 +20,179 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: postgresql.org/docs/current/sql-commands.html.
 final class SessionReader {
-    /// The first words of what a transaction may be.
-    private static final Set<String> MODES = Set.of("ISOLATION", "READ", "NOT", "DEFERRABLE");
+  /// The first words of what a transaction may be.
+  private static final Set<String> MODES = Set.of("ISOLATION", "READ", "NOT", "DEFERRABLE");
 
-    private final PostgresScript script;
+  private final PostgresScript script;
 
-    SessionReader(PostgresScript script) {
-        this.script = script;
+  SessionReader(PostgresScript script) {
+    this.script = script;
+  }
+
+  /// @return null if the next statement is another one; then no word of it was taken
+  @Nullable PostgresCommand command() {
+    return switch (script.word(0)) {
+      case "BEGIN", "START" -> begin();
+      case "COMMIT", "END" -> commit();
+      case "ROLLBACK", "ABORT" -> rollback();
+      case "SAVEPOINT" -> new PostgresCommand.Savepoint(nameBehind(1));
+      case "RELEASE" -> new Release(nameBehind(script.is("RELEASE", "SAVEPOINT") ? 2 : 1));
+      case "SET" -> set();
+      case "SHOW" -> new Show(settingBehind());
+      case "RESET" -> reset();
+      case "DISCARD" -> new PostgresCommand.Discard(nameBehind(1).toUpperCase(Locale.ROOT));
+      case "DEALLOCATE" -> deallocate();
+      default -> null;
+    };
+  }
+
+  private String nameBehind(int words) {
+    script.skip(words);
+    return script.name();
+  }
+
+  private PostgresCommand begin() {
+    script.skip(1);
+    boolean _ =
+        script.accept("DEFERRED")
+            || script.accept("IMMEDIATE")
+            || script.accept("EXCLUSIVE"); // when SQLite locks is not the client's to say
+    boolean named =
+        script.accept("TRANSACTION") && !script.atEnd() && !MODES.contains(script.word(0));
+    if (named) {
+      script.name(); // which SQLite allows, and ignores
     }
+    script.accept("WORK");
+    Modes modes = modes();
+    return new Begin(modes.readOnly(), modes.isolation());
+  }
 
-    /// @return null if the next statement is another one; then no word of it was taken
-    @Nullable PostgresCommand command() {
-        return switch (script.word(0)) {
-            case "BEGIN", "START" -> begin();
-            case "COMMIT", "END" -> commit();
-            case "ROLLBACK", "ABORT" -> rollback();
-            case "SAVEPOINT" -> new PostgresCommand.Savepoint(nameBehind(1));
-            case "RELEASE" ->
-                    new Release(nameBehind(script.is("RELEASE", "SAVEPOINT") ? 2 : 1));
-            case "SET" -> set();
-            case "SHOW" -> new Show(settingBehind());
-            case "RESET" -> reset();
-            case "DISCARD" -> new PostgresCommand.Discard(nameBehind(1).toUpperCase(Locale.ROOT));
-            case "DEALLOCATE" -> deallocate();
-            default -> null;
-        };
+  /// What a transaction is to be like; null where that is not said.
+  private record Modes(@Nullable Boolean readOnly, @Nullable String isolation) {}
+
+  private Modes modes() {
+    Boolean readOnly = null;
+    String isolation = null;
+    while (!script.atEnd()) {
+      if (script.accept("READ", "ONLY")) {
+        readOnly = true;
+      } else if (script.accept("READ", "WRITE")) {
+        readOnly = false;
+      } else if (script.accept("ISOLATION", "LEVEL")) {
+        isolation = isolation();
+      } else if (!script.accept(",") && !script.accept("NOT", "DEFERRABLE")) {
+        script.expect("DEFERRABLE");
+      }
     }
+    return new Modes(readOnly, isolation);
+  }
 
-    private String nameBehind(int words) {
-        script.skip(words);
-        return script.name();
+  private String isolation() {
+    for (String level : List.of("read committed", "read uncommitted", "repeatable read")) {
+      if (script.accept(level.toUpperCase(Locale.ROOT).split(" "))) {
+        return level;
+      }
     }
+    script.expect("SERIALIZABLE");
+    return "serializable";
+  }
 
-    private PostgresCommand begin() {
-        script.skip(1);
-        boolean _ = script.accept("DEFERRED") || script.accept("IMMEDIATE")
-                || script.accept("EXCLUSIVE"); // when SQLite locks is not the client's to say
-        boolean named = script.accept("TRANSACTION") && !script.atEnd()
-                && !MODES.contains(script.word(0));
-        if (named) {
-            script.name(); // which SQLite allows, and ignores
-        }
-        script.accept("WORK");
-        Modes modes = modes();
-        return new Begin(modes.readOnly(), modes.isolation());
+  private PostgresCommand commit() {
+    script.skip(1);
+    return new Commit(chain());
+  }
+
+  /// Reads `WORK AND CHAIN`, all of which may be left out.
+  private boolean chain() {
+    boolean _ = script.accept("TRANSACTION") || script.accept("WORK");
+    boolean _ = script.accept("AND", "NO", "CHAIN");
+    return script.accept("AND", "CHAIN");
+  }
+
+  private PostgresCommand rollback() {
+    script.skip(1);
+    boolean chain = chain();
+    return !chain && script.accept("TO")
+        ? new RollbackTo(nameBehind(script.is("SAVEPOINT") ? 1 : 0))
+        : new Rollback(chain);
+  }
+
+  private PostgresCommand set() {
+    script.skip(1);
+    if (script.accept("SESSION", "CHARACTERISTICS", "AS", "TRANSACTION")) {
+      return setTransaction(true);
     }
-
-    /// What a transaction is to be like; null where that is not said.
-    private record Modes(@Nullable Boolean readOnly, @Nullable String isolation) {}
-
-    private Modes modes() {
-        Boolean readOnly = null;
-        String isolation = null;
-        while (!script.atEnd()) {
-            if (script.accept("READ", "ONLY")) {
-                readOnly = true;
-            } else if (script.accept("READ", "WRITE")) {
-                readOnly = false;
-            } else if (script.accept("ISOLATION", "LEVEL")) {
-                isolation = isolation();
-            } else if (!script.accept(",") && !script.accept("NOT", "DEFERRABLE")) {
-                script.expect("DEFERRABLE");
-            }
-        }
-        return new Modes(readOnly, isolation);
+    if (script.accept("TRANSACTION")) {
+      return setTransaction(false);
     }
-
-    private String isolation() {
-        for (String level : List.of("read committed", "read uncommitted", "repeatable read")) {
-            if (script.accept(level.toUpperCase(Locale.ROOT).split(" "))) {
-                return level;
-            }
-        }
-        script.expect("SERIALIZABLE");
-        return "serializable";
+    if (script.is("CONSTRAINTS")) {
+      script.rest();
+      return new Nothing("SET CONSTRAINTS");
     }
-
-    private PostgresCommand commit() {
-        script.skip(1);
-        return new Commit(chain());
+    boolean local = script.accept("LOCAL");
+    if (!local && !script.is("SESSION", "AUTHORIZATION")) {
+      script.accept("SESSION");
     }
+    return new PostgresCommand.Set(setting(), settingValue(), local);
+  }
 
-    /// Reads `WORK AND CHAIN`, all of which may be left out.
-    private boolean chain() {
-        boolean _ = script.accept("TRANSACTION") || script.accept("WORK");
-        boolean _ = script.accept("AND", "NO", "CHAIN");
-        return script.accept("AND", "CHAIN");
-    }
+  private SetTransaction setTransaction(boolean ofSession) {
+    Modes modes = modes();
+    return new SetTransaction(ofSession, modes.readOnly(), modes.isolation());
+  }
 
-    private PostgresCommand rollback() {
-        script.skip(1);
-        boolean chain = chain();
-        return !chain && script.accept("TO")
-                ? new RollbackTo(nameBehind(script.is("SAVEPOINT") ? 1 : 0))
-                : new Rollback(chain);
+  /// Reads the name of a setting; some have names of their own here.
+  private String setting() {
+    if (script.accept("TIME", "ZONE")) {
+      return "timezone";
     }
+    if (script.accept("NAMES")) {
+      return "client_encoding";
+    }
+    if (script.accept("SCHEMA")) {
+      return "search_path";
+    }
+    if (script.accept("SESSION", "AUTHORIZATION")) {
+      return "session_authorization";
+    }
+    if (script.accept("TRANSACTION", "ISOLATION", "LEVEL")) {
+      return "transaction_isolation";
+    }
+    var name = new StringBuilder(script.name().toLowerCase(Locale.ROOT));
+    while (script.accept(".")) {
+      name.append('.').append(script.name().toLowerCase(Locale.ROOT));
+    }
+    return name.toString();
+  }
 
-    private PostgresCommand set() {
-        script.skip(1);
-        if (script.accept("SESSION", "CHARACTERISTICS", "AS", "TRANSACTION")) {
-            return setTransaction(true);
-        }
-        if (script.accept("TRANSACTION")) {
-            return setTransaction(false);
-        }
-        if (script.is("CONSTRAINTS")) {
-            script.rest();
-            return new Nothing("SET CONSTRAINTS");
-        }
-        boolean local = script.accept("LOCAL");
-        if (!local && !script.is("SESSION", "AUTHORIZATION")) {
-            script.accept("SESSION");
-        }
-        return new PostgresCommand.Set(setting(), settingValue(), local);
-    }
+  private String settingBehind() {
+    script.skip(1);
+    return setting();
+  }
 
-    private SetTransaction setTransaction(boolean ofSession) {
-        Modes modes = modes();
-        return new SetTransaction(ofSession, modes.readOnly(), modes.isolation());
+  private @Nullable String settingValue() {
+    boolean _ = script.accept("TO") || script.accept("=");
+    if (script.accept("DEFAULT")) {
+      return null;
     }
+    boolean interval = script.accept("INTERVAL");
+    var value = new StringJoiner(", ");
+    do {
+      value.add(script.value());
+    } while (script.accept(","));
+    if (interval) {
+      script.rest(); // HOUR TO MINUTE
+    }
+    return value.toString();
+  }
 
-    /// Reads the name of a setting; some have names of their own here.
-    private String setting() {
-        if (script.accept("TIME", "ZONE")) {
-            return "timezone";
-        }
-        if (script.accept("NAMES")) {
-            return "client_encoding";
-        }
-        if (script.accept("SCHEMA")) {
-            return "search_path";
-        }
-        if (script.accept("SESSION", "AUTHORIZATION")) {
-            return "session_authorization";
-        }
-        if (script.accept("TRANSACTION", "ISOLATION", "LEVEL")) {
-            return "transaction_isolation";
-        }
-        var name = new StringBuilder(script.name().toLowerCase(Locale.ROOT));
-        while (script.accept(".")) {
-            name.append('.').append(script.name().toLowerCase(Locale.ROOT));
-        }
-        return name.toString();
-    }
+  private PostgresCommand reset() {
+    String name = settingBehind();
+    return new Reset(name.equals("all") ? null : name);
+  }
 
-    private String settingBehind() {
-        script.skip(1);
-        return setting();
-    }
-
-    private @Nullable String settingValue() {
-        boolean _ = script.accept("TO") || script.accept("=");
-        if (script.accept("DEFAULT")) {
-            return null;
-        }
-        boolean interval = script.accept("INTERVAL");
-        var value = new StringJoiner(", ");
-        do {
-            value.add(script.value());
-        } while (script.accept(","));
-        if (interval) {
-            script.rest(); // HOUR TO MINUTE
-        }
-        return value.toString();
-    }
-
-    private PostgresCommand reset() {
-        String name = settingBehind();
-        return new Reset(name.equals("all") ? null : name);
-    }
-
-    private PostgresCommand deallocate() {
-        String name = nameBehind(script.is("DEALLOCATE", "PREPARE") ? 2 : 1);
-        return new PostgresCommand.Deallocate(name.equals("all") ? null : name);
-    }
+  private PostgresCommand deallocate() {
+    String name = nameBehind(script.is("DEALLOCATE", "PREPARE") ? 2 : 1);
+    return new PostgresCommand.Deallocate(name.equals("all") ? null : name);
+  }
 }

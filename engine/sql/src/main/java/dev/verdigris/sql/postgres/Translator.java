@@ -27,291 +27,303 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Nothing is [changed][#hasChanged] in what both mean alike.
 final class Translator extends Rewriter {
-    final Types types;
+  final Types types;
 
-    private final @Nullable Schema schema;
-    private final Supplier<Set<String>> naming;
-    private @Nullable Set<String> named;
-    private final Expressions expressions;
-    private final Sources sources;
-    private final IdentityHashMap<Select, List<Output>> outputs = new IdentityHashMap<>();
-    private Scope scope = new Scope(null);
-    private List<Output> ofCore = List.of();
-    private @Nullable RowSets sets;
-    private int depth;
-    private boolean changed;
-    private boolean usesCatalogs;
+  private final @Nullable Schema schema;
+  private final Supplier<Set<String>> naming;
+  private @Nullable Set<String> named;
+  private final Expressions expressions;
+  private final Sources sources;
+  private final IdentityHashMap<Select, List<Output>> outputs = new IdentityHashMap<>();
+  private Scope scope = new Scope(null);
+  private List<Output> ofCore = List.of();
+  private @Nullable RowSets sets;
+  private int depth;
+  private boolean changed;
+  private boolean usesCatalogs;
 
-    /// @param naming finds the folded names of all columns that the statement names
-    Translator(@Nullable Schema schema, Supplier<Set<String>> naming) {
-        this.schema = schema;
-        this.naming = naming;
-        this.types = new Types(schema);
-        this.expressions = new Expressions(this);
-        this.sources = new Sources(this);
+  /// @param naming finds the folded names of all columns that the statement names
+  Translator(@Nullable Schema schema, Supplier<Set<String>> naming) {
+    this.schema = schema;
+    this.naming = naming;
+    this.types = new Types(schema);
+    this.expressions = new Expressions(this);
+    this.sources = new Sources(this);
+  }
+
+  /// Whether the tree says something else than the text.
+  boolean hasChanged() {
+    return changed;
+  }
+
+  void noteChange() {
+    changed = true;
+  }
+
+  boolean usesCatalogs() {
+    return usesCatalogs;
+  }
+
+  void noteCatalogs() {
+    usesCatalogs = true;
+  }
+
+  /// Whether a column of that name is named anywhere in the statement.
+  boolean names(String folded) {
+    if (named == null) {
+      named = naming.get();
     }
+    return named.contains(folded);
+  }
 
-    /// Whether the tree says something else than the text.
-    boolean hasChanged() {
-        return changed;
+  Scope scope() {
+    return scope;
+  }
+
+  /// Goes to another place.
+  ///
+  /// @return where it was
+  Scope enter(Scope other) {
+    Scope before = scope;
+    scope = other;
+    return before;
+  }
+
+  /// Where functions of rows go that stand in the select list; null elsewhere.
+  @Nullable RowSets sets() {
+    return sets;
+  }
+
+  /// What a query gives that was translated.
+  List<Output> outputs(Select select) {
+    return outputs.getOrDefault(select, List.of());
+  }
+
+  /// The columns of a table; null if there is nobody to ask, or no such table.
+  @Nullable List<Known> columns(String table) {
+    List<Schema.Column> columns = schema == null ? null : schema.columns(table);
+    return columns == null
+        ? null
+        : columns.stream()
+            .map(column -> new Known(column.name(), new TypeHint.Like(table, column.name())))
+            .toList();
+  }
+
+  @Nullable Schema schema() {
+    return schema;
+  }
+
+  // Queries.
+
+  @Override
+  public Select select(Select select) {
+    RowSets setsAround = sets;
+    sets = null;
+    depth++;
+    Scope ofQuery = new Scope(scope);
+    Scope around = enter(ofQuery);
+    With with = select.with() == null ? null : with(select.with());
+    DistinctOn distinctOn = DistinctOn.of(select.core());
+    Select.Core core = core(distinctOn == null ? select.core() : distinctOn.rest());
+    Scope inner = scope;
+    List<Output> columns = ofCore;
+    var arms = new ArrayList<Select.Arm>();
+    for (Select.Arm arm : select.arms()) {
+      scope = ofQuery;
+      Select.Core next = core(arm.core());
+      alike(values(core), values(next));
+      arms.add(new Select.Arm(arm.combination(), next, arm.span()));
     }
-
-    void noteChange() {
-        changed = true;
+    scope = inner;
+    List<OrderTerm> orderBy =
+        select.orderBy().stream().map(term -> orderTerm(numbered(term, columns))).toList();
+    Select.Limit limit = select.limit() == null ? null : limit(select.limit());
+    var made = new Select(with, core, arms, orderBy, limit, select.span());
+    if (distinctOn != null) {
+      made = distinctOn.apply(made, columns, this::expression);
     }
+    scope = around;
+    sets = setsAround;
+    depth--;
+    outputs.put(made, columns);
+    return made;
+  }
 
-    boolean usesCatalogs() {
-        return usesCatalogs;
+  /// A term that is a column by the name PostgreSQL gives it: to SQLite, its number.
+  private OrderTerm numbered(OrderTerm term, List<Output> columns) {
+    if (!(term.expression() instanceof Column column)
+        || column.table() != null
+        || scope.mayHave(column.name())) {
+      return term;
     }
-
-    void noteCatalogs() {
-        usesCatalogs = true;
-    }
-
-    /// Whether a column of that name is named anywhere in the statement.
-    boolean names(String folded) {
-        if (named == null) {
-            named = naming.get();
-        }
-        return named.contains(folded);
-    }
-
-    Scope scope() {
-        return scope;
-    }
-
-    /// Goes to another place.
-    ///
-    /// @return where it was
-    Scope enter(Scope other) {
-        Scope before = scope;
-        scope = other;
-        return before;
-    }
-
-    /// Where functions of rows go that stand in the select list; null elsewhere.
-    @Nullable RowSets sets() {
-        return sets;
-    }
-
-    /// What a query gives that was translated.
-    List<Output> outputs(Select select) {
-        return outputs.getOrDefault(select, List.of());
-    }
-
-    /// The columns of a table; null if there is nobody to ask, or no such table.
-    @Nullable List<Known> columns(String table) {
-        List<Schema.Column> columns = schema == null ? null : schema.columns(table);
-        return columns == null ? null : columns.stream().map(column -> new Known(
-                column.name(), new TypeHint.Like(table, column.name()))).toList();
-    }
-
-    @Nullable Schema schema() {
-        return schema;
-    }
-
-    // Queries.
-
-    @Override
-    public Select select(Select select) {
-        RowSets setsAround = sets;
-        sets = null;
-        depth++;
-        Scope ofQuery = new Scope(scope);
-        Scope around = enter(ofQuery);
-        With with = select.with() == null ? null : with(select.with());
-        DistinctOn distinctOn = DistinctOn.of(select.core());
-        Select.Core core = core(distinctOn == null ? select.core() : distinctOn.rest());
-        Scope inner = scope;
-        List<Output> columns = ofCore;
-        var arms = new ArrayList<Select.Arm>();
-        for (Select.Arm arm : select.arms()) {
-            scope = ofQuery;
-            Select.Core next = core(arm.core());
-            alike(values(core), values(next));
-            arms.add(new Select.Arm(arm.combination(), next, arm.span()));
-        }
-        scope = inner;
-        List<OrderTerm> orderBy = select.orderBy().stream()
-                .map(term -> orderTerm(numbered(term, columns))).toList();
-        Select.Limit limit = select.limit() == null ? null : limit(select.limit());
-        var made = new Select(with, core, arms, orderBy, limit, select.span());
-        if (distinctOn != null) {
-            made = distinctOn.apply(made, columns, this::expression);
-        }
-        scope = around;
-        sets = setsAround;
-        depth--;
-        outputs.put(made, columns);
-        return made;
-    }
-
-    /// A term that is a column by the name PostgreSQL gives it: to SQLite, its number.
-    private OrderTerm numbered(OrderTerm term, List<Output> columns) {
-        if (!(term.expression() instanceof Column column) || column.table() != null
-                || scope.mayHave(column.name())) {
-            return term;
-        }
-        for (int i = 0; i < columns.size() && columns.get(i).name() != null; i++) {
-            if (column.name().is(columns.get(i).name())) {
-                noteChange();
-                return new OrderTerm(
-                        Literal.integer(i + 1), term.descending(), term.nulls(), term.span());
-            }
-        }
-        return term;
-    }
-
-    /// Parameters in one core are what stands at their place in another.
-    private void alike(List<Expression> left, List<Expression> right) {
-        for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
-            types.alike(List.of(left.get(i), right.get(i)));
-        }
-    }
-
-    /// The expressions of a row, up to the first `*`.
-    static List<Expression> values(Select.Core core) {
-        if (core instanceof Select.Values values) {
-            return values.tuples().getFirst().values();
-        }
-        var expressions = new ArrayList<Expression>();
-        for (ResultColumn column : ((Select.Plain) core).columns()) {
-            if (!(column instanceof ResultColumn.Single single)) {
-                break;
-            }
-            expressions.add(single.expression());
-        }
-        return expressions;
-    }
-
-    @Override
-    public With with(With with) {
-        var tables = new ArrayList<With.Table>();
-        for (With.Table table : with.tables()) {
-            scope.name(table.name(), table.columns().isEmpty() ? null : table.columns().stream()
-                    .map(name -> new Known(name.text(), TypeHint.UNKNOWN)).toList()); // for itself
-            Select select = select(table.select());
-            scope.name(table.name(), Scope.columns(outputs(select), table.columns()));
-            tables.add(new With.Table(table.name(), table.columns(), table.materialized(), select,
-                    table.span()));
-        }
-        return new With(with.recursive(), tables, with.span());
-    }
-
-    /// Leaves the scope in which its expressions stand, for `ORDER BY`.
-    @Override
-    public Select.Core core(Select.Core core) {
-        return switch (core) {
-            case Select.Values values -> values(values);
-            case Select.Plain plain -> plain(plain);
-        };
-    }
-
-    private Select.Core values(Select.Values written) {
-        var values = (Select.Values) super.core(written);
-        List<Expression> first = values.tuples().getFirst().values();
-        for (Select.Tuple tuple : values.tuples()) {
-            alike(first, tuple.values());
-        }
-        var columns = new ArrayList<Output>();
-        for (Expression value : first) {
-            columns.add(new Output("column" + (columns.size() + 1), types.of(value)));
-        }
-        ofCore = columns;
-        return values;
-    }
-
-    private Select.Core plain(Select.Plain plain) {
-        scope = new Scope(scope);
-        From from = plain.from() == null ? null : from(plain.from());
-        RowSets found = new RowSets(types);
-        sets = found;
-        List<ResultColumn> written = sources.expanded(plain.columns());
-        List<ResultColumn> columns = written.stream().map(this::resultColumn).toList();
-        sets = null;
-        var rest = (Select.Plain) super.core(plain.withColumns(List.of()).withFrom(null));
-        ofCore = outputs(written, columns);
-        if (!found.isEmpty()) {
-            from = found.joined(from);
-        }
-        return rest.withColumns(columns).withFrom(from);
-    }
-
-    /// Of columns behind `SELECT` or `RETURNING`.
-    List<Output> outputs(List<ResultColumn> written, List<ResultColumn> made) {
-        var columns = new ArrayList<Output>();
-        for (int i = 0; i < written.size(); i++) {
-            if (written.get(i) instanceof ResultColumn.Single single) {
-                Expression expression = ((ResultColumn.Single) made.get(i)).expression();
-                TypeHint type = expression instanceof Expression.Parameter parameter
-                        ? new TypeHint.OfParameter(parameter.number()) : types.of(expression);
-                columns.add(new Output(ResultNames.of(single), type));
-            } else {
-                columns.addAll(scope.all(written.get(i)));
-            }
-        }
-        return columns;
-    }
-
-    /// Gives a column the name that PostgreSQL gives it, if it is asked for by that.
-    @Override
-    public ResultColumn resultColumn(ResultColumn column) {
-        if (!(column instanceof ResultColumn.Single single)) {
-            return column;
-        }
-        Expression expression = expression(single.expression());
-        Expression made = depth > 1 ? expression : expressions.shown(expression);
-        if (single.alias() != null) {
-            return new ResultColumn.Single(made, single.alias());
-        }
-        Name name = Name.of(ResultNames.of(single));
-        boolean isCalledSo = single.expression() instanceof Column
-                ? made == single.expression() || made instanceof Column same && same.name().is(name)
-                : depth == 1 || !names(name.folded()) || scope.has(name);
-        if (isCalledSo) {
-            return new ResultColumn.Single(made, null); // clients are told the names apart from it
-        }
+    for (int i = 0; i < columns.size() && columns.get(i).name() != null; i++) {
+      if (column.name().is(columns.get(i).name())) {
         noteChange();
-        return new ResultColumn.Single(made, name);
+        return new OrderTerm(Literal.integer(i + 1), term.descending(), term.nulls(), term.span());
+      }
     }
+    return term;
+  }
 
-    @Override
-    public Select.Limit limit(Select.Limit limit) {
-        Select.Limit made = super.limit(limit);
-        types.expect(made.count(), Types.INT8);
-        types.expect(made.offset(), Types.INT8);
-        return made;
+  /// Parameters in one core are what stands at their place in another.
+  private void alike(List<Expression> left, List<Expression> right) {
+    for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
+      types.alike(List.of(left.get(i), right.get(i)));
     }
+  }
 
-    // What queries read.
-
-    @Override
-    public Join join(Join join) {
-        if (join.natural() || join.condition() instanceof Join.Using) {
-            scope.merge();
-        }
-        return super.join(join);
+  /// The expressions of a row, up to the first `*`.
+  static List<Expression> values(Select.Core core) {
+    if (core instanceof Select.Values values) {
+      return values.tuples().getFirst().values();
     }
-
-    @Override
-    public Source source(Source source) {
-        return sources.source(source);
+    var expressions = new ArrayList<Expression>();
+    for (ResultColumn column : ((Select.Plain) core).columns()) {
+      if (!(column instanceof ResultColumn.Single single)) {
+        break;
+      }
+      expressions.add(single.expression());
     }
+    return expressions;
+  }
 
-    // Expressions.
-
-    @Override
-    public Expression expression(Expression expression) {
-        return expressions.translated(expression);
+  @Override
+  public With with(With with) {
+    var tables = new ArrayList<With.Table>();
+    for (With.Table table : with.tables()) {
+      scope.name(
+          table.name(),
+          table.columns().isEmpty()
+              ? null
+              : table.columns().stream()
+                  .map(name -> new Known(name.text(), TypeHint.UNKNOWN))
+                  .toList()); // for itself
+      Select select = select(table.select());
+      scope.name(table.name(), Scope.columns(outputs(select), table.columns()));
+      tables.add(
+          new With.Table(
+              table.name(), table.columns(), table.materialized(), select, table.span()));
     }
+    return new With(with.recursive(), tables, with.span());
+  }
 
-    /// A call whose arguments are translated.
-    Expression called(Expression.Call call) {
-        return expressions.called(call);
-    }
+  /// Leaves the scope in which its expressions stand, for `ORDER BY`.
+  @Override
+  public Select.Core core(Select.Core core) {
+    return switch (core) {
+      case Select.Values values -> values(values);
+      case Select.Plain plain -> plain(plain);
+    };
+  }
 
-    /// With all below it translated, but itself as it was.
-    Expression below(Expression expression) {
-        return super.expression(expression);
+  private Select.Core values(Select.Values written) {
+    var values = (Select.Values) super.core(written);
+    List<Expression> first = values.tuples().getFirst().values();
+    for (Select.Tuple tuple : values.tuples()) {
+      alike(first, tuple.values());
     }
+    var columns = new ArrayList<Output>();
+    for (Expression value : first) {
+      columns.add(new Output("column" + (columns.size() + 1), types.of(value)));
+    }
+    ofCore = columns;
+    return values;
+  }
+
+  private Select.Core plain(Select.Plain plain) {
+    scope = new Scope(scope);
+    From from = plain.from() == null ? null : from(plain.from());
+    RowSets found = new RowSets(types);
+    sets = found;
+    List<ResultColumn> written = sources.expanded(plain.columns());
+    List<ResultColumn> columns = written.stream().map(this::resultColumn).toList();
+    sets = null;
+    var rest = (Select.Plain) super.core(plain.withColumns(List.of()).withFrom(null));
+    ofCore = outputs(written, columns);
+    if (!found.isEmpty()) {
+      from = found.joined(from);
+    }
+    return rest.withColumns(columns).withFrom(from);
+  }
+
+  /// Of columns behind `SELECT` or `RETURNING`.
+  List<Output> outputs(List<ResultColumn> written, List<ResultColumn> made) {
+    var columns = new ArrayList<Output>();
+    for (int i = 0; i < written.size(); i++) {
+      if (written.get(i) instanceof ResultColumn.Single single) {
+        Expression expression = ((ResultColumn.Single) made.get(i)).expression();
+        TypeHint type =
+            expression instanceof Expression.Parameter parameter
+                ? new TypeHint.OfParameter(parameter.number())
+                : types.of(expression);
+        columns.add(new Output(ResultNames.of(single), type));
+      } else {
+        columns.addAll(scope.all(written.get(i)));
+      }
+    }
+    return columns;
+  }
+
+  /// Gives a column the name that PostgreSQL gives it, if it is asked for by that.
+  @Override
+  public ResultColumn resultColumn(ResultColumn column) {
+    if (!(column instanceof ResultColumn.Single single)) {
+      return column;
+    }
+    Expression expression = expression(single.expression());
+    Expression made = depth > 1 ? expression : expressions.shown(expression);
+    if (single.alias() != null) {
+      return new ResultColumn.Single(made, single.alias());
+    }
+    Name name = Name.of(ResultNames.of(single));
+    boolean isCalledSo =
+        single.expression() instanceof Column
+            ? made == single.expression() || made instanceof Column same && same.name().is(name)
+            : depth == 1 || !names(name.folded()) || scope.has(name);
+    if (isCalledSo) {
+      return new ResultColumn.Single(made, null); // clients are told the names apart from it
+    }
+    noteChange();
+    return new ResultColumn.Single(made, name);
+  }
+
+  @Override
+  public Select.Limit limit(Select.Limit limit) {
+    Select.Limit made = super.limit(limit);
+    types.expect(made.count(), Types.INT8);
+    types.expect(made.offset(), Types.INT8);
+    return made;
+  }
+
+  // What queries read.
+
+  @Override
+  public Join join(Join join) {
+    if (join.natural() || join.condition() instanceof Join.Using) {
+      scope.merge();
+    }
+    return super.join(join);
+  }
+
+  @Override
+  public Source source(Source source) {
+    return sources.source(source);
+  }
+
+  // Expressions.
+
+  @Override
+  public Expression expression(Expression expression) {
+    return expressions.translated(expression);
+  }
+
+  /// A call whose arguments are translated.
+  Expression called(Expression.Call call) {
+    return expressions.called(call);
+  }
+
+  /// With all below it translated, but itself as it was.
+  Expression below(Expression expression) {
+    return super.expression(expression);
+  }
 }

@@ -12,230 +12,250 @@ import org.jspecify.annotations.Nullable;
 
 /// What is known of the types in one statement.
 final class Types {
-    static final TypeHint BOOL = new TypeHint.Named("bool");
-    static final TypeHint INT4 = new TypeHint.Named("int4");
-    static final TypeHint INT8 = new TypeHint.Named("int8");
-    static final TypeHint FLOAT8 = new TypeHint.Named("float8");
-    static final TypeHint NUMERIC = new TypeHint.Named("numeric");
-    static final TypeHint TEXT = new TypeHint.Named("text");
-    static final TypeHint INTERVAL = new TypeHint.Named("interval");
-    static final TypeHint TIMESTAMP = new TypeHint.Named("timestamp");
-    static final TypeHint DATE = new TypeHint.Named("date");
-    static final TypeHint JSON = new TypeHint.Named("json");
-    static final TypeHint JSONB = new TypeHint.Named("jsonb");
+  static final TypeHint BOOL = new TypeHint.Named("bool");
+  static final TypeHint INT4 = new TypeHint.Named("int4");
+  static final TypeHint INT8 = new TypeHint.Named("int8");
+  static final TypeHint FLOAT8 = new TypeHint.Named("float8");
+  static final TypeHint NUMERIC = new TypeHint.Named("numeric");
+  static final TypeHint TEXT = new TypeHint.Named("text");
+  static final TypeHint INTERVAL = new TypeHint.Named("interval");
+  static final TypeHint TIMESTAMP = new TypeHint.Named("timestamp");
+  static final TypeHint DATE = new TypeHint.Named("date");
+  static final TypeHint JSON = new TypeHint.Named("json");
+  static final TypeHint JSONB = new TypeHint.Named("jsonb");
 
-    private static final Set<String> TIMES =
-            Set.of("date", "time", "timetz", "timestamp", "timestamptz", "interval");
-    private static final Set<String> FRACTIONS = Set.of("float4", "float8", "numeric");
-    private static final Set<String> VECTORS = Set.of("indkey", "indclass", "indoption",
-            "indcollation", "prattrs", "tgattr", "stxkeys", "partattrs", "proargtypes");
-    private static final Set<String> INTEGERS = Set.of("int2", "int4", "int8", "oid");
+  private static final Set<String> TIMES =
+      Set.of("date", "time", "timetz", "timestamp", "timestamptz", "interval");
+  private static final Set<String> FRACTIONS = Set.of("float4", "float8", "numeric");
+  private static final Set<String> VECTORS =
+      Set.of(
+          "indkey",
+          "indclass",
+          "indoption",
+          "indcollation",
+          "prattrs",
+          "tgattr",
+          "stxkeys",
+          "partattrs",
+          "proargtypes");
+  private static final Set<String> INTEGERS = Set.of("int2", "int4", "int8", "oid");
 
-    /// Longer names of PostgreSQL's types, without what they have in parentheses.
-    private static final Map<String, String> SHORT = Map.ofEntries(
-            Map.entry("int", "int4"), Map.entry("integer", "int4"),
-            Map.entry("smallint", "int2"), Map.entry("bigint", "int8"),
-            Map.entry("real", "float4"), Map.entry("float", "float8"),
-            Map.entry("double precision", "float8"), Map.entry("double", "float8"),
-            Map.entry("boolean", "bool"), Map.entry("decimal", "numeric"),
-            Map.entry("dec", "numeric"), Map.entry("character varying", "varchar"),
-            Map.entry("character", "bpchar"), Map.entry("char", "bpchar"),
-            Map.entry("timestamp without time zone", "timestamp"),
-            Map.entry("timestamp with time zone", "timestamptz"),
-            Map.entry("datetime", "timestamp"),
-            Map.entry("time without time zone", "time"),
-            Map.entry("time with time zone", "timetz"));
+  /// Longer names of PostgreSQL's types, without what they have in parentheses.
+  private static final Map<String, String> SHORT =
+      Map.ofEntries(
+          Map.entry("int", "int4"),
+          Map.entry("integer", "int4"),
+          Map.entry("smallint", "int2"),
+          Map.entry("bigint", "int8"),
+          Map.entry("real", "float4"),
+          Map.entry("float", "float8"),
+          Map.entry("double precision", "float8"),
+          Map.entry("double", "float8"),
+          Map.entry("boolean", "bool"),
+          Map.entry("decimal", "numeric"),
+          Map.entry("dec", "numeric"),
+          Map.entry("character varying", "varchar"),
+          Map.entry("character", "bpchar"),
+          Map.entry("char", "bpchar"),
+          Map.entry("timestamp without time zone", "timestamp"),
+          Map.entry("timestamp with time zone", "timestamptz"),
+          Map.entry("datetime", "timestamp"),
+          Map.entry("time without time zone", "time"),
+          Map.entry("time with time zone", "timetz"));
 
-    private final @Nullable Schema schema;
-    private final IdentityHashMap<Expression, TypeHint> known = new IdentityHashMap<>();
-    private final List<TypeHint> parameters = new ArrayList<>();
+  private final @Nullable Schema schema;
+  private final IdentityHashMap<Expression, TypeHint> known = new IdentityHashMap<>();
+  private final List<TypeHint> parameters = new ArrayList<>();
 
-    Types(@Nullable Schema schema) {
-        this.schema = schema;
+  Types(@Nullable Schema schema) {
+    this.schema = schema;
+  }
+
+  /// Those of the parameters, by number from 1 on.
+  List<TypeHint> parameters() {
+    return parameters;
+  }
+
+  /// Notes the type of an expression.
+  ///
+  /// @return the expression
+  <E extends Expression> E note(E expression, TypeHint type) {
+    if (type != TypeHint.UNKNOWN) {
+      known.put(expression, type);
     }
+    return expression;
+  }
 
-    /// Those of the parameters, by number from 1 on.
-    List<TypeHint> parameters() {
-        return parameters;
+  TypeHint of(Expression expression) {
+    return expression instanceof Expression.Parameter parameter
+        ? parameters.get(parameter.number() - 1)
+        : known.getOrDefault(expression, TypeHint.UNKNOWN);
+  }
+
+  /// Makes room for a parameter.
+  void see(Expression.Parameter parameter) {
+    while (parameters.size() < parameter.number()) {
+      parameters.add(TypeHint.UNKNOWN);
     }
+  }
 
-    /// Notes the type of an expression.
-    ///
-    /// @return the expression
-    <E extends Expression> E note(E expression, TypeHint type) {
-        if (type != TypeHint.UNKNOWN) {
-            known.put(expression, type);
+  /// A value stands where one of this type belongs. Tells what a parameter is.
+  void expect(@Nullable Expression value, TypeHint type) {
+    if (type == TypeHint.UNKNOWN) {
+      return;
+    }
+    if (value instanceof Expression.Parameter parameter
+        && parameters.get(parameter.number() - 1) == TypeHint.UNKNOWN) {
+      parameters.set(parameter.number() - 1, type);
+    }
+    if (value instanceof Expression.Unary unary) {
+      expect(unary.operand(), type);
+    }
+  }
+
+  /// Values stand where all have one type.
+  ///
+  /// @return that type
+  TypeHint alike(List<? extends @Nullable Expression> values) {
+    TypeHint common = TypeHint.UNKNOWN;
+    for (Expression value : values) {
+      common = value == null ? common : common(common, of(value));
+    }
+    for (Expression value : values) {
+      expect(value, common);
+    }
+    return common;
+  }
+
+  /// The type that has room for values of both; a text in the SQL may be a value of any.
+  private TypeHint common(TypeHint one, TypeHint other) {
+    if (one == TypeHint.UNKNOWN || one.equals(TEXT) && other != TypeHint.UNKNOWN) {
+      return other;
+    }
+    boolean numbers = isNumber(one) && isNumber(other);
+    return numbers && !one.equals(other) ? ofNumbers(one, other) : one;
+  }
+
+  private boolean isNumber(TypeHint type) {
+    return isInteger(type) || FRACTIONS.contains(name(type));
+  }
+
+  // Names.
+
+  /// What a type is called for short: `int4`, `timestamptz`.
+  static String name(String written) {
+    String name = written.toLowerCase(Locale.ROOT);
+    int open = name.indexOf('(');
+    if (open >= 0) {
+      int close = name.indexOf(')', open);
+      name = name.substring(0, open).strip() + name.substring(close + 1);
+    }
+    return SHORT.getOrDefault(name, name);
+  }
+
+  /// @param written as in a cast, with `[]` for an array
+  static TypeHint named(String written) {
+    return written.endsWith("[]")
+        ? new TypeHint.ArrayOf(named(written.substring(0, written.length() - 2)))
+        : new TypeHint.Named(name(written));
+  }
+
+  /// The name of a type as [#name] gives it; empty if it is not known.
+  String name(TypeHint type) {
+    return switch (type) {
+      case TypeHint.Named named -> named.type();
+      case TypeHint.Like like -> declared(like);
+      case TypeHint.ArrayOf _ -> "[]";
+      case TypeHint.OfParameter(int number) -> name(parameters.get(number - 1));
+      case TypeHint.Unknown _ -> "";
+    };
+  }
+
+  /// The whole name of an array's type, as `int4[]`.
+  String arrayName(TypeHint type) {
+    return type instanceof TypeHint.Like like
+        ? declaration(like).toLowerCase(Locale.ROOT)
+        : name(element(type)) + "[]";
+  }
+
+  private String declared(TypeHint.Like like) {
+    return ofDeclared(declaration(like));
+  }
+
+  /// As it is written; empty if it is not known.
+  private String declaration(TypeHint.Like like) {
+    List<Schema.Column> columns = schema == null ? null : schema.columns(like.table());
+    if (columns != null) {
+      for (Schema.Column column : columns) {
+        if (column.name().equalsIgnoreCase(like.column())) {
+          return column.type();
         }
-        return expression;
+      }
     }
+    return "";
+  }
 
-    TypeHint of(Expression expression) {
-        return expression instanceof Expression.Parameter parameter
-                ? parameters.get(parameter.number() - 1)
-                : known.getOrDefault(expression, TypeHint.UNKNOWN);
+  /// By SQLite's rules where PostgreSQL has no such type.
+  private static String ofDeclared(String declaration) {
+    String name = name(declaration);
+    if (name.endsWith("]") || name.startsWith("_") || name.endsWith("vector")) {
+      return "[]";
     }
-
-    /// Makes room for a parameter.
-    void see(Expression.Parameter parameter) {
-        while (parameters.size() < parameter.number()) {
-            parameters.add(TypeHint.UNKNOWN);
-        }
+    if (TIMES.contains(name)) {
+      return name;
     }
+    return name.contains("int")
+        ? "int8"
+        : name.contains("char") || name.contains("clob") || name.contains("text")
+            ? "text"
+            : name.contains("real") || name.contains("floa") || name.contains("doub")
+                ? "float8"
+                : name.startsWith("bool") ? "bool" : name;
+  }
 
-    /// A value stands where one of this type belongs. Tells what a parameter is.
-    void expect(@Nullable Expression value, TypeHint type) {
-        if (type == TypeHint.UNKNOWN) {
-            return;
-        }
-        if (value instanceof Expression.Parameter parameter
-                && parameters.get(parameter.number() - 1) == TypeHint.UNKNOWN) {
-            parameters.set(parameter.number() - 1, type);
-        }
-        if (value instanceof Expression.Unary unary) {
-            expect(unary.operand(), type);
-        }
+  boolean isTime(TypeHint type) {
+    return TIMES.contains(name(type));
+  }
+
+  boolean isInteger(TypeHint type) {
+    return INTEGERS.contains(name(type));
+  }
+
+  boolean isArray(TypeHint type) {
+    return name(type).equals("[]");
+  }
+
+  boolean isJsonb(TypeHint type) {
+    return name(type).equals("jsonb");
+  }
+
+  /// Whether it is an array of the catalogs whose first element has the number 0.
+  boolean isVector(Expression expression) {
+    return of(expression) instanceof TypeHint.Like like
+        && VECTORS.contains(like.column().toLowerCase(Locale.ROOT))
+        && like.table().toLowerCase(Locale.ROOT).startsWith("pg_");
+  }
+
+  /// That of an element as clients get it: a text if nothing is known.
+  static TypeHint shownElement(TypeHint array) {
+    TypeHint element = element(array);
+    return element == TypeHint.UNKNOWN ? TEXT : element;
+  }
+
+  /// That of the elements of an array.
+  static TypeHint element(TypeHint array) {
+    return array instanceof TypeHint.ArrayOf of ? of.element() : TypeHint.UNKNOWN;
+  }
+
+  /// That of a sum or a product of numbers.
+  TypeHint ofNumbers(TypeHint left, TypeHint right) {
+    if (isInteger(left) && isInteger(right)) {
+      return left.equals(INT4) && right.equals(INT4) ? INT4 : INT8;
     }
-
-    /// Values stand where all have one type.
-    ///
-    /// @return that type
-    TypeHint alike(List<? extends @Nullable Expression> values) {
-        TypeHint common = TypeHint.UNKNOWN;
-        for (Expression value : values) {
-            common = value == null ? common : common(common, of(value));
-        }
-        for (Expression value : values) {
-            expect(value, common);
-        }
-        return common;
+    if (left.equals(NUMERIC) || right.equals(NUMERIC)) {
+      return NUMERIC;
     }
-
-    /// The type that has room for values of both; a text in the SQL may be a value of any.
-    private TypeHint common(TypeHint one, TypeHint other) {
-        if (one == TypeHint.UNKNOWN || one.equals(TEXT) && other != TypeHint.UNKNOWN) {
-            return other;
-        }
-        boolean numbers = isNumber(one) && isNumber(other);
-        return numbers && !one.equals(other) ? ofNumbers(one, other) : one;
-    }
-
-    private boolean isNumber(TypeHint type) {
-        return isInteger(type) || FRACTIONS.contains(name(type));
-    }
-
-    // Names.
-
-    /// What a type is called for short: `int4`, `timestamptz`.
-    static String name(String written) {
-        String name = written.toLowerCase(Locale.ROOT);
-        int open = name.indexOf('(');
-        if (open >= 0) {
-            int close = name.indexOf(')', open);
-            name = name.substring(0, open).strip() + name.substring(close + 1);
-        }
-        return SHORT.getOrDefault(name, name);
-    }
-
-    /// @param written as in a cast, with `[]` for an array
-    static TypeHint named(String written) {
-        return written.endsWith("[]")
-                ? new TypeHint.ArrayOf(named(written.substring(0, written.length() - 2)))
-                : new TypeHint.Named(name(written));
-    }
-
-    /// The name of a type as [#name] gives it; empty if it is not known.
-    String name(TypeHint type) {
-        return switch (type) {
-            case TypeHint.Named named -> named.type();
-            case TypeHint.Like like -> declared(like);
-            case TypeHint.ArrayOf _ -> "[]";
-            case TypeHint.OfParameter(int number) -> name(parameters.get(number - 1));
-            case TypeHint.Unknown _ -> "";
-        };
-    }
-
-    /// The whole name of an array's type, as `int4[]`.
-    String arrayName(TypeHint type) {
-        return type instanceof TypeHint.Like like
-                ? declaration(like).toLowerCase(Locale.ROOT) : name(element(type)) + "[]";
-    }
-
-    private String declared(TypeHint.Like like) {
-        return ofDeclared(declaration(like));
-    }
-
-    /// As it is written; empty if it is not known.
-    private String declaration(TypeHint.Like like) {
-        List<Schema.Column> columns = schema == null ? null : schema.columns(like.table());
-        if (columns != null) {
-            for (Schema.Column column : columns) {
-                if (column.name().equalsIgnoreCase(like.column())) {
-                    return column.type();
-                }
-            }
-        }
-        return "";
-    }
-
-    /// By SQLite's rules where PostgreSQL has no such type.
-    private static String ofDeclared(String declaration) {
-        String name = name(declaration);
-        if (name.endsWith("]") || name.startsWith("_") || name.endsWith("vector")) {
-            return "[]";
-        }
-        if (TIMES.contains(name)) {
-            return name;
-        }
-        return name.contains("int") ? "int8"
-                : name.contains("char") || name.contains("clob") || name.contains("text") ? "text"
-                : name.contains("real") || name.contains("floa") || name.contains("doub") ? "float8"
-                : name.startsWith("bool") ? "bool"
-                : name;
-    }
-
-    boolean isTime(TypeHint type) {
-        return TIMES.contains(name(type));
-    }
-
-    boolean isInteger(TypeHint type) {
-        return INTEGERS.contains(name(type));
-    }
-
-    boolean isArray(TypeHint type) {
-        return name(type).equals("[]");
-    }
-
-    boolean isJsonb(TypeHint type) {
-        return name(type).equals("jsonb");
-    }
-
-    /// Whether it is an array of the catalogs whose first element has the number 0.
-    boolean isVector(Expression expression) {
-        return of(expression) instanceof TypeHint.Like like
-                && VECTORS.contains(like.column().toLowerCase(Locale.ROOT))
-                && like.table().toLowerCase(Locale.ROOT).startsWith("pg_");
-    }
-
-    /// That of an element as clients get it: a text if nothing is known.
-    static TypeHint shownElement(TypeHint array) {
-        TypeHint element = element(array);
-        return element == TypeHint.UNKNOWN ? TEXT : element;
-    }
-
-    /// That of the elements of an array.
-    static TypeHint element(TypeHint array) {
-        return array instanceof TypeHint.ArrayOf of ? of.element() : TypeHint.UNKNOWN;
-    }
-
-    /// That of a sum or a product of numbers.
-    TypeHint ofNumbers(TypeHint left, TypeHint right) {
-        if (isInteger(left) && isInteger(right)) {
-            return left.equals(INT4) && right.equals(INT4) ? INT4 : INT8;
-        }
-        if (left.equals(NUMERIC) || right.equals(NUMERIC)) {
-            return NUMERIC;
-        }
-        boolean known = !name(left).isEmpty() && !name(right).isEmpty();
-        return known ? FLOAT8 : TypeHint.UNKNOWN;
-    }
+    boolean known = !name(left).isEmpty() && !name(right).isEmpty();
+    return known ? FLOAT8 : TypeHint.UNKNOWN;
+  }
 }

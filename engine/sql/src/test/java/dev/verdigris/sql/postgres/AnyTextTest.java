@@ -18,117 +18,190 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Clients may send any text: it is read, or refused.
 class AnyTextTest {
-    private static final int STACK_BYTES = 1 << 20;
-    private static final int LONG_CHARS = 200_000;
-    private static final List<String> PIECES = List.of("(", ")", ",", ";", "'", "\"", "[", "]",
-            "*", ".", "=", "::", "$1", "$$", "E'\\", "U&'", "~", "!~*", "@>", "/*", "--", "?", "1",
-            " ANY(", " ARRAY[", " SELECT ", " FROM ", " AS ", " ON ", " LATERAL ", " INTERVAL '",
-            " DEFAULT ", " WITH ORDINALITY ", " FETCH ", " DISTINCT ON (", " COPY ", " SET ", "e",
-            "\u00e9");
+  private static final int STACK_BYTES = 1 << 20;
+  private static final int LONG_CHARS = 200_000;
+  private static final List<String> PIECES =
+      List.of(
+          "(",
+          ")",
+          ",",
+          ";",
+          "'",
+          "\"",
+          "[",
+          "]",
+          "*",
+          ".",
+          "=",
+          "::",
+          "$1",
+          "$$",
+          "E'\\",
+          "U&'",
+          "~",
+          "!~*",
+          "@>",
+          "/*",
+          "--",
+          "?",
+          "1",
+          " ANY(",
+          " ARRAY[",
+          " SELECT ",
+          " FROM ",
+          " AS ",
+          " ON ",
+          " LATERAL ",
+          " INTERVAL '",
+          " DEFAULT ",
+          " WITH ORDINALITY ",
+          " FETCH ",
+          " DISTINCT ON (",
+          " COPY ",
+          " SET ",
+          "e",
+          "\u00e9");
 
-    private static @Nullable Throwable failure(String sql) {
-        try {
-            PostgresSql.read(sql, Translations.SCHEMA);
-            return null;
-        } catch (MalformedSql refused) {
-            assertThat(refused.offset()).isBetween(0, sql.length());
-            return null;
-        } catch (Throwable e) {
-            return e;
-        }
+  private static @Nullable Throwable failure(String sql) {
+    try {
+      PostgresSql.read(sql, Translations.SCHEMA);
+      return null;
+    } catch (MalformedSql refused) {
+      assertThat(refused.offset()).isBetween(0, sql.length());
+      return null;
+    } catch (Throwable e) {
+      return e;
     }
+  }
 
-    private static String mutated(String sql, Random random) {
-        var text = new StringBuilder(sql);
-        for (int i = random.nextInt(4); i >= 0; i--) {
-            int at = random.nextInt(text.length() + 1);
-            int end = Math.min(text.length(), at + random.nextInt(12));
-            switch (random.nextInt(4)) {
-                case 0 -> text.setLength(at);
-                case 1 -> text.delete(at, end);
-                case 2 -> text.insert(at, PIECES.get(random.nextInt(PIECES.size())));
-                default -> text.insert(random.nextInt(text.length() + 1), text.substring(at, end));
-            }
-        }
-        return text.toString();
+  private static String mutated(String sql, Random random) {
+    var text = new StringBuilder(sql);
+    for (int i = random.nextInt(4); i >= 0; i--) {
+      int at = random.nextInt(text.length() + 1);
+      int end = Math.min(text.length(), at + random.nextInt(12));
+      switch (random.nextInt(4)) {
+        case 0 -> text.setLength(at);
+        case 1 -> text.delete(at, end);
+        case 2 -> text.insert(at, PIECES.get(random.nextInt(PIECES.size())));
+        default -> text.insert(random.nextInt(text.length() + 1), text.substring(at, end));
+      }
     }
+    return text.toString();
+  }
 
-    @Test
-    void brokenStatementsAreRefusedAndNothingWorse() {
-        List<String> statements = Translations.all().stream().map(Translations::written).toList();
-        var failures = new ArrayList<String>();
-        for (long seed = 0; seed < 5_000; seed++) {
-            var random = new Random(seed);
-            String sql = mutated(statements.get(random.nextInt(statements.size())), random);
-            Throwable failure = failure(sql);
-            if (failure != null) {
-                failures.add("seed " + seed + ": " + sql + "\n  " + failure + " at "
-                        + failure.getStackTrace()[0]);
-            }
-        }
-        assertThat(failures).isEmpty();
+  @Test
+  void brokenStatementsAreRefusedAndNothingWorse() {
+    List<String> statements = Translations.all().stream().map(Translations::written).toList();
+    var failures = new ArrayList<String>();
+    for (long seed = 0; seed < 5_000; seed++) {
+      var random = new Random(seed);
+      String sql = mutated(statements.get(random.nextInt(statements.size())), random);
+      Throwable failure = failure(sql);
+      if (failure != null) {
+        failures.add(
+            "seed " + seed + ": " + sql + "\n  " + failure + " at " + failure.getStackTrace()[0]);
+      }
     }
+    assertThat(failures).isEmpty();
+  }
 
-    static List<String> repeated() {
-        return List.of("(", "((SELECT ", "[", "a[", "ARRAY[", "$a$ ", "$a$b$c$ ", "x::int", "::int",
-                "E'\\", "SELECT DISTINCT ON (1) (", "SELECT 1::int::", "(SELECT 1) UNION ", "SET ",
-                "a ~ ", "NOT ", "LATERAL (", "= ANY (", "SELECT * FROM unnest(", ";", "\"", "a.b.",
-                "INSERT INTO t VALUES (", "SELECT x, ", "FOR UPDATE ", "CAST(", "INTERVAL '1' ");
-    }
+  static List<String> repeated() {
+    return List.of(
+        "(",
+        "((SELECT ",
+        "[",
+        "a[",
+        "ARRAY[",
+        "$a$ ",
+        "$a$b$c$ ",
+        "x::int",
+        "::int",
+        "E'\\",
+        "SELECT DISTINCT ON (1) (",
+        "SELECT 1::int::",
+        "(SELECT 1) UNION ",
+        "SET ",
+        "a ~ ",
+        "NOT ",
+        "LATERAL (",
+        "= ANY (",
+        "SELECT * FROM unnest(",
+        ";",
+        "\"",
+        "a.b.",
+        "INSERT INTO t VALUES (",
+        "SELECT x, ",
+        "FOR UPDATE ",
+        "CAST(",
+        "INTERVAL '1' ");
+  }
 
-    @ParameterizedTest
-    @MethodSource("repeated")
-    void longTextsAreReadOrRefusedSoon(String piece) {
-        String rest = piece.repeat(LONG_CHARS / piece.length());
-        for (String start : List.of("", "SELECT ", "SELECT 1 ")) {
-            Assertions.assertTimeout(Duration.ofSeconds(30),
-                    () -> assertThat(failure(start + rest)).isNull());
-        }
+  @ParameterizedTest
+  @MethodSource("repeated")
+  void longTextsAreReadOrRefusedSoon(String piece) {
+    String rest = piece.repeat(LONG_CHARS / piece.length());
+    for (String start : List.of("", "SELECT ", "SELECT 1 ")) {
+      Assertions.assertTimeout(
+          Duration.ofSeconds(30), () -> assertThat(failure(start + rest)).isNull());
     }
+  }
 
-    /// @param before what is repeated in front of `1`, and `after` behind it
-    record Nest(String before, String after) {
-        String deep(int times) {
-            return "SELECT " + before.repeat(times) + "1" + after.repeat(times);
-        }
+  /// @param before what is repeated in front of `1`, and `after` behind it
+  record Nest(String before, String after) {
+    String deep(int times) {
+      return "SELECT " + before.repeat(times) + "1" + after.repeat(times);
     }
+  }
 
-    static List<Nest> nests() {
-        return List.of(new Nest("(", ")"), new Nest("NOT ", ""), new Nest("", " + 1"),
-                new Nest("", "::int"), new Nest("", "::text"), new Nest("ARRAY[", "]"),
-                new Nest("ARRAY(SELECT ", ")"), new Nest("", " ~ 'x'"), new Nest("1 ~ (", ")"),
-                new Nest("1 = ANY (ARRAY[", "])"), new Nest("(ARRAY[1])[", "]"),
-                new Nest("lower(", ")"), new Nest("(SELECT ", ")"),
-                new Nest("* FROM (SELECT ", ") AS t"), new Nest("", " AT TIME ZONE 'UTC'"),
-                new Nest("* FROM unnest((SELECT ", "))"), new Nest("count((SELECT ", "))"),
-                new Nest("DISTINCT ON (1) (SELECT ", ")"), new Nest("", " OR 1 ILIKE 'x'"),
-                new Nest("coalesce(", ", 2)"), new Nest("CASE 1 WHEN 1 THEN ", " END"),
-                new Nest("* FROM (SELECT 1) a, LATERAL (SELECT ", ") AS t"));
-    }
+  static List<Nest> nests() {
+    return List.of(
+        new Nest("(", ")"),
+        new Nest("NOT ", ""),
+        new Nest("", " + 1"),
+        new Nest("", "::int"),
+        new Nest("", "::text"),
+        new Nest("ARRAY[", "]"),
+        new Nest("ARRAY(SELECT ", ")"),
+        new Nest("", " ~ 'x'"),
+        new Nest("1 ~ (", ")"),
+        new Nest("1 = ANY (ARRAY[", "])"),
+        new Nest("(ARRAY[1])[", "]"),
+        new Nest("lower(", ")"),
+        new Nest("(SELECT ", ")"),
+        new Nest("* FROM (SELECT ", ") AS t"),
+        new Nest("", " AT TIME ZONE 'UTC'"),
+        new Nest("* FROM unnest((SELECT ", "))"),
+        new Nest("count((SELECT ", "))"),
+        new Nest("DISTINCT ON (1) (SELECT ", ")"),
+        new Nest("", " OR 1 ILIKE 'x'"),
+        new Nest("coalesce(", ", 2)"),
+        new Nest("CASE 1 WHEN 1 THEN ", " END"),
+        new Nest("* FROM (SELECT 1) a, LATERAL (SELECT ", ") AS t"));
+  }
 
-    @ParameterizedTest
-    @MethodSource("nests")
-    void whatIsDeepIsTranslatedOnAnOrdinaryStack(Nest nest) throws InterruptedException {
-        int times = Sql.DEPTH_MAX;
-        while (isMalformed(nest.deep(times))) {
-            times -= 10;
-        }
-        String sql = nest.deep(times);
-        var failure = new AtomicReference<@Nullable Throwable>();
-        var thread = new Thread(null, () -> failure.set(failure(sql)), "stack", STACK_BYTES);
-        thread.start();
-        thread.join();
-        assertThat(Objects.requireNonNullElse(failure.get(), "none")).isEqualTo("none");
+  @ParameterizedTest
+  @MethodSource("nests")
+  void whatIsDeepIsTranslatedOnAnOrdinaryStack(Nest nest) throws InterruptedException {
+    int times = Sql.DEPTH_MAX;
+    while (isMalformed(nest.deep(times))) {
+      times -= 10;
     }
+    String sql = nest.deep(times);
+    var failure = new AtomicReference<@Nullable Throwable>();
+    var thread = new Thread(null, () -> failure.set(failure(sql)), "stack", STACK_BYTES);
+    thread.start();
+    thread.join();
+    assertThat(Objects.requireNonNullElse(failure.get(), "none")).isEqualTo("none");
+  }
 
-    private static boolean isMalformed(String sql) {
-        try {
-            PostgresSql.read(sql, null);
-            return false;
-        } catch (MalformedSql e) {
-            return true;
-        } catch (StackOverflowError e) {
-            return false;
-        }
+  private static boolean isMalformed(String sql) {
+    try {
+      PostgresSql.read(sql, null);
+      return false;
+    } catch (MalformedSql e) {
+      return true;
+    } catch (StackOverflowError e) {
+      return false;
     }
+  }
 }

@@ -10,108 +10,115 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PostgresSqlTest {
-    private static Run run(String text) {
-        return (Run) PostgresSql.read(text, Translations.SCHEMA).getFirst();
+  private static Run run(String text) {
+    return (Run) PostgresSql.read(text, Translations.SCHEMA).getFirst();
+  }
+
+  private static List<String> sql(String text) {
+    return PostgresSql.read(text, null).stream().map(command -> ((Run) command).sql()).toList();
+  }
+
+  private static String refusal(String text) {
+    return ((Unsupported) PostgresSql.read(text, null).getFirst()).message();
+  }
+
+  @Test
+  void whatSqliteReadsStaysAsItIsWritten() {
+    assertThat(sql("select  1; ;INSERT INTO t VALUES ( 'a;b' ) ; -- end"))
+        .containsExactly("select  1", "INSERT INTO t VALUES ( 'a;b' )");
+    assertThat(sql("SELECT [a b], `c`, x'00' FROM \"t\" WHERE a GLOB '*'"))
+        .containsExactly("SELECT [a b], `c`, x'00' FROM \"t\" WHERE a GLOB '*'");
+    assertThat(sql("-- ping")).isEmpty();
+  }
+
+  @Test
+  void numbersOfParametersAreThoseOfPostgresWhereAllAreNumbers() {
+    assertThat(sql("UPDATE t SET x = $2 WHERE id = $1"))
+        .containsExactly("UPDATE t SET x = ?2 WHERE id = ?1");
+    assertThat(sql("UPDATE t SET x = $ts, y = $1 WHERE id = ?"))
+        .containsExactly("UPDATE t SET x = $ts, y = $1 WHERE id = ?");
+    assertThat(sql("SELECT $0, $1")).containsExactly("SELECT $0, $1");
+  }
+
+  @Test
+  void aStatementThatDefinesSomethingKeepsItsText() {
+    assertThat(sql("CREATE TABLE IF NOT EXISTS public.t (a text[], b  INT DEFAULT 1)"))
+        .containsExactly("CREATE TABLE IF NOT EXISTS t (a text[], b  INT DEFAULT 1)");
+    assertThat(refusal("CREATE VIEW v AS SELECT now()::date")).contains("dialect of SQLite");
+    assertThat(refusal("CREATE TABLE t (a text CHECK (a ~ 'x'))")).contains("dialect of SQLi");
+  }
+
+  @Test
+  void whatIsAboutOwnersSequencesAndStorageIsPassedOver() {
+    for (String nothing :
+        List.of(
+            "ALTER TABLE public.t OWNER TO app",
+            "ALTER TABLE IF EXISTS ONLY \"T\" OWNER TO app",
+            "ALTER SCHEMA public OWNER TO a",
+            "ALTER TABLE ONLY public.t ALTER COLUMN a SET STATISTICS 0",
+            "ALTER TABLE ONLY t ALTER a SET STORAGE EXTERNAL",
+            "ALTER TABLE public.t CLUSTER ON t_pkey",
+            "ALTER TABLE t SET (fillfactor='70')",
+            "CREATE SEQUENCE public.t_id_seq AS integer START WITH 1 NO MINVALUE CACHE 1",
+            "ALTER SEQUENCE public.t_id_seq OWNED BY public.t.id",
+            "DROP SEQUENCE IF EXISTS public.t_id_seq",
+            "COMMENT ON TABLE t IS 'a; b'")) {
+      assertThat(PostgresSql.read(nothing, null))
+          .singleElement()
+          .isInstanceOfSatisfying(
+              PostgresCommand.Nothing.class, command -> assertThat(command.remark()).isNotNull());
     }
+    assertThat(sql("ALTER TABLE t ALTER COLUMN a SET NOT NULL")).hasSize(1);
+  }
 
-    private static List<String> sql(String text) {
-        return PostgresSql.read(text, null).stream().map(command -> ((Run) command).sql()).toList();
-    }
+  @Test
+  void whatIsNotSupportedIsRefusedInASentence() {
+    assertThat(refusal("LISTEN changes")).contains("POST /v1/subscriptions");
+    assertThat(refusal("COPY users FROM '/etc/users'")).contains("STDIN");
+    assertThat(refusal("CREATE TYPE mood AS ENUM ('sad')")).startsWith("CREATE TYPE is not");
+    assertThat(refusal("CREATE TEMP TABLE t (a int)")).contains("a plain one");
+    assertThat(refusal("UPDATE users SET name = DEFAULT")).contains("DEFAULT");
+    assertThat(refusal("DO $$ BEGIN END $$")).contains("no language");
+  }
 
-    private static String refusal(String text) {
-        return ((Unsupported) PostgresSql.read(text, null).getFirst()).message();
-    }
+  @Test
+  void tagsSayWhatWasDone() {
+    assertThat(run("WITH a AS (SELECT 1) SELECT * FROM a").tag()).isEqualTo("SELECT");
+    assertThat(run("WITH a AS (SELECT 1) DELETE FROM t").tag()).isEqualTo("DELETE");
+    assertThat(run("REPLACE INTO t VALUES (1)").tag()).isEqualTo("INSERT");
+    assertThat(run("CREATE TABLE t (a)").tag()).isEqualTo("CREATE TABLE");
+    assertThat(run("CREATE UNIQUE INDEX i ON t (a)").tag()).isEqualTo("CREATE INDEX");
+    assertThat(run("DROP VIEW v").tag()).isEqualTo("DROP VIEW");
+    assertThat(run("PRAGMA table_info(t)").tag()).isEqualTo("SELECT");
+  }
 
-    @Test
-    void whatSqliteReadsStaysAsItIsWritten() {
-        assertThat(sql("select  1; ;INSERT INTO t VALUES ( 'a;b' ) ; -- end"))
-                .containsExactly("select  1", "INSERT INTO t VALUES ( 'a;b' )");
-        assertThat(sql("SELECT [a b], `c`, x'00' FROM \"t\" WHERE a GLOB '*'")).containsExactly(
-                "SELECT [a b], `c`, x'00' FROM \"t\" WHERE a GLOB '*'");
-        assertThat(sql("-- ping")).isEmpty();
-    }
+  @Test
+  void errorsPointIntoTheTextOfTheClient() {
+    var refused =
+        catchThrowableOfType(
+            MalformedSql.class, () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", null));
+    assertThat(refused.message()).isEqualTo("near \"t\": syntax error");
+    assertThat(refused.offset()).isEqualTo(28);
 
-    @Test
-    void numbersOfParametersAreThoseOfPostgresWhereAllAreNumbers() {
-        assertThat(sql("UPDATE t SET x = $2 WHERE id = $1"))
-                .containsExactly("UPDATE t SET x = ?2 WHERE id = ?1");
-        assertThat(sql("UPDATE t SET x = $ts, y = $1 WHERE id = ?"))
-                .containsExactly("UPDATE t SET x = $ts, y = $1 WHERE id = ?");
-        assertThat(sql("SELECT $0, $1")).containsExactly("SELECT $0, $1");
-    }
+    String plain = "SELECT 1; SELECT nope FROM t";
+    Run untouched = (Run) PostgresSql.read(plain, null).getLast();
+    assertThat(untouched.offsets().original(untouched.sql().indexOf("nope")))
+        .isEqualTo(plain.indexOf("nope"));
 
-    @Test
-    void aStatementThatDefinesSomethingKeepsItsText() {
-        assertThat(sql("CREATE TABLE IF NOT EXISTS public.t (a text[], b  INT DEFAULT 1)"))
-                .containsExactly("CREATE TABLE IF NOT EXISTS t (a text[], b  INT DEFAULT 1)");
-        assertThat(refusal("CREATE VIEW v AS SELECT now()::date")).contains("dialect of SQLite");
-        assertThat(refusal("CREATE TABLE t (a text CHECK (a ~ 'x'))")).contains("dialect of SQLi");
-    }
+    String foreign = "SELECT 1; SELECT a::text, nope FROM t";
+    Run translated = (Run) PostgresSql.read(foreign, null).getLast();
+    assertThat(translated.offsets().original(translated.sql().indexOf("nope")))
+        .isEqualTo(foreign.indexOf("nope"));
+    assertThat(translated.offsets().original(translated.sql().indexOf("CAST"))).isEqualTo(-1);
+  }
 
-    @Test
-    void whatIsAboutOwnersSequencesAndStorageIsPassedOver() {
-        for (String nothing : List.of("ALTER TABLE public.t OWNER TO app",
-                "ALTER TABLE IF EXISTS ONLY \"T\" OWNER TO app", "ALTER SCHEMA public OWNER TO a",
-                "ALTER TABLE ONLY public.t ALTER COLUMN a SET STATISTICS 0",
-                "ALTER TABLE ONLY t ALTER a SET STORAGE EXTERNAL",
-                "ALTER TABLE public.t CLUSTER ON t_pkey", "ALTER TABLE t SET (fillfactor='70')",
-                "CREATE SEQUENCE public.t_id_seq AS integer START WITH 1 NO MINVALUE CACHE 1",
-                "ALTER SEQUENCE public.t_id_seq OWNED BY public.t.id",
-                "DROP SEQUENCE IF EXISTS public.t_id_seq", "COMMENT ON TABLE t IS 'a; b'")) {
-            assertThat(PostgresSql.read(nothing, null)).singleElement()
-                    .isInstanceOfSatisfying(PostgresCommand.Nothing.class,
-                            command -> assertThat(command.remark()).isNotNull());
-        }
-        assertThat(sql("ALTER TABLE t ALTER COLUMN a SET NOT NULL")).hasSize(1);
-    }
-
-    @Test
-    void whatIsNotSupportedIsRefusedInASentence() {
-        assertThat(refusal("LISTEN changes")).contains("POST /v1/subscriptions");
-        assertThat(refusal("COPY users FROM '/etc/users'")).contains("STDIN");
-        assertThat(refusal("CREATE TYPE mood AS ENUM ('sad')")).startsWith("CREATE TYPE is not");
-        assertThat(refusal("CREATE TEMP TABLE t (a int)")).contains("a plain one");
-        assertThat(refusal("UPDATE users SET name = DEFAULT")).contains("DEFAULT");
-        assertThat(refusal("DO $$ BEGIN END $$")).contains("no language");
-    }
-
-    @Test
-    void tagsSayWhatWasDone() {
-        assertThat(run("WITH a AS (SELECT 1) SELECT * FROM a").tag()).isEqualTo("SELECT");
-        assertThat(run("WITH a AS (SELECT 1) DELETE FROM t").tag()).isEqualTo("DELETE");
-        assertThat(run("REPLACE INTO t VALUES (1)").tag()).isEqualTo("INSERT");
-        assertThat(run("CREATE TABLE t (a)").tag()).isEqualTo("CREATE TABLE");
-        assertThat(run("CREATE UNIQUE INDEX i ON t (a)").tag()).isEqualTo("CREATE INDEX");
-        assertThat(run("DROP VIEW v").tag()).isEqualTo("DROP VIEW");
-        assertThat(run("PRAGMA table_info(t)").tag()).isEqualTo("SELECT");
-    }
-
-    @Test
-    void errorsPointIntoTheTextOfTheClient() {
-        var refused = catchThrowableOfType(
-                MalformedSql.class, () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", null));
-        assertThat(refused.message()).isEqualTo("near \"t\": syntax error");
-        assertThat(refused.offset()).isEqualTo(28);
-
-        String plain = "SELECT 1; SELECT nope FROM t";
-        Run untouched = (Run) PostgresSql.read(plain, null).getLast();
-        assertThat(untouched.offsets().original(untouched.sql().indexOf("nope")))
-                .isEqualTo(plain.indexOf("nope"));
-
-        String foreign = "SELECT 1; SELECT a::text, nope FROM t";
-        Run translated = (Run) PostgresSql.read(foreign, null).getLast();
-        assertThat(translated.offsets().original(translated.sql().indexOf("nope")))
-                .isEqualTo(foreign.indexOf("nope"));
-        assertThat(translated.offsets().original(translated.sql().indexOf("CAST"))).isEqualTo(-1);
-    }
-
-    @Test
-    void aStatementSaysWhetherItNeedsTheCatalogs() {
-        assertThat(run("SELECT * FROM users").usesCatalogs()).isFalse();
-        assertThat(run("SELECT lower(name), now() FROM users").usesCatalogs()).isFalse();
-        assertThat(run("SELECT * FROM pg_class").usesCatalogs()).isTrue();
-        assertThat(run("SELECT * FROM information_schema.tables").usesCatalogs()).isTrue();
-        assertThat(run("SELECT version()").usesCatalogs()).isTrue();
-        assertThat(run("SELECT 'users'::regclass").usesCatalogs()).isTrue();
-    }
+  @Test
+  void aStatementSaysWhetherItNeedsTheCatalogs() {
+    assertThat(run("SELECT * FROM users").usesCatalogs()).isFalse();
+    assertThat(run("SELECT lower(name), now() FROM users").usesCatalogs()).isFalse();
+    assertThat(run("SELECT * FROM pg_class").usesCatalogs()).isTrue();
+    assertThat(run("SELECT * FROM information_schema.tables").usesCatalogs()).isTrue();
+    assertThat(run("SELECT version()").usesCatalogs()).isTrue();
+    assertThat(run("SELECT 'users'::regclass").usesCatalogs()).isTrue();
+  }
 }

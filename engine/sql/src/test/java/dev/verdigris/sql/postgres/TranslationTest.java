@@ -8,14 +8,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class TranslationTest {
-    static List<Translations> translations() {
-        return Translations.all();
-    }
+  static List<Translations> translations() {
+    return Translations.all();
+  }
 
-    @ParameterizedTest
-    @MethodSource("translations")
-    void whatPostgresMeansIsSaidInWordsOfSqlite(Translations each) {
-        var command = PostgresSql.read(each.written(), Translations.SCHEMA).getFirst();
-        assertThat(((Run) command).sql()).isEqualTo(each.translated());
-    }
+  @ParameterizedTest
+  @MethodSource("translations")
+  void whatPostgresMeansIsSaidInWordsOfSqlite(Translations each) {
+    var command = PostgresSql.read(each.written(), Translations.SCHEMA).getFirst();
+    assertThat(((Run) command).sql()).isEqualTo(each.translated());
+  }
 }

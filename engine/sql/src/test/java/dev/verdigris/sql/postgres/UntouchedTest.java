@@ -16,43 +16,50 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// All that the parser's tests have of SQLite's dialect.
 class UntouchedTest {
-    private static final Schema SCHEMA = new Schema() {
+  private static final Schema SCHEMA =
+      new Schema() {
         @Override
         public @Nullable List<Column> columns(String table) {
-            return !table.equals("users") ? null : Stream.of("id INTEGER", "name TEXT",
-                    "email TEXT", "age INT", "org_id INT", "data TEXT").map(column -> {
+          return !table.equals("users")
+              ? null
+              : Stream.of(
+                      "id INTEGER", "name TEXT", "email TEXT", "age INT", "org_id INT", "data TEXT")
+                  .map(
+                      column -> {
                         String[] words = column.split(" ");
                         return new Column(words[0], words[1]);
-                    }).toList();
+                      })
+                  .toList();
         }
 
         @Override
         public List<String> unique(String table, String constraint) {
-            return List.of();
+          return List.of();
         }
-    };
+      };
 
-    static List<String> statements() throws IOException {
-        var statements = new ArrayList<String>();
-        for (String file : List.of("selects", "commands", "definitions")) {
-            try (InputStream in = UntouchedTest.class.getResourceAsStream(
-                    "/sql/" + file + ".txt")) {
-                new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
-                        .lines().filter(line -> !line.startsWith("-- ")).forEach(statements::add);
-            }
-        }
-        statements.removeIf(sql -> sql.contains("$a::b(c)")); // a name in Tcl, here a cast
-        return statements;
+  static List<String> statements() throws IOException {
+    var statements = new ArrayList<String>();
+    for (String file : List.of("selects", "commands", "definitions")) {
+      try (InputStream in = UntouchedTest.class.getResourceAsStream("/sql/" + file + ".txt")) {
+        new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
+            .lines()
+            .filter(line -> !line.startsWith("-- "))
+            .forEach(statements::add);
+      }
     }
+    statements.removeIf(sql -> sql.contains("$a::b(c)")); // a name in Tcl, here a cast
+    return statements;
+  }
 
-    @ParameterizedTest
-    @MethodSource("statements")
-    void statementsOfSqliteAreRunAsTheyAreWritten(String sql) {
-        String plain = sql.replace("$1", "?1").replace("$2", "?2").replaceFirst(" -- .*", "");
-        for (Schema schema : new Schema[] {null, SCHEMA}) {
-            if (PostgresSql.read(sql, schema).getFirst() instanceof Run run) {
-                assertThat(run.sql()).isEqualTo(plain);
-            }
-        }
+  @ParameterizedTest
+  @MethodSource("statements")
+  void statementsOfSqliteAreRunAsTheyAreWritten(String sql) {
+    String plain = sql.replace("$1", "?1").replace("$2", "?2").replaceFirst(" -- .*", "");
+    for (Schema schema : new Schema[] {null, SCHEMA}) {
+      if (PostgresSql.read(sql, schema).getFirst() instanceof Run run) {
+        assertThat(run.sql()).isEqualTo(plain);
+      }
     }
+  }
 }

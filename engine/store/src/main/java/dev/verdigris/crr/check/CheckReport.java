@@ -11,13 +11,19 @@ import java.util.List;
 /// @param rows rows of replicated tables
 /// @param logged rows of the version logs
 /// @param sites actors
-public record CheckReport(List<Finding> findings, long notShown, long tables, long clocks,
-        long rows, long logged, long sites) {
-    public CheckReport {
-        findings = List.copyOf(findings);
-    }
+public record CheckReport(
+    List<Finding> findings,
+    long notShown,
+    long tables,
+    long clocks,
+    long rows,
+    long logged,
+    long sites) {
+  public CheckReport {
+    findings = List.copyOf(findings);
+  }
 
-    public boolean isClean() {
-        return findings.isEmpty();
-    }
+  public boolean isClean() {
+    return findings.isEmpty();
+  }
 }

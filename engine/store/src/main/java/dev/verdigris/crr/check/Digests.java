@@ -22,142 +22,145 @@ import java.util.stream.IntStream;
 /// Rows are those of the schema, with their values as they were written. Clocks are all of live
 /// rows, so that they agree also between replicas of different schemas.
 public final class Digests {
-    private final EngineSql sql;
-    private final Tables tables;
-    private final Sites sites;
+  private final EngineSql sql;
+  private final Tables tables;
+  private final Sites sites;
 
-    /// @param rowCount rows that are alive
-    /// @param rows over the rows
-    /// @param clocks over what is known of who wrote the rows that are alive
-    /// @param tombstones over what is known of who deleted others. Nodes forget that at different
-    ///     times
-    public record Sums(long rowCount, long rows, long clocks, long tombstones) {}
+  /// @param rowCount rows that are alive
+  /// @param rows over the rows
+  /// @param clocks over what is known of who wrote the rows that are alive
+  /// @param tombstones over what is known of who deleted others. Nodes forget that at different
+  ///     times
+  public record Sums(long rowCount, long rows, long clocks, long tombstones) {}
 
-    public Digests(EngineSql sql) {
-        this.sql = sql;
-        this.tables = new Tables(sql);
-        this.sites = new Sites(sql);
+  public Digests(EngineSql sql) {
+    this.sql = sql;
+    this.tables = new Tables(sql);
+    this.sites = new Sites(sql);
+  }
+
+  /// Reads all replicated tables, in one transaction.
+  public Sums read() {
+    sql.control("BEGIN");
+    try {
+      tables.refresh();
+      var sums = new Sums(0, 0, 0, 0);
+      for (ReplicatedTable table : tables.all()) {
+        sums = add(sums, table);
+      }
+      return sums;
+    } finally {
+      sql.control("COMMIT");
     }
+  }
 
-    /// Reads all replicated tables, in one transaction.
-    public Sums read() {
-        sql.control("BEGIN");
-        try {
-            tables.refresh();
-            var sums = new Sums(0, 0, 0, 0);
-            for (ReplicatedTable table : tables.all()) {
-                sums = add(sums, table);
+  private Sums add(Sums before, ReplicatedTable table) {
+    int[] byName =
+        IntStream.range(0, table.columns().size())
+            .boxed()
+            .sorted(Comparator.comparing(table.columns()::get))
+            .mapToInt(Integer::intValue)
+            .toArray();
+    var clock = new ClockRow();
+    int keys = table.keys().size();
+    long count = before.rowCount();
+    long rows = before.rows();
+    long clocks = before.clocks();
+    long tombstones = before.tombstones();
+    try (Statement all = sql.connection().prepare(new TableSql(table).selectAll())) {
+      while (all.step()) {
+        var key = new Hash().text(table.name()).number(keys);
+        for (int i = 0; i < keys; i++) {
+          key.value(SqlValues.read(all, i));
+        }
+        clock.read(table, all, keys);
+        long hash = hash(key.copy(), clock, table.columns(), byName);
+        clocks += clock.isAlive() ? hash : 0;
+        tombstones += clock.isAlive() ? 0 : hash;
+        if (clock.isAlive() && table.isPresent()) {
+          count++;
+          for (int column : byName) {
+            if (table.hasColumn(column)) {
+              key.text(table.columns().get(column))
+                  .value(SqlValues.read(all, keys + ClockRow.COLUMNS + column));
             }
-            return sums;
-        } finally {
-            sql.control("COMMIT");
+          }
+          rows += key.finish();
         }
+      }
+    }
+    return new Sums(count, rows, clocks, tombstones);
+  }
+
+  private long hash(Hash key, ClockRow clock, List<String> columns, int[] byName) {
+    key.number(clock.causalLength());
+    if (clock.hasRecord()) {
+      stamp(key, clock.site(), clock.version());
+    } else {
+      key.number(0);
+    }
+    PackedCells cells = clock.cells();
+    for (int column : byName) {
+      if (cells.isPresent(column)) {
+        key.text(columns.get(column)).number(cells.columnVersion(column));
+        stamp(key, cells.site(column), cells.version(column));
+      }
+    }
+    return key.finish();
+  }
+
+  private void stamp(Hash hash, long site, long version) {
+    ActorId actor = sites.actor(site);
+    hash.number(actor.high()).number(actor.low()).number(version);
+  }
+
+  /// FNV-1a over words, with the finaliser of SplitMix64.
+  private static final class Hash {
+    private static final long PRIME = 0x100000001b3L;
+    private long state = 0xcbf29ce484222325L;
+
+    Hash copy() {
+      var copy = new Hash();
+      copy.state = state;
+      return copy;
     }
 
-    private Sums add(Sums before, ReplicatedTable table) {
-        int[] byName = IntStream.range(0, table.columns().size()).boxed()
-                .sorted(Comparator.comparing(table.columns()::get))
-                .mapToInt(Integer::intValue).toArray();
-        var clock = new ClockRow();
-        int keys = table.keys().size();
-        long count = before.rowCount();
-        long rows = before.rows();
-        long clocks = before.clocks();
-        long tombstones = before.tombstones();
-        try (Statement all = sql.connection().prepare(new TableSql(table).selectAll())) {
-            while (all.step()) {
-                var key = new Hash().text(table.name()).number(keys);
-                for (int i = 0; i < keys; i++) {
-                    key.value(SqlValues.read(all, i));
-                }
-                clock.read(table, all, keys);
-                long hash = hash(key.copy(), clock, table.columns(), byName);
-                clocks += clock.isAlive() ? hash : 0;
-                tombstones += clock.isAlive() ? 0 : hash;
-                if (clock.isAlive() && table.isPresent()) {
-                    count++;
-                    for (int column : byName) {
-                        if (table.hasColumn(column)) {
-                            key.text(table.columns().get(column)).value(
-                                    SqlValues.read(all, keys + ClockRow.COLUMNS + column));
-                        }
-                    }
-                    rows += key.finish();
-                }
-            }
-        }
-        return new Sums(count, rows, clocks, tombstones);
+    Hash number(long number) {
+      state = mix(state ^ number) * PRIME;
+      return this;
     }
 
-    private long hash(Hash key, ClockRow clock, List<String> columns, int[] byName) {
-        key.number(clock.causalLength());
-        if (clock.hasRecord()) {
-            stamp(key, clock.site(), clock.version());
-        } else {
-            key.number(0);
-        }
-        PackedCells cells = clock.cells();
-        for (int column : byName) {
-            if (cells.isPresent(column)) {
-                key.text(columns.get(column)).number(cells.columnVersion(column));
-                stamp(key, cells.site(column), cells.version(column));
-            }
-        }
-        return key.finish();
+    Hash text(String text) {
+      return bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private void stamp(Hash hash, long site, long version) {
-        ActorId actor = sites.actor(site);
-        hash.number(actor.high()).number(actor.low()).number(version);
+    Hash value(SqlValue value) {
+      return switch (value) {
+        case SqlValue.Null _ -> number(0);
+        case SqlValue.Int(var n) -> number(1).number(n);
+        // An update from 0.0 to -0.0 is none to SQLite; the sum makes both 0.0.
+        case SqlValue.Real(var d) -> number(2).number(Double.doubleToLongBits(d + 0.0));
+        case SqlValue.Text(var utf8) -> number(3).bytes(utf8);
+        case SqlValue.Blob(var blob) -> number(4).bytes(blob);
+      };
     }
 
-    /// FNV-1a over words, with the finaliser of SplitMix64.
-    private static final class Hash {
-        private static final long PRIME = 0x100000001b3L;
-        private long state = 0xcbf29ce484222325L;
-
-        Hash copy() {
-            var copy = new Hash();
-            copy.state = state;
-            return copy;
-        }
-
-        Hash number(long number) {
-            state = mix(state ^ number) * PRIME;
-            return this;
-        }
-
-        Hash text(String text) {
-            return bytes(text.getBytes(StandardCharsets.UTF_8));
-        }
-
-        Hash value(SqlValue value) {
-            return switch (value) {
-                case SqlValue.Null _ -> number(0);
-                case SqlValue.Int(var n) -> number(1).number(n);
-                // An update from 0.0 to -0.0 is none to SQLite; the sum makes both 0.0.
-                case SqlValue.Real(var d) -> number(2).number(Double.doubleToLongBits(d + 0.0));
-                case SqlValue.Text(var utf8) -> number(3).bytes(utf8);
-                case SqlValue.Blob(var blob) -> number(4).bytes(blob);
-            };
-        }
-
-        private Hash bytes(byte[] bytes) {
-            number(bytes.length);
-            for (byte b : bytes) {
-                state = (state ^ b & 0xff) * PRIME;
-            }
-            return this;
-        }
-
-        long finish() {
-            return mix(state);
-        }
-
-        private static long mix(long z) {
-            z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
-            z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
-            return z ^ z >>> 31;
-        }
+    private Hash bytes(byte[] bytes) {
+      number(bytes.length);
+      for (byte b : bytes) {
+        state = (state ^ b & 0xff) * PRIME;
+      }
+      return this;
     }
+
+    long finish() {
+      return mix(state);
+    }
+
+    private static long mix(long z) {
+      z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
+      z = (z ^ z >>> 27) * 0x94d049bb133111ebL;
+      return z ^ z >>> 31;
+    }
+  }
 }

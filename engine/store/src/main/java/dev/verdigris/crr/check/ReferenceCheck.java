@@ -16,40 +16,47 @@ import java.util.function.Consumer;
 /// Whether the rows that refer to none are those that the list of conflicts has: nobody would do
 /// with another what the schema says.
 final class ReferenceCheck {
-    private final EngineSql sql;
-    private final Findings findings;
+  private final EngineSql sql;
+  private final Findings findings;
 
-    ReferenceCheck(EngineSql sql, Findings findings) {
-        this.sql = sql;
-        this.findings = findings;
+  ReferenceCheck(EngineSql sql, Findings findings) {
+    this.sql = sql;
+    this.findings = findings;
+  }
+
+  void check(Tables tables) {
+    if (!tables.haveConflicts()) {
+      return;
     }
-
-    void check(Tables tables) {
-        if (!tables.haveConflicts()) {
-            return;
-        }
-        Set<RowKey> listed = new HashSet<>();
-        read("reference", listed::add);
-        var unlisted = new HashSet<RowKey>();
-        new References(sql, tables).forEachOrphan(row -> {
-            if (!listed.contains(row)) {
+    Set<RowKey> listed = new HashSet<>();
+    read("reference", listed::add);
+    var unlisted = new HashSet<RowKey>();
+    new References(sql, tables)
+        .forEachOrphan(
+            row -> {
+              if (!listed.contains(row)) {
                 unlisted.add(row);
-            }
-        });
-        read("unique", unlisted::remove); // it may show what stands in for its reference
-        unlisted.forEach(row -> findings.ofRow(Finding.Part.ROW, row.table(),
-                Keys.values(row.key()), "the row refers to one that is not there, and is not "
-                        + "listed"));
-    }
+              }
+            });
+    read("unique", unlisted::remove); // it may show what stands in for its reference
+    unlisted.forEach(
+        row ->
+            findings.ofRow(
+                Finding.Part.ROW,
+                row.table(),
+                Keys.values(row.key()),
+                "the row refers to one that is not there, and is not " + "listed"));
+  }
 
-    private void read(String kind, Consumer<RowKey> rows) {
-        Statement list = sql.get(
-                "SELECT table_name, pk FROM " + Names.CONFLICTS + " WHERE kind = ?1");
-        list.bindText(1, kind);
-        while (list.step()) {
-            rows.accept(new RowKey(Objects.requireNonNull(list.columnText(0)),
-                    new PackedKey(Objects.requireNonNull(list.columnBlob(1)))));
-        }
-        list.reset();
+  private void read(String kind, Consumer<RowKey> rows) {
+    Statement list = sql.get("SELECT table_name, pk FROM " + Names.CONFLICTS + " WHERE kind = ?1");
+    list.bindText(1, kind);
+    while (list.step()) {
+      rows.accept(
+          new RowKey(
+              Objects.requireNonNull(list.columnText(0)),
+              new PackedKey(Objects.requireNonNull(list.columnBlob(1)))));
     }
+    list.reset();
+  }
 }

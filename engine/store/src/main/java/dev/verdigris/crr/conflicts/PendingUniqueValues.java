@@ -7,43 +7,57 @@ import dev.verdigris.crr.tables.ReplicationObjects;
 /// Unique values that rows wait for, on their way into a database whose clocks begin anew. What the
 /// rows show in their place would else be all that is left.
 public final class PendingUniqueValues {
-    private static final String NAME = Names.TABLE_PREFIX + "luggage";
+  private static final String NAME = Names.TABLE_PREFIX + "luggage";
 
-    private PendingUniqueValues() {}
+  private PendingUniqueValues() {}
 
-    /// Whether a table of the database is this one.
-    public static boolean is(String table) {
-        return table.equals(NAME);
+  /// Whether a table of the database is this one.
+  public static boolean is(String table) {
+    return table.equals(NAME);
+  }
+
+  /// Packs, before anything of the engine is taken away.
+  public static void pack(EngineSql sql) {
+    if (ListedConflict.isThere(sql)) {
+      sql.connection()
+          .exec(
+              "CREATE TABLE "
+                  + NAME
+                  + " AS SELECT l.table_name, l.pk, "
+                  + "l.columns, c.name AS col, a.value FROM "
+                  + Names.CONFLICTS
+                  + " l "
+                  + "JOIN __vg_table t ON t.name = l.table_name AND t.present "
+                  + "JOIN __vg_attic a ON a.tbl = t.id AND a.key = l.pk "
+                  + "JOIN __vg_column c ON c.tbl = t.id AND c.id = a.col "
+                  + "WHERE l.kind = 'unique'");
     }
+  }
 
-    /// Packs, before anything of the engine is taken away.
-    public static void pack(EngineSql sql) {
-        if (ListedConflict.isThere(sql)) {
-            sql.connection().exec("CREATE TABLE " + NAME + " AS SELECT l.table_name, l.pk, "
-                    + "l.columns, c.name AS col, a.value FROM " + Names.CONFLICTS + " l "
-                    + "JOIN __vg_table t ON t.name = l.table_name AND t.present "
-                    + "JOIN __vg_attic a ON a.tbl = t.id AND a.key = l.pk "
-                    + "JOIN __vg_column c ON c.tbl = t.id AND c.id = a.col "
-                    + "WHERE l.kind = 'unique'");
-        }
+  /// Unpacks, when the tables are replicated again. Who has a value is found out after it.
+  ///
+  /// @return whether there was anything
+  static boolean unpack(EngineSql sql) {
+    if (sql.number("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "')") == 0) {
+      return false;
     }
-
-    /// Unpacks, when the tables are replicated again. Who has a value is found out after it.
-    ///
-    /// @return whether there was anything
-    static boolean unpack(EngineSql sql) {
-        if (sql.number("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "')")
-                == 0) {
-            return false;
-        }
-        sql.connection().exec("INSERT OR REPLACE INTO __vg_attic SELECT t.id, w.pk, c.id, w.value "
-                + "FROM " + NAME + " w JOIN __vg_table t ON t.name = w.table_name AND t.present "
+    sql.connection()
+        .exec(
+            "INSERT OR REPLACE INTO __vg_attic SELECT t.id, w.pk, c.id, w.value "
+                + "FROM "
+                + NAME
+                + " w JOIN __vg_table t ON t.name = w.table_name AND t.present "
                 + "JOIN __vg_column c ON c.tbl = t.id AND c.name = w.col AND c.present = "
                 + ReplicationObjects.ALTERED);
-        sql.connection().exec("INSERT OR IGNORE INTO " + Names.CONFLICTS + "(kind, table_name, pk, "
+    sql.connection()
+        .exec(
+            "INSERT OR IGNORE INTO "
+                + Names.CONFLICTS
+                + "(kind, table_name, pk, "
                 + "other_table, other_pk, columns, since) SELECT 'unique', table_name, pk, "
-                + "table_name, pk, columns, '' FROM " + NAME);
-        sql.connection().exec("DROP TABLE " + NAME);
-        return true;
-    }
+                + "table_name, pk, columns, '' FROM "
+                + NAME);
+    sql.connection().exec("DROP TABLE " + NAME);
+    return true;
+  }
 }

@@ -19,58 +19,58 @@ import org.jspecify.annotations.Nullable;
 /// In the first attempt SQLite may also check the references between replicated rows: to have it
 /// leave them means to have all statements compiled anew, and mostly a row comes after its parent.
 public final class MergeRetryPolicy {
-    /// Names a version.
-    private record Version(ActorId actor, DbVersion number) {}
+  /// Names a version.
+  private record Version(ActorId actor, DbVersion number) {}
 
-    private final Map<Version, String> setAside = new HashMap<>();
-    private boolean savepoints;
+  private final Map<Version, String> setAside = new HashMap<>();
+  private boolean savepoints;
 
-    /// Without savepoints.
-    public static MergeRetryPolicy none() {
-        return new MergeRetryPolicy();
+  /// Without savepoints.
+  public static MergeRetryPolicy none() {
+    return new MergeRetryPolicy();
+  }
+
+  /// With savepoints from the start, as failures are to be expected.
+  public static MergeRetryPolicy savepoints() {
+    var caution = new MergeRetryPolicy();
+    caution.savepoints = true;
+    return caution;
+  }
+
+  private MergeRetryPolicy() {}
+
+  boolean hasSavepoints() {
+    return savepoints;
+  }
+
+  /// Whether references between replicated rows must not be checked.
+  public boolean leavesReferences() {
+    return savepoints;
+  }
+
+  /// Why a version is to be parked untried; null if it is to be tried.
+  @Nullable String reasonToPark(ActorId actor, DbVersion version) {
+    return setAside.isEmpty() ? null : setAside.get(new Version(actor, version));
+  }
+
+  /// Makes the next attempt come further than one that could not be committed.
+  ///
+  /// A plain table may refer to replicated rows in a way that SQLite looks at only then. Which
+  /// version took such a row away shows with savepoints.
+  ///
+  /// @return false if it would end in the same way
+  public boolean learn(SqliteException failed) {
+    boolean further = failed.isConstraint() && !savepoints;
+    savepoints |= further;
+    return further;
+  }
+
+  /// Makes the next attempt come further than the one that ended so.
+  public void learn(AttemptFailed failed) {
+    if (failed.endedTransaction()) {
+      setAside.put(new Version(failed.actor(), failed.version()), failed.reason());
+    } else {
+      savepoints = true;
     }
-
-    /// With savepoints from the start, as failures are to be expected.
-    public static MergeRetryPolicy savepoints() {
-        var caution = new MergeRetryPolicy();
-        caution.savepoints = true;
-        return caution;
-    }
-
-    private MergeRetryPolicy() {}
-
-    boolean hasSavepoints() {
-        return savepoints;
-    }
-
-    /// Whether references between replicated rows must not be checked.
-    public boolean leavesReferences() {
-        return savepoints;
-    }
-
-    /// Why a version is to be parked untried; null if it is to be tried.
-    @Nullable String reasonToPark(ActorId actor, DbVersion version) {
-        return setAside.isEmpty() ? null : setAside.get(new Version(actor, version));
-    }
-
-    /// Makes the next attempt come further than one that could not be committed.
-    ///
-    /// A plain table may refer to replicated rows in a way that SQLite looks at only then. Which
-    /// version took such a row away shows with savepoints.
-    ///
-    /// @return false if it would end in the same way
-    public boolean learn(SqliteException failed) {
-        boolean further = failed.isConstraint() && !savepoints;
-        savepoints |= further;
-        return further;
-    }
-
-    /// Makes the next attempt come further than the one that ended so.
-    public void learn(AttemptFailed failed) {
-        if (failed.endedTransaction()) {
-            setAside.put(new Version(failed.actor(), failed.version()), failed.reason());
-        } else {
-            savepoints = true;
-        }
-    }
+  }
 }

@@ -17,59 +17,63 @@ import org.jspecify.annotations.Nullable;
 
 /// Goes through all clocks in small steps: table after table, each in the order of its keys.
 final class ClockWalk {
-    private final EngineSql sql;
-    private final Tables tables;
-    private final ClockRow clock = new ClockRow();
+  private final EngineSql sql;
+  private final Tables tables;
+  private final ClockRow clock = new ClockRow();
 
-    ClockWalk(EngineSql sql, Tables tables) {
-        this.sql = sql;
-        this.tables = tables;
-    }
+  ClockWalk(EngineSql sql, Tables tables) {
+    this.sql = sql;
+    this.tables = tables;
+  }
 
-    /// Takes a clock; both arguments but the table are good during the call.
-    @FunctionalInterface
-    interface Visitor {
-        void visit(ReplicatedTable table, ClockRow clock, Supplier<PackedKey> key);
-    }
+  /// Takes a clock; both arguments but the table are good during the call.
+  @FunctionalInterface
+  interface Visitor {
+    void visit(ReplicatedTable table, ClockRow clock, Supplier<PackedKey> key);
+  }
 
-    /// Shows the clocks after a position, of one table.
-    ///
-    /// @param rowsMax at most so many
-    /// @return where the next step begins; null if there is nothing after it
-    Reaper.@Nullable Position step(Reaper.Position from, int rowsMax, Visitor visitor) {
-        ReplicatedTable table = tables.all().stream().filter(known -> known.id() >= from.table())
-                .min(Comparator.comparingInt(ReplicatedTable::id)).orElse(null);
-        if (table == null) {
-            return null;
-        }
-        PackedKey after = table.id() == from.table() ? from.after() : null;
-        Statement rows = sql.get(new TableSql(table).selectClocks(after != null));
-        int keys = table.keys().size();
-        if (after != null) {
-            KeyBinder.bind(rows, after);
-        }
-        rows.bindLong(after != null ? keys + 1 : 1, rowsMax);
-        int seen = 0;
-        PackedKey last = null;
-        try {
-            while (rows.step()) {
-                seen++;
-                clock.read(table, rows, keys);
-                visitor.visit(table, clock, () -> key(rows, keys));
-                last = seen == rowsMax ? key(rows, keys) : null;
-            }
-        } finally {
-            rows.reset();
-        }
-        return last != null ? new Reaper.Position(table.id(), last)
-                : new Reaper.Position(table.id() + 1, null);
+  /// Shows the clocks after a position, of one table.
+  ///
+  /// @param rowsMax at most so many
+  /// @return where the next step begins; null if there is nothing after it
+  Reaper.@Nullable Position step(Reaper.Position from, int rowsMax, Visitor visitor) {
+    ReplicatedTable table =
+        tables.all().stream()
+            .filter(known -> known.id() >= from.table())
+            .min(Comparator.comparingInt(ReplicatedTable::id))
+            .orElse(null);
+    if (table == null) {
+      return null;
     }
+    PackedKey after = table.id() == from.table() ? from.after() : null;
+    Statement rows = sql.get(new TableSql(table).selectClocks(after != null));
+    int keys = table.keys().size();
+    if (after != null) {
+      KeyBinder.bind(rows, after);
+    }
+    rows.bindLong(after != null ? keys + 1 : 1, rowsMax);
+    int seen = 0;
+    PackedKey last = null;
+    try {
+      while (rows.step()) {
+        seen++;
+        clock.read(table, rows, keys);
+        visitor.visit(table, clock, () -> key(rows, keys));
+        last = seen == rowsMax ? key(rows, keys) : null;
+      }
+    } finally {
+      rows.reset();
+    }
+    return last != null
+        ? new Reaper.Position(table.id(), last)
+        : new Reaper.Position(table.id() + 1, null);
+  }
 
-    private static PackedKey key(Statement row, int keys) {
-        var key = new ArrayList<SqlValue>(keys);
-        for (int i = 0; i < keys; i++) {
-            key.add(SqlValues.read(row, i));
-        }
-        return PackedKey.pack(key);
+  private static PackedKey key(Statement row, int keys) {
+    var key = new ArrayList<SqlValue>(keys);
+    for (int i = 0; i < keys; i++) {
+      key.add(SqlValues.read(row, i));
     }
+    return PackedKey.pack(key);
+  }
 }

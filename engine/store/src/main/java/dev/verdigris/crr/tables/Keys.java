@@ -8,13 +8,13 @@ import java.util.List;
 
 /// Keys that the engine itself has packed.
 public final class Keys {
-    private Keys() {}
+  private Keys() {}
 
-    public static List<SqlValue> values(PackedKey key) {
-        try {
-            return key.unpack();
-        } catch (MalformedMessage e) {
-            throw new InvariantViolation("a key in the log can be unpacked: " + e.getMessage());
-        }
+  public static List<SqlValue> values(PackedKey key) {
+    try {
+      return key.unpack();
+    } catch (MalformedMessage e) {
+      throw new InvariantViolation("a key in the log can be unpacked: " + e.getMessage());
     }
+  }
 }

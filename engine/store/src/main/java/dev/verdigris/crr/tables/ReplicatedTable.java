@@ -35,83 +35,95 @@ import java.util.stream.IntStream;
 /// @param altered the ids of the others that may have values in the attic
 /// @param firstLife the causal length of rows that have no clock before: 1, or above that of all
 ///     tombstones that any node may have forgotten
-public record ReplicatedTable(int id, String name, List<String> keys, List<KeyNormalization> forms,
-        List<Affinity> keyAffinities, List<String> columns, List<Storage> storages,
-        int originals, boolean isPresent, BitSet absent, BitSet altered, long firstLife) {
-    public ReplicatedTable {
-        keys = List.copyOf(keys);
-        forms = List.copyOf(forms);
-        keyAffinities = List.copyOf(keyAffinities);
-        columns = List.copyOf(columns);
-        storages = List.copyOf(storages);
-        absent = (BitSet) absent.clone();
-        altered = (BitSet) altered.clone();
-    }
+public record ReplicatedTable(
+    int id,
+    String name,
+    List<String> keys,
+    List<KeyNormalization> forms,
+    List<Affinity> keyAffinities,
+    List<String> columns,
+    List<Storage> storages,
+    int originals,
+    boolean isPresent,
+    BitSet absent,
+    BitSet altered,
+    long firstLife) {
+  public ReplicatedTable {
+    keys = List.copyOf(keys);
+    forms = List.copyOf(forms);
+    keyAffinities = List.copyOf(keyAffinities);
+    columns = List.copyOf(columns);
+    storages = List.copyOf(storages);
+    absent = (BitSet) absent.clone();
+    altered = (BitSet) altered.clone();
+  }
 
-    /// A copy: whoever gets it may change it.
-    @Override
-    public BitSet absent() {
-        return (BitSet) absent.clone();
-    }
+  /// A copy: whoever gets it may change it.
+  @Override
+  public BitSet absent() {
+    return (BitSet) absent.clone();
+  }
 
-    /// A copy: whoever gets it may change it.
-    @Override
-    public BitSet altered() {
-        return (BitSet) altered.clone();
-    }
+  /// A copy: whoever gets it may change it.
+  @Override
+  public BitSet altered() {
+    return (BitSet) altered.clone();
+  }
 
-    public boolean hasColumn(int column) {
-        return !absent.get(column);
-    }
+  public boolean hasColumn(int column) {
+    return !absent.get(column);
+  }
 
-    public boolean hasAllColumns() {
-        return absent.isEmpty();
-    }
+  public boolean hasAllColumns() {
+    return absent.isEmpty();
+  }
 
-    public boolean isAltered(int column) {
-        return altered.get(column);
-    }
+  public boolean isAltered(int column) {
+    return altered.get(column);
+  }
 
-    public boolean hasAltered() {
-        return !altered.isEmpty();
-    }
+  public boolean hasAltered() {
+    return !altered.isEmpty();
+  }
 
-    /// Whether anything of its rows may be in the attic.
-    public boolean usesAttic() {
-        return !absent.isEmpty() || !altered.isEmpty();
-    }
+  /// Whether anything of its rows may be in the attic.
+  public boolean usesAttic() {
+    return !absent.isEmpty() || !altered.isEmpty();
+  }
 
-    /// Whether a value belongs in the attic: there is no column for it here, or one that would make
-    /// another value of it.
-    public boolean isForAttic(int column, SqlValue value) {
-        return !hasColumn(column) || storages.get(column).alters(value);
-    }
+  /// Whether a value belongs in the attic: there is no column for it here, or one that would make
+  /// another value of it.
+  public boolean isForAttic(int column, SqlValue value) {
+    return !hasColumn(column) || storages.get(column).alters(value);
+  }
 
-    /// The columns that the schema has.
-    public List<String> presentColumns() {
-        return IntStream.range(0, columns.size()).filter(this::hasColumn).mapToObj(columns::get)
-                .toList();
-    }
+  /// The columns that the schema has.
+  public List<String> presentColumns() {
+    return IntStream.range(0, columns.size())
+        .filter(this::hasColumn)
+        .mapToObj(columns::get)
+        .toList();
+  }
 
-    /// In SQL: what a key column holds, as it names the row.
-    ///
-    /// @param exact the column's value where it is that itself
-    String formOf(String key, String exact) {
-        return forms.get(keys.indexOf(key)).of(exact);
-    }
+  /// In SQL: what a key column holds, as it names the row.
+  ///
+  /// @param exact the column's value where it is that itself
+  String formOf(String key, String exact) {
+    return forms.get(keys.indexOf(key)).of(exact);
+  }
 
-    /// The key that names the row of a key as it is spelled.
-    public PackedKey nameOf(List<SqlValue> key) {
-        var values = new ArrayList<SqlValue>(key);
-        for (int i = 0; i < values.size(); i++) {
-            if (values.get(i) instanceof SqlValue.Text(var utf8)) {
-                values.set(i, new SqlValue.Text(forms.get(i).of(utf8)));
-            }
-        }
-        return PackedKey.pack(values);
+  /// The key that names the row of a key as it is spelled.
+  public PackedKey nameOf(List<SqlValue> key) {
+    var values = new ArrayList<SqlValue>(key);
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i) instanceof SqlValue.Text(var utf8)) {
+        values.set(i, new SqlValue.Text(forms.get(i).of(utf8)));
+      }
     }
+    return PackedKey.pack(values);
+  }
 
-    public String clock() {
-        return isPresent ? Names.clockOf(name) : Names.clockOfAbsent(id);
-    }
+  public String clock() {
+    return isPresent ? Names.clockOf(name) : Names.clockOfAbsent(id);
+  }
 }

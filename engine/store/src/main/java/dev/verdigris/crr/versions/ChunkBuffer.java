@@ -22,109 +22,130 @@ import org.jspecify.annotations.Nullable;
 /// Chunks of versions that are not merged: those of which more is missing, and those that are
 /// parked.
 public final class ChunkBuffer {
-    /// All positions that a version may have.
-    static final RangeSet ALL = RangeSet.of(0, Long.MAX_VALUE - 1);
+  /// All positions that a version may have.
+  static final RangeSet ALL = RangeSet.of(0, Long.MAX_VALUE - 1);
 
-    private final EngineSql sql;
+  private final EngineSql sql;
 
-    public ChunkBuffer(EngineSql sql) {
-        this.sql = sql;
-    }
+  public ChunkBuffer(EngineSql sql) {
+    this.sql = sql;
+  }
 
-    public void add(long site, Changeset.Full chunk) {
-        Statement insert = sql.get(
-                "INSERT OR REPLACE INTO __vg_buffer VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)");
-        insert.bindLong(1, site).bindLong(2, chunk.version().value())
-                .bindLong(3, chunk.seqs().first().value()).bindLong(4, chunk.seqs().last().value())
-                .bindLong(5, chunk.lastSeq().value()).bindLong(6, chunk.timestamp().ntp64())
-                .bindBlob(7, ChangesetCodec.encode(chunk.changes())).run();
-    }
+  public void add(long site, Changeset.Full chunk) {
+    Statement insert =
+        sql.get("INSERT OR REPLACE INTO __vg_buffer VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)");
+    insert
+        .bindLong(1, site)
+        .bindLong(2, chunk.version().value())
+        .bindLong(3, chunk.seqs().first().value())
+        .bindLong(4, chunk.seqs().last().value())
+        .bindLong(5, chunk.lastSeq().value())
+        .bindLong(6, chunk.timestamp().ntp64())
+        .bindBlob(7, ChangesetCodec.encode(chunk.changes()))
+        .run();
+  }
 
-    /// Some chunks of a version, by first position.
-    ///
-    /// @param next where the first chunk of the next page begins; null if there is none
-    record Page(List<Changeset.Full> chunks, @Nullable Seq next) {}
+  /// Some chunks of a version, by first position.
+  ///
+  /// @param next where the first chunk of the next page begins; null if there is none
+  record Page(List<Changeset.Full> chunks, @Nullable Seq next) {}
 
-    /// The chunks that begin at `from` or later and have any of the wanted positions.
-    ///
-    /// @param bytesMax as they are stored; the page ends with the chunks that reach it
-    Page page(long site, ActorId actor, DbVersion version, RangeSet wanted, Seq from,
-            int bytesMax) {
-        Statement rows = sql.get("SELECT first_seq, last_seq, last_of_version, ts, changes "
+  /// The chunks that begin at `from` or later and have any of the wanted positions.
+  ///
+  /// @param bytesMax as they are stored; the page ends with the chunks that reach it
+  Page page(long site, ActorId actor, DbVersion version, RangeSet wanted, Seq from, int bytesMax) {
+    Statement rows =
+        sql.get(
+            "SELECT first_seq, last_seq, last_of_version, ts, changes "
                 + "FROM __vg_buffer WHERE site = ?1 AND version = ?2 AND first_seq >= ?3 "
                 + "ORDER BY first_seq, last_seq");
-        rows.bindLong(1, site).bindLong(2, version.value()).bindLong(3, from.value());
-        var chunks = new ArrayList<Changeset.Full>();
-        long bytes = 0;
-        try {
-            while (rows.step()) {
-                SeqRange seqs = SeqRange.of(rows.columnLong(0), rows.columnLong(1));
-                if (bytes >= bytesMax && seqs.first().isAfter(chunks.getLast().seqs().first())) {
-                    return new Page(chunks, seqs.first());
-                }
-                if (wanted.intersects(seqs.first().value(), seqs.last().value())) {
-                    byte[] stored = Objects.requireNonNull(rows.columnBlob(4));
-                    chunks.add(new Changeset.Full(actor, version, decode(stored), seqs,
-                            new Seq(rows.columnLong(2)), new Timestamp(rows.columnLong(3))));
-                    bytes += stored.length;
-                }
-            }
-        } finally {
-            rows.reset();
+    rows.bindLong(1, site).bindLong(2, version.value()).bindLong(3, from.value());
+    var chunks = new ArrayList<Changeset.Full>();
+    long bytes = 0;
+    try {
+      while (rows.step()) {
+        SeqRange seqs = SeqRange.of(rows.columnLong(0), rows.columnLong(1));
+        if (bytes >= bytesMax && seqs.first().isAfter(chunks.getLast().seqs().first())) {
+          return new Page(chunks, seqs.first());
         }
-        return new Page(chunks, null);
+        if (wanted.intersects(seqs.first().value(), seqs.last().value())) {
+          byte[] stored = Objects.requireNonNull(rows.columnBlob(4));
+          chunks.add(
+              new Changeset.Full(
+                  actor,
+                  version,
+                  decode(stored),
+                  seqs,
+                  new Seq(rows.columnLong(2)),
+                  new Timestamp(rows.columnLong(3))));
+          bytes += stored.length;
+        }
+      }
+    } finally {
+      rows.reset();
     }
+    return new Page(chunks, null);
+  }
 
-    /// The lowest last position that the chunks of a version name; null if none is here.
-    @Nullable Seq lastSeq(long site, DbVersion version) {
-        Statement row = sql.get("SELECT ifnull(min(last_of_version), -1) FROM __vg_buffer "
+  /// The lowest last position that the chunks of a version name; null if none is here.
+  @Nullable Seq lastSeq(long site, DbVersion version) {
+    Statement row =
+        sql.get(
+            "SELECT ifnull(min(last_of_version), -1) FROM __vg_buffer "
                 + "WHERE site = ?1 AND version = ?2");
-        row.bindLong(1, site).bindLong(2, version.value()).step();
-        long last = row.columnLong(0);
-        row.reset();
-        return last < 0 ? null : new Seq(last);
+    row.bindLong(1, site).bindLong(2, version.value()).step();
+    long last = row.columnLong(0);
+    row.reset();
+    return last < 0 ? null : new Seq(last);
+  }
+
+  private static List<Change> decode(byte[] stored) {
+    try {
+      return ChangesetCodec.decode(stored);
+    } catch (MalformedMessage e) {
+      throw new UncheckedIOException("a stored chunk is damaged", new IOException(e));
     }
+  }
 
-    private static List<Change> decode(byte[] stored) {
-        try {
-            return ChangesetCodec.decode(stored);
-        } catch (MalformedMessage e) {
-            throw new UncheckedIOException("a stored chunk is damaged", new IOException(e));
-        }
+  public void drop(long site, DbVersion version) {
+    sql.get("DELETE FROM __vg_buffer WHERE site = ?1 AND version = ?2")
+        .bindLong(1, site)
+        .bindLong(2, version.value())
+        .run();
+  }
+
+  // Parked versions: all of their chunks are here, and the book counts them as held.
+
+  public void park(long site, DbVersion version, String reason) {
+    sql.get("INSERT OR REPLACE INTO __vg_parked VALUES (?1, ?2, ?3)")
+        .bindLong(1, site)
+        .bindLong(2, version.value())
+        .bindText(3, reason)
+        .run();
+  }
+
+  /// Its chunks stay.
+  public void unpark(long site, DbVersion version) {
+    sql.get("DELETE FROM __vg_parked WHERE site = ?1 AND version = ?2")
+        .bindLong(1, site)
+        .bindLong(2, version.value())
+        .run();
+  }
+
+  public long parkedCount() {
+    return sql.number("SELECT count(*) FROM __vg_parked");
+  }
+
+  /// Names a parked version by the site's number.
+  public record Parked(long site, DbVersion version) {}
+
+  public List<Parked> parked() {
+    Statement rows = sql.get("SELECT site, version FROM __vg_parked ORDER BY site, version");
+    var parked = new ArrayList<Parked>();
+    while (rows.step()) {
+      parked.add(new Parked(rows.columnLong(0), new DbVersion(rows.columnLong(1))));
     }
-
-    public void drop(long site, DbVersion version) {
-        sql.get("DELETE FROM __vg_buffer WHERE site = ?1 AND version = ?2")
-                .bindLong(1, site).bindLong(2, version.value()).run();
-    }
-
-    // Parked versions: all of their chunks are here, and the book counts them as held.
-
-    public void park(long site, DbVersion version, String reason) {
-        sql.get("INSERT OR REPLACE INTO __vg_parked VALUES (?1, ?2, ?3)").bindLong(1, site)
-                .bindLong(2, version.value()).bindText(3, reason).run();
-    }
-
-    /// Its chunks stay.
-    public void unpark(long site, DbVersion version) {
-        sql.get("DELETE FROM __vg_parked WHERE site = ?1 AND version = ?2")
-                .bindLong(1, site).bindLong(2, version.value()).run();
-    }
-
-    public long parkedCount() {
-        return sql.number("SELECT count(*) FROM __vg_parked");
-    }
-
-    /// Names a parked version by the site's number.
-    public record Parked(long site, DbVersion version) {}
-
-    public List<Parked> parked() {
-        Statement rows = sql.get("SELECT site, version FROM __vg_parked ORDER BY site, version");
-        var parked = new ArrayList<Parked>();
-        while (rows.step()) {
-            parked.add(new Parked(rows.columnLong(0), new DbVersion(rows.columnLong(1))));
-        }
-        rows.reset();
-        return parked;
-    }
+    rows.reset();
+    return parked;
+  }
 }

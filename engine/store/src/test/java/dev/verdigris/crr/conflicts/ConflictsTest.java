@@ -20,74 +20,82 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ConflictsTest {
-    private static final Timestamp AT = Timestamp.ofUnixNanos(1_700_000_000_250_000_000L);
+  private static final Timestamp AT = Timestamp.ofUnixNanos(1_700_000_000_250_000_000L);
 
-    private final Connection connection = Connection.openMemory();
-    private final EngineSql sql = new EngineSql(connection);
-    private final Tables tables = new Tables(sql);
-    private final Conflicts conflicts = new Conflicts(sql, tables);
+  private final Connection connection = Connection.openMemory();
+  private final EngineSql sql = new EngineSql(connection);
+  private final Tables tables = new Tables(sql);
+  private final Conflicts conflicts = new Conflicts(sql, tables);
 
-    private static RowKey row(String table, SqlValue... key) {
-        return new RowKey(table, PackedKey.pack(List.of(key)));
-    }
+  private static RowKey row(String table, SqlValue... key) {
+    return new RowKey(table, PackedKey.pack(List.of(key)));
+  }
 
-    private static final Conflict TWICE = new Conflict(Kind.UNIQUE,
-            row("person", SqlValue.of(17)), "email", row("person", SqlValue.of(3)));
-    private static final Conflict ORPHAN = new Conflict(Kind.REFERENCE,
-            row("item", SqlValue.of(1), SqlValue.of("a")), "buyer", row("person", SqlValue.of(3)));
+  private static final Conflict TWICE =
+      new Conflict(
+          Kind.UNIQUE, row("person", SqlValue.of(17)), "email", row("person", SqlValue.of(3)));
+  private static final Conflict ORPHAN =
+      new Conflict(
+          Kind.REFERENCE,
+          row("item", SqlValue.of(1), SqlValue.of("a")),
+          "buyer",
+          row("person", SqlValue.of(3)));
 
-    @BeforeEach
-    void begin() {
-        ViewFunctions.register(connection);
-        Layout.create(connection, new ActorId(0, 1));
-        tables.refresh();
-    }
+  @BeforeEach
+  void begin() {
+    ViewFunctions.register(connection);
+    Layout.create(connection, new ActorId(0, 1));
+    tables.refresh();
+  }
 
-    @AfterEach
-    void close() {
-        sql.close();
-        connection.close();
-    }
+  @AfterEach
+  void close() {
+    sql.close();
+    connection.close();
+  }
 
-    @Test
-    void theListIsThereFromTheFirstPromiseOn() {
-        assertThat(tables.haveConflicts()).isFalse();
-        assertThat(conflicts.isEmpty()).isTrue();
-        conflicts.create();
-        conflicts.create();
-        assertThat(tables.haveConflicts()).isTrue();
-        assertThat(conflicts.isEmpty()).isTrue();
-        assertThat(sql.number("SELECT value FROM __vg_state WHERE key = 'format'")).isEqualTo(9);
-    }
+  @Test
+  void theListIsThereFromTheFirstPromiseOn() {
+    assertThat(tables.haveConflicts()).isFalse();
+    assertThat(conflicts.isEmpty()).isTrue();
+    conflicts.create();
+    conflicts.create();
+    assertThat(tables.haveConflicts()).isTrue();
+    assertThat(conflicts.isEmpty()).isTrue();
+    assertThat(sql.number("SELECT value FROM __vg_state WHERE key = 'format'")).isEqualTo(9);
+  }
 
-    @Test
-    void aConflictIsFoundByItsRowAndByTheRowThatItWaitsFor() {
-        conflicts.create();
-        conflicts.put(TWICE, List.of(SqlValue.of("ida@example.org")), AT);
-        conflicts.put(ORPHAN, List.of(SqlValue.of(3)), AT);
-        assertThat(conflicts.of(Kind.UNIQUE, TWICE.row())).containsExactly(TWICE);
-        assertThat(conflicts.of(Kind.REFERENCE, TWICE.row())).isEmpty();
-        assertThat(conflicts.waitingFor(Kind.REFERENCE, TWICE.other())).containsExactly(ORPHAN);
-        assertThat(conflicts.ofTable(Kind.UNIQUE, "person")).containsExactly(TWICE);
+  @Test
+  void aConflictIsFoundByItsRowAndByTheRowThatItWaitsFor() {
+    conflicts.create();
+    conflicts.put(TWICE, List.of(SqlValue.of("ida@example.org")), AT);
+    conflicts.put(ORPHAN, List.of(SqlValue.of(3)), AT);
+    assertThat(conflicts.of(Kind.UNIQUE, TWICE.row())).containsExactly(TWICE);
+    assertThat(conflicts.of(Kind.REFERENCE, TWICE.row())).isEmpty();
+    assertThat(conflicts.waitingFor(Kind.REFERENCE, TWICE.other())).containsExactly(ORPHAN);
+    assertThat(conflicts.ofTable(Kind.UNIQUE, "person")).containsExactly(TWICE);
 
-        conflicts.remove(TWICE);
-        assertThat(conflicts.of(Kind.UNIQUE, TWICE.row())).isEmpty();
-        assertThat(conflicts.isEmpty()).isFalse();
-        assertThat(conflicts.takeTouched()).hasSize(3);
-    }
+    conflicts.remove(TWICE);
+    assertThat(conflicts.of(Kind.UNIQUE, TWICE.row())).isEmpty();
+    assertThat(conflicts.isEmpty()).isFalse();
+    assertThat(conflicts.takeTouched()).hasSize(3);
+  }
 
-    @Test
-    void peopleReadKeysAndValues() {
-        conflicts.create();
-        conflicts.put(TWICE, List.of(SqlValue.of("ida@example.org")), AT);
-        conflicts.put(ORPHAN, List.of(SqlValue.of(3)), AT);
-        try (Statement row = connection.prepare("SELECT group_concat(concat_ws('|', kind, "
+  @Test
+  void peopleReadKeysAndValues() {
+    conflicts.create();
+    conflicts.put(TWICE, List.of(SqlValue.of("ida@example.org")), AT);
+    conflicts.put(ORPHAN, List.of(SqlValue.of(3)), AT);
+    try (Statement row =
+        connection.prepare(
+            "SELECT group_concat(concat_ws('|', kind, "
                 + "table_name, \"key\", columns, value, other_table, other_key, since), '; ' "
                 + "ORDER BY kind DESC) FROM verdigris_conflicts")) {
-            row.step();
-            assertThat(row.columnText(0)).isEqualTo(
-                    "unique|person|17|email|ida@example.org|person|3|2023-11-14 22:13:20.250; "
-                            + "reference|item|1, 'a'|buyer|3|person|3|2023-11-14 22:13:20.250");
-        }
+      row.step();
+      assertThat(row.columnText(0))
+          .isEqualTo(
+              "unique|person|17|email|ida@example.org|person|3|2023-11-14 22:13:20.250; "
+                  + "reference|item|1, 'a'|buyer|3|person|3|2023-11-14 22:13:20.250");
     }
+  }
 }

@@ -8,43 +8,44 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class KeySlotsTest {
-    private static TreeSet<ActorId> actors(int count) {
-        var random = new SplittableRandom(count);
-        var actors = new TreeSet<ActorId>();
-        while (actors.size() < count) {
-            actors.add(new ActorId(random.nextLong(), random.nextLong()));
-        }
-        return actors;
+  private static TreeSet<ActorId> actors(int count) {
+    var random = new SplittableRandom(count);
+    var actors = new TreeSet<ActorId>();
+    while (actors.size() < count) {
+      actors.add(new ActorId(random.nextLong(), random.nextLong()));
     }
+    return actors;
+  }
 
-    @Test
-    void actorsWhoKnowEachOtherHaveRoomForTheirKeys() {
-        TreeSet<ActorId> actors = actors(1_000);
-        int end = 0;
-        for (int slot : actors.stream().map(actor -> KeySlots.slotOf(actor, actors)).sorted()
-                .toList()) {
-            assertThat(slot).isGreaterThanOrEqualTo(end);
-            end = slot + KeySlots.ROOM;
-        }
-        assertThat(end).isLessThanOrEqualTo(1 << KeySlots.BITS);
+  @Test
+  void actorsWhoKnowEachOtherHaveRoomForTheirKeys() {
+    TreeSet<ActorId> actors = actors(1_000);
+    int end = 0;
+    for (int slot :
+        actors.stream().map(actor -> KeySlots.slotOf(actor, actors)).sorted().toList()) {
+      assertThat(slot).isGreaterThanOrEqualTo(end);
+      end = slot + KeySlots.ROOM;
     }
+    assertThat(end).isLessThanOrEqualTo(1 << KeySlots.BITS);
+  }
 
-    @Test
-    void whoFindsNoRoomIsTold() {
-        TreeSet<ActorId> actors = actors(200);
-        assertThat(actors.stream().filter(actor ->
-                KeySlots.slotOf(actor, actors, 15, KeySlots.ROOM) < 0)).hasSizeBetween(72, 150);
-    }
+  @Test
+  void whoFindsNoRoomIsTold() {
+    TreeSet<ActorId> actors = actors(200);
+    assertThat(
+            actors.stream().filter(actor -> KeySlots.slotOf(actor, actors, 15, KeySlots.ROOM) < 0))
+        .hasSizeBetween(72, 150);
+  }
 
-    @Test
-    void idsThatAreAlikeHaveSlotsThatAreNot() {
-        var none = new TreeSet<ActorId>();
-        var slots = new TreeSet<Integer>();
-        for (int id = 1; id <= 100; id++) {
-            slots.add(KeySlots.slotOf(new ActorId(0, id), none));
-            slots.add(KeySlots.slotOf(new ActorId(id, 0), none));
-        }
-        assertThat(slots).hasSize(200);
-        assertThat(slots.last() - slots.first()).isGreaterThan(1 << KeySlots.BITS - 1);
+  @Test
+  void idsThatAreAlikeHaveSlotsThatAreNot() {
+    var none = new TreeSet<ActorId>();
+    var slots = new TreeSet<Integer>();
+    for (int id = 1; id <= 100; id++) {
+      slots.add(KeySlots.slotOf(new ActorId(0, id), none));
+      slots.add(KeySlots.slotOf(new ActorId(id, 0), none));
     }
+    assertThat(slots).hasSize(200);
+    assertThat(slots.last() - slots.first()).isGreaterThan(1 << KeySlots.BITS - 1);
+  }
 }

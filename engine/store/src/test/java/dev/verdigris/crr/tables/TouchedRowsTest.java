@@ -10,38 +10,44 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TouchedRowsTest {
-    @Test
-    void eachRowStandsOnceInTheOrderOfItsFirstTouchThatWasNotUndone() {
-        var rows = new TouchedRows();
-        for (long seed = 0; seed < 200; seed++) {
-            var random = new Random(seed);
-            var expected = new ArrayList<String>();
-            int risingFirst = random.nextInt(100);
-            for (int i = 0; i < 300; i++) {
-                int table = i < risingFirst ? 1 : 1 + random.nextInt(2);
-                byte[] key = i < risingFirst ? new byte[] {1, (byte) i}
-                        : new byte[] {(byte) random.nextInt(2), (byte) random.nextInt(100)};
-                String row = table + Arrays.toString(key);
-                if (!expected.contains(row)) {
-                    expected.add(row);
-                }
-                assertThat(rows.add(table, key, key.length)).as("seed %d, touch %d", seed, i)
-                        .isEqualTo(expected.indexOf(row));
-                if (random.nextInt(50) == 0) {
-                    int kept = expected.size() - random.nextInt(Math.min(5, expected.size()));
-                    expected.subList(kept, expected.size()).clear();
-                    rows.cut(kept);
-                }
-            }
-            assertThat(shown(rows)).as("seed %d", seed).isEqualTo(List.copyOf(expected));
-            rows.clear();
+  @Test
+  void eachRowStandsOnceInTheOrderOfItsFirstTouchThatWasNotUndone() {
+    var rows = new TouchedRows();
+    for (long seed = 0; seed < 200; seed++) {
+      var random = new Random(seed);
+      var expected = new ArrayList<String>();
+      int risingFirst = random.nextInt(100);
+      for (int i = 0; i < 300; i++) {
+        int table = i < risingFirst ? 1 : 1 + random.nextInt(2);
+        byte[] key =
+            i < risingFirst
+                ? new byte[] {1, (byte) i}
+                : new byte[] {(byte) random.nextInt(2), (byte) random.nextInt(100)};
+        String row = table + Arrays.toString(key);
+        if (!expected.contains(row)) {
+          expected.add(row);
         }
+        assertThat(rows.add(table, key, key.length))
+            .as("seed %d, touch %d", seed, i)
+            .isEqualTo(expected.indexOf(row));
+        if (random.nextInt(50) == 0) {
+          int kept = expected.size() - random.nextInt(Math.min(5, expected.size()));
+          expected.subList(kept, expected.size()).clear();
+          rows.cut(kept);
+        }
+      }
+      assertThat(shown(rows)).as("seed %d", seed).isEqualTo(List.copyOf(expected));
+      rows.clear();
     }
+  }
 
-    private static List<String> shown(TouchedRows rows) {
-        return IntStream.range(0, rows.count())
-                .mapToObj(row -> rows.table(row) + Arrays.toString(Arrays.copyOfRange(
-                        rows.keyBytes(), rows.keyStart(row), rows.keyEnd(row))))
-                .toList();
-    }
+  private static List<String> shown(TouchedRows rows) {
+    return IntStream.range(0, rows.count())
+        .mapToObj(
+            row ->
+                rows.table(row)
+                    + Arrays.toString(
+                        Arrays.copyOfRange(rows.keyBytes(), rows.keyStart(row), rows.keyEnd(row))))
+        .toList();
+  }
 }

@@ -17,44 +17,69 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ChunksTest {
-    private static final ActorId ONE = new ActorId(0, 1);
-    private static final ActorId OTHER = new ActorId(0, 2);
-    private static final long LAST = 5;
+  private static final ActorId ONE = new ActorId(0, 1);
+  private static final ActorId OTHER = new ActorId(0, 2);
+  private static final long LAST = 5;
 
-    @Test
-    void piecesThatFollowEachOtherFromFirstToLastBecomeOne() {
-        Changeset cleared = new Changeset.Cleared(ONE, VersionRange.single(new DbVersion(9)));
-        assertThat(Chunks.joinWholes(List.of(piece(1, 0, 1), piece(2, 0, 1), piece(2, 2, 2),
-                piece(2, 3, LAST), cleared, piece(3, 0, 4), piece(3, LAST, LAST), piece(4, 0, 3))))
-                .containsExactly(piece(1, 0, 1), piece(2, 0, LAST), cleared, piece(3, 0, LAST),
-                        piece(4, 0, 3));
-    }
+  @Test
+  void piecesThatFollowEachOtherFromFirstToLastBecomeOne() {
+    Changeset cleared = new Changeset.Cleared(ONE, VersionRange.single(new DbVersion(9)));
+    assertThat(
+            Chunks.joinWholes(
+                List.of(
+                    piece(1, 0, 1),
+                    piece(2, 0, 1),
+                    piece(2, 2, 2),
+                    piece(2, 3, LAST),
+                    cleared,
+                    piece(3, 0, 4),
+                    piece(3, LAST, LAST),
+                    piece(4, 0, 3))))
+        .containsExactly(
+            piece(1, 0, 1), piece(2, 0, LAST), cleared, piece(3, 0, LAST), piece(4, 0, 3));
+  }
 
-    @Test
-    void allOthersStayAsTheyAre() {
-        List<List<Changeset>> batches = List.of(
-                List.of(piece(1, 0, 1), piece(1, 3, LAST)),
-                List.of(piece(1, 1, 2), piece(1, 3, LAST)),
-                List.of(piece(1, 3, LAST), piece(1, 0, 2)),
-                List.of(piece(1, 0, 3), piece(1, 3, LAST)),
-                List.of(piece(1, 0, 2), piece(2, 3, LAST)),
-                List.of(piece(1, 0, 2), piece(2, 0, LAST), piece(1, 3, LAST)),
-                List.of(piece(1, 0, 2), piece(OTHER, 1, 3, LAST, LAST)),
-                List.of(piece(1, 0, 2), piece(ONE, 1, 3, LAST - 1, LAST - 1)));
-        for (List<Changeset> batch : batches) {
-            assertThat(Chunks.joinWholes(batch)).isEqualTo(batch);
-        }
+  @Test
+  void allOthersStayAsTheyAre() {
+    List<List<Changeset>> batches =
+        List.of(
+            List.of(piece(1, 0, 1), piece(1, 3, LAST)),
+            List.of(piece(1, 1, 2), piece(1, 3, LAST)),
+            List.of(piece(1, 3, LAST), piece(1, 0, 2)),
+            List.of(piece(1, 0, 3), piece(1, 3, LAST)),
+            List.of(piece(1, 0, 2), piece(2, 3, LAST)),
+            List.of(piece(1, 0, 2), piece(2, 0, LAST), piece(1, 3, LAST)),
+            List.of(piece(1, 0, 2), piece(OTHER, 1, 3, LAST, LAST)),
+            List.of(piece(1, 0, 2), piece(ONE, 1, 3, LAST - 1, LAST - 1)));
+    for (List<Changeset> batch : batches) {
+      assertThat(Chunks.joinWholes(batch)).isEqualTo(batch);
     }
+  }
 
-    private static Changeset piece(long version, long from, long to) {
-        return piece(ONE, version, from, to, LAST);
-    }
+  private static Changeset piece(long version, long from, long to) {
+    return piece(ONE, version, from, to, LAST);
+  }
 
-    private static Changeset piece(ActorId actor, long version, long from, long to, long last) {
-        List<Change> changes = LongStream.rangeClosed(from, to).mapToObj(row -> new Change("t",
-                PackedKey.pack(List.of(SqlValue.of(row))), "a", SqlValue.NULL, 1, 1, new Seq(row)))
-                .toList();
-        return new Changeset.Full(actor, new DbVersion(version), changes, SeqRange.of(from, to),
-                new Seq(last), new Timestamp(version));
-    }
+  private static Changeset piece(ActorId actor, long version, long from, long to, long last) {
+    List<Change> changes =
+        LongStream.rangeClosed(from, to)
+            .mapToObj(
+                row ->
+                    new Change(
+                        "t",
+                        PackedKey.pack(List.of(SqlValue.of(row))),
+                        "a",
+                        SqlValue.NULL,
+                        1,
+                        1,
+                        new Seq(row)))
+            .toList();
+    return new Changeset.Full(
+        actor,
+        new DbVersion(version),
+        changes,
+        SeqRange.of(from, to),
+        new Seq(last),
+        new Timestamp(version));
+  }
 }

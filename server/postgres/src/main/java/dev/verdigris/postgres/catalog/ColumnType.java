@@ -8,28 +8,30 @@ import java.util.regex.Pattern;
 ///
 /// @param modifier its length or precision as PostgreSQL keeps it, or -1 if it says none
 record ColumnType(int oid, int modifier) {
-    private static final int NO_MODIFIER = -1;
+  private static final int NO_MODIFIER = -1;
 
-    /// What PostgreSQL adds to lengths, and to precision and scale.
-    static final int HEADER = 4;
+  /// What PostgreSQL adds to lengths, and to precision and scale.
+  static final int HEADER = 4;
 
-    private static final Pattern MODIFIERS =
-            Pattern.compile("\\(\\s*(\\d{1,5})\\s*(?:,\\s*(\\d{1,5})\\s*)?\\)");
+  private static final Pattern MODIFIERS =
+      Pattern.compile("\\(\\s*(\\d{1,5})\\s*(?:,\\s*(\\d{1,5})\\s*)?\\)");
 
-    /// @param declaration as SQLite has it; empty if there is none
-    static ColumnType of(String declaration) {
-        PgType type = PgType.ofDeclared(declaration);
-        Matcher found = MODIFIERS.matcher(declaration);
-        if (!found.find()) {
-            return new ColumnType(type.oid(), NO_MODIFIER);
-        }
-        int first = Integer.parseInt(found.group(1));
-        int second = found.group(2) == null ? 0 : Integer.parseInt(found.group(2));
-        return new ColumnType(type.oid(), switch (type.name()) {
-            case "bpchar", "varchar" -> first + HEADER;
-            case "numeric" -> (first << 16 | second) + HEADER;
-            case "time", "timetz", "timestamp", "timestamptz" -> first;
-            default -> NO_MODIFIER;
-        });
+  /// @param declaration as SQLite has it; empty if there is none
+  static ColumnType of(String declaration) {
+    PgType type = PgType.ofDeclared(declaration);
+    Matcher found = MODIFIERS.matcher(declaration);
+    if (!found.find()) {
+      return new ColumnType(type.oid(), NO_MODIFIER);
     }
+    int first = Integer.parseInt(found.group(1));
+    int second = found.group(2) == null ? 0 : Integer.parseInt(found.group(2));
+    return new ColumnType(
+        type.oid(),
+        switch (type.name()) {
+          case "bpchar", "varchar" -> first + HEADER;
+          case "numeric" -> (first << 16 | second) + HEADER;
+          case "time", "timetz", "timestamp", "timestamptz" -> first;
+          default -> NO_MODIFIER;
+        });
+  }
 }

@@ -20,108 +20,117 @@ import org.jspecify.annotations.Nullable;
 /// What `CREATE TABLE` says that SQLite's pragmas do not: names of constraints, checks, and how
 /// columns are computed. Names of columns are [folded][Name#folded].
 final class Definition {
-    /// @param name null if it was given none
-    /// @param columns those that its expression names
-    record Check(@Nullable String name, Set<String> columns, String expression) {}
+  /// @param name null if it was given none
+  /// @param columns those that its expression names
+  record Check(@Nullable String name, Set<String> columns, String expression) {}
 
-    /// @param name null if it was given none
-    record Reference(@Nullable String name, boolean deferrable, boolean deferred) {
-        static final Reference PLAIN = new Reference(null, false, false);
+  /// @param name null if it was given none
+  record Reference(@Nullable String name, boolean deferrable, boolean deferred) {
+    static final Reference PLAIN = new Reference(null, false, false);
+  }
+
+  final List<Check> checks = new ArrayList<>();
+
+  /// How columns are computed.
+  final Map<String, String> generated = new HashMap<>();
+
+  final Map<List<String>, Reference> references = new HashMap<>();
+  private final Map<List<String>, String> keyNames = new HashMap<>();
+  private @Nullable String primaryKeyName;
+
+  private Definition() {}
+
+  /// @param sql null for a table that has none; of what cannot be read, nothing is known
+  static Definition of(@Nullable String sql) {
+    var definition = new Definition();
+    if (sql != null && parsed(sql) instanceof CreateTable table) {
+      for (ColumnDefinition column : table.columns()) {
+        definition.add(column.constraints(), column.name().folded());
+      }
+      definition.add(table.constraints(), null);
     }
+    return definition;
+  }
 
-    final List<Check> checks = new ArrayList<>();
-    /// How columns are computed.
-    final Map<String, String> generated = new HashMap<>();
-    final Map<List<String>, Reference> references = new HashMap<>();
-    private final Map<List<String>, String> keyNames = new HashMap<>();
-    private @Nullable String primaryKeyName;
+  /// @return null if it cannot be read
+  static @Nullable Command parsed(String sql) {
+    try {
+      return Sql.parse(sql);
+    } catch (MalformedSql _) {
+      return null;
+    }
+  }
 
-    private Definition() {}
+  /// @return null if it was given none
+  @Nullable String primaryKeyName() {
+    return primaryKeyName;
+  }
 
-    /// @param sql null for a table that has none; of what cannot be read, nothing is known
-    static Definition of(@Nullable String sql) {
-        var definition = new Definition();
-        if (sql != null && parsed(sql) instanceof CreateTable table) {
-            for (ColumnDefinition column : table.columns()) {
-                definition.add(column.constraints(), column.name().folded());
-            }
-            definition.add(table.constraints(), null);
+  /// @return null if it was given none
+  @Nullable String keyName(List<String> columns) {
+    return keyNames.get(columns);
+  }
+
+  /// @param column null for constraints of the table
+  private void add(List<Constraint> constraints, @Nullable String column) {
+    String name = null;
+    List<String> referring = List.of();
+    for (Constraint constraint : constraints) {
+      switch (constraint) {
+        case Constraint.Called(Name called, _) -> {
+          name = called.text();
+          continue; // it is that of the next one
         }
-        return definition;
-    }
-
-    /// @return null if it cannot be read
-    static @Nullable Command parsed(String sql) {
-        try {
-            return Sql.parse(sql);
-        } catch (MalformedSql _) {
-            return null;
+        case Constraint.PrimaryKey _ -> primaryKeyName = name;
+        case Constraint.Unique unique -> {
+          if (name != null) {
+            keyNames.put(column == null ? names(unique.columns()) : List.of(column), name);
+          }
         }
-    }
-
-    /// @return null if it was given none
-    @Nullable String primaryKeyName() {
-        return primaryKeyName;
-    }
-
-    /// @return null if it was given none
-    @Nullable String keyName(List<String> columns) {
-        return keyNames.get(columns);
-    }
-
-    /// @param column null for constraints of the table
-    private void add(List<Constraint> constraints, @Nullable String column) {
-        String name = null;
-        List<String> referring = List.of();
-        for (Constraint constraint : constraints) {
-            switch (constraint) {
-                case Constraint.Called(Name called, _) -> {
-                    name = called.text();
-                    continue; // it is that of the next one
-                }
-                case Constraint.PrimaryKey _ -> primaryKeyName = name;
-                case Constraint.Unique unique -> {
-                    if (name != null) {
-                        keyNames.put(column == null ? names(unique.columns()) : List.of(column),
-                                name);
-                    }
-                }
-                case Constraint.Check check -> checks.add(new Check(name,
-                        columnsIn(check.expression()), check.expression().sql()));
-                case Constraint.Generated computed when column != null ->
-                        generated.put(column, computed.value().sql());
-                case Constraint.Reference reference -> {
-                    referring = column == null
-                            ? reference.columns().stream().map(Name::folded).toList()
-                            : List.of(column);
-                    references.put(referring, new Reference(name, false, false));
-                }
-                case Constraint.Deferrable deferrable when !deferrable.not() ->
-                        references.computeIfPresent(referring, (_, plain) -> new Reference(
-                                plain.name(), true,
-                                Boolean.TRUE.equals(deferrable.initiallyDeferred())));
-                case Constraint.Deferrable _, Constraint.Generated _, Constraint.Identity _,
-                        Constraint.NotNull _, Constraint.Null _, Constraint.Default _,
-                        Constraint.Collation _ -> {
-                    // SQLite tells these, or they say nothing
-                }
-            }
-            name = null;
+        case Constraint.Check check ->
+            checks.add(new Check(name, columnsIn(check.expression()), check.expression().sql()));
+        case Constraint.Generated computed when column != null ->
+            generated.put(column, computed.value().sql());
+        case Constraint.Reference reference -> {
+          referring =
+              column == null
+                  ? reference.columns().stream().map(Name::folded).toList()
+                  : List.of(column);
+          references.put(referring, new Reference(name, false, false));
         }
+        case Constraint.Deferrable deferrable when !deferrable.not() ->
+            references.computeIfPresent(
+                referring,
+                (_, plain) ->
+                    new Reference(
+                        plain.name(), true, Boolean.TRUE.equals(deferrable.initiallyDeferred())));
+        case Constraint.Deferrable _,
+            Constraint.Generated _,
+            Constraint.Identity _,
+            Constraint.NotNull _,
+            Constraint.Null _,
+            Constraint.Default _,
+            Constraint.Collation _ -> {
+          // SQLite tells these, or they say nothing
+        }
+      }
+      name = null;
     }
+  }
 
-    private static List<String> names(List<OrderTerm> terms) {
-        return terms.stream().flatMap(term -> columnsIn(term.expression()).stream()).toList();
-    }
+  private static List<String> names(List<OrderTerm> terms) {
+    return terms.stream().flatMap(term -> columnsIn(term.expression()).stream()).toList();
+  }
 
-    static Set<String> columnsIn(Expression expression) {
-        var columns = new LinkedHashSet<String>();
-        expression.walk(node -> {
-            if (node instanceof Expression.Column column) {
-                columns.add(column.name().folded());
-            }
-            return true;
+  static Set<String> columnsIn(Expression expression) {
+    var columns = new LinkedHashSet<String>();
+    expression.walk(
+        node -> {
+          if (node instanceof Expression.Column column) {
+            columns.add(column.name().folded());
+          }
+          return true;
         });
-        return columns;
-    }
+    return columns;
+  }
 }

@@ -22,203 +22,295 @@ import org.jspecify.annotations.Nullable;
 /// Reads indexes and constraints of tables. Those without a name get the one that PostgreSQL would
 /// give them, as does the index behind a constraint.
 final class KeyReader {
-    private final Connection source;
-    private final Staging staging;
-    private final Oids oids;
-    private final Map<String, String> definitions = new HashMap<>();
-    private final Set<String> relationNames = new HashSet<>();
+  private final Connection source;
+  private final Staging staging;
+  private final Oids oids;
+  private final Map<String, String> definitions = new HashMap<>();
+  private final Set<String> relationNames = new HashSet<>();
 
-    KeyReader(Connection source, Staging staging, Oids oids, List<Item> items) {
-        this.source = source;
-        this.staging = staging;
-        this.oids = oids;
-        for (Item item : items) {
-            relationNames.add(item.name());
-            if (item.type().equals("index") && item.sql() != null) {
-                definitions.put(item.name(), item.sql());
-            }
-        }
+  KeyReader(Connection source, Staging staging, Oids oids, List<Item> items) {
+    this.source = source;
+    this.staging = staging;
+    this.oids = oids;
+    for (Item item : items) {
+      relationNames.add(item.name());
+      if (item.type().equals("index") && item.sql() != null) {
+        definitions.put(item.name(), item.sql());
+      }
     }
+  }
 
-    void read(Table table, Map<String, Table> tables) {
-        Definition definition = table.definition();
-        var names = new HashSet<String>();
-        indexes(table, definition, names);
-        for (Check check : definition.checks) {
-            check(table, check, names);
-        }
-        references(table, definition, tables, names);
+  void read(Table table, Map<String, Table> tables) {
+    Definition definition = table.definition();
+    var names = new HashSet<String>();
+    indexes(table, definition, names);
+    for (Check check : definition.checks) {
+      check(table, check, names);
     }
+    references(table, definition, tables, names);
+  }
 
-    private record Index(String name, boolean unique, String origin) {}
+  private record Index(String name, boolean unique, String origin) {}
 
-    private void indexes(Table table, Definition definition, Set<String> constraints) {
-        var indexes = new ArrayList<Index>();
-        boolean keyHasIndex = table.primaryKey().isEmpty();
-        try (Statement rows = source.cached("SELECT name, \"unique\", origin"
+  private void indexes(Table table, Definition definition, Set<String> constraints) {
+    var indexes = new ArrayList<Index>();
+    boolean keyHasIndex = table.primaryKey().isEmpty();
+    try (Statement rows =
+        source.cached(
+            "SELECT name, \"unique\", origin"
                 + " FROM pragma_index_list(?1, 'main') ORDER BY origin = 'pk' DESC, name")) {
-            rows.bindText(1, table.name());
-            while (rows.step()) {
-                var index = new Index(String.valueOf(rows.columnText(0)), rows.columnLong(1) != 0,
-                        String.valueOf(rows.columnText(2)));
-                keyHasIndex |= index.origin().equals("pk");
-                if (!Names.isInternal(index.name())) {
-                    indexes.add(index);
-                }
-            }
+      rows.bindText(1, table.name());
+      while (rows.step()) {
+        var index =
+            new Index(
+                String.valueOf(rows.columnText(0)),
+                rows.columnLong(1) != 0,
+                String.valueOf(rows.columnText(2)));
+        keyHasIndex |= index.origin().equals("pk");
+        if (!Names.isInternal(index.name())) {
+          indexes.add(index);
         }
-        if (!keyHasIndex) { // the table is its own: INTEGER PRIMARY KEY
-            String name = free(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
-            var columns = new IndexColumns(table);
-            table.primaryKey().forEach(column -> columns.add(column, false));
-            add(table, name, true, columns, "pk", true, null);
-            constraints.add(name);
-        }
-        for (Index index : indexes) {
-            index(table, index, definition, constraints);
-        }
+      }
     }
+    if (!keyHasIndex) { // the table is its own: INTEGER PRIMARY KEY
+      String name = free(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
+      var columns = new IndexColumns(table);
+      table.primaryKey().forEach(column -> columns.add(column, false));
+      add(table, name, true, columns, "pk", true, null);
+      constraints.add(name);
+    }
+    for (Index index : indexes) {
+      index(table, index, definition, constraints);
+    }
+  }
 
-    private void index(
-            Table table, Index index, Definition definition, Set<String> constraints) {
-        String sql = definitions.get(index.name());
-        CreateIndex written = sql != null
-                && Definition.parsed(sql) instanceof CreateIndex created ? created : null;
-        var columns = new IndexColumns(table);
-        try (Statement rows = source.cached("SELECT name, \"desc\""
+  private void index(Table table, Index index, Definition definition, Set<String> constraints) {
+    String sql = definitions.get(index.name());
+    CreateIndex written =
+        sql != null && Definition.parsed(sql) instanceof CreateIndex created ? created : null;
+    var columns = new IndexColumns(table);
+    try (Statement rows =
+        source.cached(
+            "SELECT name, \"desc\""
                 + " FROM pragma_index_xinfo(?1, 'main') WHERE key ORDER BY seqno")) {
-            rows.bindText(1, index.name());
-            for (int i = 0; rows.step(); i++) {
-                String column = rows.columnText(0);
-                if (column != null) {
-                    columns.add(Name.of(column).folded(), rows.columnLong(1) != 0);
-                } else {
-                    columns.addExpression(written == null ? Expression.Literal.NULL
-                            : written.columns().get(i).expression(), rows.columnLong(1) != 0);
-                }
-            }
+      rows.bindText(1, index.name());
+      for (int i = 0; rows.step(); i++) {
+        String column = rows.columnText(0);
+        if (column != null) {
+          columns.add(Name.of(column).folded(), rows.columnLong(1) != 0);
+        } else {
+          columns.addExpression(
+              written == null ? Expression.Literal.NULL : written.columns().get(i).expression(),
+              rows.columnLong(1) != 0);
         }
-        String name = switch (index.origin()) {
-            case "pk" -> free(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
-            case "u" -> free(definition.keyName(columns.folded()),
-                    table.name() + '_' + String.join("_", columns.names()) + "_key", relationNames);
-            default -> index.name();
+      }
+    }
+    String name =
+        switch (index.origin()) {
+          case "pk" -> free(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
+          case "u" ->
+              free(
+                  definition.keyName(columns.folded()),
+                  table.name() + '_' + String.join("_", columns.names()) + "_key",
+                  relationNames);
+          default -> index.name();
         };
-        if (!index.origin().equals("c")) {
-            constraints.add(name);
-        }
-        add(table, name, index.unique(), columns, index.origin(), false,
-                written == null || written.where() == null ? null : written.where().sql());
+    if (!index.origin().equals("c")) {
+      constraints.add(name);
     }
+    add(
+        table,
+        name,
+        index.unique(),
+        columns,
+        index.origin(),
+        false,
+        written == null || written.where() == null ? null : written.where().sql());
+  }
 
-    /// @param origin `pk`, `u` or `c`, as SQLite has it
-    /// @param isTable whether SQLite keeps the table in its order, by numbers that it can give
-    private void add(Table table, String name, boolean unique, IndexColumns columns, String origin,
-            boolean isTable, @Nullable String predicate) {
-        long oid = oids.take("relation", name);
-        String definition = "CREATE " + (unique ? "UNIQUE " : "") + "INDEX "
-                + Identifiers.quoted(name) + " ON public." + Identifiers.quoted(table.name())
-                + " USING btree (" + columns.definition() + ')'
-                + (predicate == null ? "" : " WHERE (" + predicate + ')');
-        staging.add("key", oid, table.oid(), name, unique, origin.equals("pk"), isTable,
-                Staging.array(columns.numbers()), Staging.array(columns.sorted()),
-                Staging.array(columns.options()), columns.expressions(), predicate, definition);
-        columns.addParts(oid, staging);
-        if (!origin.equals("c")) {
-            staging.add("constraint_", oids.take("constraint", table.name() + ' ' + name),
-                    table.oid(), name, origin.equals("pk") ? "p" : "u",
-                    Staging.array(columns.numbers()), oid, null,
-                    (origin.equals("pk") ? "PRIMARY KEY (" : "UNIQUE (")
-                            + columns.plainDefinition() + ')');
-        }
+  /// @param origin `pk`, `u` or `c`, as SQLite has it
+  /// @param isTable whether SQLite keeps the table in its order, by numbers that it can give
+  private void add(
+      Table table,
+      String name,
+      boolean unique,
+      IndexColumns columns,
+      String origin,
+      boolean isTable,
+      @Nullable String predicate) {
+    long oid = oids.take("relation", name);
+    String definition =
+        "CREATE "
+            + (unique ? "UNIQUE " : "")
+            + "INDEX "
+            + Identifiers.quoted(name)
+            + " ON public."
+            + Identifiers.quoted(table.name())
+            + " USING btree ("
+            + columns.definition()
+            + ')'
+            + (predicate == null ? "" : " WHERE (" + predicate + ')');
+    staging.add(
+        "key",
+        oid,
+        table.oid(),
+        name,
+        unique,
+        origin.equals("pk"),
+        isTable,
+        Staging.array(columns.numbers()),
+        Staging.array(columns.sorted()),
+        Staging.array(columns.options()),
+        columns.expressions(),
+        predicate,
+        definition);
+    columns.addParts(oid, staging);
+    if (!origin.equals("c")) {
+      staging.add(
+          "constraint_",
+          oids.take("constraint", table.name() + ' ' + name),
+          table.oid(),
+          name,
+          origin.equals("pk") ? "p" : "u",
+          Staging.array(columns.numbers()),
+          oid,
+          null,
+          (origin.equals("pk") ? "PRIMARY KEY (" : "UNIQUE (") + columns.plainDefinition() + ')');
     }
+  }
 
-    private void check(Table table, Check check, Set<String> names) {
-        List<SchemaReader.Column> columns = check.columns().stream().map(table.columns()::get)
-                .filter(Objects::nonNull).toList(); // `true` is none
-        String name = free(check.name(), table.name()
-                + (columns.size() == 1 ? '_' + columns.getFirst().name() : "") + "_check", names);
-        staging.add("constraint_", oids.take("constraint", table.name() + ' ' + name), table.oid(),
-                name, "c",
-                Staging.array(columns.stream().map(SchemaReader.Column::number).sorted().toList()),
-                null, check.expression(), "CHECK (" + check.expression() + ')');
-    }
+  private void check(Table table, Check check, Set<String> names) {
+    List<SchemaReader.Column> columns =
+        check.columns().stream()
+            .map(table.columns()::get)
+            .filter(Objects::nonNull)
+            .toList(); // `true` is none
+    String name =
+        free(
+            check.name(),
+            table.name() + (columns.size() == 1 ? '_' + columns.getFirst().name() : "") + "_check",
+            names);
+    staging.add(
+        "constraint_",
+        oids.take("constraint", table.name() + ' ' + name),
+        table.oid(),
+        name,
+        "c",
+        Staging.array(columns.stream().map(SchemaReader.Column::number).sorted().toList()),
+        null,
+        check.expression(),
+        "CHECK (" + check.expression() + ')');
+  }
 
-    private record Foreign(String table, List<String> columns, List<String> keys, String onUpdate,
-            String onDelete) {}
+  private record Foreign(
+      String table, List<String> columns, List<String> keys, String onUpdate, String onDelete) {}
 
-    private void references(Table table, Definition definition, Map<String, Table> tables,
-            Set<String> names) {
-        var found = new ArrayList<Foreign>();
-        try (Statement rows = source.cached("SELECT seq, \"table\", \"from\", \"to\", on_update,"
+  private void references(
+      Table table, Definition definition, Map<String, Table> tables, Set<String> names) {
+    var found = new ArrayList<Foreign>();
+    try (Statement rows =
+        source.cached(
+            "SELECT seq, \"table\", \"from\", \"to\", on_update,"
                 + " on_delete FROM pragma_foreign_key_list(?1, 'main') ORDER BY id DESC, seq")) {
-            rows.bindText(1, table.name());
-            while (rows.step()) {
-                if (rows.columnLong(0) == 0) {
-                    found.add(new Foreign(String.valueOf(rows.columnText(1)), new ArrayList<>(),
-                            new ArrayList<>(), String.valueOf(rows.columnText(4)),
-                            String.valueOf(rows.columnText(5))));
-                }
-                found.getLast().columns()
-                        .add(Name.of(String.valueOf(rows.columnText(2))).folded());
-                String key = rows.columnText(3);
-                if (key != null) {
-                    found.getLast().keys().add(Name.of(key).folded());
-                }
-            }
+      rows.bindText(1, table.name());
+      while (rows.step()) {
+        if (rows.columnLong(0) == 0) {
+          found.add(
+              new Foreign(
+                  String.valueOf(rows.columnText(1)),
+                  new ArrayList<>(),
+                  new ArrayList<>(),
+                  String.valueOf(rows.columnText(4)),
+                  String.valueOf(rows.columnText(5))));
         }
-        for (Foreign foreign : found) {
-            Table target = tables.get(Name.of(foreign.table()).folded());
-            if (target != null) { // SQLite does not mind one that is not there
-                reference(table, foreign, target, definition.references
-                        .getOrDefault(foreign.columns(), Reference.PLAIN), names);
-            }
+        found.getLast().columns().add(Name.of(String.valueOf(rows.columnText(2))).folded());
+        String key = rows.columnText(3);
+        if (key != null) {
+          found.getLast().keys().add(Name.of(key).folded());
         }
+      }
     }
+    for (Foreign foreign : found) {
+      Table target = tables.get(Name.of(foreign.table()).folded());
+      if (target != null) { // SQLite does not mind one that is not there
+        reference(
+            table,
+            foreign,
+            target,
+            definition.references.getOrDefault(foreign.columns(), Reference.PLAIN),
+            names);
+      }
+    }
+  }
 
-    private void reference(Table table, Foreign foreign, Table target, Reference written,
-            Set<String> names) {
-        var columns = new IndexColumns(table);
-        foreign.columns().forEach(column -> columns.add(column, false));
-        String name = free(written.name(),
-                table.name() + '_' + String.join("_", columns.names()) + "_fkey", names);
-        List<String> keys = foreign.keys().isEmpty() ? target.primaryKey() : foreign.keys();
-        var targetColumns = new IndexColumns(target);
-        keys.forEach(column -> targetColumns.add(column, false));
-        String definition = "FOREIGN KEY (" + columns.plainDefinition() + ") REFERENCES "
-                + Identifiers.quoted(target.name()) + '(' + targetColumns.plainDefinition() + ')'
-                + rule(" ON UPDATE ", foreign.onUpdate()) + rule(" ON DELETE ", foreign.onDelete())
-                + (written.deferrable() ? " DEFERRABLE" : "")
-                + (written.deferred() ? " INITIALLY DEFERRED" : "");
-        long oid = oids.take("constraint", table.name() + ' ' + name);
-        staging.add("constraint_", oid, table.oid(), name, "f", Staging.array(columns.numbers()),
-                null, null, definition);
-        staging.add("reference", oid, target.oid(), Staging.array(targetColumns.numbers()),
-                Staging.array(targetColumns.sorted()), letter(foreign.onUpdate()),
-                letter(foreign.onDelete()), written.deferrable(), written.deferred());
-    }
+  private void reference(
+      Table table, Foreign foreign, Table target, Reference written, Set<String> names) {
+    var columns = new IndexColumns(table);
+    foreign.columns().forEach(column -> columns.add(column, false));
+    String name =
+        free(
+            written.name(),
+            table.name() + '_' + String.join("_", columns.names()) + "_fkey",
+            names);
+    List<String> keys = foreign.keys().isEmpty() ? target.primaryKey() : foreign.keys();
+    var targetColumns = new IndexColumns(target);
+    keys.forEach(column -> targetColumns.add(column, false));
+    String definition =
+        "FOREIGN KEY ("
+            + columns.plainDefinition()
+            + ") REFERENCES "
+            + Identifiers.quoted(target.name())
+            + '('
+            + targetColumns.plainDefinition()
+            + ')'
+            + rule(" ON UPDATE ", foreign.onUpdate())
+            + rule(" ON DELETE ", foreign.onDelete())
+            + (written.deferrable() ? " DEFERRABLE" : "")
+            + (written.deferred() ? " INITIALLY DEFERRED" : "");
+    long oid = oids.take("constraint", table.name() + ' ' + name);
+    staging.add(
+        "constraint_",
+        oid,
+        table.oid(),
+        name,
+        "f",
+        Staging.array(columns.numbers()),
+        null,
+        null,
+        definition);
+    staging.add(
+        "reference",
+        oid,
+        target.oid(),
+        Staging.array(targetColumns.numbers()),
+        Staging.array(targetColumns.sorted()),
+        letter(foreign.onUpdate()),
+        letter(foreign.onDelete()),
+        written.deferrable(),
+        written.deferred());
+  }
 
-    private static String rule(String words, String rule) {
-        return rule.equals("NO ACTION") ? "" : words + rule;
-    }
+  private static String rule(String words, String rule) {
+    return rule.equals("NO ACTION") ? "" : words + rule;
+  }
 
-    /// As in `pg_constraint.confupdtype`.
-    private static String letter(String rule) {
-        return switch (rule) {
-            case "CASCADE" -> "c";
-            case "RESTRICT" -> "r";
-            case "SET NULL" -> "n";
-            case "SET DEFAULT" -> "d";
-            default -> "a"; // no action
-        };
-    }
+  /// As in `pg_constraint.confupdtype`.
+  private static String letter(String rule) {
+    return switch (rule) {
+      case "CASCADE" -> "c";
+      case "RESTRICT" -> "r";
+      case "SET NULL" -> "n";
+      case "SET DEFAULT" -> "d";
+      default -> "a"; // no action
+    };
+  }
 
-    /// @param given null if it was given none
-    private static String free(@Nullable String given, String made, Set<String> taken) {
-        String name = given == null ? made : given;
-        for (int i = 1; !taken.add(name); i++) {
-            name = (given == null ? made : given) + i;
-        }
-        return name;
+  /// @param given null if it was given none
+  private static String free(@Nullable String given, String made, Set<String> taken) {
+    String name = given == null ? made : given;
+    for (int i = 1; !taken.add(name); i++) {
+      name = (given == null ? made : given) + i;
     }
+    return name;
+  }
 }

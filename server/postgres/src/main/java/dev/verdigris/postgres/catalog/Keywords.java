@@ -10,53 +10,54 @@ import org.jspecify.annotations.Nullable;
 
 /// `pg_get_keywords()`: PostgreSQL's words, and where one is no name.
 final class Keywords implements TableFunction {
-    private static final StaticCatalogData.Relation WORDS = StaticCatalogData.FACTS.relation("pg_get_keywords");
+  private static final StaticCatalogData.Relation WORDS =
+      StaticCatalogData.FACTS.relation("pg_get_keywords");
 
-    private static final Set<String> RESERVED = new HashSet<>();
+  private static final Set<String> RESERVED = new HashSet<>();
 
-    static {
-        for (@Nullable String[] row : WORDS.rows()) {
-            if (!"U".equals(row[1])) { // the others are names, but not everywhere
-                RESERVED.add(String.valueOf(row[0]));
-            }
-        }
+  static {
+    for (@Nullable String[] row : WORDS.rows()) {
+      if (!"U".equals(row[1])) { // the others are names, but not everywhere
+        RESERVED.add(String.valueOf(row[0]));
+      }
     }
+  }
 
-    static boolean isReserved(String word) {
-        return RESERVED.contains(word);
+  static boolean isReserved(String word) {
+    return RESERVED.contains(word);
+  }
+
+  @Override
+  public List<String> columns() {
+    return WORDS.columns().stream().map(StaticCatalogData.Column::name).toList();
+  }
+
+  @Override
+  public List<String> parameters() {
+    return List.of();
+  }
+
+  @Override
+  public Rows rows(Arguments arguments) {
+    return new Words();
+  }
+
+  private static final class Words implements Rows {
+    private int row;
+
+    @Override
+    public boolean hasRow() {
+      return row < WORDS.rows().size();
     }
 
     @Override
-    public List<String> columns() {
-        return WORDS.columns().stream().map(StaticCatalogData.Column::name).toList();
+    public void advance() {
+      row++;
     }
 
     @Override
-    public List<String> parameters() {
-        return List.of();
+    public void column(int column, FunctionResult result) {
+      result.setText(WORDS.rows().get(row)[column]);
     }
-
-    @Override
-    public Rows rows(Arguments arguments) {
-        return new Words();
-    }
-
-    private static final class Words implements Rows {
-        private int row;
-
-        @Override
-        public boolean hasRow() {
-            return row < WORDS.rows().size();
-        }
-
-        @Override
-        public void advance() {
-            row++;
-        }
-
-        @Override
-        public void column(int column, FunctionResult result) {
-            result.setText(WORDS.rows().get(row)[column]);
-        }
-    }
+  }
 }

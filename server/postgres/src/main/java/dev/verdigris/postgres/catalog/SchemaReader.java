@@ -21,219 +21,276 @@ import org.jspecify.annotations.Nullable;
 /// Reads what the schema of a database says into [Staging]: all that users made, and nothing that
 /// is SQLite's or the engine's.
 final class SchemaReader implements Schema {
-    /// The schema in which clients find their tables.
-    static final long PUBLIC = 2200;
+  /// The schema in which clients find their tables.
+  static final long PUBLIC = 2200;
 
-    /// Estimates of how many rows a table has stand there, if `ANALYZE` ever ran.
-    private static final String STATISTICS = "sqlite_stat1";
+  /// Estimates of how many rows a table has stand there, if `ANALYZE` ever ran.
+  private static final String STATISTICS = "sqlite_stat1";
 
-    /// @param number from 1 on
-    record Column(int number, String name) {}
+  /// @param number from 1 on
+  record Column(int number, String name) {}
 
-    /// @param columns by their folded names
-    /// @param primaryKey folded names
-    record Table(long oid, String name, boolean view, Definition definition,
-            Map<String, Column> columns, List<String> primaryKey) {
-        Column add(String column) {
-            var added = new Column(columns.size() + 1, column);
-            columns.put(Name.of(column).folded(), added);
-            return added;
-        }
+  /// @param columns by their folded names
+  /// @param primaryKey folded names
+  record Table(
+      long oid,
+      String name,
+      boolean view,
+      Definition definition,
+      Map<String, Column> columns,
+      List<String> primaryKey) {
+    Column add(String column) {
+      var added = new Column(columns.size() + 1, column);
+      columns.put(Name.of(column).folded(), added);
+      return added;
     }
+  }
 
-    /// @param sql null for the index of a constraint
-    record Item(String type, String name, String table, @Nullable String sql) {}
+  /// @param sql null for the index of a constraint
+  record Item(String type, String name, String table, @Nullable String sql) {}
 
-    private final Connection source;
-    private final Staging staging;
-    private final Oids oids = new Oids();
-    private final Map<String, Table> tables = new LinkedHashMap<>();
-    /// What views read, by folded names.
-    private final Map<String, List<Schema.Column>> known = new HashMap<>();
+  private final Connection source;
+  private final Staging staging;
+  private final Oids oids = new Oids();
+  private final Map<String, Table> tables = new LinkedHashMap<>();
 
-    private SchemaReader(Connection source, Staging staging) {
-        this.source = source;
-        this.staging = staging;
+  /// What views read, by folded names.
+  private final Map<String, List<Schema.Column>> known = new HashMap<>();
+
+  private SchemaReader(Connection source, Staging staging) {
+    this.source = source;
+    this.staging = staging;
+  }
+
+  static void read(Connection source, Staging staging) {
+    var reader = new SchemaReader(source, staging);
+    List<Item> items = reader.items();
+    reader.relations(items);
+    var keys = new KeyReader(source, staging, reader.oids, items);
+    for (Table table : reader.tables.values()) {
+      if (!table.view()) {
+        keys.read(table, reader.tables);
+      }
     }
+    reader.triggers(items);
+  }
 
-    static void read(Connection source, Staging staging) {
-        var reader = new SchemaReader(source, staging);
-        List<Item> items = reader.items();
-        reader.relations(items);
-        var keys = new KeyReader(source, staging, reader.oids, items);
-        for (Table table : reader.tables.values()) {
-            if (!table.view()) {
-                keys.read(table, reader.tables);
-            }
-        }
-        reader.triggers(items);
-    }
-
-    private List<Item> items() {
-        Set<String> shadows = shadows();
-        var items = new ArrayList<Item>();
-        try (Statement rows = source.prepare("SELECT type, name, tbl_name, sql"
+  private List<Item> items() {
+    Set<String> shadows = shadows();
+    var items = new ArrayList<Item>();
+    try (Statement rows =
+        source.prepare(
+            "SELECT type, name, tbl_name, sql"
                 + " FROM main.sqlite_schema WHERE name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
                 + " ORDER BY name")) {
-            while (rows.step()) {
-                String name = String.valueOf(rows.columnText(1));
-                if (!Names.isInternal(name) && !shadows.contains(name)) {
-                    items.add(new Item(String.valueOf(rows.columnText(0)), name,
-                            String.valueOf(rows.columnText(2)), rows.columnText(3)));
-                }
-            }
+      while (rows.step()) {
+        String name = String.valueOf(rows.columnText(1));
+        if (!Names.isInternal(name) && !shadows.contains(name)) {
+          items.add(
+              new Item(
+                  String.valueOf(rows.columnText(0)),
+                  name,
+                  String.valueOf(rows.columnText(2)),
+                  rows.columnText(3)));
         }
-        return items;
+      }
     }
+    return items;
+  }
 
-    /// The tables in which virtual ones keep their rows. Other databases must not be looked into:
-    /// the catalogs are among them, and cannot be replaced once they have been read.
-    private Set<String> shadows() {
-        var names = new HashSet<String>();
-        try (Statement rows = source.prepare("PRAGMA main.table_list")) {
-            while (rows.step()) {
-                if ("shadow".equals(rows.columnText(2))) {
-                    names.add(String.valueOf(rows.columnText(1)));
-                }
-            }
+  /// The tables in which virtual ones keep their rows. Other databases must not be looked into:
+  /// the catalogs are among them, and cannot be replaced once they have been read.
+  private Set<String> shadows() {
+    var names = new HashSet<String>();
+    try (Statement rows = source.prepare("PRAGMA main.table_list")) {
+      while (rows.step()) {
+        if ("shadow".equals(rows.columnText(2))) {
+          names.add(String.valueOf(rows.columnText(1)));
         }
-        return names;
+      }
     }
+    return names;
+  }
 
-    private void relations(List<Item> items) {
-        Map<String, Long> rowCounts = rowCounts();
-        for (Item item : items) {
-            boolean view = item.type().equals("view");
-            if (!view && !item.type().equals("table")) {
-                continue;
-            }
-            var table = new Table(oids.take("relation", item.name()), item.name(), view,
-                    Definition.of(view ? null : item.sql()), new HashMap<>(), new ArrayList<>());
-            tables.put(Name.of(table.name()).folded(), table);
-            String definition = view && item.sql() != null
-                    && Definition.parsed(item.sql()) instanceof Command.CreateView created
-                    ? created.select().sql() + ';' : null;
-            staging.add("relation", table.oid(), PUBLIC, table.name(), view ? "v" : "r",
-                    view ? 0L : rowCounts.getOrDefault(table.name(), -1L), definition);
-            if (view) {
-                columnsOfView(table);
-            } else {
-                columns(table);
-            }
-        }
+  private void relations(List<Item> items) {
+    Map<String, Long> rowCounts = rowCounts();
+    for (Item item : items) {
+      boolean view = item.type().equals("view");
+      if (!view && !item.type().equals("table")) {
+        continue;
+      }
+      var table =
+          new Table(
+              oids.take("relation", item.name()),
+              item.name(),
+              view,
+              Definition.of(view ? null : item.sql()),
+              new HashMap<>(),
+              new ArrayList<>());
+      tables.put(Name.of(table.name()).folded(), table);
+      String definition =
+          view
+                  && item.sql() != null
+                  && Definition.parsed(item.sql()) instanceof Command.CreateView created
+              ? created.select().sql() + ';'
+              : null;
+      staging.add(
+          "relation",
+          table.oid(),
+          PUBLIC,
+          table.name(),
+          view ? "v" : "r",
+          view ? 0L : rowCounts.getOrDefault(table.name(), -1L),
+          definition);
+      if (view) {
+        columnsOfView(table);
+      } else {
+        columns(table);
+      }
     }
+  }
 
-    private Map<String, Long> rowCounts() {
-        var counts = new HashMap<String, Long>();
-        try (Statement there = source.prepare(
-                "SELECT 1 FROM main.sqlite_schema WHERE name = '" + STATISTICS + "'")) {
-            if (!there.step()) {
-                return counts;
-            }
-        }
-        try (Statement rows = source.prepare(
-                "SELECT tbl, max(CAST(stat AS INTEGER)) FROM main." + STATISTICS + " GROUP BY 1")) {
-            while (rows.step()) {
-                counts.put(String.valueOf(rows.columnText(0)), rows.columnLong(1));
-            }
-        }
+  private Map<String, Long> rowCounts() {
+    var counts = new HashMap<String, Long>();
+    try (Statement there =
+        source.prepare("SELECT 1 FROM main.sqlite_schema WHERE name = '" + STATISTICS + "'")) {
+      if (!there.step()) {
         return counts;
+      }
     }
+    try (Statement rows =
+        source.prepare(
+            "SELECT tbl, max(CAST(stat AS INTEGER)) FROM main." + STATISTICS + " GROUP BY 1")) {
+      while (rows.step()) {
+        counts.put(String.valueOf(rows.columnText(0)), rows.columnLong(1));
+      }
+    }
+    return counts;
+  }
 
-    private void columns(Table table) {
-        record Key(String column, long place) {}
-        var key = new ArrayList<Key>();
-        try (Statement rows = source.cached("SELECT name, type, \"notnull\", dflt_value, pk, hidden"
+  private void columns(Table table) {
+    record Key(String column, long place) {}
+    var key = new ArrayList<Key>();
+    try (Statement rows =
+        source.cached(
+            "SELECT name, type, \"notnull\", dflt_value, pk, hidden"
                 + " FROM pragma_table_xinfo(?1, 'main') WHERE hidden <> 1")) {
-            rows.bindText(1, table.name());
-            while (rows.step()) {
-                String name = String.valueOf(rows.columnText(0));
-                ColumnType type = ColumnType.of(String.valueOf(rows.columnText(1)));
-                Column column = table.add(name);
-                long place = rows.columnLong(4);
-                if (place > 0) {
-                    key.add(new Key(Name.of(name).folded(), place));
-                }
-                boolean computed = rows.columnLong(5) != 0;
-                staging.add("attribute", table.oid(), column.number(), name, type.oid(),
-                        type.modifier(), rows.columnLong(2) != 0 || place > 0,
-                        computed ? table.definition().generated.get(Name.of(name).folded())
-                                : preset(rows.columnText(3), type),
-                        computed ? "s" : "");
-            }
+      rows.bindText(1, table.name());
+      while (rows.step()) {
+        String name = String.valueOf(rows.columnText(0));
+        ColumnType type = ColumnType.of(String.valueOf(rows.columnText(1)));
+        Column column = table.add(name);
+        long place = rows.columnLong(4);
+        if (place > 0) {
+          key.add(new Key(Name.of(name).folded(), place));
         }
-        key.sort((a, b) -> Long.compare(a.place(), b.place()));
-        key.forEach(column -> table.primaryKey().add(column.column()));
+        boolean computed = rows.columnLong(5) != 0;
+        staging.add(
+            "attribute",
+            table.oid(),
+            column.number(),
+            name,
+            type.oid(),
+            type.modifier(),
+            rows.columnLong(2) != 0 || place > 0,
+            computed
+                ? table.definition().generated.get(Name.of(name).folded())
+                : preset(rows.columnText(3), type),
+            computed ? "s" : "");
+      }
     }
+    key.sort((a, b) -> Long.compare(a.place(), b.place()));
+    key.forEach(column -> table.primaryKey().add(column.column()));
+  }
 
-    /// A view may name what is no longer there; then it has no columns to tell.
-    private void columnsOfView(Table view) {
-        try {
-            for (Schema.Column column : TableColumns.of(source, view.name(), this)) {
-                ColumnType type = ColumnType.of(column.type());
-                staging.add("attribute", view.oid(), view.add(column.name()).number(),
-                        column.name(), type.oid(), type.modifier(), false, null, "");
-            }
-        } catch (SqliteException broken) {
-            if (broken.isBusy()) {
-                throw broken;
-            }
-        }
+  /// A view may name what is no longer there; then it has no columns to tell.
+  private void columnsOfView(Table view) {
+    try {
+      for (Schema.Column column : TableColumns.of(source, view.name(), this)) {
+        ColumnType type = ColumnType.of(column.type());
+        staging.add(
+            "attribute",
+            view.oid(),
+            view.add(column.name()).number(),
+            column.name(),
+            type.oid(),
+            type.modifier(),
+            false,
+            null,
+            "");
+      }
+    } catch (SqliteException broken) {
+      if (broken.isBusy()) {
+        throw broken;
+      }
     }
+  }
 
-    @Override
-    public @Nullable List<Schema.Column> columns(String table) {
-        String folded = Name.of(table).folded();
-        List<Schema.Column> columns = known.get(folded);
-        if (columns == null) {
-            columns = TableColumns.of(source, table, this);
-            known.put(folded, columns);
-        }
-        return columns.isEmpty() ? null : columns;
+  @Override
+  public @Nullable List<Schema.Column> columns(String table) {
+    String folded = Name.of(table).folded();
+    List<Schema.Column> columns = known.get(folded);
+    if (columns == null) {
+      columns = TableColumns.of(source, table, this);
+      known.put(folded, columns);
     }
+    return columns.isEmpty() ? null : columns;
+  }
 
-    @Override
-    public List<String> unique(String table, String constraint) {
-        return List.of(); // only who writes asks for it
+  @Override
+  public List<String> unique(String table, String constraint) {
+    return List.of(); // only who writes asks for it
+  }
+
+  /// A default as PostgreSQL has it: with its type behind a text, by which clients know it.
+  private static @Nullable String preset(@Nullable String written, ColumnType type) {
+    if (written == null) {
+      return null;
     }
-
-    /// A default as PostgreSQL has it: with its type behind a text, by which clients know it.
-    private static @Nullable String preset(@Nullable String written, ColumnType type) {
-        if (written == null) {
-            return null;
-        }
-        if (type.oid() == PgType.BOOL.oid() && (written.equals("0") || written.equals("1"))) {
-            return written.equals("1") ? "true" : "false";
-        }
-        boolean quoted = written.startsWith("\"") && written.length() > 1; // text, to SQLite
-        String sql = quoted ? Names.literal(
-                written.substring(1, written.length() - 1).replace("\"\"", "\"")) : written;
-        return sql.startsWith("'") ? sql + "::" + Types.format(type.oid(), -1) : sql;
+    if (type.oid() == PgType.BOOL.oid() && (written.equals("0") || written.equals("1"))) {
+      return written.equals("1") ? "true" : "false";
     }
+    boolean quoted = written.startsWith("\"") && written.length() > 1; // text, to SQLite
+    String sql =
+        quoted
+            ? Names.literal(written.substring(1, written.length() - 1).replace("\"\"", "\""))
+            : written;
+    return sql.startsWith("'") ? sql + "::" + Types.format(type.oid(), -1) : sql;
+  }
 
-    private void triggers(List<Item> items) {
-        for (Item item : items) {
-            Table table = tables.get(Name.of(item.table()).folded());
-            if (item.type().equals("trigger") && table != null && item.sql() != null
-                    && Definition.parsed(item.sql()) instanceof CreateTrigger trigger) {
-                staging.add("trigger_", oids.take("trigger", item.name()), table.oid(), item.name(),
-                        type(trigger), trigger.when() == null ? null : trigger.when().sql(),
-                        item.sql());
-            }
-        }
+  private void triggers(List<Item> items) {
+    for (Item item : items) {
+      Table table = tables.get(Name.of(item.table()).folded());
+      if (item.type().equals("trigger")
+          && table != null
+          && item.sql() != null
+          && Definition.parsed(item.sql()) instanceof CreateTrigger trigger) {
+        staging.add(
+            "trigger_",
+            oids.take("trigger", item.name()),
+            table.oid(),
+            item.name(),
+            type(trigger),
+            trigger.when() == null ? null : trigger.when().sql(),
+            item.sql());
+      }
     }
+  }
 
-    /// Bits of `pg_trigger.tgtype`: for each row, and when it fires for what.
-    private static int type(CreateTrigger trigger) {
-        int time = switch (trigger.time()) {
-            case BEFORE -> 2;
-            case AFTER -> 0;
-            case INSTEAD_OF -> 64;
+  /// Bits of `pg_trigger.tgtype`: for each row, and when it fires for what.
+  private static int type(CreateTrigger trigger) {
+    int time =
+        switch (trigger.time()) {
+          case BEFORE -> 2;
+          case AFTER -> 0;
+          case INSTEAD_OF -> 64;
         };
-        return 1 | time | switch (trigger.event()) {
-            case INSERT -> 4;
-            case DELETE -> 8;
-            case UPDATE -> 16;
+    return 1
+        | time
+        | switch (trigger.event()) {
+          case INSERT -> 4;
+          case DELETE -> 8;
+          case UPDATE -> 16;
         };
-    }
+  }
 }

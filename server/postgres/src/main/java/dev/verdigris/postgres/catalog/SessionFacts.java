@@ -5,27 +5,27 @@ import org.jspecify.annotations.Nullable;
 
 /// What a session says of itself to functions that clients call. Asked on its thread.
 public interface SessionFacts {
-    /// The name under which the client has connected to the database.
-    String database();
+  /// The name under which the client has connected to the database.
+  String database();
 
-    String user();
+  String user();
 
-    /// The number by which another connection can cancel what this one does.
-    int processId();
+  /// The number by which another connection can cancel what this one does.
+  int processId();
 
-    /// Whether it may change rows.
-    boolean mayWrite();
+  /// Whether it may change rows.
+  boolean mayWrite();
 
-    Instant serverStart();
+  Instant serverStart();
 
-    /// A setting that this session has given, or that differs from [Settings].
-    ///
-    /// @param name in small letters
-    /// @return null if there is none
-    @Nullable String setting(String name);
+  /// A setting that this session has given, or that differs from [Settings].
+  ///
+  /// @param name in small letters
+  /// @return null if there is none
+  @Nullable String setting(String name);
 
-    /// `set_config`: as `SET`.
-    ///
-    /// @param local until the end of the transaction
-    void set(String name, String value, boolean local);
+  /// `set_config`: as `SET`.
+  ///
+  /// @param local until the end of the transaction
+  void set(String name, String value, boolean local);
 }

@@ -9,103 +9,136 @@ import org.jspecify.annotations.Nullable;
 
 /// Functions by which a session tells of itself and of the server.
 final class SessionFunctions {
-    /// Who owns all there is: a role that every PostgreSQL 14 has, so that no user is called so.
-    static final String OWNER = "pg_database_owner";
-    private static final int OWNER_OID = 10;
+  /// Who owns all there is: a role that every PostgreSQL 14 has, so that no user is called so.
+  static final String OWNER = "pg_database_owner";
 
-    private static final DateTimeFormatter TIMESTAMP =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
+  private static final int OWNER_OID = 10;
 
-    private final Functions functions;
-    private final SessionFacts facts;
+  private static final DateTimeFormatter TIMESTAMP =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
 
-    private SessionFunctions(Functions functions, SessionFacts facts) {
-        this.functions = functions;
-        this.facts = facts;
+  private final Functions functions;
+  private final SessionFacts facts;
+
+  private SessionFunctions(Functions functions, SessionFacts facts) {
+    this.functions = functions;
+    this.facts = facts;
+  }
+
+  /// Adds those by which columns of the catalogs are declared; they tell nothing.
+  static void declare(Connection connection) {
+    var functions = new Functions(connection);
+    functions.constant("current_database", 0, null);
+
+    functions.constant("current_setting", 1, null);
+    functions.constant("pg_get_userbyid", 1, null);
+  }
+
+  static void add(Functions functions, SessionFacts facts) {
+    var session = new SessionFunctions(functions, facts);
+    session.names();
+    session.settings();
+    session.server();
+  }
+
+  private void names() {
+    for (String name : List.of("current_database", "current_catalog")) {
+      functions.add(name, 0, (_, result) -> result.setText(facts.database()));
     }
-
-    /// Adds those by which columns of the catalogs are declared; they tell nothing.
-    static void declare(Connection connection) {
-        var functions = new Functions(connection);
-        functions.constant("current_database", 0, null);
-
-        functions.constant("current_setting", 1, null);
-        functions.constant("pg_get_userbyid", 1, null);
+    for (String name :
+        List.of("current_user", "session_user", "user", "current_role", "system_user")) {
+      functions.add(name, 0, (_, result) -> result.setText(facts.user()));
     }
-
-    static void add(Functions functions, SessionFacts facts) {
-        var session = new SessionFunctions(functions, facts);
-        session.names();
-        session.settings();
-        session.server();
-    }
-
-    private void names() {
-        for (String name : List.of("current_database", "current_catalog")) {
-            functions.add(name, 0, (_, result) -> result.setText(facts.database()));
-        }
-        for (String name : List.of("current_user", "session_user", "user", "current_role",
-                "system_user")) {
-            functions.add(name, 0, (_, result) -> result.setText(facts.user()));
-        }
-        functions.add("pg_get_userbyid", 1, (arguments, result) -> result.setText(
-                arguments.longAt(0) == OWNER_OID ? OWNER : facts.user()));
-        functions.constant("current_schema", 0, "public");
-        functions.add("current_schemas", 1, (arguments, result) -> result.setText(
+    functions.add(
+        "pg_get_userbyid",
+        1,
+        (arguments, result) ->
+            result.setText(arguments.longAt(0) == OWNER_OID ? OWNER : facts.user()));
+    functions.constant("current_schema", 0, "public");
+    functions.add(
+        "current_schemas",
+        1,
+        (arguments, result) ->
+            result.setText(
                 arguments.longAt(0) == 0 ? "[\"public\"]" : "[\"pg_catalog\",\"public\"]"));
-    }
+  }
 
-    private void settings() {
-        functions.add("current_setting", 1, 2, (arguments, result) -> {
-            String name = arguments.textAt(0);
-            if (name == null) {
-                return;
-            }
-            String value = setting(name);
-            if (value == null && (arguments.count() == 1 || arguments.longAt(1) == 0)) {
-                result.setError("unrecognized configuration parameter \"" + name + '"');
-            } else {
-                result.setText(value);
-            }
+  private void settings() {
+    functions.add(
+        "current_setting",
+        1,
+        2,
+        (arguments, result) -> {
+          String name = arguments.textAt(0);
+          if (name == null) {
+            return;
+          }
+          String value = setting(name);
+          if (value == null && (arguments.count() == 1 || arguments.longAt(1) == 0)) {
+            result.setError("unrecognized configuration parameter \"" + name + '"');
+          } else {
+            result.setText(value);
+          }
         });
-        functions.add("set_config", 3, (arguments, result) -> {
-            String name = arguments.textAt(0);
-            String value = arguments.textAt(1);
-            if (name != null) {
-                facts.set(name.toLowerCase(Locale.ROOT), value == null ? "" : value,
-                        arguments.longAt(2) != 0);
-                result.setText(setting(name));
-            }
+    functions.add(
+        "set_config",
+        3,
+        (arguments, result) -> {
+          String name = arguments.textAt(0);
+          String value = arguments.textAt(1);
+          if (name != null) {
+            facts.set(
+                name.toLowerCase(Locale.ROOT),
+                value == null ? "" : value,
+                arguments.longAt(2) != 0);
+            result.setText(setting(name));
+          }
         });
-    }
+  }
 
-    private @Nullable String setting(String name) {
-        String folded = name.toLowerCase(Locale.ROOT);
-        String own = facts.setting(folded);
-        return own == null ? Settings.preset(folded) : own;
-    }
+  private @Nullable String setting(String name) {
+    String folded = name.toLowerCase(Locale.ROOT);
+    String own = facts.setting(folded);
+    return own == null ? Settings.preset(folded) : own;
+  }
 
-    private void server() {
-        functions.constant("version", 0, Settings.VERSION);
-        functions.add("pg_backend_pid", 0, (_, result) -> result.setLong(facts.processId()));
-        for (String name : List.of("pg_postmaster_start_time", "pg_conf_load_time")) {
-            functions.add(name, 0, (_, result) ->
-                    result.setText(TIMESTAMP.format(facts.serverStart()) + "+00"));
-        }
-        functions.add("pg_database_size", 1, (_, result) -> {
-            Long size = functions.number("SELECT page_count * page_size"
-                    + " FROM pragma_page_count('main'), pragma_page_size('main')");
-            result.setLong(size == null ? 0 : size);
-        });
-        functions.add("txid_current", 0, (_, result) -> { // others have committed if it changes
-            Long version = functions.number("SELECT * FROM pragma_data_version('main')");
-            result.setLong(version == null ? 0 : version);
-        });
-        functions.constant("pg_is_in_recovery", 0, 0);
-        functions.constant("pg_my_temp_schema", 0, 0);
-        functions.constant("pg_is_other_temp_schema", 1, 0);
-        functions.nothing(List.of("inet_server_addr", "inet_server_port", "inet_client_addr",
-                "inet_client_port", "pg_advisory_unlock_all", "txid_current_if_assigned",
-                "pg_current_xact_id_if_assigned"), 0, 0);
+  private void server() {
+    functions.constant("version", 0, Settings.VERSION);
+    functions.add("pg_backend_pid", 0, (_, result) -> result.setLong(facts.processId()));
+    for (String name : List.of("pg_postmaster_start_time", "pg_conf_load_time")) {
+      functions.add(
+          name, 0, (_, result) -> result.setText(TIMESTAMP.format(facts.serverStart()) + "+00"));
     }
+    functions.add(
+        "pg_database_size",
+        1,
+        (_, result) -> {
+          Long size =
+              functions.number(
+                  "SELECT page_count * page_size"
+                      + " FROM pragma_page_count('main'), pragma_page_size('main')");
+          result.setLong(size == null ? 0 : size);
+        });
+    functions.add(
+        "txid_current",
+        0,
+        (_, result) -> { // others have committed if it changes
+          Long version = functions.number("SELECT * FROM pragma_data_version('main')");
+          result.setLong(version == null ? 0 : version);
+        });
+    functions.constant("pg_is_in_recovery", 0, 0);
+    functions.constant("pg_my_temp_schema", 0, 0);
+    functions.constant("pg_is_other_temp_schema", 1, 0);
+    functions.nothing(
+        List.of(
+            "inet_server_addr",
+            "inet_server_port",
+            "inet_client_addr",
+            "inet_client_port",
+            "pg_advisory_unlock_all",
+            "txid_current_if_assigned",
+            "pg_current_xact_id_if_assigned"),
+        0,
+        0);
+  }
 }

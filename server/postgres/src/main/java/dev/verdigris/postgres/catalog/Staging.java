@@ -9,66 +9,83 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables from which `fill.sql` fills the catalogs.
 final class Staging implements AutoCloseable {
-    private static final Map<String, String> TABLES = Map.of(
-            "relation", "oid, namespace, name, kind, tuples, definition",
-            "attribute", "relation, number, name, type, modifier, required, value, generated",
-            "key", "oid, relation, name, is_unique, is_primary, is_table, columns, sorted, options,"
-                    + " expressions, predicate, definition",
-            "constraint_", "oid, relation, name, kind, columns, key, expression, definition",
-            "reference", "constraint_, target, columns, sorted, on_update, on_delete, may_wait,"
-                    + " waits",
-            "trigger_", "oid, relation, name, type, condition, definition",
-            "part", "oid, number, definition", "type_", "oid, name");
+  private static final Map<String, String> TABLES =
+      Map.of(
+          "relation",
+          "oid, namespace, name, kind, tuples, definition",
+          "attribute",
+          "relation, number, name, type, modifier, required, value, generated",
+          "key",
+          "oid, relation, name, is_unique, is_primary, is_table, columns, sorted, options,"
+              + " expressions, predicate, definition",
+          "constraint_",
+          "oid, relation, name, kind, columns, key, expression, definition",
+          "reference",
+          "constraint_, target, columns, sorted, on_update, on_delete, may_wait," + " waits",
+          "trigger_",
+          "oid, relation, name, type, condition, definition",
+          "part",
+          "oid, number, definition",
+          "type_",
+          "oid, name");
 
-    private final Connection connection;
-    private final Map<String, Statement> inserts = new HashMap<>();
+  private final Connection connection;
+  private final Map<String, Statement> inserts = new HashMap<>();
 
-    Staging(Connection connection) {
-        this.connection = connection;
-        TABLES.forEach((name, columns) -> {
-            connection.exec("CREATE TABLE " + name + "(" + columns + ")");
-            inserts.put(name, connection.prepare("INSERT INTO " + name + " VALUES("
-                    + "?, ".repeat(columns.split(",").length - 1) + "?)"));
+  Staging(Connection connection) {
+    this.connection = connection;
+    TABLES.forEach(
+        (name, columns) -> {
+          connection.exec("CREATE TABLE " + name + "(" + columns + ")");
+          inserts.put(
+              name,
+              connection.prepare(
+                  "INSERT INTO "
+                      + name
+                      + " VALUES("
+                      + "?, ".repeat(columns.split(",").length - 1)
+                      + "?)"));
         });
-    }
+  }
 
-    /// To be called before they are read: SQLite finds what belongs to a relation then.
-    void index() {
-        connection.exec("CREATE INDEX attribute_ ON attribute(relation, number);"
-                + " CREATE INDEX key_ ON key(relation);"
-                + " CREATE INDEX constraint__ ON constraint_(relation, kind);"
-                + " CREATE INDEX reference_ ON reference(target);"
-                + " CREATE INDEX trigger__ ON trigger_(relation)");
-    }
+  /// To be called before they are read: SQLite finds what belongs to a relation then.
+  void index() {
+    connection.exec(
+        "CREATE INDEX attribute_ ON attribute(relation, number);"
+            + " CREATE INDEX key_ ON key(relation);"
+            + " CREATE INDEX constraint__ ON constraint_(relation, kind);"
+            + " CREATE INDEX reference_ ON reference(target);"
+            + " CREATE INDEX trigger__ ON trigger_(relation)");
+  }
 
-    /// @param values texts, numbers and truths, as many as the table has columns
-    void add(String table, @Nullable Object... values) {
-        Statement insert = inserts.get(table);
-        if (insert == null) {
-            throw new IllegalArgumentException(table);
-        }
-        for (int i = 0; i < values.length; i++) {
-            bind(insert, i + 1, values[i]);
-        }
-        insert.run();
+  /// @param values texts, numbers and truths, as many as the table has columns
+  void add(String table, @Nullable Object... values) {
+    Statement insert = inserts.get(table);
+    if (insert == null) {
+      throw new IllegalArgumentException(table);
     }
+    for (int i = 0; i < values.length; i++) {
+      bind(insert, i + 1, values[i]);
+    }
+    insert.run();
+  }
 
-    static void bind(Statement statement, int parameter, @Nullable Object value) {
-        switch (value) {
-            case null -> statement.bindNull(parameter);
-            case Boolean truth -> statement.bindLong(parameter, truth ? 1 : 0);
-            case Number number -> statement.bindLong(parameter, number.longValue());
-            default -> statement.bindText(parameter, value.toString());
-        }
+  static void bind(Statement statement, int parameter, @Nullable Object value) {
+    switch (value) {
+      case null -> statement.bindNull(parameter);
+      case Boolean truth -> statement.bindLong(parameter, truth ? 1 : 0);
+      case Number number -> statement.bindLong(parameter, number.longValue());
+      default -> statement.bindText(parameter, value.toString());
     }
+  }
 
-    /// Numbers as the text of a JSON array, as which the catalogs keep arrays.
-    static String array(Collection<? extends Number> numbers) {
-        return numbers.toString().replace(" ", "");
-    }
+  /// Numbers as the text of a JSON array, as which the catalogs keep arrays.
+  static String array(Collection<? extends Number> numbers) {
+    return numbers.toString().replace(" ", "");
+  }
 
-    @Override
-    public void close() {
-        inserts.values().forEach(Statement::close);
-    }
+  @Override
+  public void close() {
+    inserts.values().forEach(Statement::close);
+  }
 }

@@ -18,69 +18,83 @@ import org.jspecify.annotations.Nullable;
 /// none: such a column gets the name of the type that PostgreSQL would give it, as far as its SQL
 /// tells, or else TEXT.
 public final class TableColumns {
-    private static final String UNKNOWN = "TEXT";
+  private static final String UNKNOWN = "TEXT";
 
-    private TableColumns() {}
+  private TableColumns() {}
 
-    /// @param table in any letters
-    /// @param schema knows the tables that a view reads
-    /// @return none if there is no such table
-    public static List<Column> of(Connection connection, String table, Schema schema) {
-        var columns = new ArrayList<Column>();
-        try (Statement rows = connection.cached("SELECT name, type"
+  /// @param table in any letters
+  /// @param schema knows the tables that a view reads
+  /// @return none if there is no such table
+  public static List<Column> of(Connection connection, String table, Schema schema) {
+    var columns = new ArrayList<Column>();
+    try (Statement rows =
+        connection.cached(
+            "SELECT name, type"
                 + " FROM pragma_table_xinfo(?1, 'main') WHERE hidden <> 1 ORDER BY cid")) {
-            rows.bindText(1, table);
-            while (rows.step()) {
-                columns.add(new Column(String.valueOf(rows.columnText(0)),
-                        String.valueOf(rows.columnText(1))));
-            }
-        }
-        String view = view(connection, table);
-        return view == null ? columns : computed(view, columns, schema);
+      rows.bindText(1, table);
+      while (rows.step()) {
+        columns.add(
+            new Column(String.valueOf(rows.columnText(0)), String.valueOf(rows.columnText(1))));
+      }
     }
+    String view = view(connection, table);
+    return view == null ? columns : computed(view, columns, schema);
+  }
 
-    /// @return its definition; null if it is none
-    private static @Nullable String view(Connection connection, String name) {
-        try (Statement row = connection.cached("SELECT sql FROM main.sqlite_schema"
+  /// @return its definition; null if it is none
+  private static @Nullable String view(Connection connection, String name) {
+    try (Statement row =
+        connection.cached(
+            "SELECT sql FROM main.sqlite_schema"
                 + " WHERE type = 'view' AND name = ?1 COLLATE NOCASE")) {
-            return row.bindText(1, name).step() ? row.columnText(0) : null;
-        }
+      return row.bindText(1, name).step() ? row.columnText(0) : null;
     }
+  }
 
-    private static List<Column> computed(String view, List<Column> columns, Schema schema) {
-        List<Output> outputs = outputs(view, schema);
-        boolean known = outputs.size() == columns.size()
-                && outputs.stream().noneMatch(output -> output.name() == null); // a `*`
-        var completed = new ArrayList<Column>();
-        for (int i = 0; i < columns.size(); i++) {
-            Column column = columns.get(i);
-            completed.add(!column.type().isEmpty() ? column : new Column(column.name(),
-                    known ? declaration(outputs.get(i).type(), schema) : UNKNOWN));
-        }
-        return completed;
+  private static List<Column> computed(String view, List<Column> columns, Schema schema) {
+    List<Output> outputs = outputs(view, schema);
+    boolean known =
+        outputs.size() == columns.size()
+            && outputs.stream().noneMatch(output -> output.name() == null); // a `*`
+    var completed = new ArrayList<Column>();
+    for (int i = 0; i < columns.size(); i++) {
+      Column column = columns.get(i);
+      completed.add(
+          !column.type().isEmpty()
+              ? column
+              : new Column(
+                  column.name(), known ? declaration(outputs.get(i).type(), schema) : UNKNOWN));
     }
+    return completed;
+  }
 
-    private static List<Output> outputs(String view, Schema schema) {
-        try {
-            return Definition.parsed(view) instanceof Command.CreateView created
-                    && PostgresSql.read(created.select().sql(), schema).getFirst()
-                            instanceof PostgresCommand.Run query ? query.outputs() : List.of();
-        } catch (MalformedSql _) {
-            return List.of(); // SQLite reads more than PostgreSQL
-        }
+  private static List<Output> outputs(String view, Schema schema) {
+    try {
+      return Definition.parsed(view) instanceof Command.CreateView created
+              && PostgresSql.read(created.select().sql(), schema).getFirst()
+                  instanceof PostgresCommand.Run query
+          ? query.outputs()
+          : List.of();
+    } catch (MalformedSql _) {
+      return List.of(); // SQLite reads more than PostgreSQL
     }
+  }
 
-    private static String declaration(TypeHint type, Schema schema) {
-        return switch (type) {
-            case TypeHint.Named(String name) -> name;
-            case TypeHint.ArrayOf(TypeHint element) -> declaration(element, schema) + "[]";
-            case TypeHint.Like(String table, String name) -> {
-                List<Column> columns = schema.columns(table);
-                yield columns == null ? UNKNOWN : columns.stream()
-                        .filter(column -> column.name().equalsIgnoreCase(name))
-                        .map(Column::type).findFirst().orElse(UNKNOWN);
-            }
-            case TypeHint.OfParameter _, TypeHint.Unknown _ -> UNKNOWN;
-        };
-    }
+  private static String declaration(TypeHint type, Schema schema) {
+    return switch (type) {
+      case TypeHint.Named(String name) -> name;
+      case TypeHint.ArrayOf(TypeHint element) -> declaration(element, schema) + "[]";
+      case TypeHint.Like(String table, String name) -> {
+        List<Column> columns = schema.columns(table);
+        yield columns == null
+            ? UNKNOWN
+            : columns.stream()
+                .filter(column -> column.name().equalsIgnoreCase(name))
+                .map(Column::type)
+                .findFirst()
+                .orElse(UNKNOWN);
+      }
+      case TypeHint.OfParameter _, TypeHint.Unknown _ -> UNKNOWN;
+    };
+  }
 }

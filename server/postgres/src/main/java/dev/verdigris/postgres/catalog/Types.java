@@ -9,92 +9,97 @@ import org.jspecify.annotations.Nullable;
 
 /// The types in `pg_type`, by their numbers and their names.
 final class Types {
-    /// What SQL calls those that it has words of its own for.
-    private static final Map<String, String> SQL_NAMES = Map.ofEntries(
-            Map.entry("bool", "boolean"), Map.entry("char", "\"char\""),
-            Map.entry("int2", "smallint"), Map.entry("int4", "integer"),
-            Map.entry("int8", "bigint"), Map.entry("float4", "real"),
-            Map.entry("float8", "double precision"), Map.entry("bpchar", "character"),
-            Map.entry("varchar", "character varying"),
-            Map.entry("time", "time without time zone"),
-            Map.entry("timetz", "time with time zone"),
-            Map.entry("timestamp", "timestamp without time zone"),
-            Map.entry("timestamptz", "timestamp with time zone"), Map.entry("any", "\"any\""));
+  /// What SQL calls those that it has words of its own for.
+  private static final Map<String, String> SQL_NAMES =
+      Map.ofEntries(
+          Map.entry("bool", "boolean"),
+          Map.entry("char", "\"char\""),
+          Map.entry("int2", "smallint"),
+          Map.entry("int4", "integer"),
+          Map.entry("int8", "bigint"),
+          Map.entry("float4", "real"),
+          Map.entry("float8", "double precision"),
+          Map.entry("bpchar", "character"),
+          Map.entry("varchar", "character varying"),
+          Map.entry("time", "time without time zone"),
+          Map.entry("timetz", "time with time zone"),
+          Map.entry("timestamp", "timestamp without time zone"),
+          Map.entry("timestamptz", "timestamp with time zone"),
+          Map.entry("any", "\"any\""));
 
-    private static final Map<Long, String> NAMES = new HashMap<>();
-    private static final Map<String, Long> OIDS = new HashMap<>();
+  private static final Map<Long, String> NAMES = new HashMap<>();
+  private static final Map<String, Long> OIDS = new HashMap<>();
 
-    static {
-        for (@Nullable String[] row : StaticCatalogData.FACTS.relation("pg_type").rows()) {
-            Long oid = Long.valueOf(Objects.requireNonNull(row[0]));
-            String name = Objects.requireNonNull(row[1]);
-            NAMES.put(oid, name);
-            OIDS.put(name, oid);
-        }
-        SQL_NAMES.forEach((name, sqlName) -> OIDS.put(sqlName, OIDS.get(name)));
-        OIDS.put("int", OIDS.get("int4"));
-        OIDS.put("decimal", OIDS.get("numeric"));
+  static {
+    for (@Nullable String[] row : StaticCatalogData.FACTS.relation("pg_type").rows()) {
+      Long oid = Long.valueOf(Objects.requireNonNull(row[0]));
+      String name = Objects.requireNonNull(row[1]);
+      NAMES.put(oid, name);
+      OIDS.put(name, oid);
     }
+    SQL_NAMES.forEach((name, sqlName) -> OIDS.put(sqlName, OIDS.get(name)));
+    OIDS.put("int", OIDS.get("int4"));
+    OIDS.put("decimal", OIDS.get("numeric"));
+  }
 
-    private Types() {}
+  private Types() {}
 
-    /// Their numbers.
-    static Set<Long> all() {
-        return NAMES.keySet();
+  /// Their numbers.
+  static Set<Long> all() {
+    return NAMES.keySet();
+  }
+
+  /// A type as `format_type` has it: `character varying(20)`, `bigint[]`.
+  ///
+  /// @param modifier as in [ColumnType]
+  static String format(long oid, int modifier) {
+    String name = NAMES.get(oid);
+    if (name == null) {
+      return oid == 0 ? "-" : "???";
     }
+    boolean array = name.startsWith("_");
+    String element = array ? name.substring(1) : name;
+    String sqlName = SQL_NAMES.getOrDefault(element, element);
+    return (modifier < 0 ? sqlName : modified(element, sqlName, modifier)) + (array ? "[]" : "");
+  }
 
-    /// A type as `format_type` has it: `character varying(20)`, `bigint[]`.
-    ///
-    /// @param modifier as in [ColumnType]
-    static String format(long oid, int modifier) {
-        String name = NAMES.get(oid);
-        if (name == null) {
-            return oid == 0 ? "-" : "???";
-        }
-        boolean array = name.startsWith("_");
-        String element = array ? name.substring(1) : name;
-        String sqlName = SQL_NAMES.getOrDefault(element, element);
-        return (modifier < 0 ? sqlName : modified(element, sqlName, modifier))
-                + (array ? "[]" : "");
-    }
+  private static String modified(String name, String sqlName, int modifier) {
+    return switch (name) {
+      case "bpchar", "varchar" -> sqlName + '(' + (modifier - ColumnType.HEADER) + ')';
+      case "numeric" -> {
+        int both = modifier - ColumnType.HEADER;
+        yield sqlName + '(' + (both >> 16) + ',' + (both & 0xFFFF) + ')';
+      }
+      case "time", "timetz", "timestamp", "timestamptz" -> {
+        int blank = sqlName.indexOf(' ');
+        yield sqlName.substring(0, blank) + '(' + modifier + ')' + sqlName.substring(blank);
+      }
+      default -> sqlName;
+    };
+  }
 
-    private static String modified(String name, String sqlName, int modifier) {
-        return switch (name) {
-            case "bpchar", "varchar" -> sqlName + '(' + (modifier - ColumnType.HEADER) + ')';
-            case "numeric" -> {
-                int both = modifier - ColumnType.HEADER;
-                yield sqlName + '(' + (both >> 16) + ',' + (both & 0xFFFF) + ')';
-            }
-            case "time", "timetz", "timestamp", "timestamptz" -> {
-                int blank = sqlName.indexOf(' ');
-                yield sqlName.substring(0, blank) + '(' + modifier + ')' + sqlName.substring(blank);
-            }
-            default -> sqlName;
-        };
+  /// @param name as in `pg_type` or as in SQL, with or without its schema, and with `[]` for an
+  ///     array
+  /// @return null if there is none
+  static @Nullable Long oid(String name) {
+    String plain = name.strip().toLowerCase(Locale.ROOT);
+    if (plain.startsWith("pg_catalog.")) {
+      plain = plain.substring("pg_catalog.".length());
     }
-
-    /// @param name as in `pg_type` or as in SQL, with or without its schema, and with `[]` for an
-    ///     array
-    /// @return null if there is none
-    static @Nullable Long oid(String name) {
-        String plain = name.strip().toLowerCase(Locale.ROOT);
-        if (plain.startsWith("pg_catalog.")) {
-            plain = plain.substring("pg_catalog.".length());
-        }
-        if (plain.endsWith("[]")) {
-            Long element = oid(plain.substring(0, plain.length() - 2));
-            return element == null ? null : OIDS.get('_' + NAMES.get(element));
-        }
-        int length = plain.indexOf('(');
-        if (length > 0) {
-            int end = plain.indexOf(')', length);
-            plain = plain.substring(0, length).stripTrailing()
-                    + (end < 0 ? "" : plain.substring(end + 1));
-        }
-        boolean quoted = plain.length() > 2 && plain.startsWith("\"") && plain.endsWith("\"");
-        if (plain.equals("char")) {
-            return OIDS.get("bpchar"); // "char" with its quotes is the other one
-        }
-        return OIDS.get(quoted ? plain.substring(1, plain.length() - 1) : plain);
+    if (plain.endsWith("[]")) {
+      Long element = oid(plain.substring(0, plain.length() - 2));
+      return element == null ? null : OIDS.get('_' + NAMES.get(element));
     }
+    int length = plain.indexOf('(');
+    if (length > 0) {
+      int end = plain.indexOf(')', length);
+      plain =
+          plain.substring(0, length).stripTrailing() + (end < 0 ? "" : plain.substring(end + 1));
+    }
+    boolean quoted = plain.length() > 2 && plain.startsWith("\"") && plain.endsWith("\"");
+    if (plain.equals("char")) {
+      return OIDS.get("bpchar"); // "char" with its quotes is the other one
+    }
+    return OIDS.get(quoted ? plain.substring(1, plain.length() - 1) : plain);
+  }
 }

@@ -7,117 +7,116 @@ import java.util.List;
 /// Columns with a delimiter between them, some in quotes. Quotes may open and close anywhere, and
 /// decide between an empty text and NULL.
 final class CsvFormat implements LineFormat {
-    private final byte delimiter;
-    private final byte quote;
-    private final byte escape;
-    private final byte[] nullText;
-    private final boolean[] forceNull;
-    private final boolean[] forceNotNull;
-    private byte[] plain = new byte[256];
-    private boolean inQuotes;
-    private int innerLineEnds;
+  private final byte delimiter;
+  private final byte quote;
+  private final byte escape;
+  private final byte[] nullText;
+  private final boolean[] forceNull;
+  private final boolean[] forceNotNull;
+  private byte[] plain = new byte[256];
+  private boolean inQuotes;
+  private int innerLineEnds;
 
-    CsvFormat(CopyOptions options, Charset encoding, List<CopyColumn> columns) {
-        delimiter = (byte) options.delimiter();
-        quote = (byte) options.quote();
-        escape = (byte) options.escape();
-        nullText = options.nullText().getBytes(encoding);
-        forceNull = CopyOptions.chosen(options.forceNull(), columns);
-        forceNotNull = CopyOptions.chosen(options.forceNotNull(), columns);
-    }
+  CsvFormat(CopyOptions options, Charset encoding, List<CopyColumn> columns) {
+    delimiter = (byte) options.delimiter();
+    quote = (byte) options.quote();
+    escape = (byte) options.escape();
+    nullText = options.nullText().getBytes(encoding);
+    forceNull = CopyOptions.chosen(options.forceNull(), columns);
+    forceNotNull = CopyOptions.chosen(options.forceNotNull(), columns);
+  }
 
-    @Override
-    public int pass(byte[] bytes, int from, int end, boolean isLast) {
-        int at = from;
-        while (at < end && (inQuotes || bytes[at] != '\n' && bytes[at] != '\r')) {
-            if (inQuotes && bytes[at] == escape && escape != quote) {
-                if (at + 1 == end && !isLast) {
-                    return at;
-                }
-                at += isEscaped(bytes, at, end) ? 2 : 1;
-            } else {
-                inQuotes ^= bytes[at] == quote;
-                innerLineEnds += bytes[at] == '\n' ? 1 : 0;
-                at++;
-            }
+  @Override
+  public int pass(byte[] bytes, int from, int end, boolean isLast) {
+    int at = from;
+    while (at < end && (inQuotes || bytes[at] != '\n' && bytes[at] != '\r')) {
+      if (inQuotes && bytes[at] == escape && escape != quote) {
+        if (at + 1 == end && !isLast) {
+          return at;
         }
-        return at;
+        at += isEscaped(bytes, at, end) ? 2 : 1;
+      } else {
+        inQuotes ^= bytes[at] == quote;
+        innerLineEnds += bytes[at] == '\n' ? 1 : 0;
+        at++;
+      }
     }
+    return at;
+  }
 
-    @Override
-    public int takeInnerLineEnds() {
-        int count = innerLineEnds;
-        innerLineEnds = 0;
-        return count;
-    }
+  @Override
+  public int takeInnerLineEnds() {
+    int count = innerLineEnds;
+    innerLineEnds = 0;
+    return count;
+  }
 
-    /// Whether the escape at `at` stands before something that it escapes.
-    private boolean isEscaped(byte[] bytes, int at, int end) {
-        return at + 1 < end && (bytes[at + 1] == quote || bytes[at + 1] == escape);
-    }
+  /// Whether the escape at `at` stands before something that it escapes.
+  private boolean isEscaped(byte[] bytes, int at, int end) {
+    return at + 1 < end && (bytes[at + 1] == quote || bytes[at + 1] == escape);
+  }
 
-    @Override
-    public void split(byte[] line, int from, int to, Fields fields) {
-        inQuotes = false;
-        int column = 0;
-        int start = from;
-        while (start <= to) {
-            int at = start;
-            while (at < to && line[at] != delimiter && line[at] != quote) {
-                at++;
-            }
-            if (at < to && line[at] == quote) {
-                at = quoted(line, start, to, column, fields);
-            } else if (isNull(line, start, at) && !isIn(forceNotNull, column)) {
-                fields.take(column, line, start, -1);
-            } else {
-                fields.take(column, line, start, at - start);
-            }
-            column++;
-            start = at + 1;
-        }
+  @Override
+  public void split(byte[] line, int from, int to, Fields fields) {
+    inQuotes = false;
+    int column = 0;
+    int start = from;
+    while (start <= to) {
+      int at = start;
+      while (at < to && line[at] != delimiter && line[at] != quote) {
+        at++;
+      }
+      if (at < to && line[at] == quote) {
+        at = quoted(line, start, to, column, fields);
+      } else if (isNull(line, start, at) && !isIn(forceNotNull, column)) {
+        fields.take(column, line, start, -1);
+      } else {
+        fields.take(column, line, start, at - start);
+      }
+      column++;
+      start = at + 1;
     }
+  }
 
-    /// Gives a column that has quotes in it, without them.
-    ///
-    /// @return where it ends
-    private int quoted(byte[] line, int from, int to, int column, Fields fields) {
-        if (plain.length < to - from) {
-            plain = new byte[to - from];
-        }
-        int length = 0;
-        int at = from;
-        boolean isQuoted = false;
-        while (at < to && (isQuoted || line[at] != delimiter)) {
-            if (isQuoted && line[at] == escape && isEscaped(line, at, to)) {
-                plain[length++] = line[at + 1];
-                at += 2;
-            } else if (line[at] == quote) {
-                isQuoted = !isQuoted;
-                at++;
-            } else {
-                plain[length++] = line[at++];
-            }
-        }
-        if (isQuoted) {
-            throw new CopyFailure(
-                    CopyFailure.BAD_FORMAT, "unterminated CSV quoted field", null);
-        }
-        boolean isNull = isIn(forceNull, column) && isNull(plain, 0, length);
-        fields.take(column, plain, 0, isNull ? -1 : length);
-        return at;
+  /// Gives a column that has quotes in it, without them.
+  ///
+  /// @return where it ends
+  private int quoted(byte[] line, int from, int to, int column, Fields fields) {
+    if (plain.length < to - from) {
+      plain = new byte[to - from];
     }
+    int length = 0;
+    int at = from;
+    boolean isQuoted = false;
+    while (at < to && (isQuoted || line[at] != delimiter)) {
+      if (isQuoted && line[at] == escape && isEscaped(line, at, to)) {
+        plain[length++] = line[at + 1];
+        at += 2;
+      } else if (line[at] == quote) {
+        isQuoted = !isQuoted;
+        at++;
+      } else {
+        plain[length++] = line[at++];
+      }
+    }
+    if (isQuoted) {
+      throw new CopyFailure(CopyFailure.BAD_FORMAT, "unterminated CSV quoted field", null);
+    }
+    boolean isNull = isIn(forceNull, column) && isNull(plain, 0, length);
+    fields.take(column, plain, 0, isNull ? -1 : length);
+    return at;
+  }
 
-    private boolean isNull(byte[] bytes, int from, int to) {
-        return Arrays.equals(bytes, from, to, nullText, 0, nullText.length);
-    }
+  private boolean isNull(byte[] bytes, int from, int to) {
+    return Arrays.equals(bytes, from, to, nullText, 0, nullText.length);
+  }
 
-    private static boolean isIn(boolean[] chosen, int column) {
-        return column < chosen.length && chosen[column];
-    }
+  private static boolean isIn(boolean[] chosen, int column) {
+    return column < chosen.length && chosen[column];
+  }
 
-    @Override
-    public String strangeLineEnd(String name) {
-        return "unquoted " + name + " found in data";
-    }
+  @Override
+  public String strangeLineEnd(String name) {
+    return "unquoted " + name + " found in data";
+  }
 }

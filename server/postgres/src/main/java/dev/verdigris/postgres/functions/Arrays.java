@@ -16,207 +16,231 @@ import org.jspecify.annotations.Nullable;
 
 /// Functions of arrays, which are JSON texts.
 final class Arrays {
-    private Arrays() {}
+  private Arrays() {}
 
-    static void add(Registrar functions) {
-        functions.strict("pg_array_to_string", 2, 3, (arguments, result) ->
-                result.setText(joined(arguments)));
-        functions.lenient("pg_string_to_array", Arrays::split);
-        functions.lenient("pg_array_prepend", (arguments, result) -> {
-            var all = new ArrayList<@Nullable Object>();
-            all.add(Json.value(arguments, 0));
-            all.addAll(arguments.isNull(1) ? List.of() : Json.array(arguments, 1));
-            Json.putJson(all, result);
+  static void add(Registrar functions) {
+    functions.strict(
+        "pg_array_to_string", 2, 3, (arguments, result) -> result.setText(joined(arguments)));
+    functions.lenient("pg_string_to_array", Arrays::split);
+    functions.lenient(
+        "pg_array_prepend",
+        (arguments, result) -> {
+          var all = new ArrayList<@Nullable Object>();
+          all.add(Json.value(arguments, 0));
+          all.addAll(arguments.isNull(1) ? List.of() : Json.array(arguments, 1));
+          Json.putJson(all, result);
         });
-        functions.lenient("pg_array_cat", (arguments, result) -> {
-            var all = new ArrayList<@Nullable Object>(part(arguments, 0));
-            all.addAll(part(arguments, 1));
-            Json.putJson(all, result);
+    functions.lenient(
+        "pg_array_cat",
+        (arguments, result) -> {
+          var all = new ArrayList<@Nullable Object>(part(arguments, 0));
+          all.addAll(part(arguments, 1));
+          Json.putJson(all, result);
         });
-        functions.lenient("pg_array_remove", (arguments, result) -> {
-            Object removed = Json.value(arguments, 1);
-            var left = new ArrayList<@Nullable Object>(Json.array(arguments, 0));
-            left.removeIf(element -> areEqual(element, removed));
-            Json.putJson(left, result);
+    functions.lenient(
+        "pg_array_remove",
+        (arguments, result) -> {
+          Object removed = Json.value(arguments, 1);
+          var left = new ArrayList<@Nullable Object>(Json.array(arguments, 0));
+          left.removeIf(element -> areEqual(element, removed));
+          Json.putJson(left, result);
         });
-        functions.lenient("pg_array_position", Arrays::position);
-        functions.strict("pg_overlaps", 2, 2, (arguments, result) -> {
-            List<@Nullable Object> other = Json.array(arguments, 1);
-            Registrar.put(result, Json.array(arguments, 0).stream().anyMatch(
-                    one -> other.stream().anyMatch(element -> areEqual(one, element))));
+    functions.lenient("pg_array_position", Arrays::position);
+    functions.strict(
+        "pg_overlaps",
+        2,
+        2,
+        (arguments, result) -> {
+          List<@Nullable Object> other = Json.array(arguments, 1);
+          Registrar.put(
+              result,
+              Json.array(arguments, 0).stream()
+                  .anyMatch(one -> other.stream().anyMatch(element -> areEqual(one, element))));
         });
-        functions.lenient("pg_any", (arguments, result) -> quantified(arguments, result, true));
-        functions.lenient("pg_all", (arguments, result) -> quantified(arguments, result, false));
-        functions.strict("pg_subscripts", 2, 2, (arguments, result) -> {
-            var subscripts = new ArrayList<@Nullable Object>();
-            for (int i = 0; i < Json.array(arguments, 0).size(); i++) {
-                subscripts.add(i + arguments.longAt(1));
-            }
-            Json.putJson(subscripts, result);
+    functions.lenient("pg_any", (arguments, result) -> quantified(arguments, result, true));
+    functions.lenient("pg_all", (arguments, result) -> quantified(arguments, result, false));
+    functions.strict(
+        "pg_subscripts",
+        2,
+        2,
+        (arguments, result) -> {
+          var subscripts = new ArrayList<@Nullable Object>();
+          for (int i = 0; i < Json.array(arguments, 0).size(); i++) {
+            subscripts.add(i + arguments.longAt(1));
+          }
+          Json.putJson(subscripts, result);
         });
-        functions.strict("pg_expand_array", 1, 1, (arguments, result) -> {
-            var members = new ArrayList<@Nullable Object>();
-            for (Object element : Json.array(arguments, 0)) {
-                var member = new LinkedHashMap<String, @Nullable Object>();
-                member.put("x", element);
-                member.put("n", members.size() + 1);
-                members.add(member);
-            }
-            Json.putJson(members, result);
+    functions.strict(
+        "pg_expand_array",
+        1,
+        1,
+        (arguments, result) -> {
+          var members = new ArrayList<@Nullable Object>();
+          for (Object element : Json.array(arguments, 0)) {
+            var member = new LinkedHashMap<String, @Nullable Object>();
+            member.put("x", element);
+            member.put("n", members.size() + 1);
+            members.add(member);
+          }
+          Json.putJson(members, result);
         });
+  }
+
+  /// An element may stand where an array is joined to another.
+  private static List<@Nullable Object> part(Arguments arguments, int index) {
+    if (arguments.isNull(index)) {
+      return List.of();
     }
+    String text = Registrar.string(arguments, index);
+    boolean array = text.startsWith("[") || text.startsWith("{");
+    return array ? Json.array(text) : Collections.singletonList(Json.value(arguments, index));
+  }
 
-    /// An element may stand where an array is joined to another.
-    private static List<@Nullable Object> part(Arguments arguments, int index) {
-        if (arguments.isNull(index)) {
-            return List.of();
-        }
-        String text = Registrar.string(arguments, index);
-        boolean array = text.startsWith("[") || text.startsWith("{");
-        return array ? Json.array(text) : Collections.singletonList(
-                Json.value(arguments, index));
+  private static String joined(Arguments arguments) {
+    var joined = new StringJoiner(Registrar.string(arguments, 1));
+    String ofNull = arguments.count() > 2 ? arguments.textAt(2) : null;
+    for (Object element : Json.array(arguments, 0)) {
+      if (element != null || ofNull != null) {
+        joined.add(element == null ? ofNull : shown(element));
+      }
     }
+    return joined.toString();
+  }
 
-    private static String joined(Arguments arguments) {
-        var joined = new StringJoiner(Registrar.string(arguments, 1));
-        String ofNull = arguments.count() > 2 ? arguments.textAt(2) : null;
-        for (Object element : Json.array(arguments, 0)) {
-            if (element != null || ofNull != null) {
-                joined.add(element == null ? ofNull : shown(element));
-            }
-        }
-        return joined.toString();
+  private static String shown(Object element) {
+    return element instanceof Boolean truth
+        ? truth ? "t" : "f"
+        : element instanceof String text ? text : Json.text(element);
+  }
+
+  private static void split(Arguments arguments, FunctionResult result) {
+    String text = arguments.textAt(0);
+    if (text == null) {
+      return;
     }
-
-    private static String shown(Object element) {
-        return element instanceof Boolean truth ? truth ? "t" : "f"
-                : element instanceof String text ? text : Json.text(element);
+    String separator = arguments.textAt(1);
+    String ofNull = arguments.count() > 2 ? arguments.textAt(2) : null;
+    var parts = new ArrayList<@Nullable Object>();
+    if (separator == null) {
+      text.codePoints().forEach(c -> parts.add(Character.toString(c)));
+    } else if (!text.isEmpty()) {
+      int at = 0;
+      int end = separator.isEmpty() ? -1 : text.indexOf(separator);
+      while (end >= 0) {
+        parts.add(text.substring(at, end));
+        at = end + separator.length();
+        end = text.indexOf(separator, at);
+      }
+      parts.add(text.substring(at));
     }
+    parts.replaceAll(part -> Objects.equals(part, ofNull) ? null : part);
+    Json.putJson(parts, result);
+  }
 
-    private static void split(Arguments arguments, FunctionResult result) {
-        String text = arguments.textAt(0);
-        if (text == null) {
-            return;
-        }
-        String separator = arguments.textAt(1);
-        String ofNull = arguments.count() > 2 ? arguments.textAt(2) : null;
-        var parts = new ArrayList<@Nullable Object>();
-        if (separator == null) {
-            text.codePoints().forEach(c -> parts.add(Character.toString(c)));
-        } else if (!text.isEmpty()) {
-            int at = 0;
-            int end = separator.isEmpty() ? -1 : text.indexOf(separator);
-            while (end >= 0) {
-                parts.add(text.substring(at, end));
-                at = end + separator.length();
-                end = text.indexOf(separator, at);
-            }
-            parts.add(text.substring(at));
-        }
-        parts.replaceAll(part -> Objects.equals(part, ofNull) ? null : part);
-        Json.putJson(parts, result);
+  private static void position(Arguments arguments, FunctionResult result) {
+    if (arguments.isNull(0)) {
+      return;
     }
-
-    private static void position(Arguments arguments, FunctionResult result) {
-        if (arguments.isNull(0)) {
-            return;
-        }
-        List<@Nullable Object> array = Json.array(arguments, 0);
-        Object sought = Json.value(arguments, 1);
-        for (int i = 0; i < array.size(); i++) {
-            if (areEqual(array.get(i), sought)) {
-                result.setLong(i + 1);
-                return;
-            }
-        }
+    List<@Nullable Object> array = Json.array(arguments, 0);
+    Object sought = Json.value(arguments, 1);
+    for (int i = 0; i < array.size(); i++) {
+      if (areEqual(array.get(i), sought)) {
+        result.setLong(i + 1);
+        return;
+      }
     }
+  }
 
-    // Comparisons.
+  // Comparisons.
 
-    /// `x < ANY (array)`: NULL if that depends on a NULL.
-    private static void quantified(Arguments arguments, FunctionResult result, boolean any) {
-        if (arguments.isNull(2)) {
-            return;
-        }
-        Object left = Json.value(arguments, 0);
-        String operator = Registrar.string(arguments, 1);
-        boolean unknown = false;
-        for (Object element : Json.array(arguments, 2)) {
-            if (left == null || element == null) {
-                unknown = true;
-            } else if (holds(left, operator, element) == any) {
-                Registrar.put(result, any);
-                return;
-            }
-        }
-        if (!unknown) {
-            Registrar.put(result, !any);
-        }
+  /// `x < ANY (array)`: NULL if that depends on a NULL.
+  private static void quantified(Arguments arguments, FunctionResult result, boolean any) {
+    if (arguments.isNull(2)) {
+      return;
     }
+    Object left = Json.value(arguments, 0);
+    String operator = Registrar.string(arguments, 1);
+    boolean unknown = false;
+    for (Object element : Json.array(arguments, 2)) {
+      if (left == null || element == null) {
+        unknown = true;
+      } else if (holds(left, operator, element) == any) {
+        Registrar.put(result, any);
+        return;
+      }
+    }
+    if (!unknown) {
+      Registrar.put(result, !any);
+    }
+  }
 
-    private static boolean holds(Object left, String operator, Object right) {
-        if (operator.contains("~")) {
-            return Patterns.holds(left.toString(), operator, right.toString());
-        }
-        IntPredicate test = switch (operator) {
-            case "=" -> order -> order == 0;
-            case "<>" -> order -> order != 0;
-            case "<" -> order -> order < 0;
-            case "<=" -> order -> order <= 0;
-            case ">" -> order -> order > 0;
-            case ">=" -> order -> order >= 0;
-            default -> throw new IllegalArgumentException(
-                    "the operator " + operator + " cannot stand in front of ANY and ALL");
+  private static boolean holds(Object left, String operator, Object right) {
+    if (operator.contains("~")) {
+      return Patterns.holds(left.toString(), operator, right.toString());
+    }
+    IntPredicate test =
+        switch (operator) {
+          case "=" -> order -> order == 0;
+          case "<>" -> order -> order != 0;
+          case "<" -> order -> order < 0;
+          case "<=" -> order -> order <= 0;
+          case ">" -> order -> order > 0;
+          case ">=" -> order -> order >= 0;
+          default ->
+              throw new IllegalArgumentException(
+                  "the operator " + operator + " cannot stand in front of ANY and ALL");
         };
-        return test.test(compare(left, right));
-    }
+    return test.test(compare(left, right));
+  }
 
-    /// Numbers come before texts, as in SQLite.
-    static int compare(Object left, Object right) {
-        BigDecimal one = number(left);
-        BigDecimal other = number(right);
-        if (one != null && other != null) {
-            return one.compareTo(other);
-        }
-        return one != null ? -1 : other != null ? 1 : left.toString().compareTo(right.toString());
+  /// Numbers come before texts, as in SQLite.
+  static int compare(Object left, Object right) {
+    BigDecimal one = number(left);
+    BigDecimal other = number(right);
+    if (one != null && other != null) {
+      return one.compareTo(other);
     }
+    return one != null ? -1 : other != null ? 1 : left.toString().compareTo(right.toString());
+  }
 
-    private static @Nullable BigDecimal number(Object value) {
-        return switch (value) {
-            case Boolean truth -> truth ? BigDecimal.ONE : BigDecimal.ZERO;
-            case BigInteger number -> new BigDecimal(number);
-            case Number number when Double.isFinite(number.doubleValue()) ->
-                    new BigDecimal(number.toString());
-            default -> null;
-        };
-    }
+  private static @Nullable BigDecimal number(Object value) {
+    return switch (value) {
+      case Boolean truth -> truth ? BigDecimal.ONE : BigDecimal.ZERO;
+      case BigInteger number -> new BigDecimal(number);
+      case Number number when Double.isFinite(number.doubleValue()) ->
+          new BigDecimal(number.toString());
+      default -> null;
+    };
+  }
 
-    static boolean areEqual(@Nullable Object one, @Nullable Object other) {
-        if (one == null || other == null) {
-            return one == other;
-        }
-        boolean scalars = !(one instanceof List || one instanceof Map);
-        return scalars ? compare(one, other) == 0 : one.equals(other);
+  static boolean areEqual(@Nullable Object one, @Nullable Object other) {
+    if (one == null || other == null) {
+      return one == other;
     }
+    boolean scalars = !(one instanceof List || one instanceof Map);
+    return scalars ? compare(one, other) == 0 : one.equals(other);
+  }
 
-    /// As PostgreSQL writes arrays: `{1,"a b",NULL}`.
-    static String literal(List<? extends @Nullable Object> array) {
-        var text = new StringJoiner(",", "{", "}");
-        for (Object element : array) {
-            if (element instanceof List<?> inner) {
-                text.add(literal(inner));
-            } else {
-                text.add(element == null ? "NULL" : quoted(shown(element)));
-            }
-        }
-        return text.toString();
+  /// As PostgreSQL writes arrays: `{1,"a b",NULL}`.
+  static String literal(List<? extends @Nullable Object> array) {
+    var text = new StringJoiner(",", "{", "}");
+    for (Object element : array) {
+      if (element instanceof List<?> inner) {
+        text.add(literal(inner));
+      } else {
+        text.add(element == null ? "NULL" : quoted(shown(element)));
+      }
     }
+    return text.toString();
+  }
 
-    private static String quoted(String element) {
-        boolean plain = !element.isEmpty() && !element.equalsIgnoreCase("null")
-                && element.chars().noneMatch(c -> "{},\"\\".indexOf(c) >= 0
-                        || Character.isWhitespace(c));
-        return plain ? element
-                : '"' + element.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-    }
+  private static String quoted(String element) {
+    boolean plain =
+        !element.isEmpty()
+            && !element.equalsIgnoreCase("null")
+            && element
+                .chars()
+                .noneMatch(c -> "{},\"\\".indexOf(c) >= 0 || Character.isWhitespace(c));
+    return plain ? element : '"' + element.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
 }

@@ -11,67 +11,72 @@ import java.util.HexFormat;
 
 /// Casts with PostgreSQL's rules, and its errors.
 final class Casts {
-    private Casts() {}
+  private Casts() {}
 
-    static void add(Registrar functions) {
-        functions.strict("pg_cast", 2, 2, (arguments, result) ->
-                cast(arguments, type(Registrar.string(arguments, 1)), result));
-        functions.strict("pg_text", 2, 2, (arguments, result) ->
-                result.setText(text(arguments, Registrar.string(arguments, 1))));
-    }
+  static void add(Registrar functions) {
+    functions.strict(
+        "pg_cast",
+        2,
+        2,
+        (arguments, result) -> cast(arguments, type(Registrar.string(arguments, 1)), result));
+    functions.strict(
+        "pg_text",
+        2,
+        2,
+        (arguments, result) -> result.setText(text(arguments, Registrar.string(arguments, 1))));
+  }
 
-    private static PgType type(String name) {
-        PgType type = PgType.ofName(name);
-        if (type == null) {
-            throw new IllegalArgumentException("type \"" + name + "\" does not exist");
-        }
-        return type;
+  private static PgType type(String name) {
+    PgType type = PgType.ofName(name);
+    if (type == null) {
+      throw new IllegalArgumentException("type \"" + name + "\" does not exist");
     }
+    return type;
+  }
 
-    private static void cast(Arguments arguments, PgType type, FunctionResult result) {
-        ValueType stored = arguments.type(0);
-        if (stored == ValueType.FLOAT && isInteger(type)) {
-            double rounded = Math.rint(arguments.doubleAt(0));
-            put(read(type, Long.toString((long) rounded)), result);
-        } else if (stored == ValueType.INTEGER && type == PgType.BOOL) {
-            Registrar.put(result, arguments.longAt(0) != 0);
-        } else if (stored == ValueType.BLOB && type == PgType.BYTEA) {
-            result.setArgument(arguments, 0);
-        } else {
-            put(read(type, Registrar.string(arguments, 0)), result);
-        }
+  private static void cast(Arguments arguments, PgType type, FunctionResult result) {
+    ValueType stored = arguments.type(0);
+    if (stored == ValueType.FLOAT && isInteger(type)) {
+      double rounded = Math.rint(arguments.doubleAt(0));
+      put(read(type, Long.toString((long) rounded)), result);
+    } else if (stored == ValueType.INTEGER && type == PgType.BOOL) {
+      Registrar.put(result, arguments.longAt(0) != 0);
+    } else if (stored == ValueType.BLOB && type == PgType.BYTEA) {
+      result.setArgument(arguments, 0);
+    } else {
+      put(read(type, Registrar.string(arguments, 0)), result);
     }
+  }
 
-    private static boolean isInteger(PgType type) {
-        return type == PgType.INT2 || type == PgType.INT4 || type == PgType.INT8
-                || type == PgType.OID;
-    }
+  private static boolean isInteger(PgType type) {
+    return type == PgType.INT2 || type == PgType.INT4 || type == PgType.INT8 || type == PgType.OID;
+  }
 
-    /// What SQLite stores for a text of that type.
-    static Value read(PgType type, String text) {
-        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        return ValueReader.read(type, utf8, 0, utf8.length, false);
-    }
+  /// What SQLite stores for a text of that type.
+  static Value read(PgType type, String text) {
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    return ValueReader.read(type, utf8, 0, utf8.length, false);
+  }
 
-    static void put(Value value, FunctionResult result) {
-        switch (value) {
-            case Value.Null _ -> result.setNull();
-            case Value.Int(long number) -> result.setLong(number);
-            case Value.Real(double number) -> result.setDouble(number);
-            case Value.Text(byte[] utf8) -> result.setTextUtf8(utf8);
-            case Value.Blob(byte[] bytes) -> result.setBlob(bytes);
-        }
+  static void put(Value value, FunctionResult result) {
+    switch (value) {
+      case Value.Null _ -> result.setNull();
+      case Value.Int(long number) -> result.setLong(number);
+      case Value.Real(double number) -> result.setDouble(number);
+      case Value.Text(byte[] utf8) -> result.setTextUtf8(utf8);
+      case Value.Blob(byte[] bytes) -> result.setBlob(bytes);
     }
+  }
 
-    /// A value as PostgreSQL writes it.
-    private static String text(Arguments arguments, String type) {
-        String text = Registrar.string(arguments, 0);
-        if (type.equals("bool")) {
-            return read(PgType.BOOL, text).equals(new Value.Int(1)) ? "true" : "false";
-        }
-        if (arguments.type(0) == ValueType.BLOB) {
-            return "\\x" + HexFormat.of().formatHex(arguments.blobAt(0));
-        }
-        return type.endsWith("[]") ? Arrays.literal(Json.array(text)) : text;
+  /// A value as PostgreSQL writes it.
+  private static String text(Arguments arguments, String type) {
+    String text = Registrar.string(arguments, 0);
+    if (type.equals("bool")) {
+      return read(PgType.BOOL, text).equals(new Value.Int(1)) ? "true" : "false";
     }
+    if (arguments.type(0) == ValueType.BLOB) {
+      return "\\x" + HexFormat.of().formatHex(arguments.blobAt(0));
+    }
+    return type.endsWith("[]") ? Arrays.literal(Json.array(text)) : text;
+  }
 }

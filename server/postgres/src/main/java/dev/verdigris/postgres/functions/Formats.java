@@ -11,98 +11,125 @@ import java.util.regex.Pattern;
 
 /// `to_char` and its contraries, `format`, `greatest` and `least`.
 final class Formats {
-    /// `%s`, `%2$I`, `%-10s`, `%%`
-    private static final Pattern PLACE = Pattern.compile("%(?:(\\d+)\\$)?(-?)(\\d*)([sIL%])");
+  /// `%s`, `%2$I`, `%-10s`, `%%`
+  private static final Pattern PLACE = Pattern.compile("%(?:(\\d+)\\$)?(-?)(\\d*)([sIL%])");
 
-    /// Intervals are written as times of day.
-    private static final LocalDateTime MIDNIGHT = LocalDateTime.of(1, 1, 1, 0, 0);
+  /// Intervals are written as times of day.
+  private static final LocalDateTime MIDNIGHT = LocalDateTime.of(1, 1, 1, 0, 0);
 
-    private Formats() {}
+  private Formats() {}
 
-    static void add(Registrar functions) {
-        functions.strict("pg_to_char", 2, 2, (arguments, result) -> {
-            String format = Registrar.string(arguments, 1);
-            String text = Registrar.string(arguments, 0);
-            result.setText(Texts.isNumber(arguments, 0)
-                    ? NumberFormat.format(new BigDecimal(text), format)
-                    : DateFormat.format(Times.isMoment(text)
-                            ? Times.moment(text) : IntervalValue.of(text).after(MIDNIGHT), format));
+  static void add(Registrar functions) {
+    functions.strict(
+        "pg_to_char",
+        2,
+        2,
+        (arguments, result) -> {
+          String format = Registrar.string(arguments, 1);
+          String text = Registrar.string(arguments, 0);
+          result.setText(
+              Texts.isNumber(arguments, 0)
+                  ? NumberFormat.format(new BigDecimal(text), format)
+                  : DateFormat.format(
+                      Times.isMoment(text)
+                          ? Times.moment(text)
+                          : IntervalValue.of(text).after(MIDNIGHT),
+                      format));
         });
-        functions.text("pg_to_date", 2, 2, (text, arguments) -> DateFormat.parse(
-                text, Registrar.string(arguments, 1)).toLocalDate().toString());
-        functions.strict("pg_to_timestamp", 1, 2, (arguments, result) ->
-                result.setText(Times.text(arguments.count() == 1
-                        ? ofEpoch(arguments.doubleAt(0)) : DateFormat.parse(
-                                Registrar.string(arguments, 0), Registrar.string(arguments, 1)))));
-        functions.strict("pg_to_number", 2, 2, (arguments, result) -> {
-            BigDecimal number = NumberFormat.parse(Registrar.string(arguments, 0));
-            if (number.stripTrailingZeros().scale() <= 0) {
-                result.setLong(number.longValueExact());
-            } else {
-                result.setDouble(number.doubleValue());
-            }
+    functions.text(
+        "pg_to_date",
+        2,
+        2,
+        (text, arguments) ->
+            DateFormat.parse(text, Registrar.string(arguments, 1)).toLocalDate().toString());
+    functions.strict(
+        "pg_to_timestamp",
+        1,
+        2,
+        (arguments, result) ->
+            result.setText(
+                Times.text(
+                    arguments.count() == 1
+                        ? ofEpoch(arguments.doubleAt(0))
+                        : DateFormat.parse(
+                            Registrar.string(arguments, 0), Registrar.string(arguments, 1)))));
+    functions.strict(
+        "pg_to_number",
+        2,
+        2,
+        (arguments, result) -> {
+          BigDecimal number = NumberFormat.parse(Registrar.string(arguments, 0));
+          if (number.stripTrailingZeros().scale() <= 0) {
+            result.setLong(number.longValueExact());
+          } else {
+            result.setDouble(number.doubleValue());
+          }
         });
-        functions.lenient("pg_format", (arguments, result) ->
-                result.setText(arguments.isNull(0) ? null : format(arguments)));
-        functions.lenient("pg_greatest", (arguments, result) -> most(arguments, result, 1));
-        functions.lenient("pg_least", (arguments, result) -> most(arguments, result, -1));
-    }
+    functions.lenient(
+        "pg_format",
+        (arguments, result) -> result.setText(arguments.isNull(0) ? null : format(arguments)));
+    functions.lenient("pg_greatest", (arguments, result) -> most(arguments, result, 1));
+    functions.lenient("pg_least", (arguments, result) -> most(arguments, result, -1));
+  }
 
-    private static LocalDateTime ofEpoch(double seconds) {
-        long micros = Math.round(seconds * IntervalValue.SECOND_MICROS);
-        return LocalDateTime.ofInstant(Instant.ofEpochSecond(
-                Math.floorDiv(micros, IntervalValue.SECOND_MICROS),
-                Math.floorMod(micros, IntervalValue.SECOND_MICROS) * 1000), ZoneOffset.UTC);
-    }
+  private static LocalDateTime ofEpoch(double seconds) {
+    long micros = Math.round(seconds * IntervalValue.SECOND_MICROS);
+    return LocalDateTime.ofInstant(
+        Instant.ofEpochSecond(
+            Math.floorDiv(micros, IntervalValue.SECOND_MICROS),
+            Math.floorMod(micros, IntervalValue.SECOND_MICROS) * 1000),
+        ZoneOffset.UTC);
+  }
 
-    private static String format(Arguments arguments) {
-        Matcher place = PLACE.matcher(Registrar.string(arguments, 0));
-        var text = new StringBuilder();
-        int next = 1;
-        while (place.find()) {
-            String shown = "%";
-            if (!place.group(4).equals("%")) {
-                next = place.group(1) == null ? next : Integer.parseInt(place.group(1));
-                if (next >= arguments.count()) {
-                    throw new IllegalArgumentException("too few arguments for format()");
-                }
-                shown = shown(arguments, next++, place.group(4));
-            }
-            int width = place.group(3).isEmpty() ? 0 : Integer.parseInt(place.group(3));
-            String padding = " ".repeat(Math.clamp(width - shown.length(), 0, 1_000));
-            place.appendReplacement(text, Matcher.quoteReplacement(
-                    place.group(2).isEmpty() ? padding + shown : shown + padding));
+  private static String format(Arguments arguments) {
+    Matcher place = PLACE.matcher(Registrar.string(arguments, 0));
+    var text = new StringBuilder();
+    int next = 1;
+    while (place.find()) {
+      String shown = "%";
+      if (!place.group(4).equals("%")) {
+        next = place.group(1) == null ? next : Integer.parseInt(place.group(1));
+        if (next >= arguments.count()) {
+          throw new IllegalArgumentException("too few arguments for format()");
         }
-        return place.appendTail(text).toString();
+        shown = shown(arguments, next++, place.group(4));
+      }
+      int width = place.group(3).isEmpty() ? 0 : Integer.parseInt(place.group(3));
+      String padding = " ".repeat(Math.clamp(width - shown.length(), 0, 1_000));
+      place.appendReplacement(
+          text,
+          Matcher.quoteReplacement(place.group(2).isEmpty() ? padding + shown : shown + padding));
     }
+    return place.appendTail(text).toString();
+  }
 
-    private static String shown(Arguments arguments, int index, String letter) {
-        String value = arguments.textAt(index);
-        return switch (letter) {
-            case "I" -> {
-                if (value == null) {
-                    throw new IllegalArgumentException(
-                            "null values cannot be formatted as an SQL identifier");
-                }
-                yield Texts.quotedName(value);
-            }
-            case "L" -> value == null ? "NULL" : Texts.quoted(value);
-            default -> value == null ? "" : value;
-        };
-    }
+  private static String shown(Arguments arguments, int index, String letter) {
+    String value = arguments.textAt(index);
+    return switch (letter) {
+      case "I" -> {
+        if (value == null) {
+          throw new IllegalArgumentException(
+              "null values cannot be formatted as an SQL identifier");
+        }
+        yield Texts.quotedName(value);
+      }
+      case "L" -> value == null ? "NULL" : Texts.quoted(value);
+      default -> value == null ? "" : value;
+    };
+  }
 
-    /// Unlike SQLite's `max` and `min`, without what is NULL.
-    private static void most(Arguments arguments, FunctionResult result, int sign) {
-        int found = -1;
-        for (int i = 0; i < arguments.count(); i++) {
-            Object value = Json.value(arguments, i);
-            Object most = found < 0 ? null : Json.value(arguments, found);
-            if (value != null && (most == null || sign * Arrays.compare(value, most) > 0)) {
-                found = i;
-            }
-        }
-        if (found >= 0) {
-            result.setArgument(arguments, found);
-        }
+  /// Unlike SQLite's `max` and `min`, without what is NULL.
+  private static void most(Arguments arguments, FunctionResult result, int sign) {
+    int found = -1;
+    for (int i = 0; i < arguments.count(); i++) {
+      Object value = Json.value(arguments, i);
+      Object most = found < 0 ? null : Json.value(arguments, found);
+      if (value != null && (most == null || sign * Arrays.compare(value, most) > 0)) {
+        found = i;
+      }
     }
+    if (found >= 0) {
+      result.setArgument(arguments, found);
+    }
+  }
 }

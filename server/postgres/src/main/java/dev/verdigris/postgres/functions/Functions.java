@@ -4,18 +4,18 @@ import dev.verdigris.sqlite.Connection;
 
 /// Adds all functions of this package to connections.
 public final class Functions {
-    private Functions() {}
+  private Functions() {}
 
-    /// Once for each connection.
-    public static void register(Connection connection) {
-        var functions = new Registrar(connection);
-        Casts.add(functions);
-        Texts.add(functions);
-        Patterns.add(functions);
-        Arrays.add(functions);
-        JsonbFunctions.add(functions);
-        Times.add(functions);
-        Formats.add(functions);
-        connection.createTableFunction("pg_rows", new Rows());
-    }
+  /// Once for each connection.
+  public static void register(Connection connection) {
+    var functions = new Registrar(connection);
+    Casts.add(functions);
+    Texts.add(functions);
+    Patterns.add(functions);
+    Arrays.add(functions);
+    JsonbFunctions.add(functions);
+    Times.add(functions);
+    Formats.add(functions);
+    connection.createTableFunction("pg_rows", new Rows());
+  }
 }

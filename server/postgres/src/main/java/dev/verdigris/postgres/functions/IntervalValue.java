@@ -9,83 +9,87 @@ import java.util.regex.Pattern;
 /// An interval: months, days and time stay apart, since neither months nor days are all of one
 /// length.
 record IntervalValue(long months, long days, long micros) {
-    static final long SECOND_MICROS = 1_000_000;
-    static final long DAY_MICROS = 86_400 * SECOND_MICROS;
+  static final long SECOND_MICROS = 1_000_000;
+  static final long DAY_MICROS = 86_400 * SECOND_MICROS;
 
-    private static final int DAYS_OF_MONTH = 30;
+  private static final int DAYS_OF_MONTH = 30;
 
-    /// As PostgreSQL prints it: `1 year 2 mons -3 days +04:05:06.7`.
-    private static final Pattern PART = Pattern.compile(
-            "([+-]?\\d+) (year|mon|day)s?|([+-]?)(\\d+):(\\d\\d):(\\d\\d)(?:\\.(\\d+))?");
+  /// As PostgreSQL prints it: `1 year 2 mons -3 days +04:05:06.7`.
+  private static final Pattern PART =
+      Pattern.compile("([+-]?\\d+) (year|mon|day)s?|([+-]?)(\\d+):(\\d\\d):(\\d\\d)(?:\\.(\\d+))?");
 
-    /// @param text in any form that PostgreSQL reads
-    static IntervalValue of(String text) {
-        long months = 0;
-        long days = 0;
-        long micros = 0;
-        Matcher part = PART.matcher(Casts.read(PgType.INTERVAL, text).toString());
-        while (part.find()) {
-            if (part.group(2) == null) {
-                long seconds = 3600 * Long.parseLong(part.group(4))
-                        + 60 * Long.parseLong(part.group(5)) + Long.parseLong(part.group(6));
-                String fraction = part.group(7) == null ? "" : part.group(7);
-                micros = seconds * SECOND_MICROS
-                        + Long.parseLong((fraction + "000000").substring(0, 6));
-                micros = part.group(3).equals("-") ? -micros : micros;
-                continue;
-            }
-            long count = Long.parseLong(part.group(1));
-            switch (part.group(2)) {
-                case "year" -> months += 12 * count;
-                case "mon" -> months += count;
-                default -> days = count;
-            }
-        }
-        return new IntervalValue(months, days, micros);
+  /// @param text in any form that PostgreSQL reads
+  static IntervalValue of(String text) {
+    long months = 0;
+    long days = 0;
+    long micros = 0;
+    Matcher part = PART.matcher(Casts.read(PgType.INTERVAL, text).toString());
+    while (part.find()) {
+      if (part.group(2) == null) {
+        long seconds =
+            3600 * Long.parseLong(part.group(4))
+                + 60 * Long.parseLong(part.group(5))
+                + Long.parseLong(part.group(6));
+        String fraction = part.group(7) == null ? "" : part.group(7);
+        micros = seconds * SECOND_MICROS + Long.parseLong((fraction + "000000").substring(0, 6));
+        micros = part.group(3).equals("-") ? -micros : micros;
+        continue;
+      }
+      long count = Long.parseLong(part.group(1));
+      switch (part.group(2)) {
+        case "year" -> months += 12 * count;
+        case "mon" -> months += count;
+        default -> days = count;
+      }
     }
+    return new IntervalValue(months, days, micros);
+  }
 
-    /// From one moment to the other, in days and time.
-    static IntervalValue between(LocalDateTime from, LocalDateTime to) {
-        long micros = ChronoUnit.MICROS.between(from, to);
-        return new IntervalValue(0, micros / DAY_MICROS, micros % DAY_MICROS);
-    }
+  /// From one moment to the other, in days and time.
+  static IntervalValue between(LocalDateTime from, LocalDateTime to) {
+    long micros = ChronoUnit.MICROS.between(from, to);
+    return new IntervalValue(0, micros / DAY_MICROS, micros % DAY_MICROS);
+  }
 
-    /// From one moment to the other, in months as well.
-    static IntervalValue age(LocalDateTime from, LocalDateTime to) {
-        long months = ChronoUnit.MONTHS.between(from, to);
-        IntervalValue rest = between(from.plusMonths(months), to);
-        return new IntervalValue(months, rest.days, rest.micros);
-    }
+  /// From one moment to the other, in months as well.
+  static IntervalValue age(LocalDateTime from, LocalDateTime to) {
+    long months = ChronoUnit.MONTHS.between(from, to);
+    IntervalValue rest = between(from.plusMonths(months), to);
+    return new IntervalValue(months, rest.days, rest.micros);
+  }
 
-    IntervalValue plus(IntervalValue other) {
-        return new IntervalValue(Math.addExact(months, other.months), Math.addExact(days, other.days),
-                Math.addExact(micros, other.micros));
-    }
+  IntervalValue plus(IntervalValue other) {
+    return new IntervalValue(
+        Math.addExact(months, other.months),
+        Math.addExact(days, other.days),
+        Math.addExact(micros, other.micros));
+  }
 
-    /// What is left of a month or a day becomes days or time.
-    IntervalValue times(double factor) {
-        double inMonths = months * factor;
-        long wholeMonths = (long) inMonths;
-        double inDays = days * factor + (inMonths - wholeMonths) * DAYS_OF_MONTH;
-        long wholeDays = (long) inDays;
-        return new IntervalValue(wholeMonths, wholeDays,
-                Math.round(micros * factor + (inDays - wholeDays) * DAY_MICROS));
-    }
+  /// What is left of a month or a day becomes days or time.
+  IntervalValue times(double factor) {
+    double inMonths = months * factor;
+    long wholeMonths = (long) inMonths;
+    double inDays = days * factor + (inMonths - wholeMonths) * DAYS_OF_MONTH;
+    long wholeDays = (long) inDays;
+    return new IntervalValue(
+        wholeMonths, wholeDays, Math.round(micros * factor + (inDays - wholeDays) * DAY_MICROS));
+  }
 
-    LocalDateTime after(LocalDateTime moment) {
-        return moment.plusMonths(months).plusDays(days).plus(micros, ChronoUnit.MICROS);
-    }
+  LocalDateTime after(LocalDateTime moment) {
+    return moment.plusMonths(months).plusDays(days).plus(micros, ChronoUnit.MICROS);
+  }
 
-    /// Seconds, with a year of 365.25 days and a month of 30.
-    double seconds() {
-        long years = months / 12;
-        return years * 365.25 * 86_400 + (months % 12 * DAYS_OF_MONTH + days) * 86_400.0
-                + micros / (double) SECOND_MICROS;
-    }
+  /// Seconds, with a year of 365.25 days and a month of 30.
+  double seconds() {
+    long years = months / 12;
+    return years * 365.25 * 86_400
+        + (months % 12 * DAYS_OF_MONTH + days) * 86_400.0
+        + micros / (double) SECOND_MICROS;
+  }
 
-    @Override
-    public String toString() {
-        return Casts.read(PgType.INTERVAL,
-                months + " mons " + days + " days " + micros + " us").toString();
-    }
+  @Override
+  public String toString() {
+    return Casts.read(PgType.INTERVAL, months + " mons " + days + " days " + micros + " us")
+        .toString();
+  }
 }

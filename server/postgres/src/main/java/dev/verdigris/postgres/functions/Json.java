@@ -15,82 +15,84 @@ import org.jspecify.annotations.Nullable;
 
 /// JSON as the values of [JsonText], from texts and back. Arrays of PostgreSQL are such texts too.
 final class Json {
-    private Json() {}
+  private Json() {}
 
-    /// The elements of an array, also if it is written as `{1,2}`.
-    static List<@Nullable Object> array(String text) {
-        String json = !text.startsWith("{") ? text
-                : Casts.read(Objects.requireNonNull(PgType.ofName("text[]")), text).toString();
-        if (JsonText.parse(json) instanceof List<?> elements) {
-            @SuppressWarnings("unchecked") // of JSON, it has no other values
-            var list = (List<@Nullable Object>) elements;
-            return list;
+  /// The elements of an array, also if it is written as `{1,2}`.
+  static List<@Nullable Object> array(String text) {
+    String json =
+        !text.startsWith("{")
+            ? text
+            : Casts.read(Objects.requireNonNull(PgType.ofName("text[]")), text).toString();
+    if (JsonText.parse(json) instanceof List<?> elements) {
+      @SuppressWarnings("unchecked") // of JSON, it has no other values
+      var list = (List<@Nullable Object>) elements;
+      return list;
+    }
+    throw new IllegalArgumentException("malformed array literal: \"" + text + '"');
+  }
+
+  static List<@Nullable Object> array(Arguments arguments, int index) {
+    return array(Registrar.string(arguments, index));
+  }
+
+  /// An argument as it would stand in an array.
+  static @Nullable Object value(Arguments arguments, int index) {
+    return switch (arguments.type(index)) {
+      case NULL -> null;
+      case INTEGER -> BigInteger.valueOf(arguments.longAt(index));
+      case FLOAT -> arguments.doubleAt(index);
+      case TEXT, BLOB -> arguments.textAt(index);
+    };
+  }
+
+  /// Leaves a value of SQLite: what has parts stays JSON.
+  static void put(@Nullable Object value, FunctionResult result) {
+    switch (value) {
+      case null -> result.setNull();
+      case Boolean truth -> Registrar.put(result, truth);
+      case BigInteger number when number.bitLength() < Long.SIZE ->
+          result.setLong(number.longValue());
+      case Number number -> result.setDouble(number.doubleValue());
+      case String text -> result.setText(text);
+      default -> result.setText(text(value));
+    }
+  }
+
+  /// Leaves a value as JSON.
+  static void putJson(@Nullable Object value, FunctionResult result) {
+    result.setText(text(value));
+  }
+
+  static String text(@Nullable Object value) {
+    var json = new JsonBytes();
+    write(value, json);
+    return new String(json.array(), 0, json.length(), StandardCharsets.UTF_8);
+  }
+
+  private static void write(@Nullable Object value, JsonBytes json) {
+    switch (value) {
+      case null -> json.raw("null");
+      case String text -> json.string(text);
+      case Double number -> json.raw(RealText.of(number));
+      case List<?> elements -> {
+        json.raw('[');
+        for (int i = 0; i < elements.size(); i++) {
+          json.raw(i == 0 ? "" : ",");
+          write(elements.get(i), json);
         }
-        throw new IllegalArgumentException("malformed array literal: \"" + text + '"');
-    }
-
-    static List<@Nullable Object> array(Arguments arguments, int index) {
-        return array(Registrar.string(arguments, index));
-    }
-
-    /// An argument as it would stand in an array.
-    static @Nullable Object value(Arguments arguments, int index) {
-        return switch (arguments.type(index)) {
-            case NULL -> null;
-            case INTEGER -> BigInteger.valueOf(arguments.longAt(index));
-            case FLOAT -> arguments.doubleAt(index);
-            case TEXT, BLOB -> arguments.textAt(index);
-        };
-    }
-
-    /// Leaves a value of SQLite: what has parts stays JSON.
-    static void put(@Nullable Object value, FunctionResult result) {
-        switch (value) {
-            case null -> result.setNull();
-            case Boolean truth -> Registrar.put(result, truth);
-            case BigInteger number when number.bitLength() < Long.SIZE ->
-                    result.setLong(number.longValue());
-            case Number number -> result.setDouble(number.doubleValue());
-            case String text -> result.setText(text);
-            default -> result.setText(text(value));
+        json.raw(']');
+      }
+      case Map<?, ?> members -> {
+        json.raw('{');
+        String comma = "";
+        for (Map.Entry<?, ?> member : members.entrySet()) {
+          json.raw(comma).string(String.valueOf(member.getKey())).raw(':');
+          write(member.getValue(), json);
+          comma = ",";
         }
+        json.raw('}');
+      }
+      default -> json.raw(value.toString());
     }
-
-    /// Leaves a value as JSON.
-    static void putJson(@Nullable Object value, FunctionResult result) {
-        result.setText(text(value));
-    }
-
-    static String text(@Nullable Object value) {
-        var json = new JsonBytes();
-        write(value, json);
-        return new String(json.array(), 0, json.length(), StandardCharsets.UTF_8);
-    }
-
-    private static void write(@Nullable Object value, JsonBytes json) {
-        switch (value) {
-            case null -> json.raw("null");
-            case String text -> json.string(text);
-            case Double number -> json.raw(RealText.of(number));
-            case List<?> elements -> {
-                json.raw('[');
-                for (int i = 0; i < elements.size(); i++) {
-                    json.raw(i == 0 ? "" : ",");
-                    write(elements.get(i), json);
-                }
-                json.raw(']');
-            }
-            case Map<?, ?> members -> {
-                json.raw('{');
-                String comma = "";
-                for (Map.Entry<?, ?> member : members.entrySet()) {
-                    json.raw(comma).string(String.valueOf(member.getKey())).raw(':');
-                    write(member.getValue(), json);
-                    comma = ",";
-                }
-                json.raw('}');
-            }
-            default -> json.raw(value.toString());
-        }
-    }
+  }
 }

@@ -11,189 +11,237 @@ import org.jspecify.annotations.Nullable;
 
 /// Functions and operators of `jsonb` that SQLite has no like of.
 final class JsonbFunctions {
-    private JsonbFunctions() {}
+  private JsonbFunctions() {}
 
-    static void add(Registrar functions) {
-        functions.strict("pg_contains", 2, 2, (arguments, result) ->
-                Registrar.put(result, contains(document(arguments, 0), document(arguments, 1))));
-        functions.strict("pg_has_key", 2, 2, (arguments, result) ->
-                Registrar.put(result, hasKey(
-                        document(arguments, 0), Registrar.string(arguments, 1))));
-        functions.strict("pg_path", 2, 2, (arguments, result) -> {
-            Found found = found(arguments);
-            result.setText(found == null ? null : Json.text(found.value));
+  static void add(Registrar functions) {
+    functions.strict(
+        "pg_contains",
+        2,
+        2,
+        (arguments, result) ->
+            Registrar.put(result, contains(document(arguments, 0), document(arguments, 1))));
+    functions.strict(
+        "pg_has_key",
+        2,
+        2,
+        (arguments, result) ->
+            Registrar.put(result, hasKey(document(arguments, 0), Registrar.string(arguments, 1))));
+    functions.strict(
+        "pg_path",
+        2,
+        2,
+        (arguments, result) -> {
+          Found found = found(arguments);
+          result.setText(found == null ? null : Json.text(found.value));
         });
-        functions.strict("pg_path_text", 2, 2, (arguments, result) -> {
-            Found found = found(arguments);
-            Object value = found == null ? null : found.value;
-            result.setText(value == null || value instanceof String
-                    ? (String) value : Json.text(value));
+    functions.strict(
+        "pg_path_text",
+        2,
+        2,
+        (arguments, result) -> {
+          Found found = found(arguments);
+          Object value = found == null ? null : found.value;
+          result.setText(
+              value == null || value instanceof String ? (String) value : Json.text(value));
         });
-        functions.strict("pg_json_concat", 2, 2, (arguments, result) ->
-                Json.putJson(joined(document(arguments, 0), document(arguments, 1)), result));
-        functions.strict("pg_json_remove", 2, 2, JsonbFunctions::remove);
-        functions.strict("pg_json_set", 3, 4, (arguments, result) -> {
-            boolean create = arguments.count() < 4 || arguments.longAt(3) != 0;
-            Json.putJson(set(document(arguments, 0), path(arguments), 0,
-                    document(arguments, 2), create), result);
+    functions.strict(
+        "pg_json_concat",
+        2,
+        2,
+        (arguments, result) ->
+            Json.putJson(joined(document(arguments, 0), document(arguments, 1)), result));
+    functions.strict("pg_json_remove", 2, 2, JsonbFunctions::remove);
+    functions.strict(
+        "pg_json_set",
+        3,
+        4,
+        (arguments, result) -> {
+          boolean create = arguments.count() < 4 || arguments.longAt(3) != 0;
+          Json.putJson(
+              set(document(arguments, 0), path(arguments), 0, document(arguments, 2), create),
+              result);
         });
-        functions.strict("pg_json_elements", 1, 1, (arguments, result) -> {
-            if (!(document(arguments, 0) instanceof List<?> elements)) {
-                throw new IllegalArgumentException("cannot extract elements from a scalar");
-            }
-            Json.putJson(elements.stream().map(Json::text).toList(), result);
+    functions.strict(
+        "pg_json_elements",
+        1,
+        1,
+        (arguments, result) -> {
+          if (!(document(arguments, 0) instanceof List<?> elements)) {
+            throw new IllegalArgumentException("cannot extract elements from a scalar");
+          }
+          Json.putJson(elements.stream().map(Json::text).toList(), result);
         });
-        functions.strict("pg_json_keys", 1, 1, (arguments, result) -> Json.putJson(
+    functions.strict(
+        "pg_json_keys",
+        1,
+        1,
+        (arguments, result) ->
+            Json.putJson(
                 document(arguments, 0) instanceof Map<?, ?> members
-                        ? List.copyOf(members.keySet()) : List.of(), result));
-        functions.strict("pg_json_typeof", 1, 1, (arguments, result) ->
-                result.setText(switch (document(arguments, 0)) {
-                    case null -> "null";
-                    case String _ -> "string";
-                    case Boolean _ -> "boolean";
-                    case List<?> _ -> "array";
-                    case Map<?, ?> _ -> "object";
-                    default -> "number";
+                    ? List.copyOf(members.keySet())
+                    : List.of(),
+                result));
+    functions.strict(
+        "pg_json_typeof",
+        1,
+        1,
+        (arguments, result) ->
+            result.setText(
+                switch (document(arguments, 0)) {
+                  case null -> "null";
+                  case String _ -> "string";
+                  case Boolean _ -> "boolean";
+                  case List<?> _ -> "array";
+                  case Map<?, ?> _ -> "object";
+                  default -> "number";
                 }));
+  }
+
+  /// An array in PostgreSQL's own form is one too.
+  private static @Nullable Object document(Arguments arguments, int index) {
+    String text = Registrar.string(arguments, index);
+    try {
+      return JsonText.parse(text);
+    } catch (IllegalArgumentException e) {
+      if (text.startsWith("{")) {
+        return Json.array(text);
+      }
+      throw e;
     }
+  }
 
-    /// An array in PostgreSQL's own form is one too.
-    private static @Nullable Object document(Arguments arguments, int index) {
-        String text = Registrar.string(arguments, index);
-        try {
-            return JsonText.parse(text);
-        } catch (IllegalArgumentException e) {
-            if (text.startsWith("{")) {
-                return Json.array(text);
-            }
-            throw e;
-        }
+  private static boolean contains(@Nullable Object whole, @Nullable Object part) {
+    if (whole instanceof Map<?, ?> members && part instanceof Map<?, ?> wanted) {
+      return wanted.entrySet().stream()
+          .allMatch(
+              member ->
+                  members.containsKey(member.getKey())
+                      && contains(members.get(member.getKey()), member.getValue()));
     }
-
-    private static boolean contains(@Nullable Object whole, @Nullable Object part) {
-        if (whole instanceof Map<?, ?> members && part instanceof Map<?, ?> wanted) {
-            return wanted.entrySet().stream().allMatch(member ->
-                    members.containsKey(member.getKey())
-                            && contains(members.get(member.getKey()), member.getValue()));
-        }
-        if (whole instanceof List<?> elements) {
-            List<?> wanted = part instanceof List<?> list ? list : java.util.Arrays.asList(part);
-            return wanted.stream().allMatch(one ->
-                    elements.stream().anyMatch(element -> contains(element, one)));
-        }
-        return Arrays.areEqual(whole, part);
+    if (whole instanceof List<?> elements) {
+      List<?> wanted = part instanceof List<?> list ? list : java.util.Arrays.asList(part);
+      return wanted.stream()
+          .allMatch(one -> elements.stream().anyMatch(element -> contains(element, one)));
     }
+    return Arrays.areEqual(whole, part);
+  }
 
-    private static boolean hasKey(@Nullable Object document, String key) {
-        return document instanceof Map<?, ?> members ? members.containsKey(key)
-                : document instanceof List<?> elements ? elements.contains(key)
-                : key.equals(document);
+  private static boolean hasKey(@Nullable Object document, String key) {
+    return document instanceof Map<?, ?> members
+        ? members.containsKey(key)
+        : document instanceof List<?> elements ? elements.contains(key) : key.equals(document);
+  }
+
+  // Paths, as `{a,0,b}`.
+
+  private record Found(@Nullable Object value) {}
+
+  private static List<String> path(Arguments arguments) {
+    return Json.array(arguments, 1).stream().map(String::valueOf).toList();
+  }
+
+  private static @Nullable Found found(Arguments arguments) {
+    Object value = document(arguments, 0);
+    for (String step : path(arguments)) {
+      if (value instanceof Map<?, ?> members && members.containsKey(step)) {
+        value = members.get(step);
+      } else if (value instanceof List<?> elements && index(step, elements) >= 0) {
+        value = elements.get(index(step, elements));
+      } else {
+        return null;
+      }
     }
+    return new Found(value);
+  }
 
-    // Paths, as `{a,0,b}`.
-
-    private record Found(@Nullable Object value) {}
-
-    private static List<String> path(Arguments arguments) {
-        return Json.array(arguments, 1).stream().map(String::valueOf).toList();
+  /// A negative number counts from the end.
+  ///
+  /// @return -1 if there is no such element
+  private static int index(String step, List<?> elements) {
+    if (!step.matches("-?\\d{1,9}")) {
+      return -1;
     }
+    int index = Integer.parseInt(step);
+    int place = index < 0 ? elements.size() + index : index;
+    return place < elements.size() ? place : -1;
+  }
 
-    private static @Nullable Found found(Arguments arguments) {
-        Object value = document(arguments, 0);
-        for (String step : path(arguments)) {
-            if (value instanceof Map<?, ?> members && members.containsKey(step)) {
-                value = members.get(step);
-            } else if (value instanceof List<?> elements && index(step, elements) >= 0) {
-                value = elements.get(index(step, elements));
-            } else {
-                return null;
-            }
-        }
-        return new Found(value);
+  private static @Nullable Object set(
+      @Nullable Object document,
+      List<String> path,
+      int depth,
+      @Nullable Object value,
+      boolean create) {
+    if (depth == path.size()) {
+      return value;
     }
-
-    /// A negative number counts from the end.
-    ///
-    /// @return -1 if there is no such element
-    private static int index(String step, List<?> elements) {
-        if (!step.matches("-?\\d{1,9}")) {
-            return -1;
-        }
-        int index = Integer.parseInt(step);
-        int place = index < 0 ? elements.size() + index : index;
-        return place < elements.size() ? place : -1;
+    String step = path.get(depth);
+    boolean last = depth == path.size() - 1;
+    if (document instanceof Map<?, ?> members) {
+      var changed = new LinkedHashMap<Object, @Nullable Object>(members);
+      if (members.containsKey(step) || last && create) {
+        changed.put(step, set(members.get(step), path, depth + 1, value, create));
+      }
+      return changed;
     }
-
-    private static @Nullable Object set(@Nullable Object document, List<String> path, int depth,
-            @Nullable Object value, boolean create) {
-        if (depth == path.size()) {
-            return value;
-        }
-        String step = path.get(depth);
-        boolean last = depth == path.size() - 1;
-        if (document instanceof Map<?, ?> members) {
-            var changed = new LinkedHashMap<Object, @Nullable Object>(members);
-            if (members.containsKey(step) || last && create) {
-                changed.put(step, set(members.get(step), path, depth + 1, value, create));
-            }
-            return changed;
-        }
-        if (document instanceof List<?> elements) {
-            var changed = new ArrayList<@Nullable Object>(elements);
-            int index = index(step, elements);
-            if (index >= 0) {
-                changed.set(index, set(elements.get(index), path, depth + 1, value, create));
-            } else if (last && create) {
-                changed.add(step.startsWith("-") ? 0 : elements.size(), value);
-            }
-            return changed;
-        }
-        return document;
+    if (document instanceof List<?> elements) {
+      var changed = new ArrayList<@Nullable Object>(elements);
+      int index = index(step, elements);
+      if (index >= 0) {
+        changed.set(index, set(elements.get(index), path, depth + 1, value, create));
+      } else if (last && create) {
+        changed.add(step.startsWith("-") ? 0 : elements.size(), value);
+      }
+      return changed;
     }
+    return document;
+  }
 
-    // Changes.
+  // Changes.
 
-    /// `a || b`: members of both, elements one after the other.
-    private static @Nullable Object joined(@Nullable Object left, @Nullable Object right) {
-        if (left instanceof Map<?, ?> members && right instanceof Map<?, ?> more) {
-            var all = new LinkedHashMap<Object, @Nullable Object>(members);
-            all.putAll(more);
-            return all;
-        }
-        var all = new ArrayList<@Nullable Object>();
-        for (Object part : java.util.Arrays.asList(left, right)) {
-            if (part instanceof List<?> elements) {
-                all.addAll(elements);
-            } else {
-                all.add(part);
-            }
-        }
-        return all;
+  /// `a || b`: members of both, elements one after the other.
+  private static @Nullable Object joined(@Nullable Object left, @Nullable Object right) {
+    if (left instanceof Map<?, ?> members && right instanceof Map<?, ?> more) {
+      var all = new LinkedHashMap<Object, @Nullable Object>(members);
+      all.putAll(more);
+      return all;
     }
-
-    /// `a - 'key'`, `a - '{key,other}'` or `a - 1`
-    private static void remove(Arguments arguments, FunctionResult result) {
-        Object document = document(arguments, 0);
-        String key = Registrar.string(arguments, 1);
-        List<String> keys = key.startsWith("[") || key.startsWith("{")
-                ? Json.array(key).stream().map(String::valueOf).toList() : List.of(key);
-        if (document instanceof Map<?, ?> members) {
-            var left = new LinkedHashMap<Object, @Nullable Object>(members);
-            keys.forEach(left::remove);
-            Json.putJson(left, result);
-        } else if (document instanceof List<?> elements) {
-            var left = new ArrayList<@Nullable Object>(elements);
-            if (Texts.isNumber(arguments, 1)) {
-                int index = index(key, elements);
-                if (index >= 0) {
-                    left.remove(index);
-                }
-            } else {
-                left.removeIf(element -> element instanceof String text && keys.contains(text));
-            }
-            Json.putJson(left, result);
-        } else {
-            throw new IllegalArgumentException("cannot delete from a value that has no parts");
-        }
+    var all = new ArrayList<@Nullable Object>();
+    for (Object part : java.util.Arrays.asList(left, right)) {
+      if (part instanceof List<?> elements) {
+        all.addAll(elements);
+      } else {
+        all.add(part);
+      }
     }
+    return all;
+  }
+
+  /// `a - 'key'`, `a - '{key,other}'` or `a - 1`
+  private static void remove(Arguments arguments, FunctionResult result) {
+    Object document = document(arguments, 0);
+    String key = Registrar.string(arguments, 1);
+    List<String> keys =
+        key.startsWith("[") || key.startsWith("{")
+            ? Json.array(key).stream().map(String::valueOf).toList()
+            : List.of(key);
+    if (document instanceof Map<?, ?> members) {
+      var left = new LinkedHashMap<Object, @Nullable Object>(members);
+      keys.forEach(left::remove);
+      Json.putJson(left, result);
+    } else if (document instanceof List<?> elements) {
+      var left = new ArrayList<@Nullable Object>(elements);
+      if (Texts.isNumber(arguments, 1)) {
+        int index = index(key, elements);
+        if (index >= 0) {
+          left.remove(index);
+        }
+      } else {
+        left.removeIf(element -> element instanceof String text && keys.contains(text));
+      }
+      Json.putJson(left, result);
+    } else {
+      throw new IllegalArgumentException("cannot delete from a value that has no parts");
+    }
+  }
 }

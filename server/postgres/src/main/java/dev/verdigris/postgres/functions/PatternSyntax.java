@@ -8,135 +8,138 @@ import java.util.regex.PatternSyntaxException;
 ///
 /// Sources: postgresql.org/docs/current/functions-matching.html#POSIX-SYNTAX-DETAILS.
 final class PatternSyntax {
-    private static final Map<String, String> CLASSES = Map.ofEntries(
-            Map.entry("alpha", "\\p{IsAlphabetic}"), Map.entry("digit", "0-9"),
-            Map.entry("alnum", "\\p{IsAlphabetic}0-9"), Map.entry("upper", "\\p{IsUppercase}"),
-            Map.entry("lower", "\\p{IsLowercase}"), Map.entry("space", "\\s"),
-            Map.entry("blank", " \\t"), Map.entry("punct", "\\p{Punct}"),
-            Map.entry("xdigit", "0-9A-Fa-f"), Map.entry("cntrl", "\\p{Cntrl}"),
-            Map.entry("print", "\\p{Print}"), Map.entry("graph", "\\p{Graph}"));
+  private static final Map<String, String> CLASSES =
+      Map.ofEntries(
+          Map.entry("alpha", "\\p{IsAlphabetic}"), Map.entry("digit", "0-9"),
+          Map.entry("alnum", "\\p{IsAlphabetic}0-9"), Map.entry("upper", "\\p{IsUppercase}"),
+          Map.entry("lower", "\\p{IsLowercase}"), Map.entry("space", "\\s"),
+          Map.entry("blank", " \\t"), Map.entry("punct", "\\p{Punct}"),
+          Map.entry("xdigit", "0-9A-Fa-f"), Map.entry("cntrl", "\\p{Cntrl}"),
+          Map.entry("print", "\\p{Print}"), Map.entry("graph", "\\p{Graph}"));
 
-    private final String source;
-    private final StringBuilder out = new StringBuilder();
-    private int at;
+  private final String source;
+  private final StringBuilder out = new StringBuilder();
+  private int at;
 
-    private PatternSyntax(String source) {
-        this.source = source;
+  private PatternSyntax(String source) {
+    this.source = source;
+  }
+
+  /// @param flags `i` for any case, `n` if lines count, `x` for blanks without meaning, `q` if
+  ///     nothing has a meaning
+  static Pattern compile(String pattern, String flags) {
+    boolean lines = flags.indexOf('n') >= 0 || flags.indexOf('m') >= 0;
+    int options = lines ? Pattern.MULTILINE : Pattern.DOTALL;
+    if (flags.indexOf('i') >= 0) {
+      options |= Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE;
     }
-
-    /// @param flags `i` for any case, `n` if lines count, `x` for blanks without meaning, `q` if
-    ///     nothing has a meaning
-    static Pattern compile(String pattern, String flags) {
-        boolean lines = flags.indexOf('n') >= 0 || flags.indexOf('m') >= 0;
-        int options = lines ? Pattern.MULTILINE : Pattern.DOTALL;
-        if (flags.indexOf('i') >= 0) {
-            options |= Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE;
-        }
-        if (flags.indexOf('x') >= 0) {
-            options |= Pattern.COMMENTS;
-        }
-        String java = flags.indexOf('q') >= 0
-                ? Pattern.quote(pattern) : new PatternSyntax(pattern).translated(lines);
-        try {
-            return Pattern.compile(java, options);
-        } catch (PatternSyntaxException e) {
-            throw new IllegalArgumentException(
-                    "invalid regular expression: " + e.getDescription(), e);
-        }
+    if (flags.indexOf('x') >= 0) {
+      options |= Pattern.COMMENTS;
     }
-
-    private String translated(boolean lines) {
-        while (at < source.length()) {
-            char c = source.charAt(at++);
-            if (c == '[') {
-                bracket();
-            } else if (c == '\\' && at < source.length()) {
-                escape(source.charAt(at++));
-            } else if (c == '$' && !lines) {
-                out.append("\\z");
-            } else {
-                out.append(c);
-            }
-        }
-        return out.toString();
+    String java =
+        flags.indexOf('q') >= 0
+            ? Pattern.quote(pattern)
+            : new PatternSyntax(pattern).translated(lines);
+    try {
+      return Pattern.compile(java, options);
+    } catch (PatternSyntaxException e) {
+      throw new IllegalArgumentException("invalid regular expression: " + e.getDescription(), e);
     }
+  }
 
-    private void escape(char c) {
-        switch (c) {
-            case 'y' -> out.append("\\b");
-            case 'Y' -> out.append("\\B");
-            case 'm' -> out.append("\\b(?=\\w)");
-            case 'M' -> out.append("\\b(?<=\\w)");
-            case 'Z' -> out.append("\\z");
-            default -> out.append('\\').append(c);
-        }
+  private String translated(boolean lines) {
+    while (at < source.length()) {
+      char c = source.charAt(at++);
+      if (c == '[') {
+        bracket();
+      } else if (c == '\\' && at < source.length()) {
+        escape(source.charAt(at++));
+      } else if (c == '$' && !lines) {
+        out.append("\\z");
+      } else {
+        out.append(c);
+      }
     }
+    return out.toString();
+  }
 
-    /// `[^a-z[:digit:]]`
-    private void bracket() {
-        out.append('[');
-        if (at < source.length() && source.charAt(at) == '^') {
-            out.append(source.charAt(at++));
-        }
-        if (at < source.length() && source.charAt(at) == ']') {
-            out.append("\\]");
-            at++;
-        }
-        while (at < source.length()) {
-            char c = source.charAt(at++);
-            int end = c == '[' && source.startsWith(":", at) ? source.indexOf(":]", at + 1) : -1;
-            if (c == ']') {
-                break;
-            }
-            if (end > 0) {
-                String name = source.substring(at + 1, end);
-                out.append(CLASSES.getOrDefault(name, name));
-                at = end + 2;
-            } else if (c == '\\' && at < source.length()) {
-                out.append(c).append(source.charAt(at++));
-            } else {
-                out.append(c == '[' || c == '&' ? "\\" : "").append(c);
-            }
-        }
-        out.append(']');
+  private void escape(char c) {
+    switch (c) {
+      case 'y' -> out.append("\\b");
+      case 'Y' -> out.append("\\B");
+      case 'm' -> out.append("\\b(?=\\w)");
+      case 'M' -> out.append("\\b(?<=\\w)");
+      case 'Z' -> out.append("\\z");
+      default -> out.append('\\').append(c);
     }
+  }
 
-    /// `\1` and `\&` of a replacement.
-    static String replacement(String text) {
-        var java = new StringBuilder();
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            char next = i + 1 < text.length() ? text.charAt(i + 1) : 0;
-            if (c == '\\' && (next >= '1' && next <= '9' || next == '&')) {
-                java.append("$").append(next == '&' ? '0' : next);
-                i++;
-            } else if (c == '\\' && next == '\\') {
-                java.append("\\\\");
-                i++;
-            } else {
-                java.append(c == '\\' || c == '$' ? "\\" : "").append(c);
-            }
-        }
-        return java.toString();
+  /// `[^a-z[:digit:]]`
+  private void bracket() {
+    out.append('[');
+    if (at < source.length() && source.charAt(at) == '^') {
+      out.append(source.charAt(at++));
     }
+    if (at < source.length() && source.charAt(at) == ']') {
+      out.append("\\]");
+      at++;
+    }
+    while (at < source.length()) {
+      char c = source.charAt(at++);
+      int end = c == '[' && source.startsWith(":", at) ? source.indexOf(":]", at + 1) : -1;
+      if (c == ']') {
+        break;
+      }
+      if (end > 0) {
+        String name = source.substring(at + 1, end);
+        out.append(CLASSES.getOrDefault(name, name));
+        at = end + 2;
+      } else if (c == '\\' && at < source.length()) {
+        out.append(c).append(source.charAt(at++));
+      } else {
+        out.append(c == '[' || c == '&' ? "\\" : "").append(c);
+      }
+    }
+    out.append(']');
+  }
 
-    /// `SIMILAR TO`: signs of `LIKE` and of regular expressions, for the whole text.
-    static String ofSimilar(String pattern, String escape) {
-        var java = new StringBuilder();
-        for (int i = 0; i < pattern.length(); i++) {
-            char c = pattern.charAt(i);
-            if (!escape.isEmpty() && c == escape.charAt(0) && i + 1 < pattern.length()) {
-                java.append(Pattern.quote(pattern.substring(i + 1, i + 2)));
-                i++;
-            } else {
-                java.append(switch (c) {
-                    case '%' -> ".*";
-                    case '_' -> ".";
-                    case '.', '^', '$', '\\' -> "\\" + c;
-                    default -> Character.toString(c);
-                });
-            }
-        }
-        return java.toString();
+  /// `\1` and `\&` of a replacement.
+  static String replacement(String text) {
+    var java = new StringBuilder();
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      char next = i + 1 < text.length() ? text.charAt(i + 1) : 0;
+      if (c == '\\' && (next >= '1' && next <= '9' || next == '&')) {
+        java.append("$").append(next == '&' ? '0' : next);
+        i++;
+      } else if (c == '\\' && next == '\\') {
+        java.append("\\\\");
+        i++;
+      } else {
+        java.append(c == '\\' || c == '$' ? "\\" : "").append(c);
+      }
     }
+    return java.toString();
+  }
+
+  /// `SIMILAR TO`: signs of `LIKE` and of regular expressions, for the whole text.
+  static String ofSimilar(String pattern, String escape) {
+    var java = new StringBuilder();
+    for (int i = 0; i < pattern.length(); i++) {
+      char c = pattern.charAt(i);
+      if (!escape.isEmpty() && c == escape.charAt(0) && i + 1 < pattern.length()) {
+        java.append(Pattern.quote(pattern.substring(i + 1, i + 2)));
+        i++;
+      } else {
+        java.append(
+            switch (c) {
+              case '%' -> ".*";
+              case '_' -> ".";
+              case '.', '^', '$', '\\' -> "\\" + c;
+              default -> Character.toString(c);
+            });
+      }
+    }
+    return java.toString();
+  }
 }

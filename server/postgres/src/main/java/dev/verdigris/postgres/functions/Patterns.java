@@ -14,129 +14,165 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Sources: postgresql.org/docs/current/functions-matching.html.
 final class Patterns {
-    private static final int KEPT_MAX = 64;
+  private static final int KEPT_MAX = 64;
 
-    private record Key(String pattern, String flags) {}
+  private record Key(String pattern, String flags) {}
 
-    private final Map<Key, Pattern> patterns = new LinkedHashMap<>(16, 0.75f, true) {
+  private final Map<Key, Pattern> patterns =
+      new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Key, Pattern> eldest) {
-            return size() > KEPT_MAX;
+          return size() > KEPT_MAX;
         }
-    };
+      };
 
-    private Patterns() {}
+  private Patterns() {}
 
-    static void add(Registrar functions) {
-        var patterns = new Patterns();
-        functions.strict("pg_matches", 2, 3, (arguments, result) ->
-                Registrar.put(result, patterns.matcher(arguments, 2).find()));
-        functions.strict("pg_similar", 2, 3, (arguments, result) -> {
-            String escape = arguments.count() > 2 ? Registrar.string(arguments, 2) : "\\";
-            String pattern = Registrar.string(arguments, 1);
-            Pattern made = patterns.patterns.computeIfAbsent(new Key(pattern, "similar" + escape),
-                    _ -> Pattern.compile(PatternSyntax.ofSimilar(pattern, escape), Pattern.DOTALL));
-            Registrar.put(result, made.matcher(
-                    new BudgetedCharSequence(Registrar.string(arguments, 0))).matches());
+  static void add(Registrar functions) {
+    var patterns = new Patterns();
+    functions.strict(
+        "pg_matches",
+        2,
+        3,
+        (arguments, result) -> Registrar.put(result, patterns.matcher(arguments, 2).find()));
+    functions.strict(
+        "pg_similar",
+        2,
+        3,
+        (arguments, result) -> {
+          String escape = arguments.count() > 2 ? Registrar.string(arguments, 2) : "\\";
+          String pattern = Registrar.string(arguments, 1);
+          Pattern made =
+              patterns.patterns.computeIfAbsent(
+                  new Key(pattern, "similar" + escape),
+                  _ -> Pattern.compile(PatternSyntax.ofSimilar(pattern, escape), Pattern.DOTALL));
+          Registrar.put(
+              result,
+              made.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0))).matches());
         });
-        functions.strict("pg_ilike", 2, 3, (arguments, result) -> {
-            String escape = arguments.count() > 2 ? Registrar.string(arguments, 2) : "\\";
-            Registrar.put(result, Like.matches(Registrar.string(arguments, 0),
-                    Registrar.string(arguments, 1), escape, true));
+    functions.strict(
+        "pg_ilike",
+        2,
+        3,
+        (arguments, result) -> {
+          String escape = arguments.count() > 2 ? Registrar.string(arguments, 2) : "\\";
+          Registrar.put(
+              result,
+              Like.matches(
+                  Registrar.string(arguments, 0), Registrar.string(arguments, 1), escape, true));
         });
-        functions.strict("pg_regexp_replace", 3, 4, patterns::replace);
-        functions.strict("pg_regexp_match", 2, 3, (arguments, result) -> {
-            Matcher matcher = patterns.matcher(arguments, 2);
-            if (matcher.find()) {
-                Json.putJson(groups(matcher), result);
-            }
+    functions.strict("pg_regexp_replace", 3, 4, patterns::replace);
+    functions.strict(
+        "pg_regexp_match",
+        2,
+        3,
+        (arguments, result) -> {
+          Matcher matcher = patterns.matcher(arguments, 2);
+          if (matcher.find()) {
+            Json.putJson(groups(matcher), result);
+          }
         });
-        functions.strict("pg_regexp_matches", 2, 3, patterns::matches);
-        functions.strict("pg_regexp_split", 2, 3, patterns::split);
-        functions.strict("pg_regexp_count", 2, 2, (arguments, result) -> {
-            Matcher matcher = patterns.matcher(arguments, 2);
-            int count = 0;
-            while (matcher.find()) {
-                count++;
-            }
-            result.setLong(count);
+    functions.strict("pg_regexp_matches", 2, 3, patterns::matches);
+    functions.strict("pg_regexp_split", 2, 3, patterns::split);
+    functions.strict(
+        "pg_regexp_count",
+        2,
+        2,
+        (arguments, result) -> {
+          Matcher matcher = patterns.matcher(arguments, 2);
+          int count = 0;
+          while (matcher.find()) {
+            count++;
+          }
+          result.setLong(count);
         });
-        functions.strict("pg_regexp_substr", 2, 2, (arguments, result) -> {
-            Matcher matcher = patterns.matcher(arguments, 2);
-            result.setText(matcher.find() ? matcher.group() : null);
+    functions.strict(
+        "pg_regexp_substr",
+        2,
+        2,
+        (arguments, result) -> {
+          Matcher matcher = patterns.matcher(arguments, 2);
+          result.setText(matcher.find() ? matcher.group() : null);
         });
-        functions.strict("pg_regexp_part", 2, 2, (arguments, result) -> {
-            Matcher matcher = patterns.matcher(arguments, 2);
-            result.setText(matcher.find() ? groups(matcher).getFirst() : null);
+    functions.strict(
+        "pg_regexp_part",
+        2,
+        2,
+        (arguments, result) -> {
+          Matcher matcher = patterns.matcher(arguments, 2);
+          result.setText(matcher.find() ? groups(matcher).getFirst() : null);
         });
-    }
+  }
 
-    /// Of the first two arguments.
-    ///
-    /// @param flags where letters may stand that change what is meant
-    private Matcher matcher(Arguments arguments, int flags) {
-        String letters = arguments.count() > flags ? Registrar.string(arguments, flags) : "";
-        Pattern pattern = patterns.computeIfAbsent(
-                new Key(Registrar.string(arguments, 1), letters),
-                key -> PatternSyntax.compile(key.pattern, key.flags));
-        return pattern.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0)));
-    }
+  /// Of the first two arguments.
+  ///
+  /// @param flags where letters may stand that change what is meant
+  private Matcher matcher(Arguments arguments, int flags) {
+    String letters = arguments.count() > flags ? Registrar.string(arguments, flags) : "";
+    Pattern pattern =
+        patterns.computeIfAbsent(
+            new Key(Registrar.string(arguments, 1), letters),
+            key -> PatternSyntax.compile(key.pattern, key.flags));
+    return pattern.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0)));
+  }
 
-    /// The operators `~`, `~*`, `~~` and their contraries.
-    static boolean holds(String text, String operator, String pattern) {
-        boolean not = operator.startsWith("!");
-        String sign = not ? operator.substring(1) : operator;
-        boolean found = sign.startsWith("~~")
-                ? Like.matches(text, pattern, "\\", sign.endsWith("*"))
-                : PatternSyntax.compile(pattern, sign.endsWith("*") ? "i" : "")
-                        .matcher(new BudgetedCharSequence(text)).find();
-        return found != not;
-    }
+  /// The operators `~`, `~*`, `~~` and their contraries.
+  static boolean holds(String text, String operator, String pattern) {
+    boolean not = operator.startsWith("!");
+    String sign = not ? operator.substring(1) : operator;
+    boolean found =
+        sign.startsWith("~~")
+            ? Like.matches(text, pattern, "\\", sign.endsWith("*"))
+            : PatternSyntax.compile(pattern, sign.endsWith("*") ? "i" : "")
+                .matcher(new BudgetedCharSequence(text))
+                .find();
+    return found != not;
+  }
 
-    /// What stands in parentheses; all of it if there are none.
-    private static List<@Nullable String> groups(Matcher matcher) {
-        var groups = new ArrayList<@Nullable String>();
-        for (int i = 1; i <= matcher.groupCount(); i++) {
-            groups.add(matcher.group(i));
-        }
-        if (groups.isEmpty()) {
-            groups.add(matcher.group());
-        }
-        return groups;
+  /// What stands in parentheses; all of it if there are none.
+  private static List<@Nullable String> groups(Matcher matcher) {
+    var groups = new ArrayList<@Nullable String>();
+    for (int i = 1; i <= matcher.groupCount(); i++) {
+      groups.add(matcher.group(i));
     }
+    if (groups.isEmpty()) {
+      groups.add(matcher.group());
+    }
+    return groups;
+  }
 
-    private void matches(Arguments arguments, FunctionResult result) {
-        boolean all = arguments.count() > 2 && Registrar.string(arguments, 2).indexOf('g') >= 0;
-        Matcher matcher = matcher(arguments, 2);
-        var found = new ArrayList<@Nullable Object>();
-        while (matcher.find() && (all || found.isEmpty())) {
-            found.add(groups(matcher));
-        }
-        Json.putJson(found, result);
+  private void matches(Arguments arguments, FunctionResult result) {
+    boolean all = arguments.count() > 2 && Registrar.string(arguments, 2).indexOf('g') >= 0;
+    Matcher matcher = matcher(arguments, 2);
+    var found = new ArrayList<@Nullable Object>();
+    while (matcher.find() && (all || found.isEmpty())) {
+      found.add(groups(matcher));
     }
+    Json.putJson(found, result);
+  }
 
-    private void split(Arguments arguments, FunctionResult result) {
-        String text = Registrar.string(arguments, 0);
-        Matcher matcher = matcher(arguments, 2);
-        var parts = new ArrayList<@Nullable Object>();
-        int start = 0;
-        while (matcher.find()) {
-            boolean empty = matcher.end() == matcher.start();
-            if (!empty || matcher.start() > start && matcher.end() < text.length()) {
-                parts.add(text.substring(start, matcher.start()));
-                start = matcher.end();
-            }
-        }
-        parts.add(text.substring(start));
-        Json.putJson(parts, result);
+  private void split(Arguments arguments, FunctionResult result) {
+    String text = Registrar.string(arguments, 0);
+    Matcher matcher = matcher(arguments, 2);
+    var parts = new ArrayList<@Nullable Object>();
+    int start = 0;
+    while (matcher.find()) {
+      boolean empty = matcher.end() == matcher.start();
+      if (!empty || matcher.start() > start && matcher.end() < text.length()) {
+        parts.add(text.substring(start, matcher.start()));
+        start = matcher.end();
+      }
     }
+    parts.add(text.substring(start));
+    Json.putJson(parts, result);
+  }
 
-    private void replace(Arguments arguments, FunctionResult result) {
-        String replacement = PatternSyntax.replacement(Registrar.string(arguments, 2));
-        boolean all = arguments.count() > 3 && Registrar.string(arguments, 3).indexOf('g') >= 0;
-        Matcher matcher = matcher(arguments, 3);
-        result.setText(all ? matcher.replaceAll(replacement) : matcher.replaceFirst(replacement));
-    }
+  private void replace(Arguments arguments, FunctionResult result) {
+    String replacement = PatternSyntax.replacement(Registrar.string(arguments, 2));
+    boolean all = arguments.count() > 3 && Registrar.string(arguments, 3).indexOf('g') >= 0;
+    Matcher matcher = matcher(arguments, 3);
+    result.setText(all ? matcher.replaceAll(replacement) : matcher.replaceFirst(replacement));
+  }
 }

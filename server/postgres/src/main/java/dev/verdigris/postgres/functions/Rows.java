@@ -13,64 +13,65 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The names are such as nobody has, since they can be named all over the query.
 final class Rows implements TableFunction {
-    /// As many as one call can have.
-    static final int ARRAYS_MAX = 32;
+  /// As many as one call can have.
+  static final int ARRAYS_MAX = 32;
 
-    private static final List<String> COLUMNS = IntStream.rangeClosed(0, ARRAYS_MAX)
-            .mapToObj(i -> i == ARRAYS_MAX ? "pg_n" : "pg_" + i).toList();
-    private static final List<String> PARAMETERS =
-            IntStream.range(0, ARRAYS_MAX).mapToObj(i -> "pg_array_" + i).toList();
+  private static final List<String> COLUMNS =
+      IntStream.rangeClosed(0, ARRAYS_MAX)
+          .mapToObj(i -> i == ARRAYS_MAX ? "pg_n" : "pg_" + i)
+          .toList();
+  private static final List<String> PARAMETERS =
+      IntStream.range(0, ARRAYS_MAX).mapToObj(i -> "pg_array_" + i).toList();
 
-    @Override
-    public List<String> columns() {
-        return COLUMNS;
+  @Override
+  public List<String> columns() {
+    return COLUMNS;
+  }
+
+  @Override
+  public List<String> parameters() {
+    return PARAMETERS;
+  }
+
+  @Override
+  public TableFunction.Rows rows(Arguments arguments) {
+    var arrays = new ArrayList<List<@Nullable Object>>();
+    int longest = 0;
+    for (int i = 0; i < arguments.count(); i++) {
+      List<@Nullable Object> array = arguments.isNull(i) ? List.of() : Json.array(arguments, i);
+      longest = Math.max(longest, array.size());
+      arrays.add(array);
+    }
+    return new Scan(arrays, longest);
+  }
+
+  private static final class Scan implements TableFunction.Rows {
+    private final List<List<@Nullable Object>> arrays;
+    private final int count;
+    private int row;
+
+    Scan(List<List<@Nullable Object>> arrays, int count) {
+      this.arrays = arrays;
+      this.count = count;
     }
 
     @Override
-    public List<String> parameters() {
-        return PARAMETERS;
+    public boolean hasRow() {
+      return row < count;
     }
 
     @Override
-    public TableFunction.Rows rows(Arguments arguments) {
-        var arrays = new ArrayList<List<@Nullable Object>>();
-        int longest = 0;
-        for (int i = 0; i < arguments.count(); i++) {
-            List<@Nullable Object> array =
-                    arguments.isNull(i) ? List.of() : Json.array(arguments, i);
-            longest = Math.max(longest, array.size());
-            arrays.add(array);
-        }
-        return new Scan(arrays, longest);
+    public void advance() {
+      row++;
     }
 
-    private static final class Scan implements TableFunction.Rows {
-        private final List<List<@Nullable Object>> arrays;
-        private final int count;
-        private int row;
-
-        Scan(List<List<@Nullable Object>> arrays, int count) {
-            this.arrays = arrays;
-            this.count = count;
-        }
-
-        @Override
-        public boolean hasRow() {
-            return row < count;
-        }
-
-        @Override
-        public void advance() {
-            row++;
-        }
-
-        @Override
-        public void column(int column, FunctionResult result) {
-            if (column == ARRAYS_MAX) {
-                result.setLong(row + 1);
-            } else if (column < arrays.size() && row < arrays.get(column).size()) {
-                Json.put(arrays.get(column).get(row), result);
-            }
-        }
+    @Override
+    public void column(int column, FunctionResult result) {
+      if (column == ARRAYS_MAX) {
+        result.setLong(row + 1);
+      } else if (column < arrays.size() && row < arrays.get(column).size()) {
+        Json.put(arrays.get(column).get(row), result);
+      }
     }
+  }
 }

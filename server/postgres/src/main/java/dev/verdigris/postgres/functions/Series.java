@@ -9,53 +9,54 @@ import org.jspecify.annotations.Nullable;
 
 /// `generate_series` where it is no table: of moments, or for each row of another table.
 final class Series {
-    /// A value each minute for two months.
-    static final int VALUES_MAX = 100_000;
+  /// A value each minute for two months.
+  static final int VALUES_MAX = 100_000;
 
-    private Series() {}
+  private Series() {}
 
-    /// @return a JSON array
-    static String of(Arguments arguments) {
-        return Json.text(Texts.isNumber(arguments, 0) ? numbers(arguments) : moments(arguments));
+  /// @return a JSON array
+  static String of(Arguments arguments) {
+    return Json.text(Texts.isNumber(arguments, 0) ? numbers(arguments) : moments(arguments));
+  }
+
+  private static List<@Nullable Object> numbers(Arguments arguments) {
+    var values = new ArrayList<@Nullable Object>();
+    long step = arguments.count() > 2 ? arguments.longAt(2) : 1;
+    long stop = arguments.longAt(1);
+    requireStep(step);
+    for (long value = arguments.longAt(0);
+        step > 0 ? value <= stop : value >= stop;
+        value += step) {
+      add(values, BigInteger.valueOf(value));
     }
+    return values;
+  }
 
-    private static List<@Nullable Object> numbers(Arguments arguments) {
-        var values = new ArrayList<@Nullable Object>();
-        long step = arguments.count() > 2 ? arguments.longAt(2) : 1;
-        long stop = arguments.longAt(1);
-        requireStep(step);
-        for (long value = arguments.longAt(0); step > 0 ? value <= stop : value >= stop;
-                value += step) {
-            add(values, BigInteger.valueOf(value));
-        }
-        return values;
+  private static List<@Nullable Object> moments(Arguments arguments) {
+    var values = new ArrayList<@Nullable Object>();
+    LocalDateTime value = Times.moment(arguments, 0);
+    LocalDateTime stop = Times.moment(arguments, 1);
+    IntervalValue step =
+        IntervalValue.of(arguments.count() > 2 ? Registrar.string(arguments, 2) : "1 day");
+    int direction = step.after(value).compareTo(value);
+    requireStep(direction);
+    while (direction > 0 ? !value.isAfter(stop) : !value.isBefore(stop)) {
+      add(values, Times.text(value));
+      value = step.after(value);
     }
+    return values;
+  }
 
-    private static List<@Nullable Object> moments(Arguments arguments) {
-        var values = new ArrayList<@Nullable Object>();
-        LocalDateTime value = Times.moment(arguments, 0);
-        LocalDateTime stop = Times.moment(arguments, 1);
-        IntervalValue step = IntervalValue.of(arguments.count() > 2 ? Registrar.string(arguments, 2) : "1 day");
-        int direction = step.after(value).compareTo(value);
-        requireStep(direction);
-        while (direction > 0 ? !value.isAfter(stop) : !value.isBefore(stop)) {
-            add(values, Times.text(value));
-            value = step.after(value);
-        }
-        return values;
+  private static void requireStep(long step) {
+    if (step == 0) {
+      throw new IllegalArgumentException("step size cannot equal zero");
     }
+  }
 
-    private static void requireStep(long step) {
-        if (step == 0) {
-            throw new IllegalArgumentException("step size cannot equal zero");
-        }
+  private static void add(List<@Nullable Object> values, Object value) {
+    if (values.size() == VALUES_MAX) {
+      throw new IllegalArgumentException("the series has more than " + VALUES_MAX + " values");
     }
-
-    private static void add(List<@Nullable Object> values, Object value) {
-        if (values.size() == VALUES_MAX) {
-            throw new IllegalArgumentException(
-                    "the series has more than " + VALUES_MAX + " values");
-        }
-        values.add(value);
-    }
+    values.add(value);
+  }
 }

@@ -7,64 +7,63 @@ import java.util.List;
 /// Gathers the elements of an array that is read from its brackets, and sees that all parts of one
 /// dimension are equally long.
 final class ArrayShape {
-    static final int DIMENSIONS_MAX = 6;
+  static final int DIMENSIONS_MAX = 6;
 
-    private static final int UNKNOWN = -1;
+  private static final int UNKNOWN = -1;
 
-    private final String source;
-    private final List<Value> elements = new ArrayList<>();
-    private final int[] sizes = new int[DIMENSIONS_MAX];
-    private final int[] counts = new int[DIMENSIONS_MAX];
-    private int depth;
-    private int dimensions = UNKNOWN;
+  private final String source;
+  private final List<Value> elements = new ArrayList<>();
+  private final int[] sizes = new int[DIMENSIONS_MAX];
+  private final int[] counts = new int[DIMENSIONS_MAX];
+  private int depth;
+  private int dimensions = UNKNOWN;
 
-    /// @param source what is read, for messages
-    ArrayShape(String source) {
-        this.source = source;
-        Arrays.fill(sizes, UNKNOWN);
+  /// @param source what is read, for messages
+  ArrayShape(String source) {
+    this.source = source;
+    Arrays.fill(sizes, UNKNOWN);
+  }
+
+  void open() {
+    if (depth == DIMENSIONS_MAX) {
+      throw malformed();
     }
+    counts[depth++] = 0;
+  }
 
-    void open() {
-        if (depth == DIMENSIONS_MAX) {
-            throw malformed();
-        }
-        counts[depth++] = 0;
+  void add(Value element) {
+    elements.add(element);
+    if (depth > 0) {
+      if (dimensions != UNKNOWN && dimensions != depth) {
+        throw malformed();
+      }
+      dimensions = depth;
+      counts[depth - 1]++;
     }
+  }
 
-    void add(Value element) {
-        elements.add(element);
-        if (depth > 0) {
-            if (dimensions != UNKNOWN && dimensions != depth) {
-                throw malformed();
-            }
-            dimensions = depth;
-            counts[depth - 1]++;
-        }
+  void close() {
+    depth--;
+    if (sizes[depth] != UNKNOWN && sizes[depth] != counts[depth]) {
+      throw malformed();
     }
+    sizes[depth] = counts[depth];
+    if (depth > 0) {
+      counts[depth - 1]++;
+    }
+  }
 
-    void close() {
-        depth--;
-        if (sizes[depth] != UNKNOWN && sizes[depth] != counts[depth]) {
-            throw malformed();
-        }
-        sizes[depth] = counts[depth];
-        if (depth > 0) {
-            counts[depth - 1]++;
-        }
-    }
+  /// What was between the brackets.
+  ArrayValue whole() {
+    return of(Arrays.copyOf(sizes, Math.max(0, dimensions)));
+  }
 
-    /// What was between the brackets.
-    ArrayValue whole() {
-        return of(Arrays.copyOf(sizes, Math.max(0, dimensions)));
-    }
+  ArrayValue of(int[] ofSizes) {
+    return new ArrayValue(
+        elements.isEmpty() ? List.of() : Arrays.stream(ofSizes).boxed().toList(), elements);
+  }
 
-    ArrayValue of(int[] ofSizes) {
-        return new ArrayValue(elements.isEmpty() ? List.of()
-                : Arrays.stream(ofSizes).boxed().toList(), elements);
-    }
-
-    private BadValue malformed() {
-        return new BadValue(
-                BadValue.BAD_TEXT, "malformed array literal: " + BadValue.quoted(source));
-    }
+  private BadValue malformed() {
+    return new BadValue(BadValue.BAD_TEXT, "malformed array literal: " + BadValue.quoted(source));
+  }
 }

@@ -10,57 +10,56 @@ import java.nio.charset.StandardCharsets;
 
 /// What text may hold for PostgreSQL: well-formed UTF-8 without a zero byte.
 final class Characters {
-    private static final ValueLayout.OfLong EIGHT =
-            ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final long EVERY_BYTE = 0x0101_0101_0101_0101L;
-    private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
-    private static final int DECODED_CHARS = 256;
+  private static final ValueLayout.OfLong EIGHT =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final long EVERY_BYTE = 0x0101_0101_0101_0101L;
+  private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
+  private static final int DECODED_CHARS = 256;
 
-    private Characters() {}
+  private Characters() {}
 
-    /// @throws BadValue if it holds anything else
-    static void require(MemorySegment utf8) {
-        long size = utf8.byteSize();
-        long at = 0;
-        while (at + Long.BYTES <= size && isPlain(utf8.get(EIGHT, at))) {
-            at += Long.BYTES;
-        }
-        while (at < size && utf8.get(ValueLayout.JAVA_BYTE, at) > 0) {
-            at++;
-        }
-        if (at < size) {
-            decode(utf8.asSlice(at).asByteBuffer());
-        }
+  /// @throws BadValue if it holds anything else
+  static void require(MemorySegment utf8) {
+    long size = utf8.byteSize();
+    long at = 0;
+    while (at + Long.BYTES <= size && isPlain(utf8.get(EIGHT, at))) {
+      at += Long.BYTES;
     }
-
-    /// True if none of eight bytes is zero or above 0x7f: taking one away from each sets a high bit
-    /// where it was zero.
-    private static boolean isPlain(long word) {
-        return ((word | word - EVERY_BYTE) & HIGH_BITS) == 0;
+    while (at < size && utf8.get(ValueLayout.JAVA_BYTE, at) > 0) {
+      at++;
     }
-
-    private static void decode(ByteBuffer utf8) {
-        var decoder = StandardCharsets.UTF_8.newDecoder();
-        CharBuffer chars = CharBuffer.allocate(DECODED_CHARS);
-        CoderResult result;
-        do {
-            result = decoder.decode(utf8, chars.clear(), true);
-            if (chars.flip().chars().anyMatch(c -> c == 0)) {
-                throw malformed("0x00");
-            }
-        } while (result.isOverflow());
-        if (result.isError()) {
-            var bytes = new StringBuilder();
-            for (int i = 0; i < result.length(); i++) {
-                bytes.append(i == 0 ? "" : " ")
-                        .append("0x%02x".formatted(utf8.get(utf8.position() + i)));
-            }
-            throw malformed(bytes.toString());
-        }
+    if (at < size) {
+      decode(utf8.asSlice(at).asByteBuffer());
     }
+  }
 
-    private static BadValue malformed(String bytes) {
-        return new BadValue(BadValue.BAD_CHARACTERS,
-                "invalid byte sequence for encoding \"UTF8\": " + bytes);
+  /// True if none of eight bytes is zero or above 0x7f: taking one away from each sets a high bit
+  /// where it was zero.
+  private static boolean isPlain(long word) {
+    return ((word | word - EVERY_BYTE) & HIGH_BITS) == 0;
+  }
+
+  private static void decode(ByteBuffer utf8) {
+    var decoder = StandardCharsets.UTF_8.newDecoder();
+    CharBuffer chars = CharBuffer.allocate(DECODED_CHARS);
+    CoderResult result;
+    do {
+      result = decoder.decode(utf8, chars.clear(), true);
+      if (chars.flip().chars().anyMatch(c -> c == 0)) {
+        throw malformed("0x00");
+      }
+    } while (result.isOverflow());
+    if (result.isError()) {
+      var bytes = new StringBuilder();
+      for (int i = 0; i < result.length(); i++) {
+        bytes.append(i == 0 ? "" : " ").append("0x%02x".formatted(utf8.get(utf8.position() + i)));
+      }
+      throw malformed(bytes.toString());
     }
+  }
+
+  private static BadValue malformed(String bytes) {
+    return new BadValue(
+        BadValue.BAD_CHARACTERS, "invalid byte sequence for encoding \"UTF8\": " + bytes);
+  }
 }

@@ -9,110 +9,135 @@ import org.jspecify.annotations.Nullable;
 
 /// Types by their names: in PostgreSQL's casts, and in declarations of SQLite's columns.
 final class TypeNames {
-    private static final Pattern LENGTHS = Pattern.compile("\\s*\\([^)]*\\)");
-    private static final Pattern BLANKS = Pattern.compile("\\s+");
+  private static final Pattern LENGTHS = Pattern.compile("\\s*\\([^)]*\\)");
+  private static final Pattern BLANKS = Pattern.compile("\\s+");
 
-    /// `[]`, `[3]`, `ARRAY` and `ARRAY[3]`, once for each dimension.
-    private static final Pattern DIMENSIONS =
-            Pattern.compile("(?: ?array(?: ?\\[\\d*\\])?| ?\\[ ?\\d* ?\\])+$");
+  /// `[]`, `[3]`, `ARRAY` and `ARRAY[3]`, once for each dimension.
+  private static final Pattern DIMENSIONS =
+      Pattern.compile("(?: ?array(?: ?\\[\\d*\\])?| ?\\[ ?\\d* ?\\])+$");
 
-    private static final Map<String, PgType> BY_NAME = new HashMap<>();
+  private static final Map<String, PgType> BY_NAME = new HashMap<>();
 
-    /// The first that a declaration contains decides, as in SQLite's own rules.
-    private static final List<Map.Entry<String, PgType>> WORDS = List.of(
-            Map.entry("INT", PgType.INT8),
-            Map.entry("SERIAL", PgType.INT8),
-            Map.entry("VARCHAR", PgType.VARCHAR),
-            Map.entry("VARYING", PgType.VARCHAR),
-            Map.entry("CHAR", PgType.TEXT),
-            Map.entry("CLOB", PgType.TEXT),
-            Map.entry("TEXT", PgType.TEXT),
-            Map.entry("BLOB", PgType.BYTEA),
-            Map.entry("BINARY", PgType.BYTEA),
-            Map.entry("REAL", PgType.FLOAT8),
-            Map.entry("FLOA", PgType.FLOAT8),
-            Map.entry("DOUB", PgType.FLOAT8),
-            Map.entry("BOOL", PgType.BOOL),
-            Map.entry("TIMESTAMP", PgType.TIMESTAMP),
-            Map.entry("DATETIME", PgType.TIMESTAMP),
-            Map.entry("NUMERIC", PgType.NUMERIC),
-            Map.entry("DECIMAL", PgType.NUMERIC),
-            Map.entry("NUMBER", PgType.NUMERIC),
-            Map.entry("MONEY", PgType.NUMERIC));
+  /// The first that a declaration contains decides, as in SQLite's own rules.
+  private static final List<Map.Entry<String, PgType>> WORDS =
+      List.of(
+          Map.entry("INT", PgType.INT8),
+          Map.entry("SERIAL", PgType.INT8),
+          Map.entry("VARCHAR", PgType.VARCHAR),
+          Map.entry("VARYING", PgType.VARCHAR),
+          Map.entry("CHAR", PgType.TEXT),
+          Map.entry("CLOB", PgType.TEXT),
+          Map.entry("TEXT", PgType.TEXT),
+          Map.entry("BLOB", PgType.BYTEA),
+          Map.entry("BINARY", PgType.BYTEA),
+          Map.entry("REAL", PgType.FLOAT8),
+          Map.entry("FLOA", PgType.FLOAT8),
+          Map.entry("DOUB", PgType.FLOAT8),
+          Map.entry("BOOL", PgType.BOOL),
+          Map.entry("TIMESTAMP", PgType.TIMESTAMP),
+          Map.entry("DATETIME", PgType.TIMESTAMP),
+          Map.entry("NUMERIC", PgType.NUMERIC),
+          Map.entry("DECIMAL", PgType.NUMERIC),
+          Map.entry("NUMBER", PgType.NUMERIC),
+          Map.entry("MONEY", PgType.NUMERIC));
 
-    static {
-        for (PgType type : PgType.all()) {
-            BY_NAME.put(type.name(), type);
-            BY_NAME.put(type.sqlName(), type);
-        }
-        BY_NAME.put("char", PgType.BPCHAR); // "char" with its quotes is the other one
-        BY_NAME.put("int", PgType.INT4);
-        BY_NAME.put("decimal", PgType.NUMERIC);
-        BY_NAME.put("dec", PgType.NUMERIC);
-        BY_NAME.put("float", PgType.FLOAT8);
-        BY_NAME.put("time", PgType.TIME);
-        BY_NAME.put("timestamp", PgType.TIMESTAMP);
-        BY_NAME.put("char varying", PgType.VARCHAR);
-        BY_NAME.put("national character", PgType.BPCHAR);
-        BY_NAME.put("national character varying", PgType.VARCHAR);
+  static {
+    for (PgType type : PgType.all()) {
+      BY_NAME.put(type.name(), type);
+      BY_NAME.put(type.sqlName(), type);
     }
+    BY_NAME.put("char", PgType.BPCHAR); // "char" with its quotes is the other one
+    BY_NAME.put("int", PgType.INT4);
+    BY_NAME.put("decimal", PgType.NUMERIC);
+    BY_NAME.put("dec", PgType.NUMERIC);
+    BY_NAME.put("float", PgType.FLOAT8);
+    BY_NAME.put("time", PgType.TIME);
+    BY_NAME.put("timestamp", PgType.TIMESTAMP);
+    BY_NAME.put("char varying", PgType.VARCHAR);
+    BY_NAME.put("national character", PgType.BPCHAR);
+    BY_NAME.put("national character varying", PgType.VARCHAR);
+  }
 
-    private TypeNames() {}
+  private TypeNames() {}
 
-    static @Nullable PgType ofName(String written) {
-        String name = BLANKS.matcher(LENGTHS.matcher(written).replaceAll("")).replaceAll(" ")
-                .strip().toLowerCase(Locale.ROOT);
-        if (name.startsWith("pg_catalog.")) {
-            name = name.substring("pg_catalog.".length());
-        }
-        var dimensions = DIMENSIONS.matcher(name);
-        if (dimensions.find()) {
-            PgType element = ofElementName(name.substring(0, dimensions.start()));
-            return element == null ? null : element.arrayType();
-        }
-        return ofElementName(name);
+  static @Nullable PgType ofName(String written) {
+    String name =
+        BLANKS
+            .matcher(LENGTHS.matcher(written).replaceAll(""))
+            .replaceAll(" ")
+            .strip()
+            .toLowerCase(Locale.ROOT);
+    if (name.startsWith("pg_catalog.")) {
+      name = name.substring("pg_catalog.".length());
     }
-
-    private static @Nullable PgType ofElementName(String name) {
-        if (name.startsWith("interval ")) { // interval day to second
-            return PgType.INTERVAL;
-        }
-        PgType plain = BY_NAME.get(name);
-        if (plain != null) {
-            return plain;
-        }
-        boolean quoted = name.length() > 2 && name.startsWith("\"") && name.endsWith("\"");
-        return quoted ? BY_NAME.get(name.substring(1, name.length() - 1)) : null;
+    var dimensions = DIMENSIONS.matcher(name);
+    if (dimensions.find()) {
+      PgType element = ofElementName(name.substring(0, dimensions.start()));
+      return element == null ? null : element.arrayType();
     }
+    return ofElementName(name);
+  }
 
-    /// Types whose names SQLite has no rule of its own for, or would take for something else: there
-    /// is an INT in INTERVAL and in INT2VECTOR.
-    private static boolean isOfPostgres(PgType type) {
-        return switch (type.form()) {
-            case INT2, INT4, INT8, FLOAT4, FLOAT8 -> false;
-            case BOOL, OID, NUMERIC, TEXT, BYTEA, TIMESTAMP, TIMESTAMPTZ, DATE, TIME, TIMETZ,
-                    INTERVAL, UUID, JSON, JSONB, INET, MACADDR, ARRAY, VECTOR -> true;
-        };
+  private static @Nullable PgType ofElementName(String name) {
+    if (name.startsWith("interval ")) { // interval day to second
+      return PgType.INTERVAL;
     }
+    PgType plain = BY_NAME.get(name);
+    if (plain != null) {
+      return plain;
+    }
+    boolean quoted = name.length() > 2 && name.startsWith("\"") && name.endsWith("\"");
+    return quoted ? BY_NAME.get(name.substring(1, name.length() - 1)) : null;
+  }
 
-    static PgType ofDeclared(@Nullable String declaration) {
-        if (declaration == null || declaration.isBlank()) {
-            return PgType.BYTEA;
-        }
-        String name = declaration.strip().toUpperCase(Locale.ROOT);
-        PgType named = ofName(declaration);
-        if (named != null && isOfPostgres(named)) {
-            return name.endsWith("]") ? wideArray(named) : named;
-        }
-        return WORDS.stream().filter(word -> name.contains(word.getKey()))
-                .findFirst().map(Map.Entry::getValue).orElse(PgType.TEXT);
-    }
+  /// Types whose names SQLite has no rule of its own for, or would take for something else: there
+  /// is an INT in INTERVAL and in INT2VECTOR.
+  private static boolean isOfPostgres(PgType type) {
+    return switch (type.form()) {
+      case INT2, INT4, INT8, FLOAT4, FLOAT8 -> false;
+      case BOOL,
+          OID,
+          NUMERIC,
+          TEXT,
+          BYTEA,
+          TIMESTAMP,
+          TIMESTAMPTZ,
+          DATE,
+          TIME,
+          TIMETZ,
+          INTERVAL,
+          UUID,
+          JSON,
+          JSONB,
+          INET,
+          MACADDR,
+          ARRAY,
+          VECTOR ->
+          true;
+    };
+  }
 
-    /// Where an array was written as such, its numbers are as wide as those of other columns.
-    private static PgType wideArray(PgType array) {
-        PgType element = array.elementType();
-        PgType wide = element == null || isOfPostgres(element) ? array
-                : ofDeclared(element.name()).arrayType();
-        return wide == null ? array : wide;
+  static PgType ofDeclared(@Nullable String declaration) {
+    if (declaration == null || declaration.isBlank()) {
+      return PgType.BYTEA;
     }
+    String name = declaration.strip().toUpperCase(Locale.ROOT);
+    PgType named = ofName(declaration);
+    if (named != null && isOfPostgres(named)) {
+      return name.endsWith("]") ? wideArray(named) : named;
+    }
+    return WORDS.stream()
+        .filter(word -> name.contains(word.getKey()))
+        .findFirst()
+        .map(Map.Entry::getValue)
+        .orElse(PgType.TEXT);
+  }
+
+  /// Where an array was written as such, its numbers are as wide as those of other columns.
+  private static PgType wideArray(PgType array) {
+    PgType element = array.elementType();
+    PgType wide =
+        element == null || isOfPostgres(element) ? array : ofDeclared(element.name()).arrayType();
+    return wide == null ? array : wide;
+  }
 }

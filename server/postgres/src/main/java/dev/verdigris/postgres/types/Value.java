@@ -7,91 +7,91 @@ import java.util.HexFormat;
 
 /// What SQLite stores for a value that a client has sent.
 public sealed interface Value {
-    /// Binds it to a parameter, which counts from 1.
-    void bind(Statement statement, int parameter);
+  /// Binds it to a parameter, which counts from 1.
+  void bind(Statement statement, int parameter);
 
-    /// The only one of its kind.
-    enum Null implements Value {
-        NULL;
+  /// The only one of its kind.
+  enum Null implements Value {
+    NULL;
 
-        @Override
-        public void bind(Statement statement, int parameter) {
-            statement.bindNull(parameter);
-        }
+    @Override
+    public void bind(Statement statement, int parameter) {
+      statement.bindNull(parameter);
+    }
+  }
+
+  record Int(long value) implements Value {
+    @Override
+    public void bind(Statement statement, int parameter) {
+      statement.bindLong(parameter, value);
     }
 
-    record Int(long value) implements Value {
-        @Override
-        public void bind(Statement statement, int parameter) {
-            statement.bindLong(parameter, value);
-        }
+    @Override
+    public String toString() {
+      return Long.toString(value);
+    }
+  }
 
-        @Override
-        public String toString() {
-            return Long.toString(value);
-        }
+  /// Never NaN, for which SQLite has no place.
+  record Real(double value) implements Value {
+    @Override
+    public void bind(Statement statement, int parameter) {
+      statement.bindDouble(parameter, value);
     }
 
-    /// Never NaN, for which SQLite has no place.
-    record Real(double value) implements Value {
-        @Override
-        public void bind(Statement statement, int parameter) {
-            statement.bindDouble(parameter, value);
-        }
+    @Override
+    public String toString() {
+      return RealDigits.of(value);
+    }
+  }
 
-        @Override
-        public String toString() {
-            return RealDigits.of(value);
-        }
+  /// @param utf8 owned by this value; nobody may change it
+  record Text(byte[] utf8) implements Value {
+    static Text of(String text) {
+      return new Text(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// @param utf8 owned by this value; nobody may change it
-    record Text(byte[] utf8) implements Value {
-        static Text of(String text) {
-            return new Text(text.getBytes(StandardCharsets.UTF_8));
-        }
-
-        @Override
-        public void bind(Statement statement, int parameter) {
-            statement.bindTextUtf8(parameter, utf8);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Text(var theirs) && Arrays.equals(utf8, theirs);
-        }
-
-        @Override
-        public int hashCode() {
-            return Arrays.hashCode(utf8);
-        }
-
-        @Override
-        public String toString() {
-            return new String(utf8, StandardCharsets.UTF_8);
-        }
+    @Override
+    public void bind(Statement statement, int parameter) {
+      statement.bindTextUtf8(parameter, utf8);
     }
 
-    /// @param bytes owned by this value; nobody may change it
-    record Blob(byte[] bytes) implements Value {
-        @Override
-        public void bind(Statement statement, int parameter) {
-            statement.bindBlob(parameter, bytes);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Blob(var theirs) && Arrays.equals(bytes, theirs);
-        }
-
-        @Override
-        public int hashCode() {
-            return Arrays.hashCode(bytes);
-        }
-
-        @Override
-        public String toString() {
-            return "\\x" + HexFormat.of().formatHex(bytes);
-        }
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Text(var theirs) && Arrays.equals(utf8, theirs);
     }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(utf8);
+    }
+
+    @Override
+    public String toString() {
+      return new String(utf8, StandardCharsets.UTF_8);
+    }
+  }
+
+  /// @param bytes owned by this value; nobody may change it
+  record Blob(byte[] bytes) implements Value {
+    @Override
+    public void bind(Statement statement, int parameter) {
+      statement.bindBlob(parameter, bytes);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Blob(var theirs) && Arrays.equals(bytes, theirs);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(bytes);
+    }
+
+    @Override
+    public String toString() {
+      return "\\x" + HexFormat.of().formatHex(bytes);
+    }
+  }
 }

@@ -17,31 +17,34 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dgolden=write` writes the file anew; the difference is for the review.
 class CatalogRowsTest {
-    private static final Path ROWS = Described.FOLDER.resolve("rows.txt");
-    private static final Pattern NAME = Pattern.compile("(?m)^-- (.*)$");
+  private static final Path ROWS = Described.FOLDER.resolve("rows.txt");
+  private static final Pattern NAME = Pattern.compile("(?m)^-- (.*)$");
 
-    @BeforeAll
-    static void writeIfAsked() throws IOException {
-        if ("write".equals(System.getProperty("golden"))) {
-            Files.write(ROWS, answers());
-        }
+  @BeforeAll
+  static void writeIfAsked() throws IOException {
+    if ("write".equals(System.getProperty("golden"))) {
+      Files.write(ROWS, answers());
     }
+  }
 
-    @Test
-    void rowsAreTheOnesWrittenDown() throws IOException {
-        assertThat(answers()).containsExactlyElementsOf(Files.readAllLines(ROWS));
-    }
+  @Test
+  void rowsAreTheOnesWrittenDown() throws IOException {
+    assertThat(answers()).containsExactlyElementsOf(Files.readAllLines(ROWS));
+  }
 
-    private static List<String> answers() throws IOException {
-        var lines = new ArrayList<String>();
-        try (Described shop = Described.shop()) {
-            String queries = Files.readString(Described.FOLDER.resolve("queries.sql"));
-            NAME.matcher(queries).results().forEach(name -> {
+  private static List<String> answers() throws IOException {
+    var lines = new ArrayList<String>();
+    try (Described shop = Described.shop()) {
+      String queries = Files.readString(Described.FOLDER.resolve("queries.sql"));
+      NAME.matcher(queries)
+          .results()
+          .forEach(
+              name -> {
                 int end = queries.indexOf(';', name.end());
                 lines.add((lines.isEmpty() ? "" : "\n") + "-- " + name.group(1));
                 lines.addAll(shop.ask(queries.substring(name.end(), end)));
-            });
-        }
-        return lines.stream().flatMap(String::lines).toList();
+              });
     }
+    return lines.stream().flatMap(String::lines).toList();
+  }
 }

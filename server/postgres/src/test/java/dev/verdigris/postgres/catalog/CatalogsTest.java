@@ -19,120 +19,123 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// One database with its writer, and sessions that read it.
 class CatalogsTest {
-    private static final String TABLES = "SELECT group_concat(relname ORDER BY relname)"
-            + " FROM pg_catalog.pg_class WHERE relnamespace = 2200 AND relkind = 'r'";
+  private static final String TABLES =
+      "SELECT group_concat(relname ORDER BY relname)"
+          + " FROM pg_catalog.pg_class WHERE relnamespace = 2200 AND relkind = 'r'";
 
-    @TempDir private Path folder;
-    private final Catalogs catalogs = new Catalogs();
-    private final List<Connection> open = new ArrayList<>();
-    private Connection writer;
+  @TempDir private Path folder;
+  private final Catalogs catalogs = new Catalogs();
+  private final List<Connection> open = new ArrayList<>();
+  private Connection writer;
 
-    @BeforeEach
-    void open() {
-        writer = Connection.open(folder.resolve("db"), OpenMode.READ_WRITE_CREATE);
-        writer.exec("PRAGMA journal_mode = WAL; CREATE TABLE users(id INTEGER PRIMARY KEY)");
+  @BeforeEach
+  void open() {
+    writer = Connection.open(folder.resolve("db"), OpenMode.READ_WRITE_CREATE);
+    writer.exec("PRAGMA journal_mode = WAL; CREATE TABLE users(id INTEGER PRIMARY KEY)");
+  }
+
+  @AfterEach
+  void close() {
+    open.forEach(Connection::close);
+    writer.close();
+  }
+
+  private Connection session() {
+    Connection session = Connection.open(folder.resolve("db"), OpenMode.READ_ONLY);
+    open.add(session);
+    Catalogs.register(session, new Described.Ann());
+    catalogs.attachTo(session);
+    return session;
+  }
+
+  private static String text(Connection connection, String sql) {
+    try (Statement row = connection.prepare(sql)) {
+      row.step();
+      return String.valueOf(row.columnText(0));
     }
+  }
 
-    @AfterEach
-    void close() {
-        open.forEach(Connection::close);
-        writer.close();
-    }
+  @Test
+  void aChangedSchemaIsSeenByAConnectionThatStaysOpen() {
+    Connection session = session();
+    assertThat(text(session, TABLES)).isEqualTo("users");
+    writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
+    catalogs.attachTo(session);
+    assertThat(text(session, TABLES)).isEqualTo("orders,users");
+  }
 
-    private Connection session() {
-        Connection session = Connection.open(folder.resolve("db"), OpenMode.READ_ONLY);
-        open.add(session);
-        Catalogs.register(session, new Described.Ann());
-        catalogs.attachTo(session);
-        return session;
-    }
+  @Test
+  void withinATransactionTheCatalogsStayAsTheSchemaDoes() {
+    Connection session = session();
+    writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
+    session.exec("BEGIN");
+    catalogs.attachTo(session);
+    assertThat(text(session, TABLES)).isEqualTo("orders,users");
+    writer.exec("DROP TABLE orders");
+    catalogs.attachTo(session);
+    assertThat(text(session, TABLES)).isEqualTo("orders,users");
+    session.exec("COMMIT");
+    catalogs.attachTo(session);
+    assertThat(text(session, TABLES)).isEqualTo("users");
+  }
 
-    private static String text(Connection connection, String sql) {
-        try (Statement row = connection.prepare(sql)) {
-            row.step();
-            return String.valueOf(row.columnText(0));
-        }
+  @Test
+  void whoStillReadsFormerCatalogsKeepsThemUntilThen() {
+    Connection session = session();
+    try (Statement cursor = session.prepare("SELECT oid FROM pg_catalog.pg_class")) {
+      cursor.step();
+      writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
+      catalogs.attachTo(session);
+      assertThat(text(session, TABLES)).isEqualTo("users");
+      assertThat(cursor.step()).isTrue();
     }
+    catalogs.attachTo(session);
+    assertThat(text(session, TABLES)).isEqualTo("orders,users");
+  }
 
-    @Test
-    void aChangedSchemaIsSeenByAConnectionThatStaysOpen() {
-        Connection session = session();
-        assertThat(text(session, TABLES)).isEqualTo("users");
-        writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
-        catalogs.attachTo(session);
-        assertThat(text(session, TABLES)).isEqualTo("orders,users");
+  @Test
+  void aHundredConnectionsShareOneImage() {
+    List<DatabaseImage> first = catalogs.images(session());
+    for (int i = 1; i < 100; i++) {
+      Connection session = session();
+      assertThat(text(session, TABLES)).isEqualTo("users");
+      assertThat(catalogs.images(session)).isSameAs(first);
     }
+  }
 
-    @Test
-    void withinATransactionTheCatalogsStayAsTheSchemaDoes() {
-        Connection session = session();
-        writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
-        session.exec("BEGIN");
-        catalogs.attachTo(session);
-        assertThat(text(session, TABLES)).isEqualTo("orders,users");
-        writer.exec("DROP TABLE orders");
-        catalogs.attachTo(session);
-        assertThat(text(session, TABLES)).isEqualTo("orders,users");
-        session.exec("COMMIT");
-        catalogs.attachTo(session);
-        assertThat(text(session, TABLES)).isEqualTo("users");
-    }
+  @Test
+  void theMemoryOfFormerCatalogsIsGivenBackOnceNobodyReadsThem() {
+    Connection session = session();
+    Connection late = session();
+    var former = new WeakReference<>(catalogs.images(session).getFirst());
+    writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
+    catalogs.attachTo(session);
+    System.gc();
+    assertThat(former.get()).isNotNull();
+    assertThat(text(late, TABLES)).isEqualTo("users");
+    late.close();
+    await()
+        .until(
+            () -> {
+              System.gc();
+              return former.get() == null;
+            });
+  }
 
-    @Test
-    void whoStillReadsFormerCatalogsKeepsThemUntilThen() {
-        Connection session = session();
-        try (Statement cursor = session.prepare("SELECT oid FROM pg_catalog.pg_class")) {
-            cursor.step();
-            writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
-            catalogs.attachTo(session);
-            assertThat(text(session, TABLES)).isEqualTo("users");
-            assertThat(cursor.step()).isTrue();
-        }
-        catalogs.attachTo(session);
-        assertThat(text(session, TABLES)).isEqualTo("orders,users");
-    }
+  @Test
+  void nobodyCanWriteThem() {
+    Connection session = session();
+    assertThatThrownBy(() -> session.exec("DELETE FROM pg_catalog.pg_class"))
+        .hasMessageContaining("readonly");
+  }
 
-    @Test
-    void aHundredConnectionsShareOneImage() {
-        List<DatabaseImage> first = catalogs.images(session());
-        for (int i = 1; i < 100; i++) {
-            Connection session = session();
-            assertThat(text(session, TABLES)).isEqualTo("users");
-            assertThat(catalogs.images(session)).isSameAs(first);
-        }
-    }
-
-    @Test
-    void theMemoryOfFormerCatalogsIsGivenBackOnceNobodyReadsThem() {
-        Connection session = session();
-        Connection late = session();
-        var former = new WeakReference<>(catalogs.images(session).getFirst());
-        writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
-        catalogs.attachTo(session);
-        System.gc();
-        assertThat(former.get()).isNotNull();
-        assertThat(text(late, TABLES)).isEqualTo("users");
-        late.close();
-        await().until(() -> {
-            System.gc();
-            return former.get() == null;
-        });
-    }
-
-    @Test
-    void nobodyCanWriteThem() {
-        Connection session = session();
-        assertThatThrownBy(() -> session.exec("DELETE FROM pg_catalog.pg_class"))
-                .hasMessageContaining("readonly");
-    }
-
-    @Test
-    void aTableKeepsItsNumberWhenAnotherIsAdded() {
-        Connection session = session();
-        String number = "SELECT oid FROM pg_catalog.pg_class WHERE relname = 'users'";
-        String before = text(session, number);
-        writer.exec("CREATE TABLE a(id); CREATE TABLE z(id)");
-        catalogs.attachTo(session);
-        assertThat(text(session, number)).isEqualTo(before);
-    }
+  @Test
+  void aTableKeepsItsNumberWhenAnotherIsAdded() {
+    Connection session = session();
+    String number = "SELECT oid FROM pg_catalog.pg_class WHERE relname = 'users'";
+    String before = text(session, number);
+    writer.exec("CREATE TABLE a(id); CREATE TABLE z(id)");
+    catalogs.attachTo(session);
+    assertThat(text(session, number)).isEqualTo(before);
+  }
 }

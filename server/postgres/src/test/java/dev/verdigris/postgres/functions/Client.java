@@ -30,134 +30,136 @@ import org.jspecify.annotations.Nullable;
 /// Runs SQL of PostgreSQL's clients in a database of its own, with catalogs and all functions, but
 /// without a server.
 final class Client implements AutoCloseable {
-    private static final int MESSAGE_HEAD_BYTES = 5;
+  private static final int MESSAGE_HEAD_BYTES = 5;
 
-    private final Connection connection;
+  private final Connection connection;
 
-    Client(Path folder) {
-        connection = Connection.open(folder.resolve("a.db"), OpenMode.READ_WRITE_CREATE);
-        connection.exec("PRAGMA journal_mode = WAL");
-        connection.exec("""
-                CREATE TABLE users (id INTEGER PRIMARY KEY NOT NULL, name TEXT);
-                CREATE TABLE orders (id INTEGER PRIMARY KEY NOT NULL, total REAL, paid BOOLEAN,
-                    placed TIMESTAMP, user_id INTEGER REFERENCES users (id), CHECK (total > 0));
-                CREATE INDEX orders_placed ON orders (placed, total DESC);
-                CREATE VIEW paid AS SELECT * FROM orders WHERE paid;
-                """);
-        connection.createTableFunction("generate_series", new GenerateSeries());
-        Functions.register(connection);
-        Catalogs.register(connection, new Facts());
-        new Catalogs().attachTo(connection);
+  Client(Path folder) {
+    connection = Connection.open(folder.resolve("a.db"), OpenMode.READ_WRITE_CREATE);
+    connection.exec("PRAGMA journal_mode = WAL");
+    connection.exec(
+        """
+        CREATE TABLE users (id INTEGER PRIMARY KEY NOT NULL, name TEXT);
+        CREATE TABLE orders (id INTEGER PRIMARY KEY NOT NULL, total REAL, paid BOOLEAN,
+            placed TIMESTAMP, user_id INTEGER REFERENCES users (id), CHECK (total > 0));
+        CREATE INDEX orders_placed ON orders (placed, total DESC);
+        CREATE VIEW paid AS SELECT * FROM orders WHERE paid;
+        """);
+    connection.createTableFunction("generate_series", new GenerateSeries());
+    Functions.register(connection);
+    Catalogs.register(connection, new Facts());
+    new Catalogs().attachTo(connection);
+  }
+
+  /// The statements of a resource, one a line.
+  static List<String> lines(String resource) {
+    try (InputStream in = Client.class.getResourceAsStream("/" + resource)) {
+      return new String(Objects.requireNonNull(in, resource).readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("-- "))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
 
-    /// The statements of a resource, one a line.
-    static List<String> lines(String resource) {
-        try (InputStream in = Client.class.getResourceAsStream("/" + resource)) {
-            return new String(Objects.requireNonNull(in, resource).readAllBytes(),
-                    StandardCharsets.UTF_8).lines()
-                            .filter(line -> !line.isBlank() && !line.startsWith("-- ")).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+  /// The rows of the last statement in a text, as a client gets them: `1|NULL`.
+  List<String> rows(String text) {
+    var rows = new ArrayList<String>();
+    for (PostgresCommand command : PostgresSql.read(text, null)) {
+      var run = (Run) command;
+      rows.clear();
+      try (Statement row = connection.prepare(run.sql())) {
+        while (row.step()) {
+          rows.add(shown(row, run.outputs()));
         }
+      }
     }
+    return rows;
+  }
 
-    /// The rows of the last statement in a text, as a client gets them: `1|NULL`.
-    List<String> rows(String text) {
-        var rows = new ArrayList<String>();
-        for (PostgresCommand command : PostgresSql.read(text, null)) {
-            var run = (Run) command;
-            rows.clear();
-            try (Statement row = connection.prepare(run.sql())) {
-                while (row.step()) {
-                    rows.add(shown(row, run.outputs()));
-                }
-            }
-        }
-        return rows;
+  /// As [#rows], but cancelled as soon as it has begun.
+  List<String> stopped(String text) {
+    connection.stopWhen(() -> true);
+    try {
+      return rows(text);
+    } finally {
+      connection.stopWhen(null);
     }
+  }
 
-    /// As [#rows], but cancelled as soon as it has begun.
-    List<String> stopped(String text) {
-        connection.stopWhen(() -> true);
-        try {
-            return rows(text);
-        } finally {
-            connection.stopWhen(null);
-        }
+  private static String shown(Statement row, List<Output> outputs) {
+    var values = new ArrayList<String>();
+    for (int i = 0; i < row.columnCount(); i++) {
+      PgType type = outputs.size() == row.columnCount() ? type(outputs.get(i).type()) : null;
+      values.add(value(row, i, type == null ? PgType.TEXT : type));
     }
+    return String.join("|", values);
+  }
 
-    private static String shown(Statement row, List<Output> outputs) {
-        var values = new ArrayList<String>();
-        for (int i = 0; i < row.columnCount(); i++) {
-            PgType type = outputs.size() == row.columnCount() ? type(outputs.get(i).type()) : null;
-            values.add(value(row, i, type == null ? PgType.TEXT : type));
-        }
-        return String.join("|", values);
+  private static @Nullable PgType type(TypeHint hint) {
+    return switch (hint) {
+      case TypeHint.Named(String name) -> PgType.ofName(name);
+      case TypeHint.ArrayOf(TypeHint of) -> {
+        PgType element = type(of);
+        yield element == null ? null : element.arrayType();
+      }
+      case TypeHint.Like _, TypeHint.OfParameter _, TypeHint.Unknown _ -> null;
+    };
+  }
+
+  private static String value(Statement row, int column, PgType type) {
+    var bytes = new ByteArrayOutputStream();
+    var out = new Outgoing(bytes);
+    try {
+      out.begin('D');
+      ValueWriter.write(out, row, column, type, false);
+      out.end();
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+    ByteBuffer message = ByteBuffer.wrap(bytes.toByteArray()).position(MESSAGE_HEAD_BYTES);
+    return message.getInt() < 0 ? "NULL" : StandardCharsets.UTF_8.decode(message).toString();
+  }
 
-    private static @Nullable PgType type(TypeHint hint) {
-        return switch (hint) {
-            case TypeHint.Named(String name) -> PgType.ofName(name);
-            case TypeHint.ArrayOf(TypeHint of) -> {
-                PgType element = type(of);
-                yield element == null ? null : element.arrayType();
-            }
-            case TypeHint.Like _, TypeHint.OfParameter _, TypeHint.Unknown _ -> null;
-        };
-    }
+  @Override
+  public void close() {
+    connection.close();
+  }
 
-    private static String value(Statement row, int column, PgType type) {
-        var bytes = new ByteArrayOutputStream();
-        var out = new Outgoing(bytes);
-        try {
-            out.begin('D');
-            ValueWriter.write(out, row, column, type, false);
-            out.end();
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        ByteBuffer message = ByteBuffer.wrap(bytes.toByteArray()).position(MESSAGE_HEAD_BYTES);
-        return message.getInt() < 0 ? "NULL" : StandardCharsets.UTF_8.decode(message).toString();
+  private record Facts() implements SessionFacts {
+    @Override
+    public String database() {
+      return "shop";
     }
 
     @Override
-    public void close() {
-        connection.close();
+    public String user() {
+      return "ann";
     }
 
-    private record Facts() implements SessionFacts {
-        @Override
-        public String database() {
-            return "shop";
-        }
-
-        @Override
-        public String user() {
-            return "ann";
-        }
-
-        @Override
-        public int processId() {
-            return 7;
-        }
-
-        @Override
-        public boolean mayWrite() {
-            return true;
-        }
-
-        @Override
-        public Instant serverStart() {
-            return Instant.EPOCH;
-        }
-
-        @Override
-        public @Nullable String setting(String name) {
-            return null;
-        }
-
-        @Override
-        public void set(String name, String value, boolean local) {}
+    @Override
+    public int processId() {
+      return 7;
     }
+
+    @Override
+    public boolean mayWrite() {
+      return true;
+    }
+
+    @Override
+    public Instant serverStart() {
+      return Instant.EPOCH;
+    }
+
+    @Override
+    public @Nullable String setting(String name) {
+      return null;
+    }
+
+    @Override
+    public void set(String name, String value, boolean local) {}
+  }
 }

@@ -11,25 +11,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ClientStatementsTest {
-    private static Client client;
+  private static Client client;
 
-    @BeforeAll
-    static void open(@TempDir Path folder) {
-        client = new Client(folder);
-    }
+  @BeforeAll
+  static void open(@TempDir Path folder) {
+    client = new Client(folder);
+  }
 
-    @AfterAll
-    static void close() {
-        client.close();
-    }
+  @AfterAll
+  static void close() {
+    client.close();
+  }
 
-    static List<String> statements() {
-        return Client.lines("client-statements.sql");
-    }
+  static List<String> statements() {
+    return Client.lines("client-statements.sql");
+  }
 
-    @ParameterizedTest
-    @MethodSource("statements")
-    void whatDriversAndToolsAskIsAnswered(String sql) {
-        assertThatCode(() -> client.rows(sql)).doesNotThrowAnyException();
-    }
+  @ParameterizedTest
+  @MethodSource("statements")
+  void whatDriversAndToolsAskIsAnswered(String sql) {
+    assertThatCode(() -> client.rows(sql)).doesNotThrowAnyException();
+  }
 }

@@ -18,89 +18,112 @@ import org.postgresql.PGConnection;
 
 /// COPY both ways, byte for byte as PostgreSQL writes it.
 final class CopyCases {
-    private static final List<String> SPECIAL =
-            List.of("tab\tline\n\"quoted\" it's \\ \\n", "", "null");
+  private static final List<String> SPECIAL =
+      List.of("tab\tline\n\"quoted\" it's \\ \\n", "", "null");
 
-    private CopyCases() { }
+  private CopyCases() {}
 
-    private record Place(String shelf, long level, @Nullable Long item) {
-        static Place at(int level) {
-            return new Place(level < SPECIAL.size() ? SPECIAL.get(level) : "shelf " + level, level,
-                    level % 3 == 0 ? null : Long.valueOf(level));
-        }
+  private record Place(String shelf, long level, @Nullable Long item) {
+    static Place at(int level) {
+      return new Place(
+          level < SPECIAL.size() ? SPECIAL.get(level) : "shelf " + level,
+          level,
+          level % 3 == 0 ? null : Long.valueOf(level));
     }
+  }
 
-    static List<Case> all() {
-        var places = IntStream.range(0, 1000).mapToObj(Place::at).toList();
-        return List.of(
-                copies("text", places, text(places)),
-                copies("csv", places, csv(places)),
-                copies("binary", places, binary(places)));
-    }
+  static List<Case> all() {
+    var places = IntStream.range(0, 1000).mapToObj(Place::at).toList();
+    return List.of(
+        copies("text", places, text(places)),
+        copies("csv", places, csv(places)),
+        copies("binary", places, binary(places)));
+  }
 
-    private static Case copies(String format, List<Place> places, byte[] data) {
-        return Case.connected("copy-" + format, connection -> {
-            update(connection, "DELETE FROM place");
-            var copying = connection.unwrap(PGConnection.class).getCopyAPI();
-            long copied = copying.copyIn("COPY place (shelf, level, item) FROM STDIN (FORMAT "
-                    + format + ")", new ByteArrayInputStream(data));
-            assertThat(copied).isEqualTo(places.size());
-            assertThat(query(connection, row -> new Place(row.getString(1), row.getLong(2),
-                    row.getObject(3, Long.class)), "SELECT * FROM place ORDER BY level"))
-                    .isEqualTo(places);
+  private static Case copies(String format, List<Place> places, byte[] data) {
+    return Case.connected(
+        "copy-" + format,
+        connection -> {
+          update(connection, "DELETE FROM place");
+          var copying = connection.unwrap(PGConnection.class).getCopyAPI();
+          long copied =
+              copying.copyIn(
+                  "COPY place (shelf, level, item) FROM STDIN (FORMAT " + format + ")",
+                  new ByteArrayInputStream(data));
+          assertThat(copied).isEqualTo(places.size());
+          assertThat(
+                  query(
+                      connection,
+                      row ->
+                          new Place(row.getString(1), row.getLong(2), row.getObject(3, Long.class)),
+                      "SELECT * FROM place ORDER BY level"))
+              .isEqualTo(places);
 
-            var out = new ByteArrayOutputStream();
-            copying.copyOut("COPY (SELECT * FROM place ORDER BY level) TO STDOUT (FORMAT " + format
-                    + ")", out);
-            assertThat(out.toString(StandardCharsets.ISO_8859_1))
-                    .isEqualTo(new String(data, StandardCharsets.ISO_8859_1));
+          var out = new ByteArrayOutputStream();
+          copying.copyOut(
+              "COPY (SELECT * FROM place ORDER BY level) TO STDOUT (FORMAT " + format + ")", out);
+          assertThat(out.toString(StandardCharsets.ISO_8859_1))
+              .isEqualTo(new String(data, StandardCharsets.ISO_8859_1));
         });
-    }
+  }
 
-    private static byte[] text(List<Place> places) {
-        return lines(places, "\t", "\\N", shelf -> shelf.replace("\\", "\\\\")
-                .replace("\t", "\\t").replace("\n", "\\n"));
-    }
+  private static byte[] text(List<Place> places) {
+    return lines(
+        places,
+        "\t",
+        "\\N",
+        shelf -> shelf.replace("\\", "\\\\").replace("\t", "\\t").replace("\n", "\\n"));
+  }
 
-    private static byte[] csv(List<Place> places) {
-        return lines(places, ",", "", shelf -> shelf.matches("[^\",\n\r]+") ? shelf
-                : "\"" + shelf.replace("\"", "\"\"") + "\"");
-    }
+  private static byte[] csv(List<Place> places) {
+    return lines(
+        places,
+        ",",
+        "",
+        shelf -> shelf.matches("[^\",\n\r]+") ? shelf : "\"" + shelf.replace("\"", "\"\"") + "\"");
+  }
 
-    private static byte[] lines(List<Place> places, String between, String none,
-            UnaryOperator<String> write) {
-        return places.stream()
-                .map(place -> write.apply(place.shelf()) + between + place.level() + between
-                        + (place.item() == null ? none : place.item()) + "\n")
-                .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8);
-    }
+  private static byte[] lines(
+      List<Place> places, String between, String none, UnaryOperator<String> write) {
+    return places.stream()
+        .map(
+            place ->
+                write.apply(place.shelf())
+                    + between
+                    + place.level()
+                    + between
+                    + (place.item() == null ? none : place.item())
+                    + "\n")
+        .collect(Collectors.joining())
+        .getBytes(StandardCharsets.UTF_8);
+  }
 
-    private static byte[] binary(List<Place> places) {
-        var bytes = new ByteArrayOutputStream();
-        try (var out = new DataOutputStream(bytes)) {
-            out.writeBytes("PGCOPY\n\u00ff\r\n\0");
-            out.writeLong(0); // no flags, no extension
-            for (var place : places) {
-                out.writeShort(3);
-                byte[] shelf = place.shelf().getBytes(StandardCharsets.UTF_8);
-                out.writeInt(shelf.length);
-                out.write(shelf);
-                writeLong(out, place.level());
-                writeLong(out, place.item());
-            }
-            out.writeShort(-1);
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
-        return bytes.toByteArray();
+  private static byte[] binary(List<Place> places) {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new DataOutputStream(bytes)) {
+      out.writeBytes("PGCOPY\n\u00ff\r\n\0");
+      out.writeLong(0); // no flags, no extension
+      for (var place : places) {
+        out.writeShort(3);
+        byte[] shelf = place.shelf().getBytes(StandardCharsets.UTF_8);
+        out.writeInt(shelf.length);
+        out.write(shelf);
+        writeLong(out, place.level());
+        writeLong(out, place.item());
+      }
+      out.writeShort(-1);
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
     }
+    return bytes.toByteArray();
+  }
 
-    private static void writeLong(DataOutputStream out, @Nullable Long value) throws IOException {
-        if (value == null) {
-            out.writeInt(-1);
-        } else {
-            out.writeInt(Long.BYTES);
-            out.writeLong(value);
-        }
+  private static void writeLong(DataOutputStream out, @Nullable Long value) throws IOException {
+    if (value == null) {
+      out.writeInt(-1);
+    } else {
+      out.writeInt(Long.BYTES);
+      out.writeLong(value);
     }
+  }
 }

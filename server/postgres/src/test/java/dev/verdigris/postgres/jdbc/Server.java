@@ -11,67 +11,67 @@ import java.util.Properties;
 
 /// Where to log in, and what of pgjdbc is set for it.
 public record Server(String url, Properties properties) {
-    public Server(String host, int port, String database, Properties properties) {
-        this("jdbc:postgresql://" + host + ":" + port + "/" + database, properties);
-    }
+  public Server(String host, int port, String database, Properties properties) {
+    this("jdbc:postgresql://" + host + ":" + port + "/" + database, properties);
+  }
 
-    String user() {
-        return properties.getProperty("user");
-    }
+  String user() {
+    return properties.getProperty("user");
+  }
 
-    Connection connect() throws SQLException {
-        return DriverManager.getConnection(url, properties);
-    }
+  Connection connect() throws SQLException {
+    return DriverManager.getConnection(url, properties);
+  }
 
-    /// The same server, but for one property.
-    Server with(String name, String value) {
-        var changed = new Properties();
-        changed.putAll(properties);
-        changed.setProperty(name, value);
-        return new Server(url, changed);
-    }
+  /// The same server, but for one property.
+  Server with(String name, String value) {
+    var changed = new Properties();
+    changed.putAll(properties);
+    changed.setProperty(name, value);
+    return new Server(url, changed);
+  }
 
-    /// The same server with another database.
-    Server at(String database) {
-        return new Server(url.substring(0, url.lastIndexOf('/') + 1) + database, properties);
-    }
+  /// The same server with another database.
+  Server at(String database) {
+    return new Server(url.substring(0, url.lastIndexOf('/') + 1) + database, properties);
+  }
 
-    /// How many rows a statement touched.
-    static int update(Connection connection, String sql, Object... values) throws SQLException {
-        try (var statement = prepared(connection, sql, values)) {
-            return statement.executeUpdate();
-        }
+  /// How many rows a statement touched.
+  static int update(Connection connection, String sql, Object... values) throws SQLException {
+    try (var statement = prepared(connection, sql, values)) {
+      return statement.executeUpdate();
     }
+  }
 
-    /// What a query gives, read row by row.
-    static <T> List<T> query(Connection connection, Reader<T> reader, String sql, Object... values)
-            throws SQLException {
-        try (var statement = prepared(connection, sql, values)) {
-            return read(statement.executeQuery(), reader);
-        }
+  /// What a query gives, read row by row.
+  static <T> List<T> query(Connection connection, Reader<T> reader, String sql, Object... values)
+      throws SQLException {
+    try (var statement = prepared(connection, sql, values)) {
+      return read(statement.executeQuery(), reader);
     }
+  }
 
-    static <T> List<T> read(ResultSet rows, Reader<T> reader) throws SQLException {
-        try (rows) {
-            var found = new ArrayList<T>();
-            while (rows.next()) {
-                found.add(reader.read(rows));
-            }
-            return found;
-        }
+  static <T> List<T> read(ResultSet rows, Reader<T> reader) throws SQLException {
+    try (rows) {
+      var found = new ArrayList<T>();
+      while (rows.next()) {
+        found.add(reader.read(rows));
+      }
+      return found;
     }
+  }
 
-    private static PreparedStatement prepared(Connection connection, String sql, Object... values)
-            throws SQLException {
-        var statement = connection.prepareStatement(sql);
-        for (int i = 0; i < values.length; i++) {
-            statement.setObject(i + 1, values[i]);
-        }
-        return statement;
+  private static PreparedStatement prepared(Connection connection, String sql, Object... values)
+      throws SQLException {
+    var statement = connection.prepareStatement(sql);
+    for (int i = 0; i < values.length; i++) {
+      statement.setObject(i + 1, values[i]);
     }
+    return statement;
+  }
 
-    /// Reads the row at which a result stands.
-    interface Reader<T> {
-        T read(ResultSet row) throws SQLException;
-    }
+  /// Reads the row at which a result stands.
+  interface Reader<T> {
+    T read(ResultSet row) throws SQLException;
+  }
 }

@@ -14,42 +14,42 @@ import org.jspecify.annotations.Nullable;
 
 /// What clients get of values that SQLite holds.
 final class Sent {
-    private Sent() {}
+  private Sent() {}
 
-    /// The bytes of an SQL expression, or null for NULL.
-    static byte @Nullable [] bytes(String expression, PgType type, boolean binary) {
-        try (var connection = Connection.openMemory();
-                var row = connection.prepare("SELECT " + expression)) {
-            row.step();
-            return value(out -> ValueWriter.write(out, row, 0, type, binary));
-        }
+  /// The bytes of an SQL expression, or null for NULL.
+  static byte @Nullable [] bytes(String expression, PgType type, boolean binary) {
+    try (var connection = Connection.openMemory();
+        var row = connection.prepare("SELECT " + expression)) {
+      row.step();
+      return value(out -> ValueWriter.write(out, row, 0, type, binary));
     }
+  }
 
-    static @Nullable String text(String expression, PgType type) {
-        byte[] bytes = bytes(expression, type, false);
-        return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
-    }
+  static @Nullable String text(String expression, PgType type) {
+    byte[] bytes = bytes(expression, type, false);
+    return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
+  }
 
-    static @Nullable String hex(String expression, PgType type) {
-        byte[] bytes = bytes(expression, type, true);
-        return bytes == null ? null : HexFormat.of().formatHex(bytes);
-    }
+  static @Nullable String hex(String expression, PgType type) {
+    byte[] bytes = bytes(expression, type, true);
+    return bytes == null ? null : HexFormat.of().formatHex(bytes);
+  }
 
-    /// What follows the length, which must be right.
-    static byte @Nullable [] value(Consumer<Outgoing> writing) {
-        var sent = new ByteArrayOutputStream();
-        var out = new Outgoing(sent);
-        writing.accept(out);
-        try {
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        byte[] all = sent.toByteArray();
-        int length = ByteBuffer.wrap(all).getInt();
-        if (all.length != 4 + Math.max(0, length)) {
-            throw new AssertionError(length + " announced, " + (all.length - 4) + " sent");
-        }
-        return length < 0 ? null : Arrays.copyOfRange(all, 4, all.length);
+  /// What follows the length, which must be right.
+  static byte @Nullable [] value(Consumer<Outgoing> writing) {
+    var sent = new ByteArrayOutputStream();
+    var out = new Outgoing(sent);
+    writing.accept(out);
+    try {
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+    byte[] all = sent.toByteArray();
+    int length = ByteBuffer.wrap(all).getInt();
+    if (all.length != 4 + Math.max(0, length)) {
+      throw new AssertionError(length + " announced, " + (all.length - 4) + " sent");
+    }
+    return length < 0 ? null : Arrays.copyOfRange(all, 4, all.length);
+  }
 }

@@ -11,42 +11,49 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SqliteJsonbTest {
-    @ParameterizedTest
-    @ValueSource(strings = {
-        "null", "true", "[false, 1, -2.5e3, \"a\\nb\", {\"k\": [], \"l\": {}}]",
-        "\"plain äöü 😀\"", "[0x1F, -0xff, .5, -.5, 5., +7, Infinity]",
-        "{a: 'it\\'s \"q\" \\x41 \\v \\' \\0 \\u00e4'}", "'line \\\ngoes on'", "'a\tb'"})
-    void textIsThatOfSqlitesOwnFunction(String json) throws JsonScanner.Malformed {
-        assertSame("'" + json.replace("'", "''") + "'");
-    }
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "null",
+        "true",
+        "[false, 1, -2.5e3, \"a\\nb\", {\"k\": [], \"l\": {}}]",
+        "\"plain äöü 😀\"",
+        "[0x1F, -0xff, .5, -.5, 5., +7, Infinity]",
+        "{a: 'it\\'s \"q\" \\x41 \\v \\' \\0 \\u00e4'}",
+        "'line \\\ngoes on'",
+        "'a\tb'"
+      })
+  void textIsThatOfSqlitesOwnFunction(String json) throws JsonScanner.Malformed {
+    assertSame("'" + json.replace("'", "''") + "'");
+  }
 
-    @Test
-    void sizesOfAllWidthsAreRead() throws JsonScanner.Malformed {
-        for (int length : new int[] {0, 11, 12, 255, 256, 65_535, 65_536}) {
-            assertSame("json_array(printf('%.*c', " + length + ", 'x'), 1)");
-        }
-        assertSame("json_object('a' || char(9, 34, 92), char(1, 10))");
+  @Test
+  void sizesOfAllWidthsAreRead() throws JsonScanner.Malformed {
+    for (int length : new int[] {0, 11, 12, 255, 256, 65_535, 65_536}) {
+      assertSame("json_array(printf('%.*c', " + length + ", 'x'), 1)");
     }
+    assertSame("json_object('a' || char(9, 34, 92), char(1, 10))");
+  }
 
-    private static void assertSame(String expression) throws JsonScanner.Malformed {
-        try (var connection = Connection.openMemory();
-                var row = connection.prepare(
-                        "SELECT jsonb(x), json(jsonb(x)) FROM (SELECT " + expression + " AS x)")) {
-            row.step();
-            assertThat(SqliteJsonb.text(Objects.requireNonNull(row.columnBlob(0))))
-                    .isEqualTo(row.columnText(1));
-        }
+  private static void assertSame(String expression) throws JsonScanner.Malformed {
+    try (var connection = Connection.openMemory();
+        var row =
+            connection.prepare(
+                "SELECT jsonb(x), json(jsonb(x)) FROM (SELECT " + expression + " AS x)")) {
+      row.step();
+      assertThat(SqliteJsonb.text(Objects.requireNonNull(row.columnBlob(0))))
+          .isEqualTo(row.columnText(1));
     }
+  }
 
-    @Test
-    void whatIsNoJsonbIsRefused() throws JsonScanner.Malformed {
-        byte[] blob = Objects.requireNonNull(
-                Sent.bytes("jsonb('{\"a\":[1,\"b\"]}')", PgType.BYTEA, true));
-        assertThat(SqliteJsonb.text(blob)).isEqualTo("{\"a\":[1,\"b\"]}");
-        for (int length = 0; length < blob.length; length++) {
-            byte[] cut = Arrays.copyOf(blob, length);
-            assertThatThrownBy(() -> SqliteJsonb.text(cut))
-                    .isInstanceOf(JsonScanner.Malformed.class);
-        }
+  @Test
+  void whatIsNoJsonbIsRefused() throws JsonScanner.Malformed {
+    byte[] blob =
+        Objects.requireNonNull(Sent.bytes("jsonb('{\"a\":[1,\"b\"]}')", PgType.BYTEA, true));
+    assertThat(SqliteJsonb.text(blob)).isEqualTo("{\"a\":[1,\"b\"]}");
+    for (int length = 0; length < blob.length; length++) {
+      byte[] cut = Arrays.copyOf(blob, length);
+      assertThatThrownBy(() -> SqliteJsonb.text(cut)).isInstanceOf(JsonScanner.Malformed.class);
     }
+  }
 }

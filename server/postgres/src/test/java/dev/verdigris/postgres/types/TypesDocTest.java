@@ -14,44 +14,50 @@ import org.junit.jupiter.api.Test;
 
 /// `docs/postgres-types.md` says what the code does.
 class TypesDocTest {
-    private static final Pattern CODE = Pattern.compile("`([^`]+)`");
+  private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-    /// The cells of all rows of the table below a heading.
-    private static List<String[]> table(String heading) throws IOException {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("docs/postgres-types.md"))) {
-            folder = Objects.requireNonNull(folder.getParent(), "no docs/postgres-types.md");
-        }
-        String document = Files.readString(folder.resolve("docs/postgres-types.md"));
-        String section = document.split("## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
-        return section.lines().filter(line -> line.startsWith("| ")).skip(1)
-                .map(line -> line.split("\\|")).toList();
+  /// The cells of all rows of the table below a heading.
+  private static List<String[]> table(String heading) throws IOException {
+    Path folder = Path.of("").toAbsolutePath();
+    while (!Files.exists(folder.resolve("docs/postgres-types.md"))) {
+      folder = Objects.requireNonNull(folder.getParent(), "no docs/postgres-types.md");
     }
+    String document = Files.readString(folder.resolve("docs/postgres-types.md"));
+    String section = document.split("## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+    return section
+        .lines()
+        .filter(line -> line.startsWith("| "))
+        .skip(1)
+        .map(line -> line.split("\\|"))
+        .toList();
+  }
 
-    private static List<String> code(String cell) {
-        return CODE.matcher(cell).results().map((MatchResult found) -> found.group(1)).toList();
-    }
+  private static List<String> code(String cell) {
+    return CODE.matcher(cell).results().map((MatchResult found) -> found.group(1)).toList();
+  }
 
-    @Test
-    void everyDeclaredTypeIsAnnouncedAsItSays() throws IOException {
-        List<String[]> rows = table("Columns");
-        assertThat(rows).hasSizeGreaterThan(20);
-        for (String[] row : rows) {
-            for (String declared : code(row[1])) {
-                assertThat(PgType.ofDeclared(declared).name()).as(declared)
-                        .isEqualTo(code(row[2]).getFirst());
-            }
-        }
+  @Test
+  void everyDeclaredTypeIsAnnouncedAsItSays() throws IOException {
+    List<String[]> rows = table("Columns");
+    assertThat(rows).hasSizeGreaterThan(20);
+    for (String[] row : rows) {
+      for (String declared : code(row[1])) {
+        assertThat(PgType.ofDeclared(declared).name())
+            .as(declared)
+            .isEqualTo(code(row[2]).getFirst());
+      }
     }
+  }
 
-    @Test
-    void everyStoredTimeIsRead() throws IOException {
-        for (String[] row : table("Times")) {
-            for (String stored : code(row[2])) {
-                String expression = row[1].contains("text") ? "'" + stored + "'" : stored;
-                assertThatCode(() -> Sent.bytes(expression, PgType.TIMESTAMP, true))
-                        .as(stored).doesNotThrowAnyException();
-            }
-        }
+  @Test
+  void everyStoredTimeIsRead() throws IOException {
+    for (String[] row : table("Times")) {
+      for (String stored : code(row[2])) {
+        String expression = row[1].contains("text") ? "'" + stored + "'" : stored;
+        assertThatCode(() -> Sent.bytes(expression, PgType.TIMESTAMP, true))
+            .as(stored)
+            .doesNotThrowAnyException();
+      }
     }
+  }
 }

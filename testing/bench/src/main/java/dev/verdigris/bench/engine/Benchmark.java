@@ -4,29 +4,29 @@ import org.jspecify.annotations.Nullable;
 
 /// One line of the results: something done to a plain database, and to a replica.
 interface Benchmark {
-    /// Unique; what `--work` takes.
-    String name();
+  /// Unique; what `--work` takes.
+  String name();
 
-    /// One line for people.
-    String description();
+  /// One line for people.
+  String description();
 
-    Table table();
+  Table table();
 
-    Goal goal();
+  Goal goal();
 
-    default Measure measure() {
-        return Measure.CPU_NANOS;
-    }
+  default Measure measure() {
+    return Measure.CPU_NANOS;
+  }
 
-    /// What [#operations] counts, in the plural.
-    String unit();
+  /// What [#operations] counts, in the plural.
+  String unit();
 
-    /// How many of its operations one trial does.
-    long operations(Scale scale);
+  /// How many of its operations one trial does.
+  long operations(Scale scale);
 
-    /// Makes ready the plain variant; null if the work has none.
-    @Nullable Trial plain(DatabaseFactory lab);
+  /// Makes ready the plain variant; null if the work has none.
+  @Nullable Trial plain(DatabaseFactory lab);
 
-    /// Makes ready the variant on a replica.
-    Trial ours(DatabaseFactory lab);
+  /// Makes ready the variant on a replica.
+  Trial ours(DatabaseFactory lab);
 }

@@ -14,55 +14,56 @@ import java.util.function.Consumer;
 
 /// A replica with its default settings.
 final class ReplicaDatabase implements Database {
-    /// Whose it is if it is new.
-    static final ActorId OWNER = new ActorId(0, 1);
+  /// Whose it is if it is new.
+  static final ActorId OWNER = new ActorId(0, 1);
 
-    private final Replica replica;
-    private final Path file;
+  private final Replica replica;
+  private final Path file;
 
-    private ReplicaDatabase(Replica replica, Path file) {
-        this.replica = replica;
-        this.file = file;
-    }
+  private ReplicaDatabase(Replica replica, Path file) {
+    this.replica = replica;
+    this.file = file;
+  }
 
-    static ReplicaDatabase open(Path file) {
-        return new ReplicaDatabase(Replica.open(ReplicaConfig.file(file, OWNER), clock()), file);
-    }
+  static ReplicaDatabase open(Path file) {
+    return new ReplicaDatabase(Replica.open(ReplicaConfig.file(file, OWNER), clock()), file);
+  }
 
-    static HybridClock clock() {
-        return new HybridClock(() -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
-    }
+  static HybridClock clock() {
+    return new HybridClock(() -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
+  }
 
-    Replica replica() {
-        return replica;
-    }
+  Replica replica() {
+    return replica;
+  }
 
-    void applySchema(String ddl) {
-        replica.applySchema(List.of(ddl));
-    }
+  void applySchema(String ddl) {
+    replica.applySchema(List.of(ddl));
+  }
 
-    @Override
-    public Path file() {
-        return file;
-    }
+  @Override
+  public Path file() {
+    return file;
+  }
 
-    @Override
-    public void transact(Consumer<Session> work) {
-        replica.transact(session -> {
-            work.accept(session::prepare);
-            return true;
+  @Override
+  public void transact(Consumer<Session> work) {
+    replica.transact(
+        session -> {
+          work.accept(session::prepare);
+          return true;
         });
-    }
+  }
 
-    @Override
-    public void checkpoint() {
-        try (Connection other = Connection.open(file, OpenMode.READ_WRITE)) {
-            other.checkpoint(Checkpoint.Mode.TRUNCATE);
-        }
+  @Override
+  public void checkpoint() {
+    try (Connection other = Connection.open(file, OpenMode.READ_WRITE)) {
+      other.checkpoint(Checkpoint.Mode.TRUNCATE);
     }
+  }
 
-    @Override
-    public void close() {
-        replica.close();
-    }
+  @Override
+  public void close() {
+    replica.close();
+  }
 }

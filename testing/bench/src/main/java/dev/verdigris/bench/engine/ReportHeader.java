@@ -13,20 +13,20 @@ import tools.jackson.core.json.JsonFactory;
 /// @param bench which measurement
 /// @param took of the whole run
 public record ReportHeader(String bench, Machine machine, Instant start, Duration took) {
-    private static final JsonFactory FACTORY = new JsonFactory();
+  private static final JsonFactory FACTORY = new JsonFactory();
 
-    /// One object: when and where, then the members that `rest` writes.
-    public String json(Consumer<JsonGenerator> rest) {
-        var out = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
-            json.writeStartObject();
-            json.writeStringProperty("bench", bench);
-            json.writeStringProperty("date", start.toString());
-            json.writeNumberProperty("seconds", took.toSeconds());
-            machine.write(json);
-            rest.accept(json);
-            json.writeEndObject();
-        }
-        return out.append('\n').toString();
+  /// One object: when and where, then the members that `rest` writes.
+  public String json(Consumer<JsonGenerator> rest) {
+    var out = new StringWriter();
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+      json.writeStartObject();
+      json.writeStringProperty("bench", bench);
+      json.writeStringProperty("date", start.toString());
+      json.writeNumberProperty("seconds", took.toSeconds());
+      machine.write(json);
+      rest.accept(json);
+      json.writeEndObject();
     }
+    return out.append('\n').toString();
+  }
 }

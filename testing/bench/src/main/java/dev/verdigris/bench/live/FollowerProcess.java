@@ -11,58 +11,70 @@ import java.util.ArrayList;
 /// Clients that follow a query each, in a process of their own, so that they take nothing of the
 /// memory that is measured. They end with the standard input.
 final class FollowerProcess implements AutoCloseable {
-    private static final byte[] END_OF_ROWS = "\"eoq\"".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] END_OF_ROWS = "\"eoq\"".getBytes(StandardCharsets.US_ASCII);
 
-    private final Process process;
+  private final Process process;
 
-    /// Returns when all have their rows.
-    FollowerProcess(int port, int from, int count) throws IOException {
-        process = new ProcessBuilder(
+  /// Returns when all have their rows.
+  FollowerProcess(int port, int from, int count) throws IOException {
+    process =
+        new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp", System.getProperty("java.class.path"), FollowerProcess.class.getName(),
-                String.valueOf(port), String.valueOf(from), String.valueOf(count))
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        if (process.getInputStream().read() < 0) {
-            throw new IOException("the clients have failed");
-        }
+                "-cp",
+                System.getProperty("java.class.path"),
+                FollowerProcess.class.getName(),
+                String.valueOf(port),
+                String.valueOf(from),
+                String.valueOf(count))
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    if (process.getInputStream().read() < 0) {
+      throw new IOException("the clients have failed");
     }
+  }
 
-    /// Follows orders from the second argument on, as many as the third says, at the port that the
-    /// first names.
-    public static void main(String[] args) throws IOException {
-        int from = Integer.parseInt(args[1]);
-        var open = new ArrayList<Socket>();
-        for (int id = from; id < from + Integer.parseInt(args[2]); id++) {
-            var socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(args[0]));
-            String query = "[\"SELECT * FROM orders WHERE id = ?\",[" + id + "]]";
-            socket.getOutputStream().write(("POST /v1/subscriptions HTTP/1.1\r\nhost: localhost\r\n"
-                    + "content-type: application/json\r\ncontent-length: " + query.length()
-                    + "\r\n\r\n" + query).getBytes(StandardCharsets.US_ASCII));
-            skipRows(socket.getInputStream());
-            open.add(socket);
-        }
-        System.out.write('.');
-        System.out.flush();
-        System.in.transferTo(System.out);
-        for (Socket socket : open) {
-            socket.close();
-        }
+  /// Follows orders from the second argument on, as many as the third says, at the port that the
+  /// first names.
+  public static void main(String[] args) throws IOException {
+    int from = Integer.parseInt(args[1]);
+    var open = new ArrayList<Socket>();
+    for (int id = from; id < from + Integer.parseInt(args[2]); id++) {
+      var socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(args[0]));
+      String query = "[\"SELECT * FROM orders WHERE id = ?\",[" + id + "]]";
+      socket
+          .getOutputStream()
+          .write(
+              ("POST /v1/subscriptions HTTP/1.1\r\nhost: localhost\r\n"
+                      + "content-type: application/json\r\ncontent-length: "
+                      + query.length()
+                      + "\r\n\r\n"
+                      + query)
+                  .getBytes(StandardCharsets.US_ASCII));
+      skipRows(socket.getInputStream());
+      open.add(socket);
     }
+    System.out.write('.');
+    System.out.flush();
+    System.in.transferTo(System.out);
+    for (Socket socket : open) {
+      socket.close();
+    }
+  }
 
-    private static void skipRows(InputStream answer) throws IOException {
-        int matched = 0;
-        while (matched < END_OF_ROWS.length) {
-            int next = answer.read();
-            if (next < 0) {
-                throw new IOException("the node has refused");
-            }
-            matched = next == END_OF_ROWS[matched] ? matched + 1 : next == END_OF_ROWS[0] ? 1 : 0;
-        }
-        answer.skipNBytes(answer.available());
+  private static void skipRows(InputStream answer) throws IOException {
+    int matched = 0;
+    while (matched < END_OF_ROWS.length) {
+      int next = answer.read();
+      if (next < 0) {
+        throw new IOException("the node has refused");
+      }
+      matched = next == END_OF_ROWS[matched] ? matched + 1 : next == END_OF_ROWS[0] ? 1 : 0;
     }
+    answer.skipNBytes(answer.available());
+  }
 
-    @Override
-    public void close() {
-        process.destroy();
-    }
+  @Override
+  public void close() {
+    process.destroy();
+  }
 }

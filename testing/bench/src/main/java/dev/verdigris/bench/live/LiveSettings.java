@@ -8,24 +8,24 @@ import java.util.List;
 /// @param scale the factor on rows, queries and transactions, above 0; the goals are meant for 1,
 ///     other sizes are for quick looks
 public record LiveSettings(List<String> scenarios, double scale) {
-    public LiveSettings {
-        scenarios = List.copyOf(scenarios);
-        if (!(scale > 0)) {
-            throw new IllegalArgumentException("a scale of " + scale);
-        }
-        for (String wanted : scenarios) {
-            if (!LiveBench.names().contains(wanted)) {
-                throw new IllegalArgumentException("no scenario " + wanted + "; there are "
-                        + String.join(", ", LiveBench.names()));
-            }
-        }
+  public LiveSettings {
+    scenarios = List.copyOf(scenarios);
+    if (!(scale > 0)) {
+      throw new IllegalArgumentException("a scale of " + scale);
     }
+    for (String wanted : scenarios) {
+      if (!LiveBench.names().contains(wanted)) {
+        throw new IllegalArgumentException(
+            "no scenario " + wanted + "; there are " + String.join(", ", LiveBench.names()));
+      }
+    }
+  }
 
-    int count(int full) {
-        return (int) Math.max(1, Math.round(full * scale));
-    }
+  int count(int full) {
+    return (int) Math.max(1, Math.round(full * scale));
+  }
 
-    boolean wants(String name) {
-        return scenarios.isEmpty() || scenarios.contains(name);
-    }
+  boolean wants(String name) {
+    return scenarios.isEmpty() || scenarios.contains(name);
+  }
 }

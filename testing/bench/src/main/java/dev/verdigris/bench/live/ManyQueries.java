@@ -8,46 +8,58 @@ import java.util.function.Consumer;
 
 /// Distinct live queries, one of them an outer join of three tables over all orders.
 record ManyQueries(int orders, int queries, int transactions) implements Scenario {
-    private static final int TRANSACTIONS_PER_SECOND = 1_000;
+  private static final int TRANSACTIONS_PER_SECOND = 1_000;
 
-    @Override
-    public String name() {
-        return "distinct";
-    }
+  @Override
+  public String name() {
+    return "distinct";
+  }
 
-    @Override
-    public String description() {
-        return queries + " distinct live queries on " + orders + " orders, "
-                + TRANSACTIONS_PER_SECOND + " transactions per second";
-    }
+  @Override
+  public String description() {
+    return queries
+        + " distinct live queries on "
+        + orders
+        + " orders, "
+        + TRANSACTIONS_PER_SECOND
+        + " transactions per second";
+  }
 
-    @Override
-    public List<Figure> run(Consumer<String> progress) throws IOException {
-        try (var market = new OrdersFixture(orders); var audience = new SubscriberThread(market.live())) {
-            progress.accept("following " + queries + " queries");
-            audience.follow("SELECT o.id, c.name, k.name, o.stamp FROM orders o LEFT JOIN "
-                    + "customers c ON c.id = o.customer LEFT JOIN countries k ON k.id = c.country");
-            for (int i = 1; i < queries; i++) {
-                audience.follow(query(i, i % market.customers()));
-            }
-            market.live().awaitTold();
-            progress.accept("writing " + transactions + " transactions");
-            int followed = Math.min(queries, market.customers());
-            return new Writing(TRANSACTIONS_PER_SECOND, transactions, followed, 1)
-                    .run(market, audience, 0.5, 3);
-        }
+  @Override
+  public List<Figure> run(Consumer<String> progress) throws IOException {
+    try (var market = new OrdersFixture(orders);
+        var audience = new SubscriberThread(market.live())) {
+      progress.accept("following " + queries + " queries");
+      audience.follow(
+          "SELECT o.id, c.name, k.name, o.stamp FROM orders o LEFT JOIN "
+              + "customers c ON c.id = o.customer LEFT JOIN countries k ON k.id = c.country");
+      for (int i = 1; i < queries; i++) {
+        audience.follow(query(i, i % market.customers()));
+      }
+      market.live().awaitTold();
+      progress.accept("writing " + transactions + " transactions");
+      int followed = Math.min(queries, market.customers());
+      return new Writing(TRANSACTIONS_PER_SECOND, transactions, followed, 1)
+          .run(market, audience, 0.5, 3);
     }
+  }
 
-    private static String query(int number, int customer) {
-        return switch (number % 10) {
-            case 0 -> "SELECT o.id, c.name, k.name, o.stamp FROM orders o LEFT JOIN customers c "
-                    + "ON c.id = o.customer LEFT JOIN countries k ON k.id = c.country "
-                    + "WHERE o.customer = " + customer;
-            case 1, 2 -> "SELECT o.id, c.name, o.stamp FROM orders o JOIN customers c "
-                    + "ON c.id = o.customer WHERE c.id = " + customer;
-            case 3 -> "SELECT customer, max(stamp) AS stamp FROM orders WHERE customer = "
-                    + customer + " GROUP BY customer";
-            default -> "SELECT id, total, stamp FROM orders WHERE customer = " + customer;
-        };
-    }
+  private static String query(int number, int customer) {
+    return switch (number % 10) {
+      case 0 ->
+          "SELECT o.id, c.name, k.name, o.stamp FROM orders o LEFT JOIN customers c "
+              + "ON c.id = o.customer LEFT JOIN countries k ON k.id = c.country "
+              + "WHERE o.customer = "
+              + customer;
+      case 1, 2 ->
+          "SELECT o.id, c.name, o.stamp FROM orders o JOIN customers c "
+              + "ON c.id = o.customer WHERE c.id = "
+              + customer;
+      case 3 ->
+          "SELECT customer, max(stamp) AS stamp FROM orders WHERE customer = "
+              + customer
+              + " GROUP BY customer";
+      default -> "SELECT id, total, stamp FROM orders WHERE customer = " + customer;
+    };
+  }
 }

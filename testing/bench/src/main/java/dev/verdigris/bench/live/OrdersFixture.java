@@ -20,109 +20,125 @@ import java.util.stream.Stream;
 
 /// A database of orders, a hundred for each customer, and live queries on it. Ends with its files.
 final class OrdersFixture implements AutoCloseable {
-    static final int ORDERS_PER_CUSTOMER = 100;
-    private static final int COUNTRIES = 100;
-    private static final int ROWS_PER_TRANSACTION = 50_000;
+  static final int ORDERS_PER_CUSTOMER = 100;
+  private static final int COUNTRIES = 100;
+  private static final int ROWS_PER_TRANSACTION = 50_000;
 
-    private static final List<String> SCHEMA = List.of(
-            "CREATE TABLE orders(id INTEGER NOT NULL PRIMARY KEY, customer INTEGER, total INTEGER, "
-                    + "stamp INTEGER)",
-            "CREATE TABLE customers(id INTEGER NOT NULL PRIMARY KEY, name TEXT, country INTEGER)",
-            "CREATE TABLE countries(id INTEGER NOT NULL PRIMARY KEY, name TEXT)",
-            "CREATE INDEX orders_customer ON orders(customer)",
-            "CREATE INDEX customers_country ON customers(country)");
+  private static final List<String> SCHEMA =
+      List.of(
+          "CREATE TABLE orders(id INTEGER NOT NULL PRIMARY KEY, customer INTEGER, total INTEGER, "
+              + "stamp INTEGER)",
+          "CREATE TABLE customers(id INTEGER NOT NULL PRIMARY KEY, name TEXT, country INTEGER)",
+          "CREATE TABLE countries(id INTEGER NOT NULL PRIMARY KEY, name TEXT)",
+          "CREATE INDEX orders_customer ON orders(customer)",
+          "CREATE INDEX customers_country ON customers(country)");
 
-    private final Path folder;
-    private final Store store;
-    private final LiveQueries live;
-    private final ConcurrentMap<Long, Long> committedNanos = new ConcurrentHashMap<>();
-    private final int customers;
+  private final Path folder;
+  private final Store store;
+  private final LiveQueries live;
+  private final ConcurrentMap<Long, Long> committedNanos = new ConcurrentHashMap<>();
+  private final int customers;
 
-    OrdersFixture(int orders) throws IOException {
-        folder = Files.createTempDirectory("verdigris-live");
-        customers = Math.max(1, orders / ORDERS_PER_CUSTOMER);
-        var clock = new HybridClock(() -> System.currentTimeMillis() * 1_000_000);
-        store = Store.open(
-                StoreConfig.of(ReplicaConfig.file(folder.resolve("state.db"), new ActorId(0, 1))),
-                clock, commit -> committedNanos.put(commit.version().value(), System.nanoTime()));
-        store.applySchema(Deadline.NONE, SCHEMA);
-        fill("countries", COUNTRIES, "'country ' || i");
-        fill("customers", customers, "'customer ' || i, i % " + COUNTRIES);
-        fill("orders", customers * ORDERS_PER_CUSTOMER, "i / " + ORDERS_PER_CUSTOMER + ", i, 0");
-        live = LiveQueries.open(store, LiveConfig.of(folder.resolve("live")));
+  OrdersFixture(int orders) throws IOException {
+    folder = Files.createTempDirectory("verdigris-live");
+    customers = Math.max(1, orders / ORDERS_PER_CUSTOMER);
+    var clock = new HybridClock(() -> System.currentTimeMillis() * 1_000_000);
+    store =
+        Store.open(
+            StoreConfig.of(ReplicaConfig.file(folder.resolve("state.db"), new ActorId(0, 1))),
+            clock,
+            commit -> committedNanos.put(commit.version().value(), System.nanoTime()));
+    store.applySchema(Deadline.NONE, SCHEMA);
+    fill("countries", COUNTRIES, "'country ' || i");
+    fill("customers", customers, "'customer ' || i, i % " + COUNTRIES);
+    fill("orders", customers * ORDERS_PER_CUSTOMER, "i / " + ORDERS_PER_CUSTOMER + ", i, 0");
+    live = LiveQueries.open(store, LiveConfig.of(folder.resolve("live")));
+  }
+
+  private void fill(String table, int rows, String values) {
+    for (int from = 0; from < rows; from += ROWS_PER_TRANSACTION) {
+      int to = Math.min(rows, from + ROWS_PER_TRANSACTION);
+      execute(
+          "WITH RECURSIVE n(i) AS (SELECT "
+              + from
+              + " UNION ALL SELECT i + 1 FROM n "
+              + "WHERE i + 1 < "
+              + to
+              + ") INSERT INTO "
+              + table
+              + " SELECT i, "
+              + values
+              + " FROM n");
     }
+  }
 
-    private void fill(String table, int rows, String values) {
-        for (int from = 0; from < rows; from += ROWS_PER_TRANSACTION) {
-            int to = Math.min(rows, from + ROWS_PER_TRANSACTION);
-            execute("WITH RECURSIVE n(i) AS (SELECT " + from + " UNION ALL SELECT i + 1 FROM n "
-                    + "WHERE i + 1 < " + to + ") INSERT INTO " + table + " SELECT i, " + values
-                    + " FROM n");
-        }
-    }
+  int customers() {
+    return customers;
+  }
 
-    int customers() {
-        return customers;
-    }
+  LiveQueries live() {
+    return live;
+  }
 
-    LiveQueries live() {
-        return live;
-    }
+  Store store() {
+    return store;
+  }
 
-    Store store() {
-        return store;
-    }
+  /// For files that shall end with it.
+  Path folder() {
+    return folder;
+  }
 
-    /// For files that shall end with it.
-    Path folder() {
-        return folder;
+  /// Runs a statement in a transaction of its own.
+  ///
+  /// @return its version
+  long execute(String sql) {
+    var commit = store.transact(Deadline.NONE, session -> session.execute(sql)).commit();
+    if (commit == null) {
+      throw new IllegalStateException("nothing was changed by " + sql);
     }
+    return commit.version().value();
+  }
 
-    /// Runs a statement in a transaction of its own.
-    ///
-    /// @return its version
-    long execute(String sql) {
-        var commit = store.transact(Deadline.NONE, session -> session.execute(sql)).commit();
-        if (commit == null) {
-            throw new IllegalStateException("nothing was changed by " + sql);
-        }
-        return commit.version().value();
+  /// Marks some orders of a customer, in a transaction of its own.
+  ///
+  /// @return its version
+  long stamp(long customer, int orders, long stamp) {
+    var commit =
+        store
+            .transact(
+                Deadline.NONE,
+                session -> {
+                  try (var update = session.prepare("UPDATE orders SET stamp = ?1 WHERE id = ?2")) {
+                    for (int i = 0; i < orders; i++) {
+                      update.bindLong(1, stamp).bindLong(2, customer * ORDERS_PER_CUSTOMER + i);
+                      update.run();
+                    }
+                  }
+                  return orders;
+                })
+            .commit();
+    if (commit == null) {
+      throw new IllegalStateException("nothing was stamped");
     }
+    return commit.version().value();
+  }
 
-    /// Marks some orders of a customer, in a transaction of its own.
-    ///
-    /// @return its version
-    long stamp(long customer, int orders, long stamp) {
-        var commit = store.transact(Deadline.NONE, session -> {
-            try (var update = session.prepare("UPDATE orders SET stamp = ?1 WHERE id = ?2")) {
-                for (int i = 0; i < orders; i++) {
-                    update.bindLong(1, stamp).bindLong(2, customer * ORDERS_PER_CUSTOMER + i);
-                    update.run();
-                }
-            }
-            return orders;
-        }).commit();
-        if (commit == null) {
-            throw new IllegalStateException("nothing was stamped");
-        }
-        return commit.version().value();
-    }
+  /// When a version was durable.
+  long committedNanos(long version) {
+    return committedNanos.getOrDefault(version, 0L);
+  }
 
-    /// When a version was durable.
-    long committedNanos(long version) {
-        return committedNanos.getOrDefault(version, 0L);
+  @Override
+  public void close() {
+    live.close();
+    store.close();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-
-    @Override
-    public void close() {
-        live.close();
-        store.close();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+  }
 }

@@ -12,52 +12,52 @@ import java.nio.charset.StandardCharsets;
 ///
 /// Sources: postgresql.org/docs/current/protocol-message-formats.html.
 final class WireSession implements AutoCloseable {
-    private static final int PROTOCOL = 3 << 16;
-    private static final int LENGTH_BYTES = 4;
+  private static final int PROTOCOL = 3 << 16;
+  private static final int LENGTH_BYTES = 4;
 
-    private final Socket socket;
-    private final DataInputStream in;
-    private final DataOutputStream out;
+  private final Socket socket;
+  private final DataInputStream in;
+  private final DataOutputStream out;
 
-    WireSession(Server server) throws IOException {
-        socket = new Socket(InetAddress.ofLiteral(Server.HOST), server.port());
-        in = new DataInputStream(socket.getInputStream());
-        out = new DataOutputStream(socket.getOutputStream());
-        var start = new ByteArrayOutputStream();
-        var parameters = new DataOutputStream(start);
-        parameters.writeInt(PROTOCOL);
-        parameters.writeBytes("user\0bench\0database\0" + server.database() + "\0\0");
-        out.writeInt(start.size() + LENGTH_BYTES);
-        start.writeTo(out);
-        awaitReady();
+  WireSession(Server server) throws IOException {
+    socket = new Socket(InetAddress.ofLiteral(Server.HOST), server.port());
+    in = new DataInputStream(socket.getInputStream());
+    out = new DataOutputStream(socket.getOutputStream());
+    var start = new ByteArrayOutputStream();
+    var parameters = new DataOutputStream(start);
+    parameters.writeInt(PROTOCOL);
+    parameters.writeBytes("user\0bench\0database\0" + server.database() + "\0\0");
+    out.writeInt(start.size() + LENGTH_BYTES);
+    start.writeTo(out);
+    awaitReady();
+  }
+
+  /// @throws IllegalStateException if the server refuses
+  void run(String sql) throws IOException {
+    byte[] text = (sql + '\0').getBytes(StandardCharsets.UTF_8);
+    out.writeByte('Q');
+    out.writeInt(text.length + LENGTH_BYTES);
+    out.write(text);
+    awaitReady();
+  }
+
+  private void awaitReady() throws IOException {
+    String failure = "";
+    char kind;
+    do {
+      kind = (char) in.readByte();
+      byte[] body = in.readNBytes(in.readInt() - LENGTH_BYTES);
+      if (kind == 'E') {
+        failure = new String(body, StandardCharsets.UTF_8).replace('\0', ' ');
+      }
+    } while (kind != 'Z');
+    if (!failure.isEmpty()) {
+      throw new IllegalStateException("a statement failed: " + failure);
     }
+  }
 
-    /// @throws IllegalStateException if the server refuses
-    void run(String sql) throws IOException {
-        byte[] text = (sql + '\0').getBytes(StandardCharsets.UTF_8);
-        out.writeByte('Q');
-        out.writeInt(text.length + LENGTH_BYTES);
-        out.write(text);
-        awaitReady();
-    }
-
-    private void awaitReady() throws IOException {
-        String failure = "";
-        char kind;
-        do {
-            kind = (char) in.readByte();
-            byte[] body = in.readNBytes(in.readInt() - LENGTH_BYTES);
-            if (kind == 'E') {
-                failure = new String(body, StandardCharsets.UTF_8).replace('\0', ' ');
-            }
-        } while (kind != 'Z');
-        if (!failure.isEmpty()) {
-            throw new IllegalStateException("a statement failed: " + failure);
-        }
-    }
-
-    @Override
-    public void close() throws IOException {
-        socket.close();
-    }
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
 }

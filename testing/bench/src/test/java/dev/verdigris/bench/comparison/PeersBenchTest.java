@@ -15,116 +15,120 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class PeersBenchTest {
-    /// Takes no part but as a name.
-    private record Absent(String name) implements Product {
-        @Override
-        public Cluster start(ProductSandbox site) throws NotInstalled {
-            throw new NotInstalled("apt install it");
-        }
+  /// Takes no part but as a name.
+  private record Absent(String name) implements Product {
+    @Override
+    public Cluster start(ProductSandbox site) throws NotInstalled {
+      throw new NotInstalled("apt install it");
+    }
+  }
+
+  /// Starts, and refuses whatever it is asked.
+  private record Refusing(String name, String version, String promise, List<ServerProcess> nodes)
+      implements Product, Cluster {
+    @Override
+    public Cluster start(ProductSandbox site) {
+      return this;
     }
 
-    /// Starts, and refuses whatever it is asked.
-    private record Refusing(String name, String version, String promise, List<ServerProcess> nodes)
-            implements Product, Cluster {
-        @Override
-        public Cluster start(ProductSandbox site) {
-            return this;
-        }
-
-        @Override
-        public Session connect() throws IOException {
-            throw new IOException("too many clients");
-        }
-
-        @Override
-        public Watch watch(int group, IntConsumer told) throws IOException {
-            throw new IOException("too many watchers");
-        }
-
-        @Override
-        public void fill(int group, int rows) throws IOException {
-            throw new IOException("too many rows");
-        }
-
-        @Override
-        public boolean isHeldBySpare(int group, int rows) {
-            return false;
-        }
-
-        @Override
-        public void replaceSpare() {}
-
-        @Override
-        public void close() {}
+    @Override
+    public Session connect() throws IOException {
+      throw new IOException("too many clients");
     }
 
-    private static final List<Product> OTHERS = List.of(new Absent("One"), new Absent("Two"));
-
-    @TempDir private Path programs;
-
-    @Test
-    void oursWorksByItselfAndWhoIsMissingIsLeftOutWithAdvice() throws Exception {
-        var only = List.of("one", "join", "transactions", "reads", "events-50", "watchers");
-        var progress = new ArrayList<String>();
-        String table = PeersBench.run(new PeersSettings(only, 0.005, 1, programs), OTHERS,
-                progress::add).table();
-        assertThat(progress).contains("starting three nodes of One");
-        assertThat(table).contains("One is left out: apt install it").doesNotContain("Two")
-                .contains("start of an empty node until it holds 5,000 rows")
-                .contains("write to event at the last of 5 watchers");
-        assertThat(table.lines().filter(line -> line.endsWith("  1 of 1")))
-                .as("a place in each line").hasSize(7);
+    @Override
+    public Watch watch(int group, IntConsumer told) throws IOException {
+      throw new IOException("too many watchers");
     }
 
-    @Test
-    void whatAProductRefusesIsSaidAndTheOthersKeepTheirFigures() throws Exception {
-        var settings = new PeersSettings(List.of("join"), 0.001, 1, programs);
-        String table = PeersBench.run(settings,
-                List.of(new Refusing("Full", "1", "none", List.of())), _ -> { }).table();
-
-        assertThat(table).contains("Full failed at join: too many rows").contains("1 of 1");
+    @Override
+    public void fill(int group, int rows) throws IOException {
+      throw new IOException("too many rows");
     }
 
-    @Test
-    void namesChooseWorksAndProductsEachAmongTheirKind() {
-        var all = new PeersSettings(List.of(), 1, 1, programs);
-        assertThat(names(all)).containsExactly("Verdigris", "One", "Two");
-        var one = new PeersSettings(List.of("two", "reads"), 1, 1, programs);
-        assertThat(names(one)).containsExactly("Verdigris", "Two");
-        assertThat(one.works()).extracting(ComparisonBenchmark::name).containsExactly("reads");
-        var alone = new PeersSettings(List.of("verdigris"), 1, 1, programs);
-        assertThat(names(alone)).containsExactly("Verdigris");
-        assertThat(alone.works()).hasSameSizeAs(all.works());
+    @Override
+    public boolean isHeldBySpare(int group, int rows) {
+      return false;
     }
 
-    private static List<String> names(PeersSettings settings) {
-        return settings.products(OTHERS).stream().map(Product::name).toList();
-    }
+    @Override
+    public void replaceSpare() {}
 
-    @Test
-    void aNameThatNobodyHasIsRefused() {
-        var settings = new PeersSettings(List.of("three"), 1, 1, programs);
-        assertThatThrownBy(() -> settings.check(OTHERS)).hasMessageContaining("two");
-    }
+    @Override
+    public void close() {}
+  }
 
-    @Test
-    void aNameThatTwoHaveIsRefused() {
-        var settings = new PeersSettings(List.of(), 1, 1, programs);
-        assertThatThrownBy(() -> settings.check(List.of(new Absent("VERDIGRIS"))))
-                .hasMessage("the name verdigris is taken");
-    }
+  private static final List<Product> OTHERS = List.of(new Absent("One"), new Absent("Two"));
 
-    @Test
-    void anotherBuildIsStartedByItsOwnLauncher() throws Exception {
-        Path launcher = programs.resolve("verdigris");
-        assertThatThrownBy(() -> new OurProduct("before", launcher))
-                .hasMessageContaining("no launcher of a build: " + launcher);
+  @TempDir private Path programs;
 
-        Files.writeString(launcher, "#!/bin/sh\necho \"too old for $1\"\nexit 1\n");
-        assertThat(launcher.toFile().setExecutable(true)).isTrue();
-        try (var site = new ProductSandbox(programs, _ -> { })) {
-            assertThatThrownBy(() -> new OurProduct("before", launcher).start(site))
-                    .hasMessageContaining("too old for agent");
-        }
+  @Test
+  void oursWorksByItselfAndWhoIsMissingIsLeftOutWithAdvice() throws Exception {
+    var only = List.of("one", "join", "transactions", "reads", "events-50", "watchers");
+    var progress = new ArrayList<String>();
+    String table =
+        PeersBench.run(new PeersSettings(only, 0.005, 1, programs), OTHERS, progress::add).table();
+    assertThat(progress).contains("starting three nodes of One");
+    assertThat(table)
+        .contains("One is left out: apt install it")
+        .doesNotContain("Two")
+        .contains("start of an empty node until it holds 5,000 rows")
+        .contains("write to event at the last of 5 watchers");
+    assertThat(table.lines().filter(line -> line.endsWith("  1 of 1")))
+        .as("a place in each line")
+        .hasSize(7);
+  }
+
+  @Test
+  void whatAProductRefusesIsSaidAndTheOthersKeepTheirFigures() throws Exception {
+    var settings = new PeersSettings(List.of("join"), 0.001, 1, programs);
+    String table =
+        PeersBench.run(settings, List.of(new Refusing("Full", "1", "none", List.of())), _ -> {})
+            .table();
+
+    assertThat(table).contains("Full failed at join: too many rows").contains("1 of 1");
+  }
+
+  @Test
+  void namesChooseWorksAndProductsEachAmongTheirKind() {
+    var all = new PeersSettings(List.of(), 1, 1, programs);
+    assertThat(names(all)).containsExactly("Verdigris", "One", "Two");
+    var one = new PeersSettings(List.of("two", "reads"), 1, 1, programs);
+    assertThat(names(one)).containsExactly("Verdigris", "Two");
+    assertThat(one.works()).extracting(ComparisonBenchmark::name).containsExactly("reads");
+    var alone = new PeersSettings(List.of("verdigris"), 1, 1, programs);
+    assertThat(names(alone)).containsExactly("Verdigris");
+    assertThat(alone.works()).hasSameSizeAs(all.works());
+  }
+
+  private static List<String> names(PeersSettings settings) {
+    return settings.products(OTHERS).stream().map(Product::name).toList();
+  }
+
+  @Test
+  void aNameThatNobodyHasIsRefused() {
+    var settings = new PeersSettings(List.of("three"), 1, 1, programs);
+    assertThatThrownBy(() -> settings.check(OTHERS)).hasMessageContaining("two");
+  }
+
+  @Test
+  void aNameThatTwoHaveIsRefused() {
+    var settings = new PeersSettings(List.of(), 1, 1, programs);
+    assertThatThrownBy(() -> settings.check(List.of(new Absent("VERDIGRIS"))))
+        .hasMessage("the name verdigris is taken");
+  }
+
+  @Test
+  void anotherBuildIsStartedByItsOwnLauncher() throws Exception {
+    Path launcher = programs.resolve("verdigris");
+    assertThatThrownBy(() -> new OurProduct("before", launcher))
+        .hasMessageContaining("no launcher of a build: " + launcher);
+
+    Files.writeString(launcher, "#!/bin/sh\necho \"too old for $1\"\nexit 1\n");
+    assertThat(launcher.toFile().setExecutable(true)).isTrue();
+    try (var site = new ProductSandbox(programs, _ -> {})) {
+      assertThatThrownBy(() -> new OurProduct("before", launcher).start(site))
+          .hasMessageContaining("too old for agent");
     }
+  }
 }

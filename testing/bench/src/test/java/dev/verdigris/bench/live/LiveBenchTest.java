@@ -6,10 +6,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LiveBenchTest {
-    @Test
-    void aTinyRunHasFiguresOfAllScenarios() throws Exception {
-        String table = LiveBench.run(new LiveSettings(List.of(), 0.002), _ -> { }).table();
-        assertThat(table).contains(LiveBench.names())
-                .contains("commit to event p99", "heap per query", "idle query on orders");
-    }
+  @Test
+  void aTinyRunHasFiguresOfAllScenarios() throws Exception {
+    String table = LiveBench.run(new LiveSettings(List.of(), 0.002), _ -> {}).table();
+    assertThat(table)
+        .contains(LiveBench.names())
+        .contains("commit to event p99", "heap per query", "idle query on orders");
+  }
 }

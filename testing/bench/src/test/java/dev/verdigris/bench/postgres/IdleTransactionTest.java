@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 class IdleTransactionTest {
-    /// The client's commit at the end of its turn would fail if others had not gone on beside it.
-    @Test
-    void rowsArriveWhereAClientThinksWithinATransactionThatItCanCommit() throws Exception {
-        var progress = new ArrayList<String>();
-        var result = IdleTransaction.run(Duration.ofSeconds(1), 1, progress::add);
-        assertThat(progress).hasSize(2);
-        assertThat(result.rows()).isEqualTo(50);
-        assertThat(result.without().count()).isEqualTo(50);
-        assertThat(result.with().count()).isEqualTo(50);
-        assertThat(result.with().millis(0.5)).isPositive().isLessThan(500);
-        assertThat(result.table()).contains("a client there thinks within one");
-    }
+  /// The client's commit at the end of its turn would fail if others had not gone on beside it.
+  @Test
+  void rowsArriveWhereAClientThinksWithinATransactionThatItCanCommit() throws Exception {
+    var progress = new ArrayList<String>();
+    var result = IdleTransaction.run(Duration.ofSeconds(1), 1, progress::add);
+    assertThat(progress).hasSize(2);
+    assertThat(result.rows()).isEqualTo(50);
+    assertThat(result.without().count()).isEqualTo(50);
+    assertThat(result.with().count()).isEqualTo(50);
+    assertThat(result.with().millis(0.5)).isPositive().isLessThan(500);
+    assertThat(result.table()).contains("a client there thinks within one");
+  }
 }

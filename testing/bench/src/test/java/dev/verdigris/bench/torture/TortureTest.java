@@ -13,20 +13,20 @@ import org.junit.jupiter.api.io.TempDir;
 /// The short form of `bench/run torture`.
 @Order(2)
 class TortureTest {
-    private static final int KILLS = 4;
+  private static final int KILLS = 4;
 
-    /// The second victim dies while it starts, the others at work.
-    private static final long SEED = 36;
+  /// The second victim dies while it starts, the others at work.
+  private static final long SEED = 36;
 
-    @Test
-    void nothingAcknowledgedIsLostAndAllAgreesAfterKills(@TempDir Path folder) throws IOException {
-        var progress = new ArrayList<String>();
-        Torture.Result result = Torture.run(
-                new Torture.Settings(KILLS, SEED, folder), progress::add);
-        assertThat(result.kills()).isEqualTo(KILLS);
-        Tally done = result.acknowledged();
-        assertThat(List.of(done.own(), done.merged(), done.schemas(), done.checkpoints()))
-                .as("%s", progress).allMatch(count -> count > 0);
-        assertThat(progress).hasSize(KILLS).allMatch(line -> line.endsWith("ok"));
-    }
+  @Test
+  void nothingAcknowledgedIsLostAndAllAgreesAfterKills(@TempDir Path folder) throws IOException {
+    var progress = new ArrayList<String>();
+    Torture.Result result = Torture.run(new Torture.Settings(KILLS, SEED, folder), progress::add);
+    assertThat(result.kills()).isEqualTo(KILLS);
+    Tally done = result.acknowledged();
+    assertThat(List.of(done.own(), done.merged(), done.schemas(), done.checkpoints()))
+        .as("%s", progress)
+        .allMatch(count -> count > 0);
+    assertThat(progress).hasSize(KILLS).allMatch(line -> line.endsWith("ok"));
+  }
 }

@@ -7,11 +7,13 @@ package dev.verdigris.sim.figures;
 /// @param waiting changesets that waited to be applied
 /// @param waitingBytes the same, in estimated bytes
 public record Queues(long pending, long pendingBytes, long waiting, long waitingBytes) {
-    public static final Queues EMPTY = new Queues(0, 0, 0, 0);
+  public static final Queues EMPTY = new Queues(0, 0, 0, 0);
 
-    public Queues max(Queues other) {
-        return new Queues(Math.max(pending, other.pending),
-                Math.max(pendingBytes, other.pendingBytes), Math.max(waiting, other.waiting),
-                Math.max(waitingBytes, other.waitingBytes));
-    }
+  public Queues max(Queues other) {
+    return new Queues(
+        Math.max(pending, other.pending),
+        Math.max(pendingBytes, other.pendingBytes),
+        Math.max(waiting, other.waiting),
+        Math.max(waitingBytes, other.waitingBytes));
+  }
 }

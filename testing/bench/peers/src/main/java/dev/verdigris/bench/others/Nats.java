@@ -13,50 +13,72 @@ import java.util.Optional;
 
 /// The key-value store of NATS JetStream, with its Java client `jnats`.
 final class Nats implements Product {
-    private static final String MODULE = "github.com/nats-io/nats-server/v2";
-    private static final String VERSION = "v2.15.3";
+  private static final String MODULE = "github.com/nats-io/nats-server/v2";
+  private static final String VERSION = "v2.15.3";
 
-    @Override
-    public String name() {
-        return "NATS";
-    }
+  @Override
+  public String name() {
+    return "NATS";
+  }
 
-    @Override
-    public Cluster start(Site site) throws IOException, InterruptedException, NotInstalled {
-        Path program = program(site);
-        String version = site.run(new ProcessBuilder(program.toString(), "--version")).strip()
-                .replace("nats-server: v", "");
-        List<Integer> ports = Site.freePorts(3 * Cluster.NODES);
-        List<Integer> routes = ports.subList(2 * Cluster.NODES, 3 * Cluster.NODES);
-        var nodes = new ArrayList<NatsCluster.Node>();
-        for (int i = 0; i < Cluster.NODES; i++) {
-            String name = "node" + i;
-            Path data = site.folder().resolve(name);
-            Path config = site.folder().resolve(name + ".conf");
-            int port = ports.get(2 * i);
-            int monitor = ports.get(2 * i + 1);
-            Files.writeString(config, """
-                    server_name: %s
-                    listen: "127.0.0.1:%d"
-                    http: "127.0.0.1:%d"
-                    jetstream { store_dir: "%s" }
-                    cluster { name: bench, listen: "127.0.0.1:%d", routes: [%s] }
-                    """.formatted(name, port, monitor, data, routes.get(i), String.join(", ",
-                            routes.stream().map(route -> "\"nats://127.0.0.1:" + route + "\"")
-                                    .toList())));
-            nodes.add(new NatsCluster.Node(name, site.server(name + ".log", "TERM",
-                    List.of(program.toString(), "--config", config.toString())), data, port,
-                    monitor));
-        }
-        return NatsCluster.start(version, nodes);
+  @Override
+  public Cluster start(Site site) throws IOException, InterruptedException, NotInstalled {
+    Path program = program(site);
+    String version =
+        site.run(new ProcessBuilder(program.toString(), "--version"))
+            .strip()
+            .replace("nats-server: v", "");
+    List<Integer> ports = Site.freePorts(3 * Cluster.NODES);
+    List<Integer> routes = ports.subList(2 * Cluster.NODES, 3 * Cluster.NODES);
+    var nodes = new ArrayList<NatsCluster.Node>();
+    for (int i = 0; i < Cluster.NODES; i++) {
+      String name = "node" + i;
+      Path data = site.folder().resolve(name);
+      Path config = site.folder().resolve(name + ".conf");
+      int port = ports.get(2 * i);
+      int monitor = ports.get(2 * i + 1);
+      Files.writeString(
+          config,
+          """
+          server_name: %s
+          listen: "127.0.0.1:%d"
+          http: "127.0.0.1:%d"
+          jetstream { store_dir: "%s" }
+          cluster { name: bench, listen: "127.0.0.1:%d", routes: [%s] }
+          """
+              .formatted(
+                  name,
+                  port,
+                  monitor,
+                  data,
+                  routes.get(i),
+                  String.join(
+                      ", ",
+                      routes.stream()
+                          .map(route -> "\"nats://127.0.0.1:" + route + "\"")
+                          .toList())));
+      nodes.add(
+          new NatsCluster.Node(
+              name,
+              site.server(
+                  name + ".log",
+                  "TERM",
+                  List.of(program.toString(), "--config", config.toString())),
+              data,
+              port,
+              monitor));
     }
+    return NatsCluster.start(version, nodes);
+  }
 
-    private static Path program(Site site) throws IOException, InterruptedException, NotInstalled {
-        Optional<Path> found = Installed.onPath("nats-server");
-        if (found.isEmpty()) {
-            found = Installed.byGo(site, "nats-server", MODULE, VERSION);
-        }
-        return found.orElseThrow(() -> new NotInstalled("install nats-server (apt install"
-                + " nats-server) or Go, and add it to PATH"));
+  private static Path program(Site site) throws IOException, InterruptedException, NotInstalled {
+    Optional<Path> found = Installed.onPath("nats-server");
+    if (found.isEmpty()) {
+      found = Installed.byGo(site, "nats-server", MODULE, VERSION);
     }
+    return found.orElseThrow(
+        () ->
+            new NotInstalled(
+                "install nats-server (apt install" + " nats-server) or Go, and add it to PATH"));
+  }
 }

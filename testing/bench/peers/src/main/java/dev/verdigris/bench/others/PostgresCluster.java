@@ -28,243 +28,284 @@ import org.postgresql.PGNotification;
 /// Replicas tell nobody of changes. So watchers listen at the primary, as they would from another
 /// machine, and who writes what is watched notifies them in the same statement.
 final class PostgresCluster implements Cluster {
-    private static final String USER = "bench";
-    private static final Duration START_MAX = Duration.ofMinutes(1);
-    private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final String USER = "bench";
+  private static final Duration START_MAX = Duration.ofMinutes(1);
+  private static final Duration PAUSE = Duration.ofMillis(20);
 
-    record Node(ServerProcess process, Path data, int port) {
-        Connection connect() throws SQLException {
-            return DriverManager.getConnection(
-                    "jdbc:postgresql://127.0.0.1:" + port + "/postgres", USER, "");
-        }
-
-        boolean answers() {
-            try (Connection connection = connect()) {
-                return connection.isValid(0);
-            } catch (SQLException _) {
-                return false;
-            }
-        }
+  record Node(ServerProcess process, Path data, int port) {
+    Connection connect() throws SQLException {
+      return DriverManager.getConnection(
+          "jdbc:postgresql://127.0.0.1:" + port + "/postgres", USER, "");
     }
 
-    private final String version;
-    private final Programs programs;
-    private final List<String> asUser;
-    private final List<Node> nodes;
-    private final Set<Integer> watched = ConcurrentHashMap.newKeySet();
-
-    private PostgresCluster(String version, Programs programs, List<String> asUser,
-            List<Node> nodes) {
-        this.version = version;
-        this.programs = programs;
-        this.asUser = asUser;
-        this.nodes = List.copyOf(nodes);
+    boolean answers() {
+      try (Connection connection = connect()) {
+        return connection.isValid(0);
+      } catch (SQLException _) {
+        return false;
+      }
     }
+  }
 
-    /// @param asUser the beginning of each command line
-    static PostgresCluster start(String version, Programs programs, List<String> asUser,
-            List<Node> nodes) throws IOException, InterruptedException {
-        var cluster = new PostgresCluster(version, programs, asUser, nodes);
-        Node primary = nodes.getFirst();
-        programs.run(asUser, "initdb", "-D", primary.data().toString(), "-A", "trust", "-U", USER,
-                "-E", "UTF8", "--no-locale", "--no-sync");
-        primary.process().start();
-        awaitAnswer(primary);
-        cluster.execute("CREATE TABLE items (id BIGINT PRIMARY KEY, value TEXT)");
-        for (Node replica : nodes.subList(1, NODES)) {
-            cluster.copyTo(replica);
-            awaitAnswer(replica);
-        }
-        return cluster;
+  private final String version;
+  private final Programs programs;
+  private final List<String> asUser;
+  private final List<Node> nodes;
+  private final Set<Integer> watched = ConcurrentHashMap.newKeySet();
+
+  private PostgresCluster(
+      String version, Programs programs, List<String> asUser, List<Node> nodes) {
+    this.version = version;
+    this.programs = programs;
+    this.asUser = asUser;
+    this.nodes = List.copyOf(nodes);
+  }
+
+  /// @param asUser the beginning of each command line
+  static PostgresCluster start(
+      String version, Programs programs, List<String> asUser, List<Node> nodes)
+      throws IOException, InterruptedException {
+    var cluster = new PostgresCluster(version, programs, asUser, nodes);
+    Node primary = nodes.getFirst();
+    programs.run(
+        asUser,
+        "initdb",
+        "-D",
+        primary.data().toString(),
+        "-A",
+        "trust",
+        "-U",
+        USER,
+        "-E",
+        "UTF8",
+        "--no-locale",
+        "--no-sync");
+    primary.process().start();
+    awaitAnswer(primary);
+    cluster.execute("CREATE TABLE items (id BIGINT PRIMARY KEY, value TEXT)");
+    for (Node replica : nodes.subList(1, NODES)) {
+      cluster.copyTo(replica);
+      awaitAnswer(replica);
     }
+    return cluster;
+  }
 
-    private static void awaitAnswer(Node node) throws InterruptedException {
-        boolean answers = Waiting.until(() -> {
-            node.process().requireRunning();
-            return node.answers();
-        }, PAUSE, START_MAX);
-        if (!answers) {
-            throw node.process().failed("does not answer");
-        }
+  private static void awaitAnswer(Node node) throws InterruptedException {
+    boolean answers =
+        Waiting.until(
+            () -> {
+              node.process().requireRunning();
+              return node.answers();
+            },
+            PAUSE,
+            START_MAX);
+    if (!answers) {
+      throw node.process().failed("does not answer");
     }
+  }
 
-    /// Makes a replica of what the primary has, and starts it.
-    private void copyTo(Node replica) throws IOException, InterruptedException {
-        programs.run(asUser, "pg_basebackup", "-h", "127.0.0.1", "-p",
-                String.valueOf(nodes.getFirst().port()), "-U", USER, "-D",
-                replica.data().toString(), "-R", "-c", "fast", "--no-sync");
-        replica.process().start();
+  /// Makes a replica of what the primary has, and starts it.
+  private void copyTo(Node replica) throws IOException, InterruptedException {
+    programs.run(
+        asUser,
+        "pg_basebackup",
+        "-h",
+        "127.0.0.1",
+        "-p",
+        String.valueOf(nodes.getFirst().port()),
+        "-U",
+        USER,
+        "-D",
+        replica.data().toString(),
+        "-R",
+        "-c",
+        "fast",
+        "--no-sync");
+    replica.process().start();
+  }
+
+  private void execute(String sql) throws IOException {
+    try (Connection connection = nodes.getFirst().connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    } catch (SQLException failure) {
+      throw new IOException(failure);
     }
+  }
 
-    private void execute(String sql) throws IOException {
-        try (Connection connection = nodes.getFirst().connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        } catch (SQLException failure) {
-            throw new IOException(failure);
-        }
+  private static long key(int group, int number) {
+    return ((long) group << Integer.SIZE) + number;
+  }
+
+  @Override
+  public String version() {
+    return version;
+  }
+
+  @Override
+  public String promise() {
+    return "answers when the primary has committed; two replicas follow. synchronous_commit ="
+        + " off does not wait for the disk. Replicas tell nobody of changes: events are"
+        + " those of LISTEN at the primary";
+  }
+
+  @Override
+  public List<ServerProcess> nodes() {
+    return nodes.stream().map(Node::process).toList();
+  }
+
+  @Override
+  public Session connect() throws IOException {
+    try {
+      return new PostgresSession(nodes.getFirst().connect(), watched);
+    } catch (SQLException failure) {
+      throw new IOException(failure);
     }
+  }
 
-    private static long key(int group, int number) {
-        return ((long) group << Integer.SIZE) + number;
-    }
+  private static final class PostgresSession implements Session {
+    private final Connection connection;
+    private final PreparedStatement insert;
+    private final PreparedStatement insertAndNotify;
+    private final PreparedStatement select;
+    private final Set<Integer> watched;
 
-    @Override
-    public String version() {
-        return version;
-    }
-
-    @Override
-    public String promise() {
-        return "answers when the primary has committed; two replicas follow. synchronous_commit ="
-                + " off does not wait for the disk. Replicas tell nobody of changes: events are"
-                + " those of LISTEN at the primary";
-    }
-
-    @Override
-    public List<ServerProcess> nodes() {
-        return nodes.stream().map(Node::process).toList();
-    }
-
-    @Override
-    public Session connect() throws IOException {
-        try {
-            return new PostgresSession(nodes.getFirst().connect(), watched);
-        } catch (SQLException failure) {
-            throw new IOException(failure);
-        }
-    }
-
-    private static final class PostgresSession implements Session {
-        private final Connection connection;
-        private final PreparedStatement insert;
-        private final PreparedStatement insertAndNotify;
-        private final PreparedStatement select;
-        private final Set<Integer> watched;
-
-        PostgresSession(Connection connection, Set<Integer> watched) throws SQLException {
-            this.connection = connection;
-            this.watched = watched;
-            insert = connection.prepareStatement("INSERT INTO items VALUES (?, ?)");
-            insertAndNotify = connection.prepareStatement("WITH written AS (INSERT INTO items"
-                    + " VALUES (?, ?) RETURNING id) SELECT pg_notify('items', id::text)"
-                    + " FROM written");
-            select = connection.prepareStatement("SELECT value FROM items WHERE id = ?");
-        }
-
-        @Override
-        public void write(int group, int number) throws IOException {
-            PreparedStatement statement = watched.contains(group) ? insertAndNotify : insert;
-            try {
-                statement.setLong(1, key(group, number));
-                statement.setString(2, VALUE);
-                statement.execute();
-            } catch (SQLException failure) {
-                throw new IOException(failure);
-            }
-        }
-
-        @Override
-        public void transact(int group, int first, int rows) throws IOException {
-            try {
-                connection.setAutoCommit(false);
-                for (int i = 0; i < rows; i++) {
-                    insert.setLong(1, key(group, first + i));
-                    insert.setString(2, VALUE);
-                    insert.addBatch();
-                }
-                insert.executeBatch();
-                connection.commit();
-            } catch (SQLException failure) {
-                throw new IOException(failure);
-            }
-        }
-
-        @Override
-        public void read(int group, int number) throws IOException {
-            try {
-                select.setLong(1, key(group, number));
-                try (ResultSet found = select.executeQuery()) {
-                    if (!found.next() || !VALUE.equals(found.getString(1))) {
-                        throw new IOException("read something else");
-                    }
-                }
-            } catch (SQLException failure) {
-                throw new IOException(failure);
-            }
-        }
-
-        @Override
-        public void close() {
-            PostgresCluster.close(connection);
-        }
-    }
-
-    private static void close(Connection connection) {
-        try {
-            connection.abort(Runnable::run); // also while a thread waits for notifications
-        } catch (SQLException failure) {
-            throw new IllegalStateException(failure);
-        }
+    PostgresSession(Connection connection, Set<Integer> watched) throws SQLException {
+      this.connection = connection;
+      this.watched = watched;
+      insert = connection.prepareStatement("INSERT INTO items VALUES (?, ?)");
+      insertAndNotify =
+          connection.prepareStatement(
+              "WITH written AS (INSERT INTO items"
+                  + " VALUES (?, ?) RETURNING id) SELECT pg_notify('items', id::text)"
+                  + " FROM written");
+      select = connection.prepareStatement("SELECT value FROM items WHERE id = ?");
     }
 
     @Override
-    public Watch watch(int group, IntConsumer told) throws IOException {
-        watched.add(group);
-        try {
-            Connection connection = nodes.getFirst().connect();
-            try (Statement listen = connection.createStatement()) {
-                listen.execute("LISTEN items");
-            }
-            Thread.ofVirtual().name("watch").start(() -> listen(connection, group, told));
-            return () -> close(connection);
-        } catch (SQLException failure) {
-            throw new IOException(failure);
-        }
-    }
-
-    private static void listen(Connection connection, int group, IntConsumer told) {
-        try {
-            PGConnection notified = connection.unwrap(PGConnection.class);
-            while (true) {
-                for (PGNotification notification : notified.getNotifications(0)) {
-                    long key = Long.parseLong(notification.getParameter());
-                    if (key >>> Integer.SIZE == group) {
-                        told.accept((int) key);
-                    }
-                }
-            }
-        } catch (SQLException _) {
-            // The watch was closed.
-        }
+    public void write(int group, int number) throws IOException {
+      PreparedStatement statement = watched.contains(group) ? insertAndNotify : insert;
+      try {
+        statement.setLong(1, key(group, number));
+        statement.setString(2, VALUE);
+        statement.execute();
+      } catch (SQLException failure) {
+        throw new IOException(failure);
+      }
     }
 
     @Override
-    public void fill(int group, int rows) throws IOException {
-        execute("INSERT INTO items SELECT " + key(group, 0) + " + i, '" + VALUE
-                + "' FROM generate_series(0, " + (rows - 1) + ") AS series(i)");
-    }
-
-    @Override
-    public boolean isHeldBySpare(int group, int rows) {
-        try (Connection connection = nodes.getLast().connect();
-                Statement statement = connection.createStatement();
-                ResultSet count = statement.executeQuery("SELECT count(*) FROM items WHERE id"
-                        + " BETWEEN " + key(group, 0) + " AND " + key(group, Integer.MAX_VALUE))) {
-            return count.next() && count.getInt(1) == rows;
-        } catch (SQLException _) {
-            return false;
+    public void transact(int group, int first, int rows) throws IOException {
+      try {
+        connection.setAutoCommit(false);
+        for (int i = 0; i < rows; i++) {
+          insert.setLong(1, key(group, first + i));
+          insert.setString(2, VALUE);
+          insert.addBatch();
         }
+        insert.executeBatch();
+        connection.commit();
+      } catch (SQLException failure) {
+        throw new IOException(failure);
+      }
     }
 
     @Override
-    public void replaceSpare() throws IOException, InterruptedException {
-        Site.delete(nodes.getLast().data());
-        copyTo(nodes.getLast());
+    public void read(int group, int number) throws IOException {
+      try {
+        select.setLong(1, key(group, number));
+        try (ResultSet found = select.executeQuery()) {
+          if (!found.next() || !VALUE.equals(found.getString(1))) {
+            throw new IOException("read something else");
+          }
+        }
+      } catch (SQLException failure) {
+        throw new IOException(failure);
+      }
     }
 
     @Override
     public void close() {
-        // Connections end with their sessions and watches.
+      PostgresCluster.close(connection);
     }
+  }
+
+  private static void close(Connection connection) {
+    try {
+      connection.abort(Runnable::run); // also while a thread waits for notifications
+    } catch (SQLException failure) {
+      throw new IllegalStateException(failure);
+    }
+  }
+
+  @Override
+  public Watch watch(int group, IntConsumer told) throws IOException {
+    watched.add(group);
+    try {
+      Connection connection = nodes.getFirst().connect();
+      try (Statement listen = connection.createStatement()) {
+        listen.execute("LISTEN items");
+      }
+      Thread.ofVirtual().name("watch").start(() -> listen(connection, group, told));
+      return () -> close(connection);
+    } catch (SQLException failure) {
+      throw new IOException(failure);
+    }
+  }
+
+  private static void listen(Connection connection, int group, IntConsumer told) {
+    try {
+      PGConnection notified = connection.unwrap(PGConnection.class);
+      while (true) {
+        for (PGNotification notification : notified.getNotifications(0)) {
+          long key = Long.parseLong(notification.getParameter());
+          if (key >>> Integer.SIZE == group) {
+            told.accept((int) key);
+          }
+        }
+      }
+    } catch (SQLException _) {
+      // The watch was closed.
+    }
+  }
+
+  @Override
+  public void fill(int group, int rows) throws IOException {
+    execute(
+        "INSERT INTO items SELECT "
+            + key(group, 0)
+            + " + i, '"
+            + VALUE
+            + "' FROM generate_series(0, "
+            + (rows - 1)
+            + ") AS series(i)");
+  }
+
+  @Override
+  public boolean isHeldBySpare(int group, int rows) {
+    try (Connection connection = nodes.getLast().connect();
+        Statement statement = connection.createStatement();
+        ResultSet count =
+            statement.executeQuery(
+                "SELECT count(*) FROM items WHERE id"
+                    + " BETWEEN "
+                    + key(group, 0)
+                    + " AND "
+                    + key(group, Integer.MAX_VALUE))) {
+      return count.next() && count.getInt(1) == rows;
+    } catch (SQLException _) {
+      return false;
+    }
+  }
+
+  @Override
+  public void replaceSpare() throws IOException, InterruptedException {
+    Site.delete(nodes.getLast().data());
+    copyTo(nodes.getLast());
+  }
+
+  @Override
+  public void close() {
+    // Connections end with their sessions and watches.
+  }
 }
