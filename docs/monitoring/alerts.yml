@@ -1,4 +1,4 @@
-# Alerts for Prometheus. Name this file in `rule_files`; `docs/metrics.md` says what each metric is.
+# Alerts for Prometheus. Name this file in `rule_files`; `docs/reference/metrics.md` says what each metric is.
 groups:
   - name: verdigris
     rules:

@@ -1,6 +1,6 @@
 # The page's first template, its table with a row, and the nginx that reads what is made of it.
 awk '/^```/ { if (wanted) exit; open = !open; wanted = open && $0 == "```"; next } wanted' \
-    /docs/templates.md >upstreams.rhai
+    /docs/guides/templates.md >upstreams.rhai
 echo 'CREATE TABLE apps (name TEXT NOT NULL PRIMARY KEY, host TEXT, port INTEGER);' \
     >/etc/corrosion/schema/apps.sql
 systemctl reload verdigris

@@ -31,7 +31,7 @@ def main() -> int:
                 results.append(clients.tried(client, login, folder))
                 print(matrix.line(results[-1]), flush=True)
     if arguments.write:
-        matrix.write(HERE.parent.parent.parent / "docs" / "postgres-clients.md", results)
+        matrix.write(HERE.parent.parent.parent / "docs/reference/postgres-clients.md", results)
     failed = sum(result.has_failed for result in results)
     print(f"{failed} of {len(results)} clients failed" if failed else "All is well.")
     return 1 if failed else 0
@@ -47,7 +47,7 @@ def _arguments(names: list[str]) -> argparse.Namespace:
         "--postgres", action="store_true", help="against a real PostgreSQL, where all must pass"
     )
     parser.add_argument(
-        "--write", action="store_true", help="put the matrix into docs/postgres-clients.md"
+        "--write", action="store_true", help="put the matrix into docs/reference/postgres-clients.md"
     )
     parser.add_argument("clients", nargs="*", metavar="CLIENT", help="only these")
     arguments = parser.parse_args()

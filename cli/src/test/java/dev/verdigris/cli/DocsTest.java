@@ -26,7 +26,7 @@ class DocsTest {
 
   private static final Pattern SHELL = Pattern.compile("(?ms)^```sh$.*?^```$");
 
-  private final String page = read("docs/cli.md");
+  private final String page = read("docs/reference/cli.md");
 
   @Test
   void everyCommandAndOptionIsDocumented() {
@@ -72,7 +72,7 @@ class DocsTest {
   @Test
   void whatIsToBePastedHasNoCommentsWhichZshTakesForArguments() throws IOException {
     var pages = new ArrayList<>(List.of(find("README.md"), find("CONTRIBUTING.md")));
-    try (Stream<Path> docs = Files.list(find("docs/cli.md").resolveSibling(""))) {
+    try (Stream<Path> docs = Files.walk(find("docs"))) {
       docs.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
     }
     for (Path file : pages) {
@@ -108,7 +108,7 @@ class DocsTest {
   private static Path find(String page) {
     for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
       Path file = folder.resolve(page);
-      if (Files.exists(file) && Files.exists(folder.resolve("docs/cli.md"))) {
+      if (Files.exists(file) && Files.exists(folder.resolve("docs/reference/cli.md"))) {
         return file;
       }
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The examples of `docs/client.md` are compiled and run as they stand there, but for the address.
 @Timeout(120)
 class ClientDocsTest {
-  private static final Path PAGE = Path.of("../..", "docs", "client.md");
+  private static final Path PAGE = Path.of("../..", "docs/guides/java-client.md");
   private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
   private static final Duration LOOK = Duration.ofMillis(5);
   private static final String ID = "corro-query-id: a";

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 class WireDocTest {
   private static String document() throws IOException {
     Path folder = Path.of("").toAbsolutePath();
-    while (!Files.exists(folder.resolve("docs/wire.md"))) {
-      folder = Objects.requireNonNull(folder.getParent(), "no docs/wire.md above us");
+    while (!Files.exists(folder.resolve("docs/internals/wire.md"))) {
+      folder = Objects.requireNonNull(folder.getParent(), "no docs/internals/wire.md above us");
     }
-    return Files.readString(folder.resolve("docs/wire.md"));
+    return Files.readString(folder.resolve("docs/internals/wire.md"));
   }
 
   @Test

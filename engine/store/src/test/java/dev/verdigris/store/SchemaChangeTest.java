@@ -511,7 +511,7 @@ class SchemaChangeTest {
   /// `docs/schema.md` says of every code what to do.
   @Test
   void everyCodeIsDocumented() throws IOException {
-    String page = Files.readString(Path.of("../..", "docs", "schema.md"));
+    String page = Files.readString(Path.of("../..", "docs/guides/schema.md"));
     assertThat(Code.values()).allSatisfy(code -> assertThat(page).contains("\n| `" + code + "` |"));
   }
 

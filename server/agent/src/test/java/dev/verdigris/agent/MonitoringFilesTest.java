@@ -35,7 +35,7 @@ class MonitoringFilesTest {
 
   MonitoringFilesTest() throws IOException {
     DESCRIBED
-        .matcher(Files.readString(DOCS.resolve("metrics.md")))
+        .matcher(Files.readString(DOCS.resolve("reference/metrics.md")))
         .results()
         .forEach(
             row -> {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What Prometheus and an OpenTelemetry collector get from two nodes, one of which has written.
 class TelemetryServiceTest {
-  private static final Path PAGE = Path.of("../..", "docs", "metrics.md");
+  private static final Path PAGE = Path.of("../..", "docs/reference/metrics.md");
   private static final Pattern DESCRIBED =
       Pattern.compile(
           "^\\| `(\\w+)` \\| (counter|gauge|histogram|summary) \\| ([^|]+) \\| (.+) \\|$",

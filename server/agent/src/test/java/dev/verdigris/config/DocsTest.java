@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class DocsTest {
-  private static final Path PAGE = Path.of("../..", "docs", "configuration.md");
+  private static final Path PAGE = Path.of("../..", "docs/reference/configuration.md");
   private static final Pattern ROW =
       Pattern.compile("^\\| `([a-z_]+\\.[a-z0-9_.*-]+)`", Pattern.MULTILINE);
   private static final String UNUSED = "## Keys without effect";

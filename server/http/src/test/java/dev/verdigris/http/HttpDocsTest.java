@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /// `docs/http.md` names what there is.
 class HttpDocsTest {
-  private static final Path DOCUMENT = Path.of("../..", "docs", "http.md");
+  private static final Path DOCUMENT = Path.of("../..", "docs/reference/http.md");
 
   @Test
   void everyRouteAndLimitIsDocumented() throws IOException {

@@ -60,7 +60,7 @@ class PastedCommandsTest {
   }
 
   private static List<Block> blocks(Path root, int reader) throws IOException {
-    try (Stream<Path> files = Files.list(root.resolve("docs"))) {
+    try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
       List<List<Block>> pages =
           Stream.concat(
                   Stream.of("README.md"),
@@ -95,8 +95,8 @@ class PastedCommandsTest {
                 || Files.exists(root.resolve("build/packaging/before/" + page + ".sh")))
         .as("%s: what its host must have stands in build/packaging/before", block)
         .isTrue();
-    assertThat(block.when() == Block.When.MAVEN && !page.equals("client"))
-        .as("%s: `clients/java/try` reads docs/client.md only", block)
+    assertThat(block.when() == Block.When.MAVEN && !page.equals("java-client"))
+        .as("%s: `clients/java/try` reads java-client.md only", block)
         .isFalse();
   }
 

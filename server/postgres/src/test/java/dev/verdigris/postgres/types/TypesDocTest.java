@@ -19,10 +19,10 @@ class TypesDocTest {
   /// The cells of all rows of the table below a heading.
   private static List<String[]> table(String heading) throws IOException {
     Path folder = Path.of("").toAbsolutePath();
-    while (!Files.exists(folder.resolve("docs/postgres-types.md"))) {
-      folder = Objects.requireNonNull(folder.getParent(), "no docs/postgres-types.md");
+    while (!Files.exists(folder.resolve("docs/reference/postgres-types.md"))) {
+      folder = Objects.requireNonNull(folder.getParent(), "no docs/reference/postgres-types.md");
     }
-    String document = Files.readString(folder.resolve("docs/postgres-types.md"));
+    String document = Files.readString(folder.resolve("docs/reference/postgres-types.md"));
     String section = document.split("## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
     return section
         .lines()
