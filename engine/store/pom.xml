@@ -32,9 +32,10 @@
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-sql</artifactId>
     </dependency>
+    <!-- Its JSON reader reads the test vectors. -->
     <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-client</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,5 +1,6 @@
 package dev.verdigris.client;
 
+import dev.verdigris.jsontree.JsonTree;
 import dev.verdigris.unix.SocketPath;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
@@ -69,7 +70,7 @@ public final class AdminClient implements AutoCloseable {
   private static boolean take(byte[] frame, Replies replies) {
     Object reply;
     try (JsonParser json = Json.parser(new ByteArrayInputStream(frame))) {
-      reply = json.nextToken() == null ? null : Json.read(json);
+      reply = json.nextToken() == null ? null : JsonTree.read(json);
     }
     if ("Success".equals(reply)) {
       return true;

@@ -1,5 +1,6 @@
 package dev.verdigris.client;
 
+import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -133,7 +134,7 @@ final class EventStream implements AutoCloseable {
         // Looks at the first bytes, and so waits for them.
         events = Json.patientParser(Objects.requireNonNull(answer).body());
       }
-      return events.nextToken() == null ? null : Json.asMap(Json.read(events));
+      return events.nextToken() == null ? null : Json.asMap(JsonTree.read(events));
     } catch (JacksonException broken) {
       throw new IOException(broken.getOriginalMessage(), broken);
     }

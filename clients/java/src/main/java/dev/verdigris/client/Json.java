@@ -1,16 +1,14 @@
 package dev.verdigris.client;
 
+import dev.verdigris.jsontree.JsonTree;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
@@ -30,76 +28,6 @@ final class Json {
 
   static JsonParser parser(InputStream in) {
     return FACTORY.createParser(ObjectReadContext.empty(), in);
-  }
-
-  /// The value whose first token is current.
-  static @Nullable Object read(JsonParser in) {
-    return switch (in.currentToken()) {
-      case START_OBJECT -> {
-        var map = new LinkedHashMap<String, @Nullable Object>();
-        while (in.nextToken() != JsonToken.END_OBJECT) {
-          String name = in.currentName();
-          in.nextToken();
-          map.put(name, read(in));
-        }
-        yield map;
-      }
-      case START_ARRAY -> array(in);
-      case VALUE_STRING -> in.getString();
-      case VALUE_NUMBER_INT -> in.getLongValue();
-      case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
-      case VALUE_TRUE -> true;
-      case VALUE_FALSE -> false;
-      default -> null;
-    };
-  }
-
-  private static List<@Nullable Object> array(JsonParser in) {
-    JsonToken token = in.nextToken();
-    if (token == JsonToken.END_ARRAY) {
-      return Bytes.NONE;
-    }
-    var list = new ArrayList<@Nullable Object>();
-    if (token == JsonToken.VALUE_NUMBER_INT) {
-      var bytes = new ByteArrayOutputStream();
-      while (token == JsonToken.VALUE_NUMBER_INT
-          && in.getLongValue() >= 0
-          && in.getLongValue() <= 0xff) {
-        bytes.write(in.getIntValue());
-        token = in.nextToken();
-      }
-      var begin = new Bytes(bytes.toByteArray());
-      if (token == JsonToken.END_ARRAY) {
-        return begin;
-      }
-      list.addAll(begin);
-    }
-    for (; token != JsonToken.END_ARRAY; token = in.nextToken()) {
-      list.add(read(in));
-    }
-    return list;
-  }
-
-  /// A list of numbers from 0 to 255, as BLOBs come: large ones would not fit into memory as
-  /// objects.
-  private static final class Bytes extends AbstractList<@Nullable Object> {
-    static final Bytes NONE = new Bytes(new byte[0]);
-
-    private final byte[] bytes;
-
-    Bytes(byte[] bytes) {
-      this.bytes = bytes;
-    }
-
-    @Override
-    public Object get(int index) {
-      return bytes[index] & 0xffL;
-    }
-
-    @Override
-    public int size() {
-      return bytes.length;
-    }
   }
 
   /// The body of `/v1/transactions`.
@@ -182,7 +110,7 @@ final class Json {
     List<?> row = asList(json);
     var values = new ArrayList<@Nullable Object>(row.size());
     for (Object value : row) {
-      values.add(value instanceof Bytes blob ? blob.bytes : value);
+      values.add(value instanceof JsonTree.ByteList blob ? blob.bytes() : value);
     }
     return values;
   }

@@ -1,5 +1,6 @@
 package dev.verdigris.client;
 
+import dev.verdigris.jsontree.JsonTree;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -100,7 +101,7 @@ public final class VerdigrisClient {
             post("/v1/transactions", timeout, Duration.ZERO, Json.statements(statements), false);
         JsonParser json = Json.parser(in)) {
       json.nextToken();
-      Map<?, ?> answer = Json.asMap(Json.read(json));
+      Map<?, ?> answer = Json.asMap(JsonTree.read(json));
       readToEnd(json);
       var rows = new ArrayList<Long>();
       var returned = new ArrayList<Returned>();
@@ -147,7 +148,7 @@ public final class VerdigrisClient {
     try (InputStream in = ask(timeout, Json.statement(statement));
         JsonParser json = Json.parser(in)) {
       while (json.nextToken() != null) {
-        Map<?, ?> event = Json.asMap(Json.read(json));
+        Map<?, ?> event = Json.asMap(JsonTree.read(json));
         if (event.containsKey("columns")) {
           sink.columns(strings(event.get("columns")));
         } else if (event.containsKey("row")) {
@@ -227,7 +228,7 @@ public final class VerdigrisClient {
   /// The `error` of the body if it is ours, else the body itself, else the status.
   private static String message(int status, byte[] body) {
     try (JsonParser json = Json.parser(new ByteArrayInputStream(body))) {
-      Map<?, ?> answer = Json.asMap(json.nextToken() == null ? null : Json.read(json));
+      Map<?, ?> answer = Json.asMap(json.nextToken() == null ? null : JsonTree.read(json));
       List<?> results = Json.asList(answer.get("results"));
       Object error =
           results.isEmpty() ? answer.get("error") : Json.asMap(results.get(0)).get("error");

@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.hash.SeaHash;
 import java.security.SecureRandom;
 import java.util.Arrays;
 

@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.hash.SeaHash;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.model.SqlValue;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package dev.verdigris.live;
 
+import dev.verdigris.hash.SeaHash;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.Rows;

@@ -1,6 +1,7 @@
 package dev.verdigris.admin;
 
 import dev.verdigris.config.FileProblem;
+import dev.verdigris.jsontree.JsonTree;
 import dev.verdigris.unix.SocketPath;
 import java.io.EOFException;
 import java.io.IOException;
@@ -207,7 +208,7 @@ public final class AdminSocket implements AutoCloseable {
 
   private static Optional<AdminCommand> parse(byte[] frame) {
     try {
-      return AdminCommand.of(AdminJson.read(frame));
+      return AdminCommand.of(JsonTree.parse(frame));
     } catch (JacksonException _) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package dev.verdigris.consul;
 
+import dev.verdigris.hash.SeaHash;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 

@@ -1,18 +1,14 @@
 package dev.verdigris.consul;
 
+import dev.verdigris.jsontree.JsonTree;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
@@ -24,40 +20,11 @@ final class Json {
 
   /// @throws IOException if it is not one whole value
   static @Nullable Object parse(byte[] json) throws IOException {
-    try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), json)) {
-      if (in.nextToken() == null) {
-        throw new IOException("an empty answer");
-      }
-      return read(in);
+    try {
+      return JsonTree.parse(json);
     } catch (JacksonException malformed) {
       throw new IOException("not JSON: " + malformed.getOriginalMessage(), malformed);
     }
-  }
-
-  private static @Nullable Object read(JsonParser in) {
-    return switch (in.currentToken()) {
-      case START_OBJECT -> {
-        var map = new LinkedHashMap<String, @Nullable Object>();
-        while (in.nextToken() != JsonToken.END_OBJECT) {
-          String name = in.currentName();
-          in.nextToken();
-          map.put(name, read(in));
-        }
-        yield map;
-      }
-      case START_ARRAY -> {
-        var list = new ArrayList<@Nullable Object>();
-        while (in.nextToken() != JsonToken.END_ARRAY) {
-          list.add(read(in));
-        }
-        yield list;
-      }
-      case VALUE_STRING -> in.getString();
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> in.getNumberValue();
-      case VALUE_TRUE -> true;
-      case VALUE_FALSE -> false;
-      default -> null;
-    };
   }
 
   static String written(Collection<String> texts) {

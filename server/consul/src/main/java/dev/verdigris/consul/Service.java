@@ -50,7 +50,7 @@ record Service(
   private static int port(Map<?, ?> json) {
     return switch (json.get("Port")) {
       case null -> 0;
-      case Integer port when port >= 0 && port <= PORT_MAX -> port;
+      case Long port when port >= 0 && port <= PORT_MAX -> port.intValue();
       case Object other -> throw new Malformed("Port", other);
     };
   }

@@ -2,6 +2,7 @@ package dev.verdigris.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.hash.SeaHash;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,13 +1,14 @@
-package dev.verdigris.live;
+package dev.verdigris.hash;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// A fast hash of bytes, 64 bits wide. Not for secrets.
+/// SeaHash, a fast 64-bit hash that is not cryptographically secure. Corrosion uses it to identify
+/// live queries and to detect changed Consul entries.
 ///
-/// Sources: docs.rs/seahash, "seahash::reference".
-final class SeaHash {
+/// The algorithm is specified in docs.rs/seahash, module `seahash::reference`.
+public final class SeaHash {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long PRIME = 0x6eed0e9da4d94a4fL;
@@ -18,19 +19,19 @@ final class SeaHash {
 
   private SeaHash() {}
 
-  static long of(byte[] bytes) {
+  public static long of(byte[] bytes) {
     return of(0, bytes, 0, bytes.length);
   }
 
-  /// @param seed 0 for the hash that everybody computes
-  static long of(long seed, byte[] bytes, int from, int to) {
+  /// @param seed 0 for the standard hash
+  public static long of(long seed, byte[] bytes, int from, int to) {
     long a = A ^ seed;
     long b = B;
     long c = C;
     long d = D;
     int at = from;
     while (at < to) {
-      long word = to - at >= Long.BYTES ? (long) LONGS.get(bytes, at) : rest(bytes, at, to);
+      long word = to - at >= Long.BYTES ? (long) LONGS.get(bytes, at) : lastWord(bytes, at, to);
       long mixed = mix(a ^ word);
       a = b;
       b = c;
@@ -41,7 +42,7 @@ final class SeaHash {
     return mix(a ^ b ^ c ^ d ^ (to - from));
   }
 
-  private static long rest(byte[] bytes, int from, int to) {
+  private static long lastWord(byte[] bytes, int from, int to) {
     long word = 0;
     for (int i = to - 1; i >= from; i--) {
       word = word << 8 | bytes[i] & 0xff;

@@ -1,4 +1,4 @@
-package dev.verdigris.live;
+package dev.verdigris.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SeaHashTest {
-  /// The first is of the algorithm's own description, the others are what Corrosion's nodes say.
+  /// The first value is from the algorithm's specification; Corrosion computed the others.
   @ParameterizedTest
   @CsvSource({
     "to be or not to be,1b993a826f4ae575",
@@ -16,7 +16,7 @@ class SeaHashTest {
     "SELECT * FROM tests,76a5c52ec86779ce",
     "'',c920ca43256fdcb9"
   })
-  void hashesAreThoseThatEverybodyComputes(String text, String hash) {
+  void matchesReferenceValues(String text, String hash) {
     assertThat(HexFormat.of().toHexDigits(SeaHash.of(text.getBytes(StandardCharsets.UTF_8))))
         .isEqualTo(hash);
   }

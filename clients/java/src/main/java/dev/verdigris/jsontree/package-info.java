@@ -1,0 +1,7 @@
+/// Reads JSON into maps, lists and scalars. The client, the admin socket and Consul sync share
+/// [dev.verdigris.jsontree.JsonTree], which has no state. This package is not part of the client's
+/// supported API.
+@NullMarked
+package dev.verdigris.jsontree;
+
+import org.jspecify.annotations.NullMarked;
