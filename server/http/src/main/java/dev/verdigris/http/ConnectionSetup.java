@@ -26,9 +26,9 @@ final class ConnectionSetup extends ChannelInitializer<Channel> {
 
   private final Connections connections;
   private final Dispatcher dispatcher;
-  private final HttpLimits limits;
+  private final TransportLimits limits;
 
-  ConnectionSetup(Connections connections, Dispatcher dispatcher, HttpLimits limits) {
+  ConnectionSetup(Connections connections, Dispatcher dispatcher, TransportLimits limits) {
     this.connections = connections;
     this.dispatcher = dispatcher;
     this.limits = limits;
@@ -75,7 +75,7 @@ final class ConnectionSetup extends ChannelInitializer<Channel> {
                 Http2Settings.defaultSettings()
                     .maxConcurrentStreams(STREAMS_PER_CONNECTION_MAX)
                     .maxHeaderListSize(HEADER_BYTES_MAX))
-            .gracefulShutdownTimeoutMillis(limits.connections().drainTimeout().toMillis())
+            .gracefulShutdownTimeoutMillis(limits.drainTimeout().toMillis())
             .build();
     var streams =
         new Http2MultiplexHandler(

@@ -25,7 +25,7 @@ final class Connections {
     private long idleSinceNanos = System.nanoTime();
   }
 
-  private final HttpLimits.Connections limits;
+  private final TransportLimits limits;
   private final Backlog backlog;
   private final AtomicInteger openCount = new AtomicInteger();
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -35,7 +35,7 @@ final class Connections {
   private volatile boolean draining;
 
   /// @param backlog of all clients
-  Connections(HttpLimits.Connections limits, Backlog backlog) {
+  Connections(TransportLimits limits, Backlog backlog) {
     this.limits = limits;
     this.backlog = backlog;
   }
@@ -48,7 +48,7 @@ final class Connections {
   ///
   /// @return false if there are too many; then it must be closed
   boolean admit(Channel connection) {
-    if (openCount.incrementAndGet() > limits.openMax() || draining) {
+    if (openCount.incrementAndGet() > limits.connectionsMax() || draining) {
       openCount.decrementAndGet();
       return false;
     }
@@ -118,7 +118,7 @@ final class Connections {
   /// after [#admitNoMore].
   void drain() {
     underWay.forEach(ActiveExchange::closeAfter);
-    open.newCloseFuture().awaitUninterruptibly(limits.farewell().toMillis());
+    open.newCloseFuture().awaitUninterruptibly(limits.shutdownGrace().toMillis());
     closeUnused(0);
     awaitEnd(limits.drainTimeout());
     underWay.forEach(ActiveExchange::abort);

@@ -116,7 +116,7 @@ final class Dispatcher {
   private void handle(Exchange exchange) {
     RequestHead head = exchange.head();
     exchange.admit(gate.check(head));
-    Route route = route(head.method().name(), path(head.uri()));
+    Route route = route(head.method().name(), PathParameter.path(head.uri()));
     route.check(exchange.guest());
     try (Route.Permit permit = route.acquire();
         RequestMemory.Share share = memory.share(exchange.body().length())) {
@@ -140,20 +140,6 @@ final class Dispatcher {
       throw new HttpStatusException(new Response(405, null, found.method(), new byte[0]));
     }
     return found;
-  }
-
-  /// The path of a target in origin form or, as proxies send it, absolute form.
-  static String path(String target) {
-    int start = 0;
-    int scheme = target.indexOf("://");
-    if (!target.startsWith("/") && scheme >= 0) {
-      start = target.indexOf('/', scheme + 3);
-      if (start < 0) {
-        return "/";
-      }
-    }
-    int query = target.indexOf('?', start);
-    return target.substring(start, query < 0 ? target.length() : query);
   }
 
   private static void sendInstead(Exchange exchange, Response answer) {

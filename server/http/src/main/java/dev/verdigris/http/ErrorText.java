@@ -17,20 +17,4 @@ enum ErrorText {
   static ErrorText of(HttpHeaders request) {
     return PLAIN_VALUE.equalsIgnoreCase(request.get(HEADER)) ? PLAIN : OF_CORROSION;
   }
-
-  /// In the answer to a query.
-  String query(SqlFailure failure) {
-    return switch (this) {
-      case OF_CORROSION -> failure.message();
-      case PLAIN -> failure.plainMessage();
-    };
-  }
-
-  /// In the answer to a transaction.
-  String transaction(SqlFailure failure) {
-    return switch (this) {
-      case OF_CORROSION -> "rusqlite: " + failure.message() + " (actor_id: None, version: None)";
-      case PLAIN -> failure.statedMessage();
-    };
-  }
 }

@@ -46,7 +46,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
   private final Connections connections;
   private final Dispatcher dispatcher;
-  private final HttpLimits limits;
+  private final TransportLimits limits;
   private @Nullable ActiveExchange current;
   private @Nullable BodyInput body;
 
@@ -62,7 +62,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   private boolean inputEnded;
   private boolean leaving;
 
-  ExchangeHandler(Connections connections, Dispatcher dispatcher, HttpLimits limits) {
+  ExchangeHandler(Connections connections, Dispatcher dispatcher, TransportLimits limits) {
     this.connections = connections;
     this.dispatcher = dispatcher;
     this.limits = limits;
@@ -134,7 +134,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         new BodyInput(
             HttpUtil.getContentLength(head, -1L),
             () -> channel.eventLoop().execute(() -> readBody(ctx)),
-            limits.requests().stallTimeout());
+            limits.readTimeout());
     body = content;
     bodyEnded = false;
     begin(ctx, RequestHead.of(head), content);
@@ -160,8 +160,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
   private void begin(ChannelHandlerContext ctx, RequestHead head, Body content) {
     var exchange =
-        new Exchange(
-            ctx.channel(), head, content, limits.results().stallTimeout(), connections.backlog());
+        new Exchange(ctx.channel(), head, content, limits.writeTimeout(), connections.backlog());
     current = exchange;
     connections.began(ctx.channel(), exchange);
     unbegun = exchange;
@@ -330,7 +329,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
               }
               var _ = connection.shutdownOutput();
               connection.config().setAutoRead(true);
-              Timers.whileOpen(ctx.channel(), limits.requests().stallTimeout(), ctx::close);
+              Timers.whileOpen(ctx.channel(), limits.readTimeout(), ctx::close);
             });
   }
 
@@ -376,7 +375,7 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   /// time. HTTP/1.0 has nothing to write: such a client must not wait for long.
   private void probe(ChannelHandlerContext ctx, Exchange exchange, Duration pause) {
     boolean canRead = exchange.head().protocolVersion().equals(HttpVersion.HTTP_1_1);
-    Duration wait = canRead ? pause : limits.requests().stallTimeout();
+    Duration wait = canRead ? pause : limits.readTimeout();
     Timers.whileOpen(
         ctx.channel(),
         wait,

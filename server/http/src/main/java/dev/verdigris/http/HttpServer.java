@@ -72,16 +72,20 @@ public final class HttpServer implements AutoCloseable {
       RequestListener listener)
       throws IOException {
     HttpLimits limits = config.limits();
+    TransportLimits transportLimits = transportLimits(limits);
     var connections =
         new Connections(
-            limits.connections(), new Backlog(limits.requests().memoryBytes() / PART_FOR_BACKLOG));
+            transportLimits, new Backlog(limits.requests().memoryBytes() / PART_FOR_BACKLOG));
     List<Route> routes = routes(config, store, live, vitals, listener);
     var gate = new RequestAuthenticator(config.endpointName(), config.identities());
-    var dispatcher = new Dispatcher(gate, routes, new RequestMemory(limits.requests()));
+    HttpLimits.Requests requests = limits.requests();
+    var memory =
+        new RequestMemory(requests.memoryBytes(), requests.bytesMax(), requests.memoryWaitMax());
+    var dispatcher = new Dispatcher(gate, routes, memory);
     var server = new HttpServer(connections, routes, gate);
     try {
       for (InetSocketAddress address : config.bindAddresses()) {
-        server.listen(address, new ConnectionSetup(connections, dispatcher, limits));
+        server.listen(address, new ConnectionSetup(connections, dispatcher, transportLimits));
       }
     } catch (IOException failure) {
       server.close();
@@ -100,6 +104,17 @@ public final class HttpServer implements AutoCloseable {
     gate.use(endpointName);
   }
 
+  private static TransportLimits transportLimits(HttpLimits limits) {
+    HttpLimits.Connections connections = limits.connections();
+    return new TransportLimits(
+        connections.openMax(),
+        connections.idleTimeout(),
+        connections.farewell(),
+        connections.drainTimeout(),
+        limits.requests().stallTimeout(),
+        limits.results().stallTimeout());
+  }
+
   private static List<Route> routes(
       HttpConfig config,
       Store store,
@@ -108,7 +123,11 @@ public final class HttpServer implements AutoCloseable {
       RequestListener listener)
       throws IOException {
     HttpLimits limits = config.limits();
-    var space = new SpillSpace(config.spillFolder(), limits.results());
+    var space =
+        new SpillSpace(
+            config.spillFolder(),
+            limits.results().spillBytesMax(),
+            limits.results().spillBytesInAllMax());
     var subscriptions = new Subscriptions(live, limits.streams());
     int permits = limits.requests().perRouteMax();
     return List.of(

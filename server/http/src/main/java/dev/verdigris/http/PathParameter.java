@@ -11,7 +11,7 @@ final class PathParameter {
   /// @param route the path of the route, such as `/v1/subscriptions/{id}`
   /// @throws HttpStatusException with 400 if its escapes are malformed
   static String of(String route, String target) {
-    String path = Dispatcher.path(target);
+    String path = path(target);
     String value = path.substring(route.indexOf('{'));
     try {
       return new QueryStringDecoder(value).path();
@@ -33,6 +33,20 @@ final class PathParameter {
         : path.startsWith(route.substring(0, parameter))
             && path.length() > parameter
             && path.indexOf('/', parameter) < 0;
+  }
+
+  /// The path of a target in origin form or, as proxies send it, absolute form.
+  static String path(String target) {
+    int start = 0;
+    int scheme = target.indexOf("://");
+    if (!target.startsWith("/") && scheme >= 0) {
+      start = target.indexOf('/', scheme + 3);
+      if (start < 0) {
+        return "/";
+      }
+    }
+    int query = target.indexOf('?', start);
+    return target.substring(start, query < 0 ? target.length() : query);
   }
 
   private static String name(String route) {

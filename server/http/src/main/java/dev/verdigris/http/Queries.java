@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `POST /v1/queries`: one statement that only reads, its rows streamed as they come.
 final class Queries implements Route.Prompt {
-  static final String PATH = "/v1/queries";
+  static final String PATH = ApiPaths.QUERIES;
 
   /// How long a query may run if the request says nothing.
   static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
@@ -135,7 +135,7 @@ final class Queries implements Route.Prompt {
       part = spool.take(exchange::hasInputEnded);
     } catch (SqlFailure failure) {
       throw new HttpStatusException(
-          Response.json(failure.kind().queryStatus, RowJson.error(errors.query(failure))));
+          Response.json(failure.kind().queryStatus, RowJson.error(failure.queryMessage(errors))));
     }
     if (part != null && spool.isTaken()) { // a short result goes out at once
       permit.close();

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /// Who may ask at all: first whether the request is meant for us, then whose token it carries. If
 /// nobody has a token, everyone may do everything. Safe for any thread.
 final class RequestAuthenticator {
-  static final String ENDPOINT_HEADER = "x-corrosion-requested-endpoint-name";
 
   private final Identities identities;
   private final RequestPrincipal anyone;

@@ -69,9 +69,9 @@ final class RequestDecoder extends HttpRequestDecoder {
   }
 
   private void remember(HttpRequest head, byte[] bytes) {
-    if (head.uri().startsWith(Transactions.PATH)) {
+    if (head.uri().startsWith(ApiPaths.TRANSACTIONS)) {
       transaction = CachedRequestHead.of(head, bytes);
-    } else if (head.uri().startsWith(Queries.PATH)) {
+    } else if (head.uri().startsWith(ApiPaths.QUERIES)) {
       query = CachedRequestHead.of(head, bytes);
     }
   }

@@ -24,6 +24,8 @@ record RequestHead(
     @Nullable String notJson,
     ErrorText errors,
     @Nullable String traceparent) {
+  static final String ENDPOINT_HEADER = "x-corrosion-requested-endpoint-name";
+
   private static final String SCHEME = "bearer ";
 
   static RequestHead of(HttpRequest request) {
@@ -33,7 +35,7 @@ record RequestHead(
         request.uri(),
         request.protocolVersion(),
         HttpUtil.isKeepAlive(request),
-        headers.get(RequestAuthenticator.ENDPOINT_HEADER),
+        headers.get(ENDPOINT_HEADER),
         token(headers),
         notJson(headers),
         ErrorText.of(headers),

@@ -1,6 +1,6 @@
 package dev.verdigris.http;
 
-import dev.verdigris.http.HttpLimits.Requests;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -37,16 +37,21 @@ final class RequestMemory {
   /// What the semaphores count.
   private static final int UNIT_BYTES = 1024;
 
-  private final Requests limits;
+  private final long requestBytesMax;
+  private final Duration waitMax;
   private final int smallUnits;
   private final int largeUnits;
   private final Semaphore small;
   private final Semaphore large;
 
-  RequestMemory(Requests limits) {
-    this.limits = limits;
-    this.smallUnits = units(limits.memoryBytes() / 4);
-    this.largeUnits = units(limits.memoryBytes()) - smallUnits;
+  /// @param memoryBytes the budget for all requests together
+  /// @param requestBytesMax the size limit of one request
+  /// @param waitMax how long a request may wait for memory
+  RequestMemory(long memoryBytes, long requestBytesMax, Duration waitMax) {
+    this.requestBytesMax = requestBytesMax;
+    this.waitMax = waitMax;
+    this.smallUnits = units(memoryBytes / 4);
+    this.largeUnits = units(memoryBytes) - smallUnits;
     this.small = new Semaphore(smallUnits, true);
     this.large = new Semaphore(largeUnits, true);
   }
@@ -109,8 +114,8 @@ final class RequestMemory {
       if (admitted || admitAtOnce()) {
         return;
       }
-      if (bodyBytes > limits.bytesMax()) {
-        throw tooLarge(limits.bytesMax());
+      if (bodyBytes > requestBytesMax) {
+        throw tooLarge(requestBytesMax);
       }
       admitted = true;
       if (bodyBytes <= SMALL_BODY_BYTES_MAX) {
@@ -148,8 +153,8 @@ final class RequestMemory {
 
     private void count(long bytes) {
       counted += bytes;
-      if (counted > limits.bytesMax()) {
-        throw tooLarge(limits.bytesMax());
+      if (counted > requestBytesMax) {
+        throw tooLarge(requestBytesMax);
       }
     }
 
@@ -210,7 +215,7 @@ final class RequestMemory {
     private void await(Semaphore part, int units) {
       try {
         if (!part.tryAcquire(units)
-            && !part.tryAcquire(units, limits.memoryWaitMax().toNanos(), TimeUnit.NANOSECONDS)) {
+            && !part.tryAcquire(units, waitMax.toNanos(), TimeUnit.NANOSECONDS)) {
           throw busy();
         }
       } catch (InterruptedException _) {

@@ -1,6 +1,5 @@
 package dev.verdigris.http;
 
-import dev.verdigris.http.HttpLimits.Results;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,12 +10,14 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Safe for any thread.
 final class SpillSpace {
   private final Path folder;
-  private final Results limits;
+  private final long resultBytesMax;
+  private final long totalBytesMax;
   private final AtomicLong taken = new AtomicLong();
 
-  SpillSpace(Path folder, Results limits) throws IOException {
+  SpillSpace(Path folder, long resultBytesMax, long totalBytesMax) throws IOException {
     this.folder = Files.createDirectories(folder);
-    this.limits = limits;
+    this.resultBytesMax = resultBytesMax;
+    this.totalBytesMax = totalBytesMax;
   }
 
   Path folder() {
@@ -31,10 +32,10 @@ final class SpillSpace {
   ///
   /// @return false if there is none
   boolean take(long bytes, long own) {
-    if (own + bytes > limits.spillBytesMax()) {
+    if (own + bytes > resultBytesMax) {
       return false;
     }
-    if (taken.addAndGet(bytes) > limits.spillBytesInAllMax()) {
+    if (taken.addAndGet(bytes) > totalBytesMax) {
       taken.addAndGet(-bytes);
       return false;
     }

@@ -127,7 +127,7 @@ final class Spool implements Lines, AutoCloseable {
       if (!begun) {
         failure = why;
       }
-      end(RowJson.error(errors.query(why)));
+      end(RowJson.error(why.queryMessage(errors)));
     } finally {
       lock.unlock();
     }

@@ -114,6 +114,22 @@ final class SqlFailure extends RuntimeException {
         getCause());
   }
 
+  /// Returns the error text for the response to a query.
+  String queryMessage(ErrorText format) {
+    return switch (format) {
+      case OF_CORROSION -> message();
+      case PLAIN -> plainMessage();
+    };
+  }
+
+  /// Returns the error text for the response to a transaction.
+  String transactionMessage(ErrorText format) {
+    return switch (format) {
+      case OF_CORROSION -> "rusqlite: " + message() + " (actor_id: None, version: None)";
+      case PLAIN -> statedMessage();
+    };
+  }
+
   Kind kind() {
     return kind;
   }

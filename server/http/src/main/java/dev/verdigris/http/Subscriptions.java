@@ -144,7 +144,7 @@ final class Subscriptions {
 
   private static HttpStatusException refused(ErrorText errors, SqlFailure failure) {
     return new HttpStatusException(
-        Response.json(failure.kind().queryStatus, RowJson.error(errors.query(failure))));
+        Response.json(failure.kind().queryStatus, RowJson.error(failure.queryMessage(errors))));
   }
 
   private Duration heartbeat(Exchange exchange) {

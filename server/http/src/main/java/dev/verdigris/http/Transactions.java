@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `POST /v1/transactions`: all statements in one transaction, or none.
 final class Transactions implements Route.Prompt {
-  static final String PATH = "/v1/transactions";
+  static final String PATH = ApiPaths.TRANSACTIONS;
 
   /// Statements of a transaction that an event loop may run by itself.
   private static final int SMALL_MAX = 4;
@@ -140,7 +140,7 @@ final class Transactions implements Route.Prompt {
   private Response failed(Asked asked, SqlFailure failure) {
     listener.transacted(System.nanoTime() - asked.nanos(), false);
     return ExecAnswer.failed(
-        failure.kind().transactionStatus, asked.errors().transaction(failure), actor);
+        failure.kind().transactionStatus, failure.transactionMessage(asked.errors()), actor);
   }
 
   private static Work run(

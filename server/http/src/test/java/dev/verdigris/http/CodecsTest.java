@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.model.SqlValue;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -93,7 +94,7 @@ class CodecsTest {
   }
 
   private static List<SqlStatement> read(byte[] body) {
-    var memory = new RequestMemory(HttpLimits.Requests.DEFAULT);
+    var memory = new RequestMemory(256L << 20, 256L << 20, Duration.ofSeconds(10));
     try (RequestMemory.Share share = memory.share(body.length)) {
       return StatementReader.readList(new Body.Whole(body), share);
     }

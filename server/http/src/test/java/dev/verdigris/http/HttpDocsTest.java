@@ -19,7 +19,7 @@ class HttpDocsTest {
           .isNotEmpty()
           .allSatisfy(route -> assertThat(text).contains("`" + route + "`"));
     }
-    assertThat(text).contains(RequestAuthenticator.ENDPOINT_HEADER);
+    assertThat(text).contains(RequestHead.ENDPOINT_HEADER);
     var requests = HttpLimits.Requests.DEFAULT;
     var results = HttpLimits.Results.DEFAULT;
     var streams = HttpLimits.Streams.DEFAULT;

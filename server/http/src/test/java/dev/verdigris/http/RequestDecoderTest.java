@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Test;
 class RequestDecoderTest {
   private static final List<String> REQUESTS =
       List.of(
-          RawClient.post(Queries.PATH, "\"SELECT 1\""),
-          RawClient.post(Queries.PATH, "1"),
-          RawClient.post(Queries.PATH, ""),
-          RawClient.post(Queries.PATH, RawClient.post(Queries.PATH, "within a body")),
-          RawClient.post(Transactions.PATH, "[]", "authorization: Bearer one"),
-          RawClient.post(Transactions.PATH, "[[]]", "authorization: Bearer two"),
-          RawClient.post(Transactions.PATH, "[]", "x: content-length: 2"),
-          RawClient.post(Transactions.PATH, "[]", "content-length: 2"),
-          RawClient.post(Transactions.PATH, "0\r\n\r\n", "transfer-encoding: chunked"),
+          RawClient.post(ApiPaths.QUERIES, "\"SELECT 1\""),
+          RawClient.post(ApiPaths.QUERIES, "1"),
+          RawClient.post(ApiPaths.QUERIES, ""),
+          RawClient.post(ApiPaths.QUERIES, RawClient.post(ApiPaths.QUERIES, "within a body")),
+          RawClient.post(ApiPaths.TRANSACTIONS, "[]", "authorization: Bearer one"),
+          RawClient.post(ApiPaths.TRANSACTIONS, "[[]]", "authorization: Bearer two"),
+          RawClient.post(ApiPaths.TRANSACTIONS, "[]", "x: content-length: 2"),
+          RawClient.post(ApiPaths.TRANSACTIONS, "[]", "content-length: 2"),
+          RawClient.post(ApiPaths.TRANSACTIONS, "0\r\n\r\n", "transfer-encoding: chunked"),
           "POST /v1/queries HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n",
           "GET /v1/health HTTP/1.1\r\n\r\n");
 
@@ -38,27 +38,27 @@ class RequestDecoderTest {
 
   @Test
   void transactionsAndQueriesInTurnAreParsedOnceEach() {
-    assertThat(isWhole(RawClient.post(Queries.PATH, "1"))).isFalse();
-    assertThat(isWhole(RawClient.post(Transactions.PATH, "1"))).isFalse();
+    assertThat(isWhole(RawClient.post(ApiPaths.QUERIES, "1"))).isFalse();
+    assertThat(isWhole(RawClient.post(ApiPaths.TRANSACTIONS, "1"))).isFalse();
 
-    assertThat(isWhole(RawClient.post(Queries.PATH, "1".repeat(100)))).isTrue();
-    assertThat(isWhole(RawClient.post(Transactions.PATH, "22"))).isTrue();
+    assertThat(isWhole(RawClient.post(ApiPaths.QUERIES, "1".repeat(100)))).isTrue();
+    assertThat(isWhole(RawClient.post(ApiPaths.TRANSACTIONS, "22"))).isTrue();
   }
 
   @Test
   void whatIsLargeOrExpectsAWordIsParsedEachTime() {
     for (String request :
         List.of(
-            RawClient.post(Queries.PATH, "1".repeat(RequestMemory.SMALL_BODY_BYTES_MAX + 1)),
-            RawClient.post(Queries.PATH, "1", "x: " + "y".repeat(CachedRequestHead.BYTES_MAX)),
-            RawClient.post(Queries.PATH, "1", "expect: 100-continue"))) {
+            RawClient.post(ApiPaths.QUERIES, "1".repeat(RequestMemory.SMALL_BODY_BYTES_MAX + 1)),
+            RawClient.post(ApiPaths.QUERIES, "1", "x: " + "y".repeat(CachedRequestHead.BYTES_MAX)),
+            RawClient.post(ApiPaths.QUERIES, "1", "expect: 100-continue"))) {
       assertThat(List.of(isWhole(request), isWhole(request))).containsOnly(false);
     }
   }
 
   @Test
   void tooManyRequestsAtOnceAreRefused() {
-    String one = RawClient.post(Queries.PATH, "1");
+    String one = RawClient.post(ApiPaths.QUERIES, "1");
     String many = one.repeat(RequestDecoder.PIPELINED_MAX);
     assertThat(List.of(isWhole(many), isWhole(many))).containsExactly(false, true);
 

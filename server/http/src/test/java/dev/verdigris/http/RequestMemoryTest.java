@@ -3,7 +3,6 @@ package dev.verdigris.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.http.HttpLimits.Requests;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,7 +21,7 @@ class RequestMemoryTest {
   private final RequestMemory memory = memory(Duration.ofMinutes(1));
 
   private static RequestMemory memory(Duration waitMax) {
-    return new RequestMemory(new Requests(1, 10 * MEMORY, MEMORY, waitMax, Duration.ofSeconds(1)));
+    return new RequestMemory(MEMORY, 10 * MEMORY, waitMax);
   }
 
   @Test

@@ -14,7 +14,7 @@ class SpoolTest {
   @Test
   void aLargeRowBehindASmallOneIsNotKeptBack(@TempDir Path folder)
       throws IOException, InterruptedException {
-    var space = new SpillSpace(folder, HttpLimits.Results.DEFAULT);
+    var space = new SpillSpace(folder, 1L << 30, 4L << 30);
     var large = new byte[Spool.CHUNK_BYTES + 1];
     for (int round = 0; round < ROUNDS; round++) {
       try (var spool = new Spool(space, 0)) {

@@ -188,17 +188,14 @@ class TransportTest {
   @Test
   void cases10To12TheEndpointDecides() throws IOException {
     try (HttpNode us = HttpNode.named("us")) {
-      HttpResponse<String> eu =
-          us.send(jsonTx(us).header(RequestAuthenticator.ENDPOINT_HEADER, "eu"));
+      HttpResponse<String> eu = us.send(jsonTx(us).header(RequestHead.ENDPOINT_HEADER, "eu"));
       assertThat(eu.statusCode()).isEqualTo(421);
       assertThat(eu.body()).isEmpty();
       assertThat(us.send(jsonTx(us)).statusCode()).isEqualTo(200);
-      assertThat(
-              us.send(jsonTx(us).header(RequestAuthenticator.ENDPOINT_HEADER, "us")).statusCode())
+      assertThat(us.send(jsonTx(us).header(RequestHead.ENDPOINT_HEADER, "us")).statusCode())
           .isEqualTo(200);
     }
-    assertThat(
-            node.send(jsonTx(node).header(RequestAuthenticator.ENDPOINT_HEADER, "eu")).statusCode())
+    assertThat(node.send(jsonTx(node).header(RequestHead.ENDPOINT_HEADER, "eu")).statusCode())
         .isEqualTo(200);
   }
 
