@@ -46,7 +46,7 @@
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- The oldest JDK that may compile and run us; `build/find-jdk` asks for the same. -->
+    <!-- The oldest JDK that can compile and run Verdigris; `build/find-jdk` has the same limit. -->
     <jdk.range>[25,)</jdk.range>
 
     <assertj.version>3.27.7</assertj.version>
@@ -63,7 +63,7 @@
     <opentelemetry.version>1.69.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.8</postgresql.version>
-    <!-- The one that Micrometer is built with. -->
+    <!-- The version that Micrometer is built with. -->
     <prometheus.version>1.7.0</prometheus.version>
     <slf4j.version>2.0.18</slf4j.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
@@ -72,11 +72,11 @@
 
     <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
 
-    <!-- Modules that nothing else runs beside have more of them at a time, as many wait for a disk or
-         another process. Where the processors are busy anyway, that would cost a tenth more. -->
+    <!-- Test classes that run at once. Modules whose tests mostly wait for a disk or another process
+         raise this; in CPU-bound modules that would cost about 10 % more time. -->
     <test.classes.at.a.time>2</test.classes.at.a.time>
 
-    <!-- Tests end before the optimising compiler of their JVM has paid off. -->
+    <!-- Test JVMs exit before C2 compilation pays off. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
   </properties>
 
@@ -228,7 +228,7 @@
         <artifactId>opentelemetry-exporter-otlp</artifactId>
         <version>${opentelemetry.version}</version>
         <exclusions>
-          <!-- The JDK's own client does, for 3 MB less. -->
+          <!-- The JDK's HTTP client is enough, and saves 3 MB. -->
           <exclusion>
             <groupId>io.opentelemetry</groupId>
             <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
@@ -240,7 +240,7 @@
         <artifactId>s3</artifactId>
         <version>${aws.version}</version>
         <exclusions>
-          <!-- What Java brings along suffices, and weighs less. -->
+          <!-- The JDK's HTTP client is enough, and smaller. -->
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>apache5-client</artifactId>
@@ -265,7 +265,7 @@
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
         <exclusions>
-          <!-- The binary format, 2 MB, which is asked for with native histograms only. -->
+          <!-- The binary format (2 MB), which Prometheus requests only for native histograms. -->
           <exclusion>
             <groupId>io.prometheus</groupId>
             <artifactId>prometheus-metrics-exposition-formats</artifactId>
@@ -358,6 +358,33 @@
           <version>3.9.0</version>
         </plugin>
         <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <!-- Run by `build/format`, from the root, over all modules. -->
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>**/*.java</include>
+              </includes>
+              <excludes>
+                <exclude>**/target/**</exclude>
+                <exclude>**/node_modules/**</exclude>
+              </excludes>
+              <googleJavaFormat>
+                <version>1.36.1</version>
+                <reflowLongStrings>true</reflowLongStrings>
+                <formatJavadoc>false</formatJavadoc>
+              </googleJavaFormat>
+            </java>
+          </configuration>
+        </plugin>
+        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.2</version>
@@ -367,14 +394,14 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.5</version>
           <configuration>
-            <!-- What javac has made is not verified again: it took each JVM a second. -->
+            <!-- Bytecode verification is off because it costs each JVM a second. -->
             <argLine>${test.jvm.args} ${test.jvm.compiler} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions
                 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
-              <!-- Several classes at a time, the tests of a class one after the other. Those that take
-                   longest have an @Order and begin first, or nothing runs beside their end. -->
+              <!-- Classes run in parallel, and the tests of one class in sequence. The slowest classes have
+                   an @Order so that they start first and do not run alone at the end. -->
               <configurationParameters>
                 junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
                 junit.jupiter.execution.parallel.enabled = true
@@ -396,7 +423,7 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- The optimising compiler would take longer than it saves. -->
+              <!-- C2 compilation would take longer than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
@@ -406,7 +433,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Runs before the toolchain plugin and says more than it would when there is no JDK. -->
+        <!-- Runs before the toolchain plugin, to give a more helpful error if there is no JDK. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -447,8 +474,8 @@
 
   <profiles>
     <profile>
-      <!-- Warnings are errors, except for who only wants to run Verdigris (`build/up-to-date`): another
-           JDK may warn of more. Error Prone and NullAway run by themselves, in `build/lint`. -->
+      <!-- Warnings are errors, except in a build that only runs Verdigris (`build/up-to-date`), because
+           another JDK may have more warnings. Error Prone and NullAway run separately, in `build/lint`. -->
       <id>checks</id>
       <activation>
         <property>
@@ -473,7 +500,7 @@
       </build>
     </profile>
     <profile>
-      <!-- `mvn verify -Psoak`: the tests that draw their cases by chance draw many more. -->
+      <!-- `mvn verify -Psoak`: randomized tests run many more cases. -->
       <id>soak</id>
       <properties>
         <test.jvm.compiler>-XX:TieredStopAtLevel=4</test.jvm.compiler>
@@ -506,7 +533,7 @@
     </profile>
     <profile>
       <!-- The jar plugin checks a module descriptor with the `jar` of the JDK that runs Maven, which
-           may be too old to read ours. It therefore packs the classes, and `build/describe-jar` adds the
+           may be too old to read it. So the plugin packages only the classes, and `build/describe-jar` adds the
            descriptor. -->
       <id>module-descriptor</id>
       <activation>

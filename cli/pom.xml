@@ -15,6 +15,8 @@
 
   <properties>
     <dist.directory>${project.build.directory}/dist/verdigris</dist.directory>
+    <dist.jars>${project.build.directory}/dist-jars</dist.jars>
+    <quic.jar>netty-codec-native-quic-${netty.version}</quic.jar>
     <test.classes.at.a.time>4</test.classes.at.a.time>
   </properties>
 
@@ -55,8 +57,8 @@
       <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-store</artifactId>
     </dependency>
-    <!-- Netty's classes name these. Where they are missing, the AOT cache leaves some of Netty out, and
-         each start looks for those in every jar before it begins. -->
+    <!-- Netty's classes refer to these. Without them the AOT cache omits part of Netty, and every
+         start searches all jars for the omitted classes. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-classes</artifactId>
@@ -75,7 +77,7 @@
       <artifactId>fastcsv</artifactId>
       <version>4.3.1</version>
     </dependency>
-    <!-- The prompt, and signals. Its terminals come from the JDK, so the native ones stay behind. -->
+    <!-- The SQL prompt and signal handling. Terminals use the JDK's FFM API, so the JNI ones are excluded. -->
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
@@ -105,27 +107,9 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifest>
-              <mainClass>dev.verdigris.cli.Main</mainClass>
-              <!-- An explicit class path in a fixed order: the AOT cache is bound to it. -->
-              <addClasspath>true</addClasspath>
-              <useUniqueVersions>false</useUniqueVersions>
-            </manifest>
-            <manifestEntries>
-              <!-- SQLite and QUIC are native code. -->
-              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
 
-      <!-- Tests that start nodes start those of the distribution, as users do, and for a fraction of the
-           processor time that its classes take without the AOT cache. -->
+      <!-- Tests that start nodes use the distribution, as users do. Its AOT cache saves most of the
+           CPU time of a start. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -163,7 +147,7 @@
         </executions>
       </plugin>
 
-      <!-- The distribution: target/dist/verdigris, a folder that runs wherever it is copied. -->
+      <!-- The distribution: target/dist/verdigris, a directory that runs wherever it is copied. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -180,6 +164,9 @@
                 <fileset>
                   <directory>${dist.directory}</directory>
                 </fileset>
+                <fileset>
+                  <directory>${dist.jars}</directory>
+                </fileset>
               </filesets>
             </configuration>
           </execution>
@@ -190,14 +177,89 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>dist-dependencies</id>
+            <!-- These stay separate, so that a package can omit those of other platforms. -->
+            <id>dist-native-jars</id>
             <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${dist.directory}/lib</outputDirectory>
+              <includeArtifactIds>netty-codec-native-quic</includeArtifactIds>
+              <outputDirectory>${dist.jars}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- One jar, because the JVM searches every jar for each service that a node loads at start-up. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>dist-jar</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <outputFile>${dist.jars}/verdigris.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <excludes>
+                  <exclude>io.netty:netty-codec-native-quic:*:*</exclude>
+                </excludes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <!-- Signatures would be invalid, and the AOT cache skips signed classes. -->
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.DSA</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                    <exclude>META-INF/*.EC</exclude>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
+                    <exclude>**/module-info.class</exclude>
+                    <!-- Native libraries for platforms on which a node does not run. -->
+                    <exclude>%regex[(aix|freebsd|win)/.*]</exclude>
+                    <exclude>%regex[linux/(?!x86_64/|aarch64/|amd64/).+/.+]</exclude>
+                    <exclude>%regex[org/sqlite/native/(?!Mac/|Linux(-Musl)?/(x86_64|aarch64)/).+/.+/.+]</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <mainClass>dev.verdigris.cli.Main</mainClass>
+                  <manifestEntries>
+                    <Implementation-Version>${project.version}</Implementation-Version>
+                    <Multi-Release>true</Multi-Release>
+                    <!-- SQLite and QUIC are native code. -->
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                    <Class-Path>${quic.jar}-linux-x86_64.jar ${quic.jar}-linux-aarch_64.jar ${quic.jar}-osx-aarch_64.jar</Class-Path>
+                  </manifestEntries>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.md</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/io.netty.versions.properties</resource>
+                </transformer>
+              </transformers>
             </configuration>
           </execution>
         </executions>
@@ -215,13 +277,13 @@
             <configuration>
               <executable>${project.basedir}/../build/make-dist</executable>
               <arguments>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                <argument>${dist.jars}</argument>
                 <argument>${dist.directory}</argument>
               </arguments>
             </configuration>
           </execution>
           <execution>
-            <!-- Its first run records the AOT cache; nodes that start meanwhile go without. -->
+            <!-- The first run records the AOT cache. Nodes that started during it would have no cache. -->
             <id>dist-cache</id>
             <phase>pre-integration-test</phase>
             <goals>

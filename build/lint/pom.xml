@@ -16,16 +16,16 @@
   <name>Verdigris lint</name>
   <description>Error Prone and NullAway over the code of all modules.</description>
 
-  <!-- One javac for all sources and one for all tests. Within each module's own, the modules above would
-       wait for the checks, which take five times as long as compiling. -->
+  <!-- One javac run checks all sources, and one all tests. The checks take five times as long as
+       compiling, so running them in each module would delay the modules that depend on it. -->
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <errorprone.options>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand -Xep:ReferenceEquality:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:InvalidInlineTag:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidParam:OFF -Xep:InvalidLink:OFF -Xep:UnusedVariable:WARN -Xep:ImmutableEnumChecker:OFF</errorprone.options>
-    <!-- About libraries and annotations that none of our code uses, such as Guice, Mockito, Truth, protocol
-         buffers and Android. They find nothing, and take a third of the time of all checks. In the
-         file that javac reads them from, a line that ends with a backslash goes on. -->
+    <!-- Checks for libraries that Verdigris does not use, such as Guice, Mockito, Truth, protocol buffers
+         and Android. They take a third of the time of all checks. In the argument file that javac
+         reads, a trailing backslash continues the line. -->
     <errorprone.elsewhere>-Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF \
       -Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:AsyncCallableReturnsNull:OFF \
       -Xep:AsyncFunctionReturnsNull:OFF -Xep:AutoValueBoxedValues:OFF \
@@ -92,7 +92,7 @@
       -Xep:UnnecessaryQualifier:OFF -Xep:UseBinds:OFF -Xep:WakelockReleasedDangerously:OFF \
       -Xep:WrongOneof:OFF</errorprone.elsewhere>
   </properties>
-  <!-- What the code of any module uses. -->
+  <!-- The libraries that any module uses. -->
   <dependencies>
     <dependency>
       <groupId>io.netty</groupId>
@@ -262,8 +262,8 @@
                 <testInclude>clients/java/src/test/java/**/*.java</testInclude>
                 <testInclude>testing/*/src/test/java/**/*.java</testInclude>
               </testIncludes>
-              <!-- All its errors, but of its 310 warnings, which take a third of the time of javac,
-                   only those about what is unused, unclosed or forgotten. -->
+              <!-- All error checks, but only the warnings about unused, unclosed or forgotten things. All
+                   310 warnings would take a third of the compile time. -->
               <compilerArgs combine.children="append">
                 <arg>-Xplugin:ErrorProne ${errorprone.options} ${errorprone.elsewhere} -XepDisableAllWarnings -Xep:AssertionFailureIgnored:WARN -Xep:MissingOverride:WARN -Xep:StreamResourceLeak:WARN -Xep:UnusedMethod:WARN -Xep:UnusedNestedClass:WARN</arg>
               </compilerArgs>
