@@ -7,47 +7,72 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Holds the walls: the rules of CONTRIBUTING that a machine can check, over all modules.
-///
-/// That each rule can fail is the matter of the tests beside this one.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS) // reads all files once
+/// Checks all modules against the rules of CONTRIBUTING.md that a program can check. The other tests
+/// in this package show that each rule can fail.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS) // reads all files only once
 class ArchitectureTest {
-  private final Repository house = Repository.find();
-  private final List<SourceText> sources = house.sources();
-  private final List<Bytecode> classes = house.classes();
+  private final Repository repository = Repository.find();
+  private final List<SourceText> sources = repository.sources();
+  private final List<Bytecode> classes = repository.classes();
 
   @Test
-  void everyMainSourceIsCompiledAndEveryRoomHasItsSign() {
-    assertThat(house.modules()).contains("core", "cli");
+  void everyMainSourceIsCompiledAndEveryPackageIsDocumented() {
+    assertThat(repository.modules()).contains("engine/core", "cli");
     assertThat(sources).isNotEmpty();
-    assertTidy(PackageRules.check(sources, classes));
+    assertNoViolations(PackageRules.check(sources, classes));
   }
 
   @Test
-  void everySourceKeepsItsShape() {
-    assertTidy(sources.stream().flatMap(s -> SourceRules.check(s).stream()).toList());
+  void everySourceFollowsTheConventions() {
+    assertNoViolations(sources.stream().flatMap(s -> SourceRules.check(s).stream()).toList());
   }
 
   @Test
-  void nobodyTouchesWhatItsRoomMayNot() {
-    assertTidy(classes.stream().flatMap(c -> ClassRules.check(c).stream()).toList());
+  void noClassUsesAForbiddenApi() {
+    assertNoViolations(classes.stream().flatMap(c -> ClassRules.check(c).stream()).toList());
   }
 
   @Test
-  void thePackagesUseEachOtherAsListed() {
-    var allowed = Repository.read(house.root().resolve(PackageDependencies.LIST)).lines().toList();
-    assertTidy(PackageDependencies.check(classes, allowed));
+  void enginePackagesHaveOnlyListedDependencies() {
+    var allowed =
+        Repository.read(repository.root().resolve(PackageDependencies.LIST)).lines().toList();
+    assertNoViolations(PackageDependencies.check(classes, allowed));
   }
 
   @Test
-  void everyFileHasANameThatAnySystemTakes() {
-    assertThat(house.files()).contains("verdigris");
-    assertTidy(FileNameRules.check(house.files()));
+  void everyFileNameIsPortable() {
+    assertThat(repository.files()).contains("verdigris");
+    assertNoViolations(FileNameRules.check(repository.files()));
   }
 
-  private static void assertTidy(List<Finding> findings) {
+  @Test
+  void modulesDependOnlyOnLowerLayers() {
+    assertNoViolations(LayerRules.check(classes));
+  }
+
+  @Test
+  void releasedApiStillExists() {
+    var released = Repository.read(repository.root().resolve(ReleasedApi.LIST)).lines().toList();
+    assertThat(released).hasSizeGreaterThan(300);
+    assertNoViolations(ReleasedApi.check(classes, released));
+  }
+
+  @Test
+  void sourcesAndDocumentsUseStandardTerms() {
+    var texts = repository.files().stream().filter(WordingRules::appliesTo).toList();
+    assertThat(texts).contains("README.md", "cli/pom.xml");
+    assertNoViolations(
+        texts.stream()
+            .flatMap(
+                file ->
+                    WordingRules.check(file, Repository.read(repository.root().resolve(file)))
+                        .stream())
+            .toList());
+  }
+
+  private static void assertNoViolations(List<Finding> findings) {
     if (!findings.isEmpty()) {
-      fail(findings.size() + " untidy:\n" + Finding.list(findings));
+      fail(findings.size() + " rule violations:\n" + Finding.list(findings));
     }
   }
 }

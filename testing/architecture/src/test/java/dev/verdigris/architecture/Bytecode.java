@@ -20,13 +20,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 
-/// What one compiled class mentions, read from its constant pool: nothing that the class can reach
-/// is missing there, be it a call, a method reference, a field's type or a type argument.
+/// The classes and members that one compiled class refers to. They are read from its constant pool,
+/// so calls, method references, field types and type arguments are all included.
 ///
-/// @param module the Maven module it belongs to
-/// @param file its source, relative to the root
-/// @param name its name with slashes
-/// @param classes every class mentioned, names with slashes, sorted
+/// @param module the directory of its Maven module, relative to the repository root
+/// @param file its source file, relative to the repository root
+/// @param name its internal name, with slashes
+/// @param classes the internal names of all referenced classes, sorted
 record Bytecode(String module, String file, String name, Set<String> classes, ClassModel model) {
   /// A method or field of another class.
   record Member(String owner, String name, String descriptor) {}
@@ -44,17 +44,17 @@ record Bytecode(String module, String file, String name, Set<String> classes, Cl
             .findAttribute(Attributes.sourceFile())
             .map(attribute -> attribute.sourceFile().stringValue())
             .orElse(name.substring(name.lastIndexOf('/') + 1) + ".java");
-    String folder = name.substring(0, name.lastIndexOf('/') + 1);
+    String directory = name.substring(0, name.lastIndexOf('/') + 1);
     return new Bytecode(
-        module, module + "/src/main/java/" + folder + source, name, classesIn(model), model);
+        module, module + "/src/main/java/" + directory + source, name, classesIn(model), model);
   }
 
   /// The package of this class, without `dev.verdigris.`.
-  String room() {
-    return roomOf(name);
+  String packageName() {
+    return packageOf(name);
   }
 
-  static String roomOf(String className) {
+  static String packageOf(String className) {
     return className
         .substring(0, className.lastIndexOf('/'))
         .replaceFirst("^dev/verdigris/?", "")
@@ -81,13 +81,13 @@ record Bytecode(String module, String file, String name, Set<String> classes, Cl
     if (CLASS_NAME.matcher(text).matches()) {
       classes.add(text);
     }
-    var mentioned = IN_DESCRIPTOR.matcher(text);
-    while (mentioned.find()) {
-      classes.add(mentioned.group(1));
+    var referenced = IN_DESCRIPTOR.matcher(text);
+    while (referenced.find()) {
+      classes.add(referenced.group(1));
     }
   }
 
-  /// Every method and field mentioned, of this class and of others.
+  /// Returns every referenced method and field, including those of this class.
   List<Member> members() {
     return StreamSupport.stream(model.constantPool().spliterator(), false)
         .filter(MemberRefEntry.class::isInstance)
@@ -100,8 +100,8 @@ record Bytecode(String module, String file, String name, Set<String> classes, Cl
         entry.owner().asInternalName(), entry.name().stringValue(), entry.type().stringValue());
   }
 
-  /// The first line with an instruction on a member that passes; 1 if there is none, as when the
-  /// class is mentioned as a type only.
+  /// Returns the first line with an instruction that uses a matching member, or 1 if there is none,
+  /// as when a class is used only as a type.
   int lineOf(Predicate<Member> wanted) {
     return model.methods().stream()
         .flatMap(method -> method.code().stream())

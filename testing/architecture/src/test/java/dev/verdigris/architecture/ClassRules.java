@@ -6,23 +6,24 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Who may touch what outside our own packages.
+/// Restricts which parts of the JDK and which libraries each module and package may use.
 final class ClassRules {
-  /// A class that some rooms may not mention.
+  /// Forbids some classes to refer to certain other classes.
   ///
-  /// @param applies to which class of ours
-  /// @param banned matches names with slashes
+  /// @param applies selects the Verdigris classes that the rule covers
+  /// @param banned matches internal class names, with slashes
   private record ClassRule(Predicate<Bytecode> applies, Pattern banned, String advice) {}
 
-  /// A method or field that some rooms may not mention.
+  /// Forbids some classes to refer to certain methods or fields.
   ///
   /// @param banned matches `owner.name descriptor`
   private record MemberRule(Predicate<Bytecode> applies, Pattern banned, String advice) {}
 
-  private static final Set<String> NETTY_MODULES = Set.of("net", "http", "metrics", "agent");
+  private static final Set<String> NETTY_MODULES =
+      Set.of("engine/net", "node", "server/http", "server/metrics", "server/agent");
 
-  /// What calls functions of C: the binding to SQLite, and what Java has no name for.
-  private static final Set<String> NATIVE_ROOMS = Set.of("sqlite", "cli.service");
+  /// The packages that call C functions: the SQLite binding, and system calls that Java lacks.
+  private static final Set<String> NATIVE_PACKAGES = Set.of("sqlite", "cli.service");
 
   private static final List<ClassRule> CLASS_RULES =
       List.of(
@@ -32,52 +33,52 @@ final class ClassRules {
                   "java/lang/(?:Thread\\w*|Runtime|Process\\w*"
                       + "|InheritableThreadLocal|ScopedValue)(?:\\$.*)?"
                       + "|java/util/Timer\\w*"),
-              "core has no threads; answer with an Effect and let the driver act."),
+              "core has no threads; return an Effect for the driver to execute."),
           new ClassRule(
               ClassRules::isInCore,
               Pattern.compile("java/util/concurrent/(?!atomic/|locks/).*"),
-              "core has no threads; who owns the Node owns all of it."),
+              "core has no threads; one caller owns the state machine and all of its state."),
           new ClassRule(
               ClassRules::isInCore,
               Pattern.compile("java/net/.*|java/nio/channels/.*"),
-              "core has no sockets; a peer's address is a value of its own."),
+              "core has no sockets; use NodeAddress for a peer's address."),
           new ClassRule(
               ClassRules::isInCore,
               Pattern.compile("java/nio/file/.*|java/io/(?:File|RandomA|Console).*"),
-              "core has no files; the store keeps what must last."),
+              "core has no files; the store persists state."),
           new ClassRule(
               ClassRules::isInCore,
               Pattern.compile("java/lang/System\\$Logger.*|java/util/logging/.*"),
-              "core never logs; it announces an Event."),
+              "core never logs; emit an Event instead."),
           new ClassRule(
               ClassRules::isInCore,
               Pattern.compile("java/time/(?:Clock|InstantSource)"),
-              "Time comes in as a Moment."),
+              "Take the time as a Moment parameter."),
           new ClassRule(
               ClassRules::isInCore,
               Pattern.compile(
                   "java/security/SecureRandom" + "|java/util/random/RandomGeneratorFactory"),
-              "Chance comes in as a RandomGenerator."),
+              "Take a RandomGenerator as a parameter."),
           new ClassRule(
               ClassRules::isInCore,
               Pattern.compile("(?!java/|dev/verdigris/|org/jspecify/).*"),
               "core depends on java.base only."),
           new ClassRule(
-              bytecode -> !NATIVE_ROOMS.contains(bytecode.room()),
+              bytecode -> !NATIVE_PACKAGES.contains(bytecode.packageName()),
               Pattern.compile("java/lang/foreign/(?!MemorySegment|ValueLayout).*"),
-              "Only dev.verdigris.sqlite sees the driver; others see its bytes."),
+              "Native access belongs in dev.verdigris.sqlite; use its API."),
           new ClassRule(
-              bytecode -> !bytecode.room().equals("sqlite"),
+              bytecode -> !bytecode.packageName().equals("sqlite"),
               Pattern.compile("org/sqlite/.*"),
-              "Only dev.verdigris.sqlite sees the driver; others see its bytes."),
+              "Native access belongs in dev.verdigris.sqlite; use its API."),
           new ClassRule(
               bytecode -> !NETTY_MODULES.contains(bytecode.module()),
               Pattern.compile("io/netty/.*"),
-              "Only net, http, metrics and agent see Netty; use their types."),
+              "Only modules with network listeners use Netty; use their types instead."),
           new ClassRule(
-              bytecode -> !bytecode.room().equals("sqlite"),
+              bytecode -> !bytecode.packageName().equals("sqlite"),
               Pattern.compile("java/sql/.*|javax/sql/.*"),
-              "We do not use JDBC; use dev.verdigris.sqlite."));
+              "Verdigris does not use JDBC; use dev.verdigris.sqlite."));
 
   private static final List<MemberRule> MEMBER_RULES =
       List.of(
@@ -86,7 +87,7 @@ final class ClassRules {
               Pattern.compile(
                   "java/lang/System\\.(?:nanoTime|currentTimeMillis) .*"
                       + "|java/time/\\w+\\.now .*"),
-              "Time comes in as a Moment."),
+              "Take the time as a Moment parameter."),
           new MemberRule(
               ClassRules::isInCore,
               Pattern.compile(
@@ -95,20 +96,20 @@ final class ClassRules {
                       + "|java/util/(?:Splittable)?Random\\.<init> \\(\\)V"
                       + "|java/util/random/RandomGenerator\\.(?:of|getDefault) .*"
                       + "|java/util/Collections\\.shuffle \\(Ljava/util/List;\\)V"),
-              "Chance comes in as a RandomGenerator."),
+              "Take a RandomGenerator as a parameter."),
           new MemberRule(
               ClassRules::isInCore,
               Pattern.compile(
                   "java/util/(?:Set|Map)\\.(?:of|ofEntries|copyOf) .*"
                       + "|java/util/stream/Collectors\\.toUnmodifiable(?:Set|Map) .*"
                       + "|java/lang/System\\.identityHashCode .*"),
-              "Its order differs between runs; use a sorted or linked collection."),
+              "The iteration order differs between runs; use a sorted or linked collection."),
           new MemberRule(
               ClassRules::isInCore,
               Pattern.compile(
                   "java/lang/System\\.(?:getenv|getProperty|getProperties"
                       + "|getLogger|in|out|err|exit|load|loadLibrary) .*"),
-              "core knows nothing of the process it runs in; take a parameter."));
+              "core does not access its process; take a parameter instead."));
 
   private ClassRules() {}
 
@@ -133,7 +134,7 @@ final class ClassRules {
     for (var rule : MEMBER_RULES) {
       if (rule.applies().test(bytecode)) {
         bytecode.members().stream()
-            .filter(member -> rule.banned().asMatchPredicate().test(spelled(member)))
+            .filter(member -> rule.banned().asMatchPredicate().test(signature(member)))
             .forEach(
                 member ->
                     findings.add(
@@ -151,10 +152,10 @@ final class ClassRules {
   }
 
   private static boolean isInCore(Bytecode bytecode) {
-    return bytecode.module().equals("core");
+    return bytecode.module().equals("engine/core");
   }
 
-  private static String spelled(Bytecode.Member member) {
+  private static String signature(Bytecode.Member member) {
     return member.owner() + "." + member.name() + " " + member.descriptor();
   }
 }

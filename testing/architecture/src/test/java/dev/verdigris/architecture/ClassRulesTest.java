@@ -38,11 +38,11 @@ class ClassRulesTest {
         "java/util/Map | copyOf | (Ljava/util/Map;)Ljava/util/Map;",
         "java/util/stream/Collectors | toUnmodifiableSet | ()Ljava/util/stream/Collector;",
       })
-  void aForbiddenCallIsFoundInCoreAtItsLine(String owner, String name, String descriptor) {
-    assertThat(ClassRules.check(caller("core", "swim", owner, name, descriptor)))
+  void reportsForbiddenCallInCoreAtItsLine(String owner, String name, String descriptor) {
+    assertThat(ClassRules.check(caller("engine/core", "swim", owner, name, descriptor)))
         .singleElement()
         .asString()
-        .startsWith("core/src/main/java/dev/verdigris/swim/Planted.java:7: ")
+        .startsWith("engine/core/src/main/java/dev/verdigris/swim/Planted.java:7: ")
         .contains(owner.replace('/', '.') + "." + name);
     assertThat(ClassRules.check(caller("agent", "agent", owner, name, descriptor))).isEmpty();
   }
@@ -58,8 +58,8 @@ class ClassRulesTest {
         "java/lang/RuntimeException | <init> | ()V",
         "java/util/concurrent/atomic/AtomicLong | <init> | ()V",
       })
-  void whatIsTheSameInEveryRunIsAllowedInCore(String owner, String name, String descriptor) {
-    assertThat(ClassRules.check(caller("core", "swim", owner, name, descriptor))).isEmpty();
+  void allowsDeterministicCallsInCore(String owner, String name, String descriptor) {
+    assertThat(ClassRules.check(caller("engine/core", "swim", owner, name, descriptor))).isEmpty();
   }
 
   @ParameterizedTest
@@ -87,13 +87,13 @@ class ClassRulesTest {
         "java/security/SecureRandom",
         "com/example/Anything"
       })
-  void aForbiddenClassIsFoundInCoreEvenAsAFieldType(String type) {
-    assertThat(ClassRules.check(fieldOf("core", "swim", type))).hasSize(1);
+  void reportsForbiddenClassInCoreEvenAsFieldType(String type) {
+    assertThat(ClassRules.check(fieldOf("engine/core", "swim", type))).hasSize(1);
     assertThat(ClassRules.check(fieldOf("agent", "agent", type))).isEmpty();
   }
 
   @Test
-  void onlyTheSqlitePackageSeesTheDriver() {
+  void allowsNativeAccessOnlyInSqlitePackage() {
     for (String type : List.of("java/lang/foreign/Arena", "org/sqlite/SQLiteJDBCLoader")) {
       assertThat(ClassRules.check(fieldOf("store", "crr", type))).hasSize(1);
       assertThat(ClassRules.check(fieldOf("store", "sqlite", type))).isEmpty();
@@ -103,38 +103,39 @@ class ClassRulesTest {
   }
 
   @Test
-  void onlyWhoTalksToANetworkSeesNetty() {
+  void allowsNettyOnlyInNetworkModules() {
     String type = "io/netty/buffer/ByteBuf";
     assertThat(ClassRules.check(fieldOf("store", "store", type))).hasSize(1);
-    assertThat(ClassRules.check(fieldOf("net", "net", type))).isEmpty();
+    assertThat(ClassRules.check(fieldOf("engine/net", "net", type))).isEmpty();
   }
 
   @Test
-  void nobodySeesJdbcButWhereItLoadsTheLibrary() {
+  void allowsJdbcOnlyInSqlitePackage() {
     assertThat(ClassRules.check(fieldOf("store", "store", "java/sql/Connection"))).hasSize(1);
     assertThat(ClassRules.check(fieldOf("store", "sqlite", "java/sql/Connection"))).isEmpty();
   }
 
   @Test
-  void aMethodReferenceIsFoundLikeACall() throws Exception {
+  void reportsMethodReferenceLikeACall() throws Exception {
     LongSupplier planted = System::nanoTime;
     assertThat(planted).isNotNull();
     String resource = "ClassRulesTest.class";
     try (var compiled = ClassRulesTest.class.getResourceAsStream(resource)) {
       assertThat(compiled).isNotNull();
-      var asCore = Bytecode.of("core", compiled.readAllBytes());
+      var asCore = Bytecode.of("engine/core", compiled.readAllBytes());
       assertThat(ClassRules.check(asCore))
           .anyMatch(finding -> finding.advice().startsWith("java.lang.System.nanoTime"));
     }
   }
 
-  static Bytecode caller(String module, String room, String owner, String name, String descriptor) {
+  static Bytecode caller(
+      String module, String packageName, String owner, String name, String descriptor) {
     var type = MethodTypeDesc.ofDescriptor(descriptor);
     return Bytecode.of(
         module,
         ClassFile.of()
             .build(
-                planted(room),
+                planted(packageName),
                 planted ->
                     planted.withMethodBody(
                         "m",
@@ -155,16 +156,16 @@ class ClassRulesTest {
                         })));
   }
 
-  static Bytecode fieldOf(String module, String room, String type) {
+  static Bytecode fieldOf(String module, String packageName, String type) {
     return Bytecode.of(
         module,
         ClassFile.of()
             .build(
-                planted(room),
+                planted(packageName),
                 planted -> planted.withField("f", ClassDesc.ofInternalName(type), 0)));
   }
 
-  private static ClassDesc planted(String room) {
-    return ClassDesc.of("dev.verdigris." + room + ".Planted");
+  private static ClassDesc planted(String packageName) {
+    return ClassDesc.of("dev.verdigris." + packageName + ".Planted");
   }
 }

@@ -9,13 +9,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FileNameRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"store/:memory:", "a?b", "docs/aux.md", "nul", "end.", "x /y", "a\\b"})
-  void aNameThatWindowsRefusesIsFound(String file) {
+  void reportsNameThatIsInvalidOnWindows(String file) {
     assertThat(FileNameRules.check(List.of(file))).hasSize(1);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {".mvn/jvm.config", "docs/auxiliary.md", "store/src/A.java", "a b"})
-  void anOrdinaryNameIsFine(String file) {
+  void acceptsOrdinaryName(String file) {
     assertThat(FileNameRules.check(List.of(file))).isEmpty();
   }
 }

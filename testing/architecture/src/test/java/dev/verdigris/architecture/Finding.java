@@ -3,11 +3,11 @@ package dev.verdigris.architecture;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// One broken rule: where it is broken and what to do about it.
+/// One violation of a rule.
 ///
-/// @param file relative to the root
-/// @param line from 1; 1 also when the whole file is meant
-/// @param advice what is wrong and what to do instead, one sentence each
+/// @param file the path relative to the repository root
+/// @param line the line number, starting at 1; also 1 if the violation concerns the whole file
+/// @param advice what is wrong and how to fix it
 record Finding(String file, int line, String advice) implements Comparable<Finding> {
   @Override
   public String toString() {

@@ -6,12 +6,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Finds methods in a source by their braces.
+/// Finds the methods in a source file by matching braces.
 ///
-/// Line tables of class files would not do: a constructor's table has the lines of all field
-/// initialisers, and a lambda has a table of its own.
+/// The line tables of class files are not suitable: a constructor's table includes all field
+/// initializers, and a lambda has its own table.
 final class Methods {
-  /// A method, constructor or initialiser, from the first line of its head to its last brace.
+  /// A method, constructor or initializer, from the first line of its header to its closing brace.
   record Span(int firstLine, int lastLine) {
     int lines() {
       return lastLine - firstLine + 1;
@@ -52,10 +52,10 @@ final class Methods {
         case '}' -> {
           var block = open.pop();
           if (block.kind() == Kind.METHOD) {
-            int first = source.lineAt(skipBlanks(code, block.headStart()));
+            int first = source.lineAt(skipWhitespace(code, block.headStart()));
             spans.add(new Span(first, source.lineAt(at)));
           }
-          // Inside parentheses the head goes on: `@A({1}) void m() {`.
+          // The header continues after braces inside parentheses: `@A({1}) void m() {`.
           headStart = block.outerParentheses() > 0 ? block.headStart() : at + 1;
           parentheses = block.outerParentheses();
         }
@@ -104,7 +104,7 @@ final class Methods {
     return bare.toString();
   }
 
-  private static int skipBlanks(String code, int from) {
+  private static int skipWhitespace(String code, int from) {
     int at = from;
     while (Character.isWhitespace(code.charAt(at))) {
       at++;

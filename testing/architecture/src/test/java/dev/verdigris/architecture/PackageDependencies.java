@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Which package of ours uses which other one, against the list of those that may.
+/// Compares the dependencies between the engine's packages with the list of allowed ones.
 final class PackageDependencies {
-  static final String LIST = "bench/src/test/java/dev/verdigris/tidy/allowed-edges.txt";
+  static final String LIST = "testing/architecture/src/test/resources/engine-dependencies.txt";
 
   private PackageDependencies() {}
 
-  /// @param allowed the lines of the list: `from -> to` in order, and comments with `#`
+  /// @param allowed the lines of the list: sorted `from -> to` entries, and comments that start with
+  ///     `#`
   static List<Finding> check(List<Bytecode> classes, List<String> allowed) {
     var findings = new ArrayList<Finding>();
     var listed = new TreeMap<String, Integer>();
@@ -35,7 +36,11 @@ final class PackageDependencies {
                 new Finding(
                     bytecode.file(),
                     lineOf(bytecode, edge),
-                    "new edge " + edge + ": avoid it, or argue for a line in " + LIST + "."));
+                    "new dependency "
+                        + edge
+                        + ": avoid it, or justify it in review and add it to "
+                        + LIST
+                        + "."));
           }
         });
     listed.forEach(
@@ -47,15 +52,15 @@ final class PackageDependencies {
     return findings;
   }
 
-  /// Every edge, with the first class that has it.
+  /// Returns every dependency of an engine package, with the first class that causes it.
   private static Map<String, Bytecode> used(List<Bytecode> classes) {
     var used = new TreeMap<String, Bytecode>();
     for (var bytecode : classes) {
       for (String name : bytecode.classes()) {
-        if (name.startsWith("dev/verdigris/")) {
-          String to = Bytecode.roomOf(name);
-          if (!to.equals(bytecode.room())) {
-            used.putIfAbsent(bytecode.room() + " -> " + to, bytecode);
+        if (bytecode.module().startsWith("engine/") && name.startsWith("dev/verdigris/")) {
+          String to = Bytecode.packageOf(name);
+          if (!to.equals(bytecode.packageName())) {
+            used.putIfAbsent(bytecode.packageName() + " -> " + to, bytecode);
           }
         }
       }
@@ -65,8 +70,9 @@ final class PackageDependencies {
 
   private static int lineOf(Bytecode bytecode, String edge) {
     String to = edge.substring(edge.indexOf("> ") + 2).replace('.', '/');
-    String folder = "dev/verdigris/" + to + "/";
+    String directory = "dev/verdigris/" + to + "/";
     return bytecode.lineOf(
-        member -> member.owner().startsWith(folder) || member.descriptor().contains("L" + folder));
+        member ->
+            member.owner().startsWith(directory) || member.descriptor().contains("L" + directory));
   }
 }

@@ -7,38 +7,38 @@ import org.junit.jupiter.api.Test;
 
 class PackageDependenciesTest {
   private static final List<Bytecode> SWIM_USES_MODEL =
-      List.of(ClassRulesTest.fieldOf("core", "swim", "dev/verdigris/model/ActorId"));
+      List.of(ClassRulesTest.fieldOf("engine/core", "swim", "dev/verdigris/model/ActorId"));
 
   @Test
-  void aListedEdgeIsAllowed() {
+  void acceptsListedDependency() {
     assertThat(PackageDependencies.check(SWIM_USES_MODEL, List.of("# why", "", "swim -> model")))
         .isEmpty();
   }
 
   @Test
-  void anEdgeThatIsNotListedIsFoundWhereItIsUsed() {
-    var call = ClassRulesTest.caller("core", "swim", "dev/verdigris/sync/Needs", "m", "()V");
+  void reportsUnlistedDependencyAtItsUse() {
+    var call = ClassRulesTest.caller("engine/core", "swim", "dev/verdigris/sync/Needs", "m", "()V");
     assertThat(PackageDependencies.check(List.of(call), List.of()))
         .singleElement()
         .asString()
-        .startsWith("core/src/main/java/dev/verdigris/swim/Planted.java:7: new edge")
+        .startsWith("engine/core/src/main/java/dev/verdigris/swim/Planted.java:7: new dependency")
         .contains("swim -> sync");
   }
 
   @Test
-  void anEdgeThatNobodyUsesIsFoundInTheList() {
+  void reportsUnusedEntry() {
     assertThat(PackageDependencies.check(SWIM_USES_MODEL, List.of("swim -> model", "swim -> sync")))
         .singleElement()
         .hasToString(PackageDependencies.LIST + ":2: swim -> sync: nothing uses it; remove it.");
   }
 
   @Test
-  void anUnsortedOrDoubleLineIsFound() {
+  void reportsUnsortedOrDuplicateEntry() {
     var bothWays =
         List.of(
             SWIM_USES_MODEL.getFirst(),
-            ClassRulesTest.fieldOf("core", "book", "dev/verdigris/model/ActorId"));
-    assertThat(PackageDependencies.check(bothWays, List.of("swim -> model", "book -> model")))
+            ClassRulesTest.fieldOf("engine/core", "crdt", "dev/verdigris/model/ActorId"));
+    assertThat(PackageDependencies.check(bothWays, List.of("swim -> model", "crdt -> model")))
         .hasSize(1);
     assertThat(
             PackageDependencies.check(SWIM_USES_MODEL, List.of("swim -> model", "swim -> model")))

@@ -5,37 +5,35 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// What holds for the main sources of all modules together.
+/// Checks that every main source file was compiled and that every package is documented.
 final class PackageRules {
   private PackageRules() {}
 
   static List<Finding> check(List<SourceText> sources, List<Bytecode> classes) {
     var findings = new ArrayList<Finding>();
     var compiled = classes.stream().map(Bytecode::file).collect(Collectors.toSet());
-    var roomsWithoutSign = new TreeMap<String, SourceText>();
+    var undocumentedPackages = new TreeMap<String, SourceText>();
     for (var source : mainSources(sources)) {
       if (!compiled.contains(source.file())) {
         findings.add(
             new Finding(
                 source.file(),
                 1,
-                "no class of it was compiled, so its walls are not checked; build all"
-                    + " modules (mvn verify in the root)."));
+                "this file was not compiled, so its dependencies cannot be checked; run mvn verify"
+                    + " in the repository root."));
       }
-      roomsWithoutSign.putIfAbsent(folder(source), source);
+      undocumentedPackages.putIfAbsent(directory(source), source);
     }
     sources.stream()
         .filter(source -> source.file().endsWith("/package-info.java"))
-        .forEach(source -> roomsWithoutSign.remove(folder(source)));
-    roomsWithoutSign.forEach(
-        (folder, source) ->
+        .forEach(source -> undocumentedPackages.remove(directory(source)));
+    undocumentedPackages.forEach(
+        (directory, source) ->
             findings.add(
                 new Finding(
                     source.file(),
                     1,
-                    "add "
-                        + folder
-                        + "/package-info.java with the room sign (see CONTRIBUTING).")));
+                    "add " + directory + "/package-info.java that documents the package.")));
     return findings;
   }
 
@@ -47,7 +45,7 @@ final class PackageRules {
         .toList();
   }
 
-  private static String folder(SourceText source) {
+  private static String directory(SourceText source) {
     return source.file().substring(0, source.file().lastIndexOf('/'));
   }
 }

@@ -11,43 +11,43 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PackageRulesTest {
-  private static final String ROOM = "core/src/main/java/dev/verdigris/swim/";
-  private static final SourceText SIGN = SourceText.of(ROOM + "package-info.java", "");
-  private static final SourceText PLANTED = SourceText.of(ROOM + "Planted.java", "");
+  private static final String PACKAGE = "core/src/main/java/dev/verdigris/swim/";
+  private static final SourceText PACKAGE_INFO = SourceText.of(PACKAGE + "package-info.java", "");
+  private static final SourceText PLANTED = SourceText.of(PACKAGE + "Planted.java", "");
   private static final Bytecode COMPILED =
       ClassRulesTest.fieldOf("core", "swim", "java/lang/String");
 
   @Test
-  void aCompiledSourceInARoomWithASignIsTidy() {
-    assertThat(PackageRules.check(List.of(SIGN, PLANTED), List.of(COMPILED))).isEmpty();
+  void acceptsCompiledSourceInDocumentedPackage() {
+    assertThat(PackageRules.check(List.of(PACKAGE_INFO, PLANTED), List.of(COMPILED))).isEmpty();
   }
 
   @Test
-  void aRoomWithoutASignIsFound() {
+  void reportsUndocumentedPackage() {
     assertThat(PackageRules.check(List.of(PLANTED), List.of(COMPILED)))
         .singleElement()
         .asString()
-        .contains("add " + ROOM + "package-info.java");
+        .contains("add " + PACKAGE + "package-info.java");
   }
 
   @Test
-  void aSourceWithoutAClassIsFoundAsItsWallsWouldGoUnchecked() {
-    assertThat(PackageRules.check(List.of(SIGN, PLANTED), List.of()))
+  void reportsSourceThatWasNotCompiled() {
+    assertThat(PackageRules.check(List.of(PACKAGE_INFO, PLANTED), List.of()))
         .singleElement()
         .asString()
-        .startsWith(ROOM + "Planted.java:1: no class of it was compiled");
+        .startsWith(PACKAGE + "Planted.java:1: this file was not compiled");
   }
 
   @Test
-  void aClassWhoseSourceIsGoneIsPassedOver(@TempDir Path root) throws Exception {
+  void ignoresClassWhoseSourceWasDeleted(@TempDir Path root) throws Exception {
     Files.writeString(root.resolve("pom.xml"), "<module>core</module>");
-    var room = Files.createDirectories(root.resolve("core/target/classes/dev/verdigris/swim"));
+    var directory = Files.createDirectories(root.resolve("core/target/classes/dev/verdigris/swim"));
     Files.write(
-        room.resolve("Planted.class"),
+        directory.resolve("Planted.class"),
         ClassFile.of().build(ClassDesc.of("dev.verdigris.swim.Planted"), _ -> {}));
     assertThat(Repository.at(root).classes()).isEmpty();
-    Files.createDirectories(root.resolve(ROOM));
-    Files.writeString(root.resolve(ROOM + "Planted.java"), "class Planted {}");
+    Files.createDirectories(root.resolve(PACKAGE));
+    Files.writeString(root.resolve(PACKAGE + "Planted.java"), "class Planted {}");
     assertThat(Repository.at(root).classes()).hasSize(1);
     assertThat(Repository.at(root).sources()).hasSize(1);
   }

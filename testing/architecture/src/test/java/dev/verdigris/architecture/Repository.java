@@ -9,20 +9,21 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// All modules of the build: their sources, and their main classes as the compiler left them.
+/// The sources and compiled main classes of all Maven modules.
 ///
-/// @param root the folder that holds the launcher `verdigris`
-/// @param modules those the root `pom.xml` lists
+/// @param root the directory that contains the `verdigris` launcher
+/// @param modules the modules that the root `pom.xml` lists
 record Repository(Path root, List<String> modules) {
   private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
 
-  private static final Pattern MADE = Pattern.compile("(?:[^/]+/)?(?:target|\\.git)(?:/.*)?");
+  private static final Pattern GENERATED =
+      Pattern.compile("(?:.*/)?(?:target|node_modules|\\.git)(?:/.*)?");
 
   static Repository find() {
     var here = Path.of("").toAbsolutePath();
-    for (var folder = here; folder != null; folder = folder.getParent()) {
-      if (Files.isRegularFile(folder.resolve("verdigris"))) {
-        return at(folder);
+    for (var directory = here; directory != null; directory = directory.getParent()) {
+      if (Files.isRegularFile(directory.resolve("verdigris"))) {
+        return at(directory);
       }
     }
     throw new IllegalStateException("no launcher `verdigris` in or above " + here);
@@ -45,11 +46,11 @@ record Repository(Path root, List<String> modules) {
         .toList();
   }
 
-  /// All files but what a build or git itself has made, relative to the root.
+  /// Returns all files except build output and Git's own, relative to the root.
   List<String> files() {
     try (var tree = Files.walk(root)) {
       return tree.map(file -> root.relativize(file).toString())
-          .filter(file -> !MADE.matcher(file).matches())
+          .filter(file -> !GENERATED.matcher(file).matches())
           .sorted()
           .toList();
     } catch (IOException e) {
@@ -57,8 +58,8 @@ record Repository(Path root, List<String> modules) {
     }
   }
 
-  /// The main classes of all modules. One whose source is gone is a leftover of an older build
-  /// and is passed over, as Maven passes it over too.
+  /// Returns the main classes of all modules. Like Maven, this ignores a class whose source file no
+  /// longer exists.
   List<Bytecode> classes() {
     return modules.stream().flatMap(this::classesOf).toList();
   }
@@ -87,11 +88,11 @@ record Repository(Path root, List<String> modules) {
     }
   }
 
-  private static Stream<Path> files(Path folder, String suffix) {
-    if (!Files.isDirectory(folder)) {
+  private static Stream<Path> files(Path directory, String suffix) {
+    if (!Files.isDirectory(directory)) {
       return Stream.of();
     }
-    try (var tree = Files.walk(folder)) {
+    try (var tree = Files.walk(directory)) {
       return tree.filter(file -> file.toString().endsWith(suffix)).sorted().toList().stream();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

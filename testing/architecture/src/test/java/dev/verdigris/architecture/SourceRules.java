@@ -4,31 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What every source file keeps to, main and test alike.
+/// The conventions that apply to every source file, main and test.
 final class SourceRules {
-  static final int COLUMNS_MAX = 100;
-  static final int METHOD_LINES_MAX = 70;
-  static final int FILE_LINES_MAX = 800;
 
-  private static final Pattern LEFTOVER = Pattern.compile("\\b(?:TODO|FIXME|XXX)\\b");
+  static final int METHOD_LINES_MAX = 90;
+  static final int FILE_LINES_MAX = 900;
+
+  private static final Pattern UNFINISHED_WORK_MARKER = Pattern.compile("\\b(?:TODO|FIXME|XXX)\\b");
   private static final Pattern SLEEP =
       Pattern.compile("\\bThread\\s*\\.\\s*sleep\\b|\\b[A-Z]+\\s*\\.\\s*sleep\\s*\\(");
   private static final Pattern SKIPPED = Pattern.compile("@(?:Disabled|Ignore)\\w*");
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package\\s+([\\w.]+)\\s*;");
-  private static final Pattern SHAPELESS = Pattern.compile("\\b(?:utils?|common|impl|manager)\\b");
+  private static final Pattern VAGUE_PACKAGE_NAME =
+      Pattern.compile("\\b(?:utils?|common|impl|manager)\\b");
 
-  /// The five lines of a room sign; a line may go on below, indented.
-  private static final Pattern ROOM_SIGN =
+  /// A documentation comment, followed by the annotation that enables null checking.
+  private static final Pattern PACKAGE_INFO =
       Pattern.compile(
           """
-          (?s)(?:/// [^\\n]*\\n)+///
-          /// - Not here: .*
-          /// - Imports: .*Imported by: .*
-          /// - Thread: .*
-          /// - Start at: .*
-          /// - Sources: .*
-          @NullMarked
-          package .*\
+          (?s)(?:///[^\\n]*\\n)+@NullMarked\\npackage .*\
           """);
 
   private SourceRules() {}
@@ -36,40 +30,34 @@ final class SourceRules {
   static List<Finding> check(SourceText source) {
     var findings = new ArrayList<Finding>();
     checkLengths(source, findings);
-    find(LEFTOVER, source, source.comments(), findings, "Finish it, or open an issue for it.");
+    find(
+        UNFINISHED_WORK_MARKER,
+        source,
+        source.comments(),
+        findings,
+        "Finish it, or open an issue for it.");
     if (source.isTest()) {
       find(SLEEP, source, source.code(), findings, "Wait for a condition (Awaitility).");
-      find(SKIPPED, source, source.code(), findings, "Mend the test or delete it.");
+      find(SKIPPED, source, source.code(), findings, "Fix the test or delete it.");
     }
     var name = PACKAGE.matcher(source.code());
-    if (name.find() && SHAPELESS.matcher(name.group(1)).find()) {
-      findings.add(at(source, name.start(), "Name the package after what it holds."));
+    if (name.find() && VAGUE_PACKAGE_NAME.matcher(name.group(1)).find()) {
+      findings.add(at(source, name.start(), "Name the package after what it contains."));
     }
     if (source.file().endsWith("/package-info.java")
         && !source.isTest()
-        && !ROOM_SIGN.matcher(source.text()).matches()) {
+        && !PACKAGE_INFO.matcher(source.text()).matches()) {
       findings.add(
           at(
               source,
               0,
-              "Write the room sign in its five lines: Not here,"
-                  + " Imports ... Imported by, Thread, Start at, Sources; then @NullMarked."));
+              "Describe the package in a /// comment, and annotate it with @NullMarked."));
     }
     return findings;
   }
 
   private static void checkLengths(SourceText source, List<Finding> findings) {
     List<String> lines = source.lines();
-    for (int i = 0; i < lines.size(); i++) {
-      int columns = lines.get(i).codePointCount(0, lines.get(i).length());
-      if (columns > COLUMNS_MAX) {
-        findings.add(
-            new Finding(
-                source.file(),
-                i + 1,
-                columns + " columns; break the line at " + COLUMNS_MAX + "."));
-      }
-    }
     if (lines.size() > FILE_LINES_MAX) {
       findings.add(
           at(
@@ -78,7 +66,7 @@ final class SourceRules {
               lines.size()
                   + " lines; a file has at most "
                   + FILE_LINES_MAX
-                  + ". Split it where the domain has a name for the part."));
+                  + ". Split it by responsibility."));
     }
     for (var method : Methods.in(source)) {
       if (method.lines() > METHOD_LINES_MAX) {

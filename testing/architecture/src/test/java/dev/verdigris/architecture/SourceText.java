@@ -2,12 +2,12 @@ package dev.verdigris.architecture;
 
 import java.util.List;
 
-/// A Java source split into what the compiler reads and what people read.
+/// A Java source file, split into code and comments.
 ///
-/// `code` and `comments` have the same length and lines as `text`; what belongs to the other, and
-/// the contents of strings and characters, is blank.
+/// `code` and `comments` have the same length and line breaks as `text`. Each has spaces in place of
+/// the other's content and in place of string and character literals.
 ///
-/// @param file relative to the root
+/// @param file the path relative to the repository root
 record SourceText(String file, String text, String code, String comments) {
   static SourceText of(String file, String text) {
     var code = new StringBuilder(text);
@@ -38,7 +38,7 @@ record SourceText(String file, String text, String code, String comments) {
     return new SourceText(file, text, code.toString(), comments.toString());
   }
 
-  /// The line, from 1, that the character at `offset` is on.
+  /// Returns the number of the line that contains `offset`, starting at 1.
   int lineAt(int offset) {
     int line = 1;
     for (int end = text.indexOf('\n'); end >= 0 && end < offset; ) {

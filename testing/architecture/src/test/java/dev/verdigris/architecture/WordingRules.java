@@ -1,0 +1,62 @@
+package dev.verdigris.architecture;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Rejects nonstandard terms for which the field has an established word. It searches prose and
+/// identifiers alike.
+final class WordingRules {
+  private record Term(Pattern pattern, String replacement) {
+    Term(String regex, String replacement) {
+      this(Pattern.compile("\\b(?:" + regex + ")\\b", Pattern.CASE_INSENSITIVE), replacement);
+    }
+  }
+
+  private static final List<Term> TERMS =
+      List.of(
+          new Term("anew", "again, restart or re-create"),
+          new Term("small letters?", "lowercase"),
+          new Term("capitals", "uppercase"),
+          new Term("room signs?", "package documentation"),
+          new Term("givers?", "sender or source"),
+          new Term("takers?", "receiver"),
+          new Term("whoever", "the caller, any client or any node"),
+          new Term("mend(?:s|ed)?", "fix"),
+          new Term("by chance", "randomly"),
+          new Term("by and by", "gradually"),
+          new Term("processor time", "CPU time"),
+          new Term("(?:first|second) compiler", "C1 or C2"),
+          new Term("(?:good|slow) hours?", "low or high noise"),
+          new Term("their like", "similar ones"),
+          new Term("held for down", "declared down"),
+          new Term("reborn", "rejoined"),
+          new Term("luggage", "pending values"),
+          new Term("unsteady", "non-deterministic"));
+
+  private static final Pattern WORD_BOUNDARY_IN_IDENTIFIER =
+      Pattern.compile("(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|_");
+
+  private WordingRules() {}
+
+  /// Returns whether the rules cover a file. This class and its test have to quote the terms.
+  static boolean appliesTo(String file) {
+    return (file.endsWith(".java") || file.endsWith(".md") || file.endsWith("pom.xml"))
+        && !file.contains("/WordingRules");
+  }
+
+  static List<Finding> check(String file, String text) {
+    var findings = new ArrayList<Finding>();
+    String words = WORD_BOUNDARY_IN_IDENTIFIER.matcher(text).replaceAll(" ");
+    for (Term term : TERMS) {
+      var match = term.pattern().matcher(words);
+      while (match.find()) {
+        int line = (int) words.substring(0, match.end()).lines().count();
+        findings.add(
+            new Finding(
+                file, line, "\"" + match.group() + "\": write " + term.replacement() + "."));
+      }
+    }
+    return findings;
+  }
+}
