@@ -306,7 +306,7 @@ public final class Swim {
     send(to.actor(), to.address(), body, out);
   }
 
-  /// As [#answer], to a third node that the sender named.
+  /// As [#respond], to a third node that the sender named.
   ///
   /// @return false if the one named cannot be meant; nothing is sent
   private boolean answerOther(Identity to, SwimBody body, Consumer<? super Effect> out) {

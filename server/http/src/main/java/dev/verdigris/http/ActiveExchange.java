@@ -1,20 +1,20 @@
 package dev.verdigris.http;
 
-/// What is under way on a connection: a request with its answer, or the events that follow an
-/// answer when the thread of its request has ended. For any thread.
-sealed interface ActiveExchange permits Exchange, EventFlow {
-  /// The client closed the connection or reset the stream.
-  void clientGone();
+/// The work in progress on a connection: a request and its response, or the event stream that
+/// continues after the request thread has finished. Thread-safe.
+sealed interface ActiveExchange permits Exchange, EventSender {
+  /// Signals that the client closed the connection or reset the stream.
+  void onClientDisconnected();
 
-  /// The connection closes after this answer.
-  void closeAfter();
+  /// Closes the connection after this response.
+  void closeAfterResponse();
 
-  /// Cuts the connection, or the stream of it, in the middle of the answer.
+  /// Closes the connection, or the HTTP/2 stream, without completing the response.
   void abort();
 
-  /// Whether another request may follow on the connection.
+  /// Returns whether the connection can be reused for another request.
   boolean keepsConnection();
 
-  /// To be called once a second.
+  /// Performs periodic work. Must be called once per second.
   void tick();
 }

@@ -10,12 +10,12 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The bytes of a head that Netty has parsed, with what they mean. A client sends them again and
-/// again, with other digits for the length of the body.
+/// The raw bytes of a request head that Netty has parsed, together with the parsed result. Clients
+/// typically repeat the same head and change only the digits of `Content-Length`.
 ///
-/// This is no parser: what differs in any other byte is left to the one there is.
+/// This class does not parse HTTP. A head that differs in any other byte is left to Netty's decoder.
 final class CachedRequestHead {
-  /// Longer heads are not remembered.
+  /// The size limit for a cached head.
   static final int BYTES_MAX = 1024;
 
   private static final int BODY_BYTES_MAX = RequestMemory.SMALL_BODY_BYTES_MAX;
@@ -32,9 +32,10 @@ final class CachedRequestHead {
     this.afterDigits = afterDigits;
   }
 
-  /// @param parsed well-formed, and so with one length at most and no other framing beside it
-  /// @param bytes all that it was made of
-  /// @return null unless a length, plainly written, is all there is to know of how the body comes
+  /// @param parsed a well-formed request, which therefore has at most one length and no conflicting
+  ///     framing
+  /// @param bytes the complete bytes that `parsed` was decoded from
+  /// @return null unless the body is framed only by a `Content-Length` header in canonical form
   static @Nullable CachedRequestHead of(HttpRequest parsed, byte[] bytes) {
     if (!parsed.protocolVersion().equals(HttpVersion.HTTP_1_1)
         || parsed.headers().contains(HttpHeaderNames.TRANSFER_ENCODING)
@@ -55,36 +56,41 @@ final class CachedRequestHead {
             Arrays.copyOfRange(bytes, first + digits.length(), bytes.length));
   }
 
-  /// Reads the next request if it has this head and a small body, all of which is there.
+  /// Reads the next request if it has this head and a small body that has arrived completely.
   ///
-  /// @return null if not; nothing is read then
-  @Nullable WholeRequest read(ByteBuf in) {
-    var seen =
+  /// @return null otherwise, in which case no bytes are consumed
+  @Nullable BufferedRequest read(ByteBuf in) {
+    var received =
         new byte
             [Math.min(in.readableBytes(), beforeDigits.length + DIGITS_MAX + afterDigits.length)];
-    in.getBytes(in.readerIndex(), seen);
-    int at = beforeDigits.length;
+    in.getBytes(in.readerIndex(), received);
+    int position = beforeDigits.length;
     int length = 0;
-    for (; at + afterDigits.length < seen.length && seen[at] >= '0' && seen[at] <= '9'; at++) {
-      length = 10 * length + seen[at] - '0';
+    for (;
+        position + afterDigits.length < received.length
+            && received[position] >= '0'
+            && received[position] <= '9';
+        position++) {
+      length = 10 * length + received[position] - '0';
     }
-    int headBytes = at + afterDigits.length;
-    if (at == beforeDigits.length
+    int headBytes = position + afterDigits.length;
+    if (position == beforeDigits.length
         || length > BODY_BYTES_MAX
         || headBytes + length > in.readableBytes()
-        || (difference(beforeDigits, seen, 0) | difference(afterDigits, seen, at)) != 0) {
+        || (difference(beforeDigits, received, 0) | difference(afterDigits, received, position))
+            != 0) {
       return null;
     }
     var body = new byte[length];
     in.skipBytes(headBytes).readBytes(body);
-    return new WholeRequest(head, body);
+    return new BufferedRequest(head, body);
   }
 
-  /// Takes as long wherever they differ: behind a proxy, the token in there may be another's.
-  private static int difference(byte[] known, byte[] seen, int from) {
+  /// Compares in constant time: behind a proxy, the cached head may contain another user's token.
+  private static int difference(byte[] cached, byte[] received, int from) {
     int bits = 0;
-    for (int i = 0; i < known.length; i++) {
-      bits |= known[i] ^ seen[from + i];
+    for (int i = 0; i < cached.length; i++) {
+      bits |= cached[i] ^ received[from + i];
     }
     return bits;
   }

@@ -11,24 +11,26 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.flow.FlowControlHandler;
 
-/// Prepares a new connection: HTTP/1.1 or HTTP/2 turn into the same messages for [ExchangeHandler].
+/// Sets up the pipeline of a new connection, so that HTTP/1.1 and HTTP/2 deliver the same message
+/// types to [ExchangeHandler].
 final class ConnectionSetup extends ChannelInitializer<Channel> {
-  /// The request line, with its query string.
+  /// The size limit of the request line, including the query string.
   static final int LINE_BYTES_MAX = 8 * 1024;
 
   static final int HEADER_BYTES_MAX = 32 * 1024;
 
-  /// The largest piece of a body that is decoded at once.
-  private static final int PIECE_BYTES_MAX = 64 * 1024;
+  /// The largest body chunk that is decoded at once.
+  private static final int CHUNK_BYTES_MAX = 64 * 1024;
 
-  /// Streams of one HTTP/2 connection; a client waits for one to end before it opens another.
+  /// The limit on concurrent streams per HTTP/2 connection. At the limit, a client waits for a
+  /// stream to end before it opens another.
   static final int STREAMS_PER_CONNECTION_MAX = 256;
 
-  private final Connections connections;
+  private final ConnectionRegistry connections;
   private final Dispatcher dispatcher;
   private final TransportLimits limits;
 
-  ConnectionSetup(Connections connections, Dispatcher dispatcher, TransportLimits limits) {
+  ConnectionSetup(ConnectionRegistry connections, Dispatcher dispatcher, TransportLimits limits) {
     this.connections = connections;
     this.dispatcher = dispatcher;
     this.limits = limits;
@@ -54,13 +56,13 @@ final class ConnectionSetup extends ChannelInitializer<Channel> {
   }
 
   private void addHttp1(ChannelHandlerContext ctx) {
-    // HTTP/2 ends its streams by itself.
+    // Only HTTP/1.1 needs TCP half-closure; HTTP/2 signals the end of each stream itself.
     ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
     var config =
         new HttpDecoderConfig()
             .setMaxInitialLineLength(LINE_BYTES_MAX)
             .setMaxHeaderSize(HEADER_BYTES_MAX)
-            .setMaxChunkSize(PIECE_BYTES_MAX);
+            .setMaxChunkSize(CHUNK_BYTES_MAX);
     ctx.pipeline()
         .addLast(new RequestDecoder(config))
         .addLast(new ResponseEncoder())

@@ -8,88 +8,91 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Takes each request through the same steps: is it for us, may it, where does it go, is there
-/// room; and turns whatever stops it into an answer.
+/// Runs each request through the same steps: endpoint check, authentication, routing, authorization
+/// and admission control. Converts any failure into an error response.
 ///
-/// Safe for any thread.
+/// Thread-safe.
 final class Dispatcher {
   private static final Logger LOG = System.getLogger(Dispatcher.class.getName());
   private static final Response INTERNAL_ERROR =
       Response.json(500, new JsonBytes().raw("{\"error\":\"internal error\"}\n").toByteArray());
 
-  private final RequestAuthenticator gate;
+  private final RequestAuthenticator authenticator;
   private final List<Route> routes;
   private final RequestMemory memory;
 
-  Dispatcher(RequestAuthenticator gate, List<Route> routes, RequestMemory memory) {
-    this.gate = gate;
+  Dispatcher(RequestAuthenticator authenticator, List<Route> routes, RequestMemory memory) {
+    this.authenticator = authenticator;
     this.routes = routes;
     this.memory = memory;
   }
 
-  /// Answers one request. On its virtual thread; the root of that thread.
-  void answer(Exchange exchange) {
-    answer(exchange, () -> handle(exchange));
+  /// Handles one request. This is the entry point of the request's virtual thread.
+  void dispatch(Exchange exchange) {
+    dispatch(exchange, () -> handle(exchange));
   }
 
-  /// Begins to answer a request without a thread, if its route can. On the event loop, with the
-  /// whole body there.
+  /// Starts handling a request on the event loop, without a thread, if its route supports that. The
+  /// complete body must have arrived.
   ///
-  /// @param toLoop gets what sends the answer, on any thread; to be run on the event loop
-  /// @param toThread gets it instead if the client may have to be waited for
-  /// @return false if it needs a thread from the beginning, also to be refused
-  boolean begin(Exchange exchange, Consumer<Runnable> toLoop, Consumer<Runnable> toThread) {
+  /// @param toLoop receives, on any thread, the task that sends the response, and must run it on the
+  ///     event loop
+  /// @param toThread receives the task instead if it may have to wait for the client
+  /// @return false if the request needs a thread from the start, which includes requests to reject
+  boolean tryDispatchInline(
+      Exchange exchange, Consumer<Runnable> toLoop, Consumer<Runnable> toThread) {
     RequestHead head = exchange.head();
-    Route.Prompt handler;
+    Route.InlineHandler handler;
     Route.Permit permit;
     try {
-      // With parameters there may be a time limit, which a thread has to look at.
+      // A URI with a query string matches no route here. It may specify a timeout, which needs a
+      // thread.
       Route route = route(head.method().name(), head.uri());
-      if (!(route.handler() instanceof Route.Prompt prompt)) {
+      if (!(route.handler() instanceof Route.InlineHandler inline)) {
         return false;
       }
-      exchange.admit(gate.check(head));
-      route.check(exchange.guest());
-      handler = prompt;
+      exchange.setPrincipal(authenticator.authenticate(head));
+      route.authorize(exchange.principal());
+      handler = inline;
       permit = route.acquire();
     } catch (HttpStatusException _) {
       return false;
     }
-    RequestMemory.Share share = memory.share(exchange.body().length());
-    if (!share.admitAtOnce()) {
+    RequestMemory.Reservation reservation = memory.newReservation(exchange.body().length());
+    if (!reservation.tryAdmit()) {
       permit.close();
       return false;
     }
     var next =
-        new Route.Next() {
+        new Route.Continuation() {
           @Override
-          public void answer(Supplier<Response> made) {
-            (share.hasLongAnswer() ? toThread : toLoop)
+          public void respond(Supplier<Response> response) {
+            (reservation.hasLargeResponse() ? toThread : toLoop)
                 .accept(
                     () -> {
                       try (permit;
-                          share) {
-                        Dispatcher.answer(exchange, () -> exchange.send(made.get()));
+                          reservation) {
+                        Dispatcher.dispatch(exchange, () -> exchange.send(response.get()));
                       }
-                      handler.sent();
+                      handler.afterResponse();
                     });
           }
 
           @Override
-          public void onThread(Consumer<Route.Permit> steps) {
+          public void continueOnThread(Consumer<Route.Permit> action) {
             toThread.accept(
                 () -> {
                   try (permit;
-                      share) {
-                    Dispatcher.answer(exchange, () -> steps.accept(permit));
+                      reservation) {
+                    Dispatcher.dispatch(exchange, () -> action.accept(permit));
                   }
                 });
           }
         };
     try {
-      handler.begin(exchange, share, next);
+      handler.handleInline(exchange, reservation, next);
     } catch (RuntimeException | Error failure) {
-      next.answer(
+      next.respond(
           () -> {
             throw failure;
           });
@@ -97,30 +100,30 @@ final class Dispatcher {
     return true;
   }
 
-  private static void answer(Exchange exchange, Runnable steps) {
+  private static void dispatch(Exchange exchange, Runnable action) {
     try {
-      steps.run();
-    } catch (HttpStatusException refused) {
-      sendInstead(exchange, refused.answer());
-    } catch (ClientGone gone) {
-      LOG.log(Level.DEBUG, "http client gone: {0}", gone.getMessage());
+      action.run();
+    } catch (HttpStatusException rejected) {
+      sendError(exchange, rejected.response());
+    } catch (ClientDisconnectedException disconnected) {
+      LOG.log(Level.DEBUG, "HTTP client disconnected reason={0}", disconnected.getMessage());
     } catch (RuntimeException unexpected) {
-      LOG.log(Level.ERROR, "http request failed: " + exchange.head().uri(), unexpected);
-      sendInstead(exchange, INTERNAL_ERROR);
+      LOG.log(Level.ERROR, "HTTP request failed uri=" + exchange.head().uri(), unexpected);
+      sendError(exchange, INTERNAL_ERROR);
     } catch (InvariantViolation | OutOfMemoryError fatal) {
-      sendInstead(exchange, INTERNAL_ERROR);
+      sendError(exchange, INTERNAL_ERROR);
       throw fatal;
     }
   }
 
   private void handle(Exchange exchange) {
     RequestHead head = exchange.head();
-    exchange.admit(gate.check(head));
+    exchange.setPrincipal(authenticator.authenticate(head));
     Route route = route(head.method().name(), PathParameter.path(head.uri()));
-    route.check(exchange.guest());
+    route.authorize(exchange.principal());
     try (Route.Permit permit = route.acquire();
-        RequestMemory.Share share = memory.share(exchange.body().length())) {
-      route.handler().handle(exchange, share, permit);
+        RequestMemory.Reservation reservation = memory.newReservation(exchange.body().length())) {
+      route.handler().handle(exchange, reservation, permit);
     }
   }
 
@@ -142,15 +145,15 @@ final class Dispatcher {
     return found;
   }
 
-  private static void sendInstead(Exchange exchange, Response answer) {
+  private static void sendError(Exchange exchange, Response answer) {
     try {
       if (exchange.isStarted()) {
-        exchange.abort(); // the client must not take half an answer for a whole one
+        exchange.abort(); // The client must not mistake a partial response for a complete one.
       } else {
         exchange.send(answer);
       }
-    } catch (ClientGone gone) {
-      LOG.log(Level.DEBUG, "http client gone: {0}", gone.getMessage());
+    } catch (ClientDisconnectedException disconnected) {
+      LOG.log(Level.DEBUG, "HTTP client disconnected reason={0}", disconnected.getMessage());
     }
   }
 }

@@ -21,208 +21,217 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One request and its answer, as its thread sees them: blocking, and alike for HTTP/1.1 and
-/// HTTP/2.
+/// One request and its response, with a blocking API that is the same for HTTP/1.1 and HTTP/2.
 ///
-/// Used by one thread, but for what [ActiveExchange] says, [#isGone], [#isStarted] and
-/// [#inputEnded].
+/// Confined to one thread, except for the methods of [ActiveExchange], [#isDisconnected],
+/// [#isStarted] and [#markInputEnded].
 final class Exchange implements ActiveExchange {
-  /// Bytes handed to the transport that the client may not have taken yet. Then the writer waits.
+  /// The limit on bytes that were passed to the transport but not sent yet. At the limit, the writer
+  /// waits.
   static final int WINDOW_BYTES = 256 * 1024;
 
-  /// What is left of a body nobody wants is read up to here, so that the connection can be kept.
+  /// An unread request body is discarded up to this size so that the connection can be reused.
   private static final int DRAIN_BYTES_MAX = 1 << 20;
 
-  private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
-  /// What a client is told that finds too much going on.
+  /// The `Retry-After` value of 503 responses.
   private static final int RETRY_AFTER_SECONDS = 1;
 
   private final Channel channel;
   private final RequestHead head;
-  private final Body body;
-  private final Backlog backlog;
-  private final ResponseStream outlet;
+  private final RequestBody body;
+  private final WriteBacklog backlog;
+  private final ResponseStream output;
   private volatile boolean mayKeepConnection = true;
-  private volatile @Nullable EventFlow following;
-  private @Nullable RequestPrincipal guest;
-  private Map<String, String> more = Map.of();
+  private volatile @Nullable EventSender eventSender;
+  private @Nullable RequestPrincipal principal;
+  private Map<String, String> extraHeaders = Map.of();
   private boolean keepConnection;
   private volatile boolean started;
   private volatile boolean inputEnded;
 
-  Exchange(Channel channel, RequestHead head, Body body, Duration stallTimeout, Backlog backlog) {
+  Exchange(
+      Channel channel,
+      RequestHead head,
+      RequestBody body,
+      Duration stallTimeout,
+      WriteBacklog backlog) {
     this.channel = channel;
     this.head = head;
     this.body = body;
     this.backlog = backlog;
-    this.outlet = new ResponseStream(channel, stallTimeout, backlog);
+    this.output = new ResponseStream(channel, stallTimeout, backlog);
   }
 
   RequestHead head() {
     return head;
   }
 
-  Body body() {
+  RequestBody body() {
     return body;
   }
 
-  /// Notes who asks, before the request is looked at.
-  void admit(RequestPrincipal asking) {
-    guest = asking;
+  /// Records the authenticated principal before the request is handled.
+  void setPrincipal(RequestPrincipal authenticated) {
+    principal = authenticated;
   }
 
-  RequestPrincipal guest() {
-    return Objects.requireNonNull(guest);
+  RequestPrincipal principal() {
+    return Objects.requireNonNull(principal);
   }
 
-  /// The client will send nothing more.
-  void inputEnded() {
+  /// Records that the client has closed its sending side.
+  void markInputEnded() {
     inputEnded = true;
   }
 
-  /// Whether it will not, so that it may be gone.
+  /// Returns whether the client has closed its sending side, in which case it may have disconnected.
   boolean hasInputEnded() {
     return inputEnded;
   }
 
-  /// True once nobody waits for the answer.
-  boolean isGone() {
-    return outlet.isGone();
+  /// Returns whether the client is known to have disconnected.
+  boolean isDisconnected() {
+    return output.isDisconnected();
   }
 
-  /// True once the answer has begun; then its status is settled. For any thread.
+  /// Returns whether the response has started, after which its status cannot change. Thread-safe.
   boolean isStarted() {
     return started;
   }
 
   @Override
   public boolean keepsConnection() {
-    return keepConnection && !outlet.isGone();
+    return keepConnection && !output.isDisconnected();
   }
 
-  /// What goes on when the thread of the request has ended; null if nothing does.
-  @Nullable EventFlow following() {
-    return following;
+  /// Returns the event stream that continues after the request thread ends, or null if there is
+  /// none.
+  @Nullable EventSender eventSender() {
+    return eventSender;
   }
 
   @Override
-  public void closeAfter() {
+  public void closeAfterResponse() {
     mayKeepConnection = false;
   }
 
-  /// Has `action` run once the client is gone, at once if it is already. Must be quick.
-  void whenGone(Runnable action) {
-    outlet.whenGone(action);
+  /// Runs `action` when the client disconnects, or immediately if it already has. The action must
+  /// not block.
+  void onDisconnect(Runnable action) {
+    output.onDisconnect(action);
   }
 
   @Override
-  public void clientGone() {
-    outlet.clientGone();
-    body.end("the client is gone");
+  public void onClientDisconnected() {
+    output.onClientDisconnected();
+    body.end("the client disconnected");
   }
 
   @Override
   public void abort() {
-    clientGone();
+    onClientDisconnected();
     var _ = channel.close();
   }
 
   @Override
   public void tick() {
-    // Whoever writes or reads looks at the time itself.
+    // Readers and writers check their own timeouts.
   }
 
-  /// Headers for the answer, which has not begun yet.
-  void add(Map<String, String> headers) {
-    more = headers;
+  /// Sets additional response headers. Must be called before the response starts.
+  void setExtraHeaders(Map<String, String> headers) {
+    extraHeaders = headers;
   }
 
-  /// Sends a whole answer. Waits until it is on its way only if the client is behind with taking
-  /// answers, or the connection is to be closed after this one; and not on an event loop.
+  /// Sends a complete response. Waits for the write to finish only if the client is reading slowly
+  /// or the connection closes after this response, and never waits on an event loop.
   ///
-  /// @throws ClientGone if nobody takes it
-  void send(Response answer) {
+  /// @throws ClientDisconnectedException if the client disconnected or stalled
+  void send(Response response) {
     start();
-    outlet.write(isUsual(answer) ? answer : response(answer), answer.body().length);
+    output.write(
+        canUseFastPath(response) ? response : toNettyResponse(response), response.body().length);
     boolean mayWait = !channel.eventLoop().inEventLoop();
-    boolean isBehind = !channel.isWritable() || answer.body().length > WINDOW_BYTES;
-    if (mayWait && (!keepConnection || isBehind)) {
-      outlet.awaitWritten(0);
+    boolean isClientSlow = !channel.isWritable() || response.body().length > WINDOW_BYTES;
+    if (mayWait && (!keepConnection || isClientSlow)) {
+      output.awaitWritten(0);
     }
   }
 
-  private boolean isUsual(Response answer) {
-    return ResponseEncoder.isUsual(answer)
+  private boolean canUseFastPath(Response response) {
+    return ResponseEncoder.isFastPathEligible(response)
         && keepConnection
-        && more.isEmpty()
+        && extraHeaders.isEmpty()
         && !isHead()
         && head.protocolVersion().isKeepAliveDefault()
         && !(channel instanceof Http2StreamChannel);
   }
 
-  private HttpResponse response(Response answer) {
-    var response =
+  private HttpResponse toNettyResponse(Response response) {
+    var nettyResponse =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,
-            HttpResponseStatus.valueOf(answer.status()),
-            isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body()));
-    if (answer.allow() != null) {
-      response.headers().set(HttpHeaderNames.ALLOW, answer.allow());
+            HttpResponseStatus.valueOf(response.status()),
+            isHead() ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(response.body()));
+    if (response.allow() != null) {
+      nettyResponse.headers().set(HttpHeaderNames.ALLOW, response.allow());
     }
-    if (answer.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code()) {
-      response.headers().set(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
+    if (response.status() == HttpResponseStatus.SERVICE_UNAVAILABLE.code()) {
+      nettyResponse.headers().set(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
     }
-    HttpUtil.setContentLength(response, answer.body().length);
-    describe(response, answer.contentType());
-    return response;
+    HttpUtil.setContentLength(nettyResponse, response.body().length);
+    setHeaders(nettyResponse, response.contentType());
+    return nettyResponse;
   }
 
-  /// Begins an answer of unknown length, to be followed by [#write] and [#end].
+  /// Starts a response of unknown length. Continue with [#write] and [#end].
   void open(int status, String contentType) {
     open(status, contentType, Map.of());
   }
 
   private void open(int status, String contentType, Map<String, String> headers) {
-    HttpResponse response =
+    HttpResponse nettyResponse =
         isHead()
             ? new ResponseEncoder.HeadOnly(HttpResponseStatus.valueOf(status))
             : new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
-    headers.forEach(response.headers()::set);
+    headers.forEach(nettyResponse.headers()::set);
     boolean chunked = !head.protocolVersion().equals(HttpVersion.HTTP_1_0);
     if (chunked) {
-      response.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+      nettyResponse.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
     } else {
       mayKeepConnection = false;
     }
     start();
-    describe(response, contentType);
-    outlet.write(response, 0);
+    setHeaders(nettyResponse, contentType);
+    output.write(nettyResponse, 0);
   }
 
-  /// Sends a part, which must not be changed any more. Waits while the client is slow.
+  /// Sends part of the response body, blocking while the client is slow. The caller must not modify
+  /// the array afterwards.
   ///
-  /// @throws ClientGone if it takes nothing for the stall timeout; the connection is cut then
+  /// @throws ClientDisconnectedException if the client reads nothing for the stall timeout; the
+  ///     connection is then closed
   void write(byte[] part) {
-    outlet.awaitWritten(WINDOW_BYTES);
-    outlet.write(new DefaultHttpContent(Unpooled.wrappedBuffer(part)), part.length);
+    output.awaitWritten(WINDOW_BYTES);
+    output.write(new DefaultHttpContent(Unpooled.wrappedBuffer(part)), part.length);
   }
 
-  /// Ends an answer that was opened, and waits until it is on its way.
+  /// Completes a response that was started with `open`, and waits for the write to finish.
   ///
-  /// @throws ClientGone as [#write]
+  /// @throws ClientDisconnectedException see [#write]
   void end() {
-    outlet.write(LastHttpContent.EMPTY_LAST_CONTENT, 0);
-    outlet.awaitWritten(0);
+    output.write(LastHttpContent.EMPTY_LAST_CONTENT, 0);
+    output.awaitWritten(0);
   }
 
-  /// Begins an answer that goes on by itself when the thread of the request has ended: with
-  /// events, for as long as there are any.
+  /// Starts a response that streams events and continues after the request thread has ended.
   ///
-  /// @param stallTimeout how long the client may take nothing while events wait for it
-  /// @param heartbeat how long it may hear nothing; zero if it does not mind
-  /// @param release called when all is over, unless this throws
-  void follow(
+  /// @param stallTimeout how long the client may read nothing while events are pending
+  /// @param heartbeat the longest time without output to the client; zero disables heartbeats
+  /// @param release called when the stream has ended, unless this method throws
+  void streamEvents(
       Map<String, String> headers,
       EventStream events,
       Duration stallTimeout,
@@ -235,34 +244,34 @@ final class Exchange implements ActiveExchange {
       release.run();
       return;
     }
-    following =
-        new EventFlow(
+    eventSender =
+        new EventSender(
             events,
             new ResponseStream(channel, stallTimeout, backlog),
             heartbeat,
             release,
             keepConnection,
-            guest().isWelcome());
+            principal().isAuthorized());
   }
 
-  /// Whether only the head of the answer is wanted.
+  /// Returns whether this is a `HEAD` request.
   private boolean isHead() {
     return head.method().equals(HttpMethod.HEAD);
   }
 
   private void start() {
     started = true;
-    boolean wasRead = body.drain(DRAIN_BYTES_MAX, DRAIN_PATIENCE);
+    boolean wasRead = body.drain(DRAIN_BYTES_MAX, DRAIN_TIMEOUT);
     keepConnection = mayKeepConnection && wasRead && head.isKeepAlive();
   }
 
-  private void describe(HttpResponse response, @Nullable String contentType) {
-    HttpHeaders headers = response.headers();
+  private void setHeaders(HttpResponse nettyResponse, @Nullable String contentType) {
+    HttpHeaders headers = nettyResponse.headers();
     if (contentType != null) {
       headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);
     }
     headers.set(HttpHeaderNames.DATE, HttpDate.now());
-    more.forEach(headers::set);
+    extraHeaders.forEach(headers::set);
     HttpUtil.setKeepAlive(headers, head.protocolVersion(), keepConnection);
   }
 }

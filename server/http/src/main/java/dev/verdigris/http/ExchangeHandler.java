@@ -27,42 +27,43 @@ import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Makes exchanges of what arrives on one HTTP/1.1 connection, or on one HTTP/2 stream, and starts
-/// a virtual thread for each, unless it came in one piece and can be answered without.
+/// Creates an [Exchange] for each request on one HTTP/1.1 connection or HTTP/2 stream. Each request
+/// gets a virtual thread, unless it arrived in one read and can be handled inline.
 ///
-/// Runs on the channel's event loop. Nothing is read that nobody has asked for, but for one message
-/// after the end of a request: it tells when the client closes, and keeps the next of pipelined
-/// requests until the answer before it is out.
+/// Runs on the channel's event loop. Messages are read only on demand, except for one message after
+/// the end of each request. That read detects when the client closes the connection. If it returns a
+/// pipelined request, the request waits until the previous response has been sent.
 final class ExchangeHandler extends ChannelInboundHandlerAdapter {
-  /// The largest body that is looked into on the event loop.
-  private static final int PROMPT_BYTES_MAX = 16 * 1024;
+  /// The largest body that is parsed on the event loop.
+  private static final int INLINE_BYTES_MAX = 16 * 1024;
 
-  /// How soon a client that sends nothing more is written to, to see whether it still listens.
-  private static final Duration PROBE_PAUSE = Duration.ofSeconds(1);
+  /// The delay before the server writes to a half-closed connection to check that the client is
+  /// still there.
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-  /// What a client of HTTP/1.1 reads over while it waits. Sources: RFC 9110, section 15.2.
+  /// An interim response, which a waiting HTTP/1.1 client ignores (RFC 9110, section 15.2).
   private static final byte[] PROBE =
       "HTTP/1.1 102 Processing\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  private final Connections connections;
+  private final ConnectionRegistry connections;
   private final Dispatcher dispatcher;
   private final TransportLimits limits;
   private @Nullable ActiveExchange current;
-  private @Nullable BodyInput body;
+  private @Nullable StreamingBody body;
 
-  /// Begins the request that waits for the answer before it.
-  private @Nullable Runnable next;
+  /// Starts the pipelined request that is waiting for the previous response.
+  private @Nullable Runnable nextRequest;
 
-  /// The request under way while nobody has begun to answer it: for as long as what came from the
-  /// socket with its head is looked through.
-  private @Nullable Exchange unbegun;
+  /// The current request until it is dispatched, that is, while the data that arrived with its head
+  /// is being processed.
+  private @Nullable Exchange undispatched;
 
   private boolean awaitsMessage;
   private boolean bodyEnded;
   private boolean inputEnded;
-  private boolean leaving;
+  private boolean closing;
 
-  ExchangeHandler(Connections connections, Dispatcher dispatcher, TransportLimits limits) {
+  ExchangeHandler(ConnectionRegistry connections, Dispatcher dispatcher, TransportLimits limits) {
     this.connections = connections;
     this.dispatcher = dispatcher;
     this.limits = limits;
@@ -85,37 +86,37 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     awaitsMessage = false;
-    if (leaving) {
+    if (closing) {
       ReferenceCountUtil.release(message);
-      if (message instanceof LastHttpContent || message instanceof WholeRequest) {
+      if (message instanceof LastHttpContent || message instanceof BufferedRequest) {
         var _ = ctx.close();
       }
       return;
     }
-    if (message instanceof WholeRequest whole) {
-      inTurn(() -> begin(ctx, whole));
+    if (message instanceof BufferedRequest request) {
+      runOrDefer(() -> begin(ctx, request));
       return;
     }
     if (message instanceof HttpRequest head) {
-      inTurn(() -> begin(ctx, head));
+      runOrDefer(() -> begin(ctx, head));
     }
     if (message instanceof HttpContent content) {
-      body(ctx, content);
+      onContent(ctx, content);
     } else if (!(message instanceof HttpRequest)) {
       ReferenceCountUtil.release(message);
     }
   }
 
-  private void inTurn(Runnable beginning) {
+  private void runOrDefer(Runnable start) {
     if (current == null) {
-      beginning.run();
+      start.run();
     } else {
-      next = beginning;
+      nextRequest = start;
     }
   }
 
-  /// Asks again if what was read from the socket was not what we asked for: the handlers before
-  /// us take one read as answered by whatever the socket had.
+  /// Reads again if the socket read did not produce the awaited message. The preceding handlers
+  /// consider a read request satisfied by any data from the socket.
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
     if (awaitsMessage) {
@@ -126,19 +127,20 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
   private void begin(ChannelHandlerContext ctx, HttpRequest head) {
     if (head.decoderResult().isFailure()) {
-      refuse(ctx, head.decoderResult().cause());
+      rejectMalformed(ctx, head.decoderResult().cause());
       return;
     }
     Channel channel = ctx.channel();
     var content =
-        new BodyInput(
+        new StreamingBody(
             HttpUtil.getContentLength(head, -1L),
             () -> channel.eventLoop().execute(() -> readBody(ctx)),
             limits.readTimeout());
     body = content;
     bodyEnded = false;
     begin(ctx, RequestHead.of(head), content);
-    onEventLoop(ctx, () -> startThread(ctx)); // when all that came with the head is read
+    // Runs after all data that arrived with the head has been read.
+    onEventLoop(ctx, () -> startThread(ctx));
     if (HttpUtil.is100ContinueExpected(head)) {
       var _ =
           ctx.writeAndFlush(
@@ -150,57 +152,57 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void begin(ChannelHandlerContext ctx, WholeRequest whole) {
+  private void begin(ChannelHandlerContext ctx, BufferedRequest request) {
     bodyEnded = true;
-    begin(ctx, whole.head(), new Body.Whole(whole.body()));
-    answerPromptly(ctx);
+    begin(ctx, request.head(), new RequestBody.Buffered(request.body()));
+    tryDispatchInline(ctx);
     readOne(ctx);
     startThread(ctx);
   }
 
-  private void begin(ChannelHandlerContext ctx, RequestHead head, Body content) {
+  private void begin(ChannelHandlerContext ctx, RequestHead head, RequestBody content) {
     var exchange =
         new Exchange(ctx.channel(), head, content, limits.writeTimeout(), connections.backlog());
     current = exchange;
-    connections.began(ctx.channel(), exchange);
-    unbegun = exchange;
+    connections.register(ctx.channel(), exchange);
+    undispatched = exchange;
     if (inputEnded) {
-      doubt(ctx, exchange);
+      startProbing(ctx, exchange);
     }
   }
 
-  /// Has a thread answer the request, if nobody has begun to.
+  /// Dispatches the request to a new thread, unless it has already been dispatched.
   private void startThread(ChannelHandlerContext ctx) {
-    Exchange exchange = unbegun;
+    Exchange exchange = undispatched;
     if (exchange == null) {
       return;
     }
-    unbegun = null;
-    startThread(ctx, exchange, () -> dispatcher.answer(exchange));
+    undispatched = null;
+    startThread(ctx, exchange, () -> dispatcher.dispatch(exchange));
   }
 
-  private void startThread(ChannelHandlerContext ctx, Exchange exchange, Runnable answering) {
+  private void startThread(ChannelHandlerContext ctx, Exchange exchange, Runnable task) {
     Thread.ofVirtual()
         .name("http")
         .start(
             () -> {
               try {
-                answering.run();
+                task.run();
               } finally {
                 exchange.body().abandon();
-                onEventLoop(ctx, () -> answered(ctx, exchange));
+                onEventLoop(ctx, () -> onHandled(ctx, exchange));
               }
             });
   }
 
-  /// Answers the request, whose body is there, without a thread if that can be done.
-  private void answerPromptly(ChannelHandlerContext ctx) {
-    Exchange exchange = unbegun;
+  /// Handles the request without a thread if possible. Its body must be complete.
+  private void tryDispatchInline(ChannelHandlerContext ctx) {
+    Exchange exchange = undispatched;
     if (exchange == null || !exchange.head().isKeepAlive() || !ctx.channel().isWritable()) {
-      return; // who waits for a slow client needs a thread
+      return; // Waiting for a slow client requires a thread.
     }
-    boolean begun =
-        dispatcher.begin(
+    boolean dispatched =
+        dispatcher.tryDispatchInline(
             exchange,
             sending ->
                 onEventLoop(
@@ -210,30 +212,30 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
                         sending.run();
                       } finally {
                         exchange.body().abandon();
-                        answered(ctx, exchange);
+                        onHandled(ctx, exchange);
                       }
                     }),
             sending -> startThread(ctx, exchange, sending));
-    if (begun) {
-      unbegun = null;
+    if (dispatched) {
+      undispatched = null;
     }
   }
 
-  private void body(ChannelHandlerContext ctx, HttpContent content) {
-    BodyInput reading = body;
-    if (reading == null || bodyEnded) {
+  private void onContent(ChannelHandlerContext ctx, HttpContent content) {
+    StreamingBody input = body;
+    if (input == null || bodyEnded) {
       content.release();
       return;
     }
     boolean isBroken = content.decoderResult().isFailure();
     boolean isLast = content instanceof LastHttpContent;
-    boolean isSmall = content.content().readableBytes() <= PROMPT_BYTES_MAX;
-    reading.put(content.content());
+    boolean isSmall = content.content().readableBytes() <= INLINE_BYTES_MAX;
+    input.put(content.content());
     if (isLast || isBroken) {
       bodyEnded = true;
-      reading.end(isBroken ? "malformed" : null);
+      input.end(isBroken ? "malformed" : null);
       if (isSmall && !isBroken) {
-        answerPromptly(ctx);
+        tryDispatchInline(ctx);
       }
       readOne(ctx);
     }
@@ -253,21 +255,21 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The thread of the request has ended; events may follow without it.
-  private void answered(ChannelHandlerContext ctx, Exchange exchange) {
-    EventFlow flow = exchange.following();
+  /// Called when the handler has finished. An event stream may continue without it.
+  private void onHandled(ChannelHandlerContext ctx, Exchange exchange) {
+    EventSender sender = exchange.eventSender();
     body = null;
-    if (flow == null) {
-      ended(ctx, exchange);
+    if (sender == null) {
+      onFinished(ctx, exchange);
       return;
     }
-    current = flow;
-    flow.start(() -> onEventLoop(ctx, () -> ended(ctx, flow)));
-    connections.goesOn(exchange, flow);
-    if (exchange.isGone()) {
-      flow.clientGone();
+    current = sender;
+    sender.start(() -> onEventLoop(ctx, () -> onFinished(ctx, sender)));
+    connections.continueAsStream(exchange, sender);
+    if (exchange.isDisconnected()) {
+      sender.onClientDisconnected();
     } else if (inputEnded) {
-      flow.probe(PROBE_PAUSE);
+      sender.enableHeartbeat(PROBE_INTERVAL);
     }
   }
 
@@ -275,31 +277,31 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
     try {
       ctx.channel().eventLoop().execute(action);
     } catch (RejectedExecutionException _) {
-      // The server has closed, and with it all there was to tidy up.
+      // The server has shut down, so nothing is left to clean up.
     }
   }
 
-  private void ended(ChannelHandlerContext ctx, ActiveExchange running) {
-    connections.ended(ctx.channel(), running);
+  private void onFinished(ChannelHandlerContext ctx, ActiveExchange exchange) {
+    connections.unregister(ctx.channel(), exchange);
     current = null;
     if (ctx.channel() instanceof Http2StreamChannel) {
       if (!bodyEnded && ctx.channel().isActive()) { // RFC 9113, section 8.1
         var _ = ctx.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
       }
-      return; // the stream closes by itself when both sides have ended it
+      return; // The stream closes automatically once both sides have ended it.
     }
-    Runnable waiting = next;
-    next = null;
-    if (!running.keepsConnection() || inputEnded && waiting == null) {
-      leave(ctx, Unpooled.EMPTY_BUFFER);
+    Runnable waiting = nextRequest;
+    nextRequest = null;
+    if (!exchange.keepsConnection() || inputEnded && waiting == null) {
+      closeGracefully(ctx, Unpooled.EMPTY_BUFFER);
     } else if (waiting != null) {
       waiting.run();
     }
   }
 
-  /// Answers what is no HTTP. The connection cannot go on: nobody knows where the next request
-  /// begins.
-  private void refuse(ChannelHandlerContext ctx, Throwable cause) {
+  /// Rejects a malformed request and closes the connection, because the start of the next request
+  /// cannot be determined.
+  private void rejectMalformed(ChannelHandlerContext ctx, Throwable cause) {
     HttpResponseStatus status =
         switch (cause) {
           case TooLongHttpLineException _ -> HttpResponseStatus.REQUEST_URI_TOO_LONG;
@@ -311,15 +313,15 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
         .headers()
         .set(HttpHeaderNames.CONTENT_LENGTH, 0)
         .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-    bodyEnded = false; // as far as we know
-    leave(ctx, response);
+    bodyEnded = false; // The client may still be sending.
+    closeGracefully(ctx, response);
   }
 
-  /// Closes the connection once all that was written is out. A client that is still sending would
-  /// be met with a reset and might never read its answer: so what it sends is read and forgotten
-  /// for a while. Sources: RFC 9112, section 9.6.
-  private void leave(ChannelHandlerContext ctx, Object last) {
-    leaving = true;
+  /// Closes the connection after all pending writes. A client that is still sending would get a TCP
+  /// reset and might never read the response, so its input is read and discarded for a limited time
+  /// (RFC 9112, section 9.6).
+  private void closeGracefully(ChannelHandlerContext ctx, Object last) {
+    closing = true;
     ctx.writeAndFlush(last)
         .addListener(
             _ -> {
@@ -329,66 +331,70 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
               }
               var _ = connection.shutdownOutput();
               connection.config().setAutoRead(true);
-              Timers.whileOpen(ctx.channel(), limits.readTimeout(), ctx::close);
+              Timers.scheduleWhileOpen(ctx.channel(), limits.readTimeout(), ctx::close);
             });
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof Http2ResetFrame) {
-      clientGone();
+      notifyDisconnected();
     } else if (event == ChannelInputShutdownEvent.INSTANCE) {
-      inputEnded(ctx);
+      onInputEnded(ctx);
     }
     ctx.fireUserEventTriggered(event);
   }
 
-  /// The client sends nothing more. It may be gone, or wait for its answer all the same: only
-  /// what is written to it can tell, as who is gone answers with a reset.
-  private void inputEnded(ChannelHandlerContext ctx) {
+  /// Handles the end of the client's input. The client may have disconnected or may still be waiting
+  /// for the response. Only a write can distinguish the two, because a closed socket replies with a
+  /// reset.
+  private void onInputEnded(ChannelHandlerContext ctx) {
     inputEnded = true;
     if (body != null && !bodyEnded) {
       bodyEnded = true;
-      body.end("it breaks off");
+      body.end("the body is truncated");
     }
     switch (current) {
       case null -> {
         boolean isFlushing =
-            leaving
+            closing
                 && ctx.channel() instanceof DuplexChannel connection
                 && !connection.isOutputShutdown();
         if (!isFlushing) {
           var _ = ctx.close();
         }
       }
-      case EventFlow flow -> flow.probe(PROBE_PAUSE);
-      case Exchange exchange -> doubt(ctx, exchange);
+      case EventSender sender -> sender.enableHeartbeat(PROBE_INTERVAL);
+      case Exchange exchange -> startProbing(ctx, exchange);
     }
   }
 
-  private void doubt(ChannelHandlerContext ctx, Exchange exchange) {
-    exchange.inputEnded();
-    probe(ctx, exchange, PROBE_PAUSE);
+  private void startProbing(ChannelHandlerContext ctx, Exchange exchange) {
+    exchange.markInputEnded();
+    probe(ctx, exchange, PROBE_INTERVAL);
   }
 
-  /// Writes to a client that waits for the beginning of its answer, and again after twice the
-  /// time. HTTP/1.0 has nothing to write: such a client must not wait for long.
-  private void probe(ChannelHandlerContext ctx, Exchange exchange, Duration pause) {
-    boolean canRead = exchange.head().protocolVersion().equals(HttpVersion.HTTP_1_1);
-    Duration wait = canRead ? pause : limits.readTimeout();
-    Timers.whileOpen(
+  /// Sends interim responses, at doubling intervals, to a client that is waiting for its response to
+  /// start. HTTP/1.0 has no interim responses, so such a connection is closed after the read
+  /// timeout.
+  private void probe(ChannelHandlerContext ctx, Exchange exchange, Duration interval) {
+    boolean supportsInterimResponses =
+        exchange.head().protocolVersion().equals(HttpVersion.HTTP_1_1);
+    Duration wait = supportsInterimResponses ? interval : limits.readTimeout();
+    Timers.scheduleWhileOpen(
         ctx.channel(),
         wait,
         () -> {
           if (current != exchange || exchange.isStarted()) {
             return;
           }
-          if (canRead) { // past the codec, which would take it for the answer
+          if (supportsInterimResponses) { // Bypass the encoder, which would treat this as the final
+            // response.
             var _ =
                 ctx.pipeline()
                     .context(ResponseEncoder.class)
                     .writeAndFlush(Unpooled.wrappedBuffer(PROBE));
-            probe(ctx, exchange, pause.multipliedBy(2));
+            probe(ctx, exchange, interval.multipliedBy(2));
           } else {
             var _ = ctx.close();
           }
@@ -397,19 +403,19 @@ final class ExchangeHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    clientGone();
+    notifyDisconnected();
     ctx.fireChannelInactive();
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    clientGone();
+    notifyDisconnected();
     var _ = ctx.close();
   }
 
-  private void clientGone() {
+  private void notifyDisconnected() {
     if (current != null) {
-      current.clientGone();
+      current.onClientDisconnected();
     }
   }
 }

@@ -14,24 +14,25 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The text of a query that is followed, with its values in the place of the parameters.
+/// Expands the text of a live query by replacing its parameters with their values.
 ///
-/// SQLite writes them, so that a query is known by the same text as upstream. But it writes reals
-/// with 15 digits, infinite ones as a name, and text up to its first NUL. In the place of a value
-/// that this would change it gets a mark that no query has, and the mark is replaced.
+/// SQLite does the expansion, so that a query is identified by the same text as in Corrosion.
+/// However, SQLite writes reals with only 15 digits, writes infinities as a name, and truncates text
+/// at the first NUL. Such values are bound as a unique marker, which is then replaced with an exact
+/// literal.
 final class ExpandedQuery {
-  private static final MathContext DIGITS_OF_SQLITE = new MathContext(15);
+  private static final MathContext SQLITE_PRECISION = new MathContext(15);
 
   private final Statement statement;
-  private final String mark = UUID.randomUUID() + "-";
+  private final String marker = UUID.randomUUID() + "-";
   private final List<String> literals = new ArrayList<>();
 
   private ExpandedQuery(Statement statement) {
     this.statement = statement;
   }
 
-  /// As lenient as upstream: a parameter without a value is NULL, a name that the statement does
-  /// not have is ignored.
+  /// Expands the statement as leniently as Corrosion does: a parameter without a value is NULL, and
+  /// unknown names are ignored.
   ///
   /// @throws dev.verdigris.sqlite.SqliteException if there are more values than parameters
   static String of(Statement statement, Parameters parameters) {
@@ -44,7 +45,7 @@ final class ExpandedQuery {
       }
       case Parameters.Named(var values) -> {
         for (NamedValue named : values) {
-          int parameter = Binder.index(statement, named.name());
+          int parameter = ParameterBinder.index(statement, named.name());
           if (parameter != 0) {
             query.put(parameter, named.value());
           }
@@ -62,12 +63,12 @@ final class ExpandedQuery {
           putLiteral(parameter, Double.toString(number));
       case SqlValue.Text(byte[] utf8) when hasNul(utf8) ->
           putLiteral(parameter, "CAST(x'" + HexFormat.of().formatHex(utf8) + "' AS TEXT)");
-      default -> Binder.bind(statement, parameter, value);
+      default -> ParameterBinder.bind(statement, parameter, value);
     }
   }
 
   private void putLiteral(int parameter, String literal) {
-    statement.bindText(parameter, mark + literals.size());
+    statement.bindText(parameter, marker + literals.size());
     literals.add(literal);
   }
 
@@ -75,19 +76,19 @@ final class ExpandedQuery {
     String text = statement.expandedSql();
     return literals.isEmpty()
         ? text
-        : Pattern.compile("'" + mark + "(\\d+)'")
+        : Pattern.compile("'" + marker + "(\\d+)'")
             .matcher(text)
             .replaceAll(
                 found -> Matcher.quoteReplacement(literals.get(Integer.parseInt(found.group(1)))));
   }
 
   private static boolean isExact(double number) {
-    return new BigDecimal(number).round(DIGITS_OF_SQLITE).doubleValue() == number;
+    return new BigDecimal(number).round(SQLITE_PRECISION).doubleValue() == number;
   }
 
   private static boolean hasNul(byte[] utf8) {
-    for (byte one : utf8) {
-      if (one == 0) {
+    for (byte b : utf8) {
+      if (b == 0) {
         return true;
       }
     }

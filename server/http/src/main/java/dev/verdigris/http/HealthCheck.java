@@ -5,8 +5,8 @@ import dev.verdigris.store.Health;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// `GET /v1/health`: the node's vitals, and a status that says whether it can write and they are
-/// within the limits that the request names.
+/// Handles `GET /v1/health`. The body reports the node's health. The status code indicates whether
+/// the node can write and is within the thresholds that the request specifies.
 final class HealthCheck implements Route.Handler {
   static final String PATH = "/v1/health";
 
@@ -17,18 +17,18 @@ final class HealthCheck implements Route.Handler {
   }
 
   @Override
-  public void handle(Exchange exchange, RequestMemory.Share memory, Route.Permit permit) {
+  public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     var query = new QueryString(exchange.head().uri());
-    HealthStatus vitals = take();
-    if (vitals == null) {
+    HealthStatus status = readStatus();
+    if (status == null) {
       throw new HttpStatusException(Response.json(503, RowJson.error("the node is stopping")));
     }
-    boolean isWell = isWithin(query, vitals) && vitals.health() instanceof Health.Well;
-    int status = isWell ? 200 : failureStatus(query);
-    exchange.send(Response.json(status, json(vitals)));
+    boolean isHealthy = isWithinThresholds(query, status) && status.health() instanceof Health.Well;
+    int statusCode = isHealthy ? 200 : failureStatus(query);
+    exchange.send(Response.json(statusCode, json(status)));
   }
 
-  private @Nullable HealthStatus take() {
+  private @Nullable HealthStatus readStatus() {
     try {
       return source.take();
     } catch (InterruptedException _) {
@@ -37,50 +37,50 @@ final class HealthCheck implements Route.Handler {
     }
   }
 
-  /// As upstream decides: a lag is excused while few changes wait.
-  private static boolean isWithin(QueryString query, HealthStatus vitals) {
+  /// Applies Corrosion's rule: replication lag is tolerated while the apply queue is short.
+  private static boolean isWithinThresholds(QueryString query, HealthStatus status) {
     Double gapsMax = query.number("gaps");
     Double queueMax = query.number("max_queue");
     Double lagMax = query.number("p99_lag");
-    Double queueExcused = query.number("queue_size");
-    Duration lag = vitals.lagP99();
+    Double toleratedQueueSize = query.number("queue_size");
+    Duration lag = status.lagP99();
     boolean lags =
         lagMax != null
             && lag != null
             && seconds(lag) > lagMax
-            && (queueExcused == null || vitals.queue() > queueExcused);
-    return (gapsMax == null || vitals.gaps() <= gapsMax)
-        && (queueMax == null || vitals.queue() <= queueMax)
+            && (toleratedQueueSize == null || status.queue() > toleratedQueueSize);
+    return (gapsMax == null || status.gaps() <= gapsMax)
+        && (queueMax == null || status.queue() <= queueMax)
         && !lags;
   }
 
   private static int failureStatus(QueryString query) {
-    Long wanted = query.count("failure_status");
-    return wanted == null || wanted < 200 || wanted > 999 ? 503 : wanted.intValue();
+    Long requested = query.unsignedLong("failure_status");
+    return requested == null || requested < 200 || requested > 999 ? 503 : requested.intValue();
   }
 
-  private static byte[] json(HealthStatus vitals) {
+  private static byte[] json(HealthStatus status) {
     JsonBytes json =
-        health(new JsonBytes().raw("{\"response\":{"), vitals.health())
+        health(new JsonBytes().raw("{\"response\":{"), status.health())
             .raw(",\"gaps\":")
-            .number(vitals.gaps())
+            .number(status.gaps())
             .raw(",\"members\":")
-            .number(vitals.members())
+            .number(status.members())
             .raw(",\"p99_lag\":");
-    Duration lag = vitals.lagP99();
+    Duration lag = status.lagP99();
     if (lag == null) {
       json.raw("null");
     } else {
       json.number(seconds(lag));
     }
     json.raw(",\"queue_size\":")
-        .number(vitals.queue())
+        .number(status.queue())
         .raw(",\"behind_seconds\":")
-        .number(seconds(vitals.behindFor()))
+        .number(seconds(status.behindFor()))
         .raw(",\"peers_behind\":[");
-    String between = "";
-    for (HealthStatus.Peer peer : vitals.peersBehind()) {
-      json.raw(between)
+    String separator = "";
+    for (HealthStatus.Peer peer : status.peersBehind()) {
+      json.raw(separator)
           .raw("{\"id\":")
           .string(peer.id())
           .raw(",\"versions\":")
@@ -88,12 +88,12 @@ final class HealthCheck implements Route.Handler {
           .raw(",\"seconds\":")
           .number(seconds(peer.age()))
           .raw("}");
-      between = ",";
+      separator = ",";
     }
     return json.raw("],\"disk_free_bytes\":")
-        .number(vitals.room().freeBytes())
+        .number(status.diskSpace().freeBytes())
         .raw(",\"disk_nearly_full\":")
-        .raw(String.valueOf(vitals.room().isNearlyFull()))
+        .raw(String.valueOf(status.diskSpace().isNearlyFull()))
         .raw("}}\n")
         .toByteArray();
   }

@@ -6,20 +6,20 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a node does, by itself and among the others.
+/// The health of a node and of its replication.
 ///
-/// @param health whether it can write
-/// @param room on the disk of its database
-/// @param gaps versions that are known to exist and are not held
-/// @param behindFor for how long something has been missing; zero if nothing is
-/// @param members other nodes that are alive
-/// @param lagP99 how long 99 of 100 changes of others took at most, from their commit to ours,
-///     during the last two minutes; null if there were none
-/// @param peersBehind members that are up and lacked something when they last said what they hold
-/// @param queue changes of others that wait to be written
+/// @param health whether the node can write
+/// @param diskSpace the space on the disk that holds the database
+/// @param gaps the number of versions that are known to exist but have not been received
+/// @param behindFor how long versions have been missing; zero if none are
+/// @param members the number of other nodes that are alive
+/// @param lagP99 the 99th percentile, over the last two minutes, of the time from a remote commit to
+///     the local commit; null if there were no remote changes
+/// @param peersBehind live members that were missing versions when they last reported their state
+/// @param queue the number of remote changes waiting to be applied
 public record HealthStatus(
     Health health,
-    DiskSpace room,
+    DiskSpace diskSpace,
     long gaps,
     Duration behindFor,
     int members,
@@ -30,14 +30,14 @@ public record HealthStatus(
     peersBehind = List.copyOf(peersBehind);
   }
 
-  /// @param id the actor's, as a UUID
-  /// @param age for how long it has been seen behind
+  /// @param id the actor ID, as a UUID
+  /// @param age how long the peer has been observed to lag
   public record Peer(String id, long versions, Duration age) {}
 
-  /// Who knows them.
+  /// Supplies the current health status.
   @FunctionalInterface
   public interface Source {
-    /// May wait; null if the node is stopping.
+    /// Returns the current status, or null if the node is stopping. May block.
     @Nullable HealthStatus take() throws InterruptedException;
   }
 }

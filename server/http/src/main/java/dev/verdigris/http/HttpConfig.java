@@ -6,24 +6,24 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a server of the HTTP API is told at its start.
+/// The startup configuration of the HTTP server.
 ///
-/// @param bindAddresses where to listen, at least one; port 0 takes a free one
-/// @param endpointName if set, a request that names another endpoint is refused with 421
-/// @param identities who may ask; if none of them has a token, everyone may
-/// @param spillFolder where results wait for slow clients, in files that have no name once they are
-///     open and are readable by us alone. On the disk of the database rather than in memory; made
-///     if it is missing
+/// @param bindAddresses the addresses to listen on, at least one; port 0 selects a free port
+/// @param endpointName if set, a request for a different endpoint is rejected with 421
+/// @param identities the known users; if none of them has a token, authentication is disabled
+/// @param spillDirectory where results are buffered for slow clients. The files are unlinked once
+///     open and are readable only by the owner. It should be on the database's disk rather than in
+///     memory, and is created if missing
 public record HttpConfig(
     List<InetSocketAddress> bindAddresses,
     @Nullable String endpointName,
     Identities identities,
-    Path spillFolder,
+    Path spillDirectory,
     HttpLimits limits) {
   public HttpConfig {
     bindAddresses = List.copyOf(bindAddresses);
     if (bindAddresses.isEmpty()) {
-      throw new IllegalArgumentException("no address to listen on");
+      throw new IllegalArgumentException("at least one bind address is required");
     }
   }
 }

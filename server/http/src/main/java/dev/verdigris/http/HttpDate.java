@@ -5,7 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/// The `date` header, formatted once a second.
+/// Provides the value of the `Date` header, which is formatted at most once per second.
 ///
 /// Sources: RFC 9110, sections 5.6.7 and 6.6.1.
 final class HttpDate {

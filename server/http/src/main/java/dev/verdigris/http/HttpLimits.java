@@ -2,30 +2,30 @@ package dev.verdigris.http;
 
 import java.time.Duration;
 
-/// How much the HTTP server holds, and how long it waits. `docs/http.md` says what a client sees at
-/// each limit.
+/// The resource limits and timeouts of the HTTP server. `docs/http.md` describes what a client
+/// observes at each limit.
 public record HttpLimits(
     Connections connections, Requests requests, Results results, Streams streams) {
   public static final HttpLimits DEFAULT =
       new HttpLimits(Connections.DEFAULT, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT);
 
-  /// Of connections.
+  /// Connection limits.
   ///
-  /// @param openMax at the limit a new connection is closed at once. Costs a file descriptor and
-  ///     some kilobytes each
-  /// @param idleTimeout how long a connection may be open without a request
-  /// @param farewell how long a connection without a request stays open when the server closes:
-  ///     the next request may be on its way, and nobody could say what became of it
-  /// @param drainTimeout how long requests under way may take to end after that
+  /// @param openMax the maximum number of open connections; further ones are closed immediately.
+  ///     Each costs a file descriptor and a few kilobytes
+  /// @param idleTimeout how long a connection may stay open without a request
+  /// @param shutdownGrace how long an idle connection stays open during shutdown. A request may
+  ///     already be in transit, and its client could not tell whether it was executed
+  /// @param drainTimeout how long active requests may take to finish after the grace period
   public record Connections(
-      int openMax, Duration idleTimeout, Duration farewell, Duration drainTimeout) {
+      int openMax, Duration idleTimeout, Duration shutdownGrace, Duration drainTimeout) {
     public static final Connections DEFAULT =
         new Connections(
             25_000, Duration.ofMinutes(5), Duration.ofMillis(100), Duration.ofSeconds(20));
 
-    /// With the usual farewell.
+    /// Uses the default shutdown grace period.
     public Connections(int openMax, Duration idleTimeout, Duration drainTimeout) {
-      this(openMax, idleTimeout, DEFAULT.farewell, drainTimeout);
+      this(openMax, idleTimeout, DEFAULT.shutdownGrace, drainTimeout);
     }
 
     public Connections {
@@ -34,23 +34,24 @@ public record HttpLimits(
     }
   }
 
-  /// Of requests.
+  /// Request limits.
   ///
-  /// @param perRouteMax requests of one route that may be under way until their answer begins
-  /// @param bytesMax the length of one body and, for each value in it,
-  ///     [RequestMemory#BYTES_PER_VALUE]
-  /// @param memoryBytes what all requests under way and answers that wait for clients may take of
-  ///     the heap, as [RequestMemory] counts it. A request that needs more than there is for one
-  ///     is refused too
-  /// @param memoryWaitMax how long a request may wait until others give memory back
-  /// @param stallTimeout how long a body may pause
+  /// @param perRouteMax the maximum number of concurrent requests per route, counted until their
+  ///     responses start
+  /// @param bytesMax the size limit of one request: its body length plus
+  ///     [RequestMemory#BYTES_PER_VALUE] for each value
+  /// @param memoryBytes the heap budget for all active requests and unsent responses, as
+  ///     [RequestMemory] counts it. A single request that exceeds its part of the budget is also
+  ///     rejected
+  /// @param memoryWaitMax how long a request may wait for other requests to release memory
+  /// @param stallTimeout how long a client may pause while sending a body
   public record Requests(
       int perRouteMax,
       long bytesMax,
       long memoryBytes,
       Duration memoryWaitMax,
       Duration stallTimeout) {
-    /// With half of the heap of this process.
+    /// The default limits, with a memory budget of half the maximum heap size.
     public static final Requests DEFAULT =
         new Requests(
             128,
@@ -68,21 +69,22 @@ public record HttpLimits(
     }
   }
 
-  /// Of answers.
+  /// Query result limits.
   ///
-  /// A result goes from the database to the client through memory while the client keeps up, and
-  /// through a file when it does not, so that a slow client does not occupy a reader.
+  /// A result is buffered in memory while the client keeps up and spills to a file when it does not,
+  /// so that a slow client does not occupy a read connection.
   ///
-  /// @param streamsMax results that may be on their way to clients at once
-  /// @param spillBytesMax of one result in a file. Then its reader waits for the client
-  /// @param spillBytesInAllMax of all results in files
-  /// @param readerWaitMax how long, in all, the reader of one result waits for its client before
-  ///     the result is cut off
-  /// @param stallTimeout how long a client may take nothing of an answer before it is cut off
+  /// @param streamsMax the maximum number of results being sent at once
+  /// @param spillBytesMax the spill file limit of one result; at the limit, the reader waits for the
+  ///     client
+  /// @param totalSpillBytesMax the spill file limit of all results together
+  /// @param readerWaitMax the total time that a reader may wait for its client before the result is
+  ///     aborted
+  /// @param stallTimeout how long a client may read nothing before it is disconnected
   public record Results(
       int streamsMax,
       long spillBytesMax,
-      long spillBytesInAllMax,
+      long totalSpillBytesMax,
       Duration readerWaitMax,
       Duration stallTimeout) {
     public static final Results DEFAULT =
@@ -91,17 +93,17 @@ public record HttpLimits(
     public Results {
       Require.positive(streamsMax);
       Require.positive(spillBytesMax);
-      Require.positive(spillBytesInAllMax);
+      Require.positive(totalSpillBytesMax);
       Require.positive(stallTimeout);
     }
   }
 
-  /// Of streams that have no end: subscriptions and updates of tables.
+  /// Limits of unbounded streams: subscriptions and table updates.
   ///
-  /// @param openMax at once. Costs a few kilobytes each while nothing happens
-  /// @param stallTimeout how long a client may take nothing while events wait for it, before it
-  ///     is cut off. It can come back for them
-  /// @param heartbeatMax the longest time between heartbeats that a client can ask for
+  /// @param openMax the maximum number of open streams. An idle stream costs a few kilobytes
+  /// @param stallTimeout how long a client may read nothing while events are pending before it is
+  ///     disconnected. It can resume afterwards
+  /// @param heartbeatMax the longest heartbeat interval that a client can request
   public record Streams(int openMax, Duration stallTimeout, Duration heartbeatMax) {
     public static final Streams DEFAULT =
         new Streams(20_000, Duration.ofMinutes(5), Duration.ofHours(1));
@@ -113,17 +115,18 @@ public record HttpLimits(
     }
   }
 
-  /// In a class of its own, since the limits are made while [HttpLimits] itself is not ready.
+  /// A separate class, because the default limits are created before [HttpLimits] is fully
+  /// initialized.
   private static final class Require {
     static void positive(long limit) {
       if (limit < 1) {
-        throw new IllegalArgumentException("a limit below 1: " + limit);
+        throw new IllegalArgumentException("limit must be at least 1, but is " + limit);
       }
     }
 
     static void positive(Duration limit) {
       if (!limit.isPositive()) {
-        throw new IllegalArgumentException("a time limit of " + limit);
+        throw new IllegalArgumentException("timeout must be positive, but is " + limit);
       }
     }
   }

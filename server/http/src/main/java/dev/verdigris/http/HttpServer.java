@@ -22,30 +22,31 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The HTTP API of a node. See `docs/http.md`.
+/// Serves the HTTP API of a node. See `docs/http.md`.
 ///
-/// Safe for any thread.
+/// Thread-safe.
 public final class HttpServer implements AutoCloseable {
-  /// Event loops move bytes, and answer only what takes them a millisecond at most.
+  /// Event loops perform I/O and handle only requests that take at most a millisecond.
   private static final int EVENT_LOOPS = 2;
 
-  /// Connections the system holds until they are accepted.
-  private static final int BACKLOG = 1_024;
+  /// The length of the operating system's queue of connections waiting to be accepted.
+  private static final int ACCEPT_BACKLOG = 1_024;
 
-  /// Permits of routes that are asked now and then.
-  private static final int FEW = 4;
+  /// The concurrency limit of rarely used routes.
+  private static final int RARE_ROUTE_PERMITS = 4;
 
-  /// Of the memory for requests, what clients may leave untaken of their answers.
-  private static final int PART_FOR_BACKLOG = 2;
+  /// Unsent responses may use half of the request memory budget.
+  private static final int WRITE_BACKLOG_DIVISOR = 2;
 
-  private final Connections connections;
+  private final ConnectionRegistry connections;
   private final List<Route> routes;
-  private final RequestAuthenticator gate;
+  private final RequestAuthenticator authenticator;
   private final EventLoopGroup eventLoops;
   private final List<Channel> listeners = new ArrayList<>();
 
-  private HttpServer(Connections connections, List<Route> routes, RequestAuthenticator gate) {
-    this.gate = gate;
+  private HttpServer(
+      ConnectionRegistry connections, List<Route> routes, RequestAuthenticator authenticator) {
+    this.authenticator = authenticator;
     this.connections = connections;
     this.routes = routes;
     this.eventLoops =
@@ -53,36 +54,37 @@ public final class HttpServer implements AutoCloseable {
             EVENT_LOOPS, new DefaultThreadFactory("http", true), NioIoHandler.newFactory());
   }
 
-  /// [#start(HttpConfig, Store, LiveQueries, Vitals.Source, RequestListener)] for nobody to hear.
+  /// Starts a server without a [RequestListener].
   public static HttpServer start(
-      HttpConfig config, Store store, LiveQueries live, HealthStatus.Source vitals)
+      HttpConfig config, Store store, LiveQueries live, HealthStatus.Source healthSource)
       throws IOException {
-    return start(config, store, live, vitals, RequestListener.NONE);
+    return start(config, store, live, healthSource, RequestListener.NONE);
   }
 
-  /// Listens on all addresses of `config`, and answers from `store`, `live` and `vitals`, which
-  /// outlive the server.
+  /// Starts a server that listens on all addresses in `config`. `store`, `live` and `healthSource`
+  /// must outlive the server.
   ///
-  /// @throws IOException if an address cannot be had or the spill folder not be made
+  /// @throws IOException if an address cannot be bound or the spill directory cannot be created
   public static HttpServer start(
       HttpConfig config,
       Store store,
       LiveQueries live,
-      HealthStatus.Source vitals,
+      HealthStatus.Source healthSource,
       RequestListener listener)
       throws IOException {
     HttpLimits limits = config.limits();
     TransportLimits transportLimits = transportLimits(limits);
     var connections =
-        new Connections(
-            transportLimits, new Backlog(limits.requests().memoryBytes() / PART_FOR_BACKLOG));
-    List<Route> routes = routes(config, store, live, vitals, listener);
-    var gate = new RequestAuthenticator(config.endpointName(), config.identities());
+        new ConnectionRegistry(
+            transportLimits,
+            new WriteBacklog(limits.requests().memoryBytes() / WRITE_BACKLOG_DIVISOR));
+    List<Route> routes = routes(config, store, live, healthSource, listener);
+    var authenticator = new RequestAuthenticator(config.endpointName(), config.identities());
     HttpLimits.Requests requests = limits.requests();
     var memory =
         new RequestMemory(requests.memoryBytes(), requests.bytesMax(), requests.memoryWaitMax());
-    var dispatcher = new Dispatcher(gate, routes, memory);
-    var server = new HttpServer(connections, routes, gate);
+    var dispatcher = new Dispatcher(authenticator, routes, memory);
+    var server = new HttpServer(connections, routes, authenticator);
     try {
       for (InetSocketAddress address : config.bindAddresses()) {
         server.listen(address, new ConnectionSetup(connections, dispatcher, transportLimits));
@@ -99,9 +101,10 @@ public final class HttpServer implements AutoCloseable {
     return server;
   }
 
-  /// Asks for another endpoint name from now on, see [HttpConfig]. What is under way goes on.
+  /// Changes the endpoint name that requests must match; see [HttpConfig]. Active requests are not
+  /// affected.
   public void admit(@Nullable String endpointName) {
-    gate.use(endpointName);
+    authenticator.setEndpointName(endpointName);
   }
 
   private static TransportLimits transportLimits(HttpLimits limits) {
@@ -109,7 +112,7 @@ public final class HttpServer implements AutoCloseable {
     return new TransportLimits(
         connections.openMax(),
         connections.idleTimeout(),
-        connections.farewell(),
+        connections.shutdownGrace(),
         connections.drainTimeout(),
         limits.requests().stallTimeout(),
         limits.results().stallTimeout());
@@ -119,37 +122,38 @@ public final class HttpServer implements AutoCloseable {
       HttpConfig config,
       Store store,
       LiveQueries live,
-      HealthStatus.Source vitals,
+      HealthStatus.Source healthSource,
       RequestListener listener)
       throws IOException {
     HttpLimits limits = config.limits();
     var space =
         new SpillSpace(
-            config.spillFolder(),
+            config.spillDirectory(),
             limits.results().spillBytesMax(),
-            limits.results().spillBytesInAllMax());
-    var subscriptions = new Subscriptions(live, limits.streams());
+            limits.results().totalSpillBytesMax());
+    var subscriptions = new SubscriptionHandler(live, limits.streams());
     int permits = limits.requests().perRouteMax();
     return List.of(
         new Route(
             "POST",
-            Transactions.PATH,
+            TransactionHandler.PATH,
             Role.WRITE,
             new Semaphore(permits),
-            new Transactions(store, listener)),
-        reading(
+            new TransactionHandler(store, listener)),
+        readRoute(
             "POST",
-            Queries.PATH,
+            QueryHandler.PATH,
             permits,
-            new Queries(store, space, limits.results(), new LagHeaders(vitals), listener)),
-        reading("POST", Subscriptions.PATH, permits, subscriptions::subscribe),
-        reading("GET", Subscriptions.PATH_OF_ONE, permits, subscriptions::follow),
-        reading("POST", Subscriptions.PATH_OF_TABLE, permits, subscriptions::updates),
-        reading("POST", TableStats.PATH, FEW, new TableStats(store)),
-        reading("GET", HealthCheck.PATH, FEW, new HealthCheck(vitals)));
+            new QueryHandler(
+                store, space, limits.results(), new LagHeaders(healthSource), listener)),
+        readRoute("POST", SubscriptionHandler.PATH, permits, subscriptions::subscribe),
+        readRoute("GET", SubscriptionHandler.PATH_BY_ID, permits, subscriptions::subscribeById),
+        readRoute("POST", SubscriptionHandler.UPDATES_PATH, permits, subscriptions::updates),
+        readRoute("POST", TableStatsHandler.PATH, RARE_ROUTE_PERMITS, new TableStatsHandler(store)),
+        readRoute("GET", HealthCheck.PATH, RARE_ROUTE_PERMITS, new HealthCheck(healthSource)));
   }
 
-  private static Route reading(String method, String path, int permits, Route.Handler handler) {
+  private static Route readRoute(String method, String path, int permits, Route.Handler handler) {
     return new Route(method, path, Role.READ, new Semaphore(permits), handler);
   }
 
@@ -158,10 +162,10 @@ public final class HttpServer implements AutoCloseable {
         new ServerBootstrap()
             .group(eventLoops)
             .channel(NioServerSocketChannel.class)
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true) // finds out who has vanished
+            .childOption(ChannelOption.SO_KEEPALIVE, true) // Detects dead clients.
             .childHandler(setup)
             .bind(address)
             .awaitUninterruptibly();
@@ -172,17 +176,17 @@ public final class HttpServer implements AutoCloseable {
     listeners.add(bound.channel());
   }
 
-  /// Where it listens, in the order of the configuration, with the ports that were taken.
+  /// Returns the bound addresses, with their actual ports, in configuration order.
   public List<InetSocketAddress> localAddresses() {
     return listeners.stream().map(each -> (InetSocketAddress) each.localAddress()).toList();
   }
 
-  /// What it answers, as in `POST /v1/queries`.
+  /// Returns the routes, in the form `POST /v1/queries`.
   public List<String> routes() {
     return routes.stream().map(route -> route.method() + " " + route.path()).toList();
   }
 
-  /// How many more requests of a route may be under way.
+  /// Returns how many more concurrent requests the route would accept.
   int freePermits(String path) {
     return routes.stream()
         .filter(route -> route.path().equals(path))
@@ -190,35 +194,35 @@ public final class HttpServer implements AutoCloseable {
         .sum();
   }
 
-  /// How many connections are open.
+  /// Returns the number of open connections.
   public int openConnections() {
     return connections.openCount();
   }
 
-  /// Returns when each of its threads has had a turn, which it has within milliseconds unless
-  /// something holds it.
+  /// Blocks until every event loop has run a task. This takes milliseconds unless a loop is stuck.
   public void awaitTurn() throws InterruptedException {
     for (EventExecutor each : eventLoops) {
       try {
         each.submit(() -> {}).await();
       } catch (RejectedExecutionException _) {
-        return; // the server is closed
+        return; // The server is closed.
       }
     }
   }
 
-  /// How many results of queries are on their way to clients.
+  /// Returns the number of query results that are being sent to clients.
   public int openResults() {
     return routes.stream()
-        .mapToInt(route -> route.handler() instanceof Queries queries ? queries.underWay() : 0)
+        .mapToInt(
+            route -> route.handler() instanceof QueryHandler queries ? queries.activeResults() : 0)
         .sum();
   }
 
-  /// Takes no new connection, lets requests end that are under way or just coming, for as long as
-  /// the limits say, and closes.
+  /// Stops accepting connections, waits within the configured limits for active and newly arriving
+  /// requests to finish, and closes the server.
   @Override
   public void close() {
-    connections.admitNoMore();
+    connections.stopAccepting();
     for (Channel listener : listeners) {
       listener.close().awaitUninterruptibly();
     }

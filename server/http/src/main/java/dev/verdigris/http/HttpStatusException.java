@@ -1,21 +1,22 @@
 package dev.verdigris.http;
 
-/// The request is not carried out; says how it is answered. Nothing was changed.
+/// Thrown to reject a request with the given response. The request has changed nothing.
 final class HttpStatusException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final transient Response answer;
+  private final transient Response response;
 
-  HttpStatusException(Response answer) {
-    super("HTTP " + answer.status(), null, false, false); // an outcome: its place is of no use
-    this.answer = answer;
+  HttpStatusException(Response response) {
+    // An expected outcome, so no stack trace is needed.
+    super("HTTP " + response.status(), null, false, false);
+    this.response = response;
   }
 
   static HttpStatusException text(int status, String text) {
     return new HttpStatusException(Response.text(status, text));
   }
 
-  Response answer() {
-    return answer;
+  Response response() {
+    return response;
   }
 }

@@ -5,55 +5,56 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The headers by which a node that is behind says so to those who read from it.
+/// Provides the response headers that report replication lag to clients that query this node.
 ///
-/// It looks how far it is behind only now and then, for a query costs less than the look.
+/// The values are cached briefly, because computing them costs more than a typical query.
 final class LagHeaders {
   static final String VERSIONS = "verdigris-behind-versions";
   static final String SECONDS = "verdigris-behind-seconds";
 
-  /// What has been missing for less is on its way.
+  /// Versions that have been missing for less than this are assumed to be in transit.
   private static final Duration AGE_MIN = Duration.ofSeconds(1);
 
-  private static final long LOOK_NANOS = 500_000_000;
+  private static final long REFRESH_NANOS = 500_000_000;
 
   private final HealthStatus.Source source;
-  private final ReentrantLock looking = new ReentrantLock();
-  private volatile Look last = new Look(Map.of(), System.nanoTime() - LOOK_NANOS);
+  private final ReentrantLock refreshLock = new ReentrantLock();
+  private volatile Sample last = new Sample(Map.of(), System.nanoTime() - REFRESH_NANOS);
 
-  private record Look(Map<String, String> headers, long nanos) {}
+  private record Sample(Map<String, String> headers, long nanos) {}
 
   LagHeaders(HealthStatus.Source source) {
     this.source = source;
   }
 
-  /// Empty while nothing is missing. Whoever comes while another looks gets what was last seen.
+  /// Returns the headers, which are empty if the node is not lagging. While one thread refreshes
+  /// them, other threads get the previous values.
   Map<String, String> current() {
-    if (System.nanoTime() - last.nanos() >= LOOK_NANOS && looking.tryLock()) {
+    if (System.nanoTime() - last.nanos() >= REFRESH_NANOS && refreshLock.tryLock()) {
       try {
-        last = new Look(headers(source.take()), System.nanoTime());
+        last = new Sample(headers(source.take()), System.nanoTime());
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       } finally {
-        looking.unlock();
+        refreshLock.unlock();
       }
     }
     return last.headers();
   }
 
-  /// What was last seen, if that is not too long ago; does not wait.
-  @Nullable Map<String, String> recent() {
-    Look seen = last;
-    return System.nanoTime() - seen.nanos() < LOOK_NANOS ? seen.headers() : null;
+  /// Returns the cached headers, or null if they have expired. Does not block.
+  @Nullable Map<String, String> cached() {
+    Sample sample = last;
+    return System.nanoTime() - sample.nanos() < REFRESH_NANOS ? sample.headers() : null;
   }
 
-  private static Map<String, String> headers(@Nullable HealthStatus vitals) {
-    return vitals == null || vitals.behindFor().compareTo(AGE_MIN) < 0
+  private static Map<String, String> headers(@Nullable HealthStatus status) {
+    return status == null || status.behindFor().compareTo(AGE_MIN) < 0
         ? Map.of()
         : Map.of(
             VERSIONS,
-            String.valueOf(vitals.gaps()),
+            String.valueOf(status.gaps()),
             SECONDS,
-            String.valueOf(vitals.behindFor().toMillis() / 1e3));
+            String.valueOf(status.behindFor().toMillis() / 1e3));
   }
 }

@@ -8,25 +8,25 @@ import java.util.Arrays;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/// Reads the value of one parameter.
+/// Reads the value of one SQL parameter from JSON.
 ///
-/// An array of integers from 0 to 255 is a blob; any other array and any object is its own compact
-/// JSON text. Integers beyond 64 bits are reals.
+/// An array of integers from 0 to 255 becomes a blob. Any other array, and any object, becomes
+/// compact JSON text. Integers that do not fit in 64 bits become reals.
 final class ParameterReader {
   private static final SqlValue TRUE = SqlValue.of(1);
   private static final SqlValue FALSE = SqlValue.of(0);
 
   private final JsonParser json;
-  private final RequestMemory.Share memory;
+  private final RequestMemory.Reservation memory;
 
-  ParameterReader(JsonParser json, RequestMemory.Share memory) {
+  ParameterReader(JsonParser json, RequestMemory.Reservation memory) {
     this.json = json;
     this.memory = memory;
   }
 
-  /// The value whose first token is current.
+  /// Reads the value that starts at the current token.
   SqlValue value() {
-    memory.value();
+    memory.chargeValue();
     return switch (json.currentToken()) {
       case VALUE_NULL -> SqlValue.NULL;
       case VALUE_TRUE -> TRUE;
@@ -36,13 +36,16 @@ final class ParameterReader {
       case VALUE_STRING -> text();
       case START_ARRAY -> array();
       case START_OBJECT -> jsonText(new JsonBytes());
-      default -> throw new IllegalStateException("no value: " + json.currentToken());
+      default ->
+          throw new IllegalStateException(
+              "expected a JSON value, but found " + json.currentToken());
     };
   }
 
-  /// The current string.
+  /// Returns the current string.
   ///
-  /// @throws HttpStatusException if half of a surrogate pair is missing: no database could give it back
+  /// @throws HttpStatusException if it contains an unpaired surrogate, which cannot be stored as
+  ///     UTF-8
   String string() {
     String text = json.getString();
     for (int i = 0; i < text.length(); i++) {
@@ -64,7 +67,7 @@ final class ParameterReader {
 
   private SqlValue text() {
     byte[] utf8 = string().getBytes(StandardCharsets.UTF_8);
-    memory.keep(utf8.length);
+    memory.chargeRetained(utf8.length);
     return new SqlValue.Text(utf8);
   }
 
@@ -93,7 +96,7 @@ final class ParameterReader {
       blob.add((byte) json.getIntValue());
     }
     SqlValue value = SqlValue.ofBlob(blob.toByteArray());
-    blob.forget();
+    blob.releaseSurplus();
     return value;
   }
 
@@ -106,7 +109,7 @@ final class ParameterReader {
     return value >= 0 && value <= 255;
   }
 
-  /// The array that looked like a blob so far, up to the element that is none.
+  /// Converts the elements read so far to JSON text, after the array turned out not to be a blob.
   private static JsonBytes textOf(ByteList blob) {
     var text = new JsonBytes().raw('[');
     for (int i = 0; i < blob.size(); i++) {
@@ -115,8 +118,8 @@ final class ParameterReader {
     return text;
   }
 
-  /// Completes the JSON text of the array or object that encloses the current token, or begins
-  /// with it.
+  /// Reads the rest of an array or object as JSON text. The current token is either inside it or, if
+  /// `text` is empty, its start.
   private SqlValue jsonText(JsonBytes text) {
     int depth = text.length() == 0 ? 0 : 1;
     boolean needsComma = false;
@@ -130,7 +133,7 @@ final class ParameterReader {
       depth += ends ? -1 : token.isStructStart() ? 1 : 0;
       needsComma = !token.isStructStart() && token != JsonToken.PROPERTY_NAME;
     } while (depth > 0 && json.nextToken() != null);
-    memory.keep(text.length());
+    memory.chargeRetained(text.length());
     return new SqlValue.Text(text.toByteArray());
   }
 
@@ -150,20 +153,20 @@ final class ParameterReader {
     }
   }
 
-  /// Bytes in an array that grows.
+  /// A growable byte array that is charged to the request's memory reservation.
   private static final class ByteList {
-    /// Bytes that are counted at once.
-    private static final int COUNTED_BYTES = 4 * 1024;
+    /// Memory is charged in steps of this size.
+    private static final int CHARGE_STEP_BYTES = 4 * 1024;
 
-    /// The array, the one it grows into, and the value.
+    /// Up to three copies exist: the array, the larger array that replaces it, and the final value.
     private static final int COPIES = 3;
 
-    private final RequestMemory.Share memory;
+    private final RequestMemory.Reservation memory;
     private byte[] bytes = new byte[16];
     private int size;
-    private long held;
+    private long chargedBytes;
 
-    private ByteList(RequestMemory.Share memory) {
+    private ByteList(RequestMemory.Reservation memory) {
       this.memory = memory;
     }
 
@@ -172,15 +175,15 @@ final class ParameterReader {
         bytes = Arrays.copyOf(bytes, size * 2);
       }
       bytes[size++] = b;
-      if (size % COUNTED_BYTES == 0) {
-        memory.keep(COPIES * COUNTED_BYTES);
-        held += COPIES * COUNTED_BYTES;
+      if (size % CHARGE_STEP_BYTES == 0) {
+        memory.chargeRetained(COPIES * CHARGE_STEP_BYTES);
+        chargedBytes += COPIES * CHARGE_STEP_BYTES;
       }
     }
 
-    /// Counts the value alone from now on.
-    void forget() {
-      memory.keep(size - held);
+    /// Reduces the charge to the size of the final value.
+    void releaseSurplus() {
+      memory.chargeRetained(size - chargedBytes);
     }
 
     int size() {

@@ -2,14 +2,15 @@ package dev.verdigris.http;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
 
-/// The last part of a path, for routes that end with a name in braces.
+/// Matches request paths against routes, and extracts the last path segment for routes that end with
+/// a name in braces.
 final class PathParameter {
   private PathParameter() {}
 
-  /// The value in the target of a request, decoded.
+  /// Returns the decoded parameter value from a request target.
   ///
   /// @param route the path of the route, such as `/v1/subscriptions/{id}`
-  /// @throws HttpStatusException with 400 if its escapes are malformed
+  /// @throws HttpStatusException with 400 if the percent-encoding is malformed
   static String of(String route, String target) {
     String path = path(target);
     String value = path.substring(route.indexOf('{'));
@@ -20,12 +21,12 @@ final class PathParameter {
     }
   }
 
-  static HttpStatusException invalid(String name, String value, String why) {
+  static HttpStatusException invalid(String name, String value, String reason) {
     return HttpStatusException.text(
-        400, "Invalid URL: Cannot parse `" + name + "` with value `" + value + "`: " + why);
+        400, "Invalid URL: Cannot parse `" + name + "` with value `" + value + "`: " + reason);
   }
 
-  /// Whether a path fits a route.
+  /// Returns whether a path matches a route.
   static boolean matches(String route, String path) {
     int parameter = route.indexOf('{');
     return parameter < 0
@@ -35,7 +36,7 @@ final class PathParameter {
             && path.indexOf('/', parameter) < 0;
   }
 
-  /// The path of a target in origin form or, as proxies send it, absolute form.
+  /// Returns the path of a request target in origin form, or in the absolute form that proxies send.
   static String path(String target) {
     int start = 0;
     int scheme = target.indexOf("://");

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a request's target after `?`. Unknown parameters are ignored.
+/// Parses the query string of a request target. Unknown parameters are ignored.
 final class QueryString {
-  /// A timeout longer than this is none: about three centuries would not fit a [Deadline].
+  /// Longer timeouts are treated as no timeout, because a [Deadline] overflows at about 300 years.
   private static final long SECONDS_MAX = Duration.ofDays(36_500).toSeconds();
 
   private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
@@ -20,25 +20,26 @@ final class QueryString {
     this.target = target;
   }
 
-  /// The deadline that `timeout` asks for, in whole seconds from now; 0 means none.
+  /// Returns the deadline that the `timeout` parameter specifies, in whole seconds from now. 0 means
+  /// no deadline.
   ///
-  /// @param otherwise if there is no `timeout`; zero for none
-  /// @throws HttpStatusException with 400 if it is not a number, or there are two
-  Deadline deadline(Duration otherwise) {
-    Long seconds = count("timeout");
+  /// @param defaultTimeout used if `timeout` is absent; zero for no deadline
+  /// @throws HttpStatusException with 400 if the parameter is not a number or is repeated
+  Deadline deadline(Duration defaultTimeout) {
+    Long seconds = unsignedLong("timeout");
     if (seconds == null) {
-      return otherwise.isZero() ? Deadline.NONE : Deadline.after(otherwise);
+      return defaultTimeout.isZero() ? Deadline.NONE : Deadline.after(defaultTimeout);
     }
     return seconds == 0 || seconds > SECONDS_MAX
         ? Deadline.NONE
         : Deadline.after(Duration.ofSeconds(seconds));
   }
 
-  /// A number from 0 that fits into 64 bits; one above the largest `long` counts as that.
+  /// Parses an unsigned 64-bit integer. Values above `Long.MAX_VALUE` are clamped to it.
   ///
-  /// @return null if it is not given
-  /// @throws HttpStatusException with 400 if it is not a number, or there are two
-  @Nullable Long count(String name) {
+  /// @return null if the parameter is absent
+  /// @throws HttpStatusException with 400 if the parameter is not a number or is repeated
+  @Nullable Long unsignedLong(String name) {
     String text = value(name);
     if (text == null) {
       return null;
@@ -53,10 +54,10 @@ final class QueryString {
     return number.min(LONG_MAX).longValue();
   }
 
-  /// A number, also below 0 and with a fraction.
+  /// Parses a floating-point number, which may be negative.
   ///
-  /// @return null if it is not given
-  /// @throws HttpStatusException with 400 if it is not a number, or there are two
+  /// @return null if the parameter is absent
+  /// @throws HttpStatusException with 400 if the parameter is not a number or is repeated
   @Nullable Double number(String name) {
     String text = value(name);
     if (text == null) {
@@ -69,9 +70,10 @@ final class QueryString {
     }
   }
 
-  /// True if the value says so; false also if there is none.
+  /// Parses a boolean, which defaults to false.
   ///
-  /// @throws HttpStatusException with 400 if it is neither `true` nor `false`, or there are two
+  /// @throws HttpStatusException with 400 if the parameter is neither `true` nor `false`, or is
+  ///     repeated
   boolean flag(String name) {
     String text = value(name);
     if (text != null && !text.equals("true") && !text.equals("false")) {

@@ -6,35 +6,36 @@ import dev.verdigris.access.Login;
 import dev.verdigris.access.Role;
 import org.jspecify.annotations.Nullable;
 
-/// Who may ask at all: first whether the request is meant for us, then whose token it carries. If
-/// nobody has a token, everyone may do everything. Safe for any thread.
+/// Checks that a request is addressed to this endpoint, then authenticates its bearer token. If no
+/// user has a token, every request has the admin role. Thread-safe.
 final class RequestAuthenticator {
 
   private final Identities identities;
-  private final RequestPrincipal anyone;
+  private final RequestPrincipal anonymous;
   private volatile @Nullable String endpointName;
 
   RequestAuthenticator(@Nullable String endpointName, Identities identities) {
     this.endpointName = endpointName;
     this.identities = identities;
-    this.anyone =
+    this.anonymous =
         new RequestPrincipal(new Identity("anyone", Role.ADMIN), () -> !identities.haveTokens());
   }
 
-  /// Asks for another endpoint of the requests that come from now on.
-  void use(@Nullable String newEndpointName) {
+  /// Changes the endpoint name that subsequent requests must match.
+  void setEndpointName(@Nullable String newEndpointName) {
     endpointName = newEndpointName;
   }
 
-  /// @throws HttpStatusException with 400 or 421 if another endpoint is meant, 401 without a token
-  RequestPrincipal check(RequestHead head) {
-    String ours = endpointName;
+  /// @throws HttpStatusException with 400 or 421 if the request is for another endpoint, or with 401
+  ///     if it has no valid token
+  RequestPrincipal authenticate(RequestHead head) {
+    String expected = endpointName;
     String requested = head.endpoint();
-    if (ours != null && requested != null && !requested.equals(ours)) {
+    if (expected != null && requested != null && !requested.equals(expected)) {
       throw new HttpStatusException(Response.empty(isVisibleAscii(requested) ? 421 : 400));
     }
     if (!identities.haveTokens()) {
-      return anyone;
+      return anonymous;
     }
     Login login = identities.byToken(head.token());
     if (login == null) {

@@ -12,15 +12,16 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Netty's decoder of HTTP/1.1, spared the requests that begin as the last transaction or the last
-/// query of the connection did: each of these is one [WholeRequest].
+/// Extends Netty's HTTP/1.1 decoder with a fast path. A request with the same head as the
+/// connection's previous transaction or query is not parsed again, and is emitted as one
+/// [BufferedRequest].
 final class RequestDecoder extends HttpRequestDecoder {
-  /// Requests in what is read from the socket at once; with more the connection is closed. The
-  /// next read comes when they are answered.
+  /// The limit on requests in one socket read; the connection is closed if it is exceeded. The next
+  /// read happens after these requests have been handled.
   static final int PIPELINED_MAX = 128;
 
-  private @Nullable CachedRequestHead transaction;
-  private @Nullable CachedRequestHead query;
+  private @Nullable CachedRequestHead transactionHead;
+  private @Nullable CachedRequestHead queryHead;
   private boolean isBetweenRequests = true;
   private int pipelined;
 
@@ -38,19 +39,19 @@ final class RequestDecoder extends HttpRequestDecoder {
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws Exception {
     if (isBetweenRequests && ++pipelined > PIPELINED_MAX) {
       in.skipBytes(in.readableBytes());
-      throw new DecoderException("more than " + PIPELINED_MAX + " requests at once");
+      throw new DecoderException("more than " + PIPELINED_MAX + " pipelined requests");
     }
-    WholeRequest whole = isBetweenRequests ? readKnown(in) : null;
-    if (whole == null) {
+    BufferedRequest request = isBetweenRequests ? readCached(in) : null;
+    if (request == null) {
       parse(ctx, in, out);
     } else {
-      out.add(whole);
+      out.add(request);
     }
   }
 
-  private @Nullable WholeRequest readKnown(ByteBuf in) {
-    WholeRequest whole = query == null ? null : query.read(in);
-    return whole != null || transaction == null ? whole : transaction.read(in);
+  private @Nullable BufferedRequest readCached(ByteBuf in) {
+    BufferedRequest request = queryHead == null ? null : queryHead.read(in);
+    return request != null || transactionHead == null ? request : transactionHead.read(in);
   }
 
   private void parse(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws Exception {
@@ -58,21 +59,21 @@ final class RequestDecoder extends HttpRequestDecoder {
     int before = out.size();
     super.decode(ctx, in, out);
     Object last = out.size() > before ? out.getLast() : null;
-    boolean isSound = last instanceof HttpObject parsed && parsed.decoderResult().isSuccess();
+    boolean isValid = last instanceof HttpObject parsed && parsed.decoderResult().isSuccess();
     if (isBetweenRequests
-        && isSound
+        && isValid
         && last instanceof HttpRequest head
         && in.readerIndex() - from <= CachedRequestHead.BYTES_MAX) {
-      remember(head, ByteBufUtil.getBytes(in, from, in.readerIndex() - from));
+      cacheHead(head, ByteBufUtil.getBytes(in, from, in.readerIndex() - from));
     }
-    isBetweenRequests = isSound && last instanceof LastHttpContent;
+    isBetweenRequests = isValid && last instanceof LastHttpContent;
   }
 
-  private void remember(HttpRequest head, byte[] bytes) {
+  private void cacheHead(HttpRequest head, byte[] bytes) {
     if (head.uri().startsWith(ApiPaths.TRANSACTIONS)) {
-      transaction = CachedRequestHead.of(head, bytes);
+      transactionHead = CachedRequestHead.of(head, bytes);
     } else if (head.uri().startsWith(ApiPaths.QUERIES)) {
-      query = CachedRequestHead.of(head, bytes);
+      queryHead = CachedRequestHead.of(head, bytes);
     }
   }
 }

@@ -9,11 +9,11 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// All that is looked at of a request's line and headers, but for the length of its body.
+/// The parts of the request line and headers that the server uses, except for the body length.
 ///
-/// @param endpoint the one that is meant; null for any
-/// @param token the one that came, or the empty one, which nobody has
-/// @param notJson why the body cannot be read as JSON; null if it claims to be that
+/// @param endpoint the requested endpoint name; null matches any endpoint
+/// @param token the bearer token, or the empty string, which matches no user
+/// @param mediaTypeError why the body cannot be read as JSON; null if it is declared as JSON
 record RequestHead(
     HttpMethod method,
     String uri,
@@ -21,8 +21,8 @@ record RequestHead(
     boolean isKeepAlive,
     @Nullable String endpoint,
     String token,
-    @Nullable String notJson,
-    ErrorText errors,
+    @Nullable String mediaTypeError,
+    ErrorFormat errorFormat,
     @Nullable String traceparent) {
   static final String ENDPOINT_HEADER = "x-corrosion-requested-endpoint-name";
 
@@ -37,19 +37,19 @@ record RequestHead(
         HttpUtil.isKeepAlive(request),
         headers.get(ENDPOINT_HEADER),
         token(headers),
-        notJson(headers),
-        ErrorText.of(headers),
+        mediaTypeError(headers),
+        ErrorFormat.of(headers),
         headers.get("traceparent"));
   }
 
-  /// @throws HttpStatusException with 415 if the body does not claim to be JSON, or is compressed
+  /// @throws HttpStatusException with 415 if the body is not declared as JSON or is compressed
   void requireJson() {
-    if (notJson != null) {
-      throw HttpStatusException.text(415, notJson);
+    if (mediaTypeError != null) {
+      throw HttpStatusException.text(415, mediaTypeError);
     }
   }
 
-  /// Without the token.
+  /// Omits the token.
   @Override
   public String toString() {
     return method + " " + uri;
@@ -62,12 +62,12 @@ record RequestHead(
         : "";
   }
 
-  private static @Nullable String notJson(HttpHeaders headers) {
+  private static @Nullable String mediaTypeError(HttpHeaders headers) {
     String encoding = headers.get(HttpHeaderNames.CONTENT_ENCODING, "identity");
     if (!encoding.equalsIgnoreCase("identity")) {
       return "Expected a request without `Content-Encoding: "
           + encoding
-          + "`: send the JSON as it is";
+          + "`: send the JSON uncompressed";
     }
     return isJson(headers.get(HttpHeaderNames.CONTENT_TYPE, ""))
         ? null

@@ -3,23 +3,23 @@ package dev.verdigris.http;
 import dev.verdigris.store.Commit;
 import org.jspecify.annotations.Nullable;
 
-/// Told of requests that have ended, on the threads that answered them. Must be quick.
+/// Notified of finished requests, on the threads that handled them. Implementations must not block.
 public interface RequestListener {
   RequestListener NONE = new RequestListener() {};
 
-  /// A query gave its last row or failed; one whose client went away is not told of.
+  /// Called when a query has returned its last row or failed. Not called if the client disconnected.
   ///
-  /// @param nanos since it was asked
+  /// @param nanos the time since the request was received
   default void queried(long nanos, boolean hasSucceeded) {}
 
-  /// A transaction was committed or refused.
+  /// Called when a transaction has been committed or has failed.
   ///
-  /// @param nanos since it was asked for
+  /// @param nanos the time since the request was received
   default void transacted(long nanos, boolean isCommitted) {}
 
-  /// A transaction has become a version.
+  /// Called when a transaction has created a new version.
   ///
-  /// @param traceparent the header of this name, whatever it holds; null if there was none
-  /// @param nanos since it was asked for
+  /// @param traceparent the unvalidated `traceparent` header; null if it was absent
+  /// @param nanos the time since the request was received
   default void committed(Commit commit, @Nullable String traceparent, long nanos) {}
 }

@@ -4,37 +4,37 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// The memory of all requests under way and of answers that wait for their clients: one budget for
-/// the node, since a heap that is used up ends its process.
+/// The heap budget for all active requests and unsent responses. The node has a single budget,
+/// because running out of heap terminates the process.
 ///
-/// A quarter is for requests with small bodies, which so never wait for large ones. Whoever needs
-/// more than is left waits for a while and is refused then. It waits only while it holds nothing
-/// that others may wait for.
+/// A quarter is reserved for requests with small bodies, so that they never wait for large ones. A
+/// request that needs more than is available waits for a limited time and is then rejected. To avoid
+/// deadlock, it waits only while it holds no memory that others may be waiting for.
 ///
-/// Safe for any thread; a [Share] belongs to the thread of its request.
+/// Thread-safe. A [Reservation] is confined to the thread of its request.
 final class RequestMemory {
-  /// What a parsed value or statement takes beside its own bytes: a record, its reference in a
-  /// list, the header of an array.
+  /// The overhead of a parsed value or statement: a record, its reference in a list, and an array
+  /// header.
   static final int BYTES_PER_VALUE = 48;
 
-  /// What a byte of a text takes while it is read: the parser has it as characters in pieces, in
-  /// a builder and as a string, and we have it as UTF-8.
+  /// The peak memory per byte of a string being read. The parser holds it as character segments, in
+  /// a builder and as a `String`, and the server holds it as UTF-8.
   static final int BYTES_PER_BYTE_READ = 8;
 
-  /// A body that counts as small.
+  /// The largest body that counts as small.
   static final int SMALL_BODY_BYTES_MAX = 16 * 1024;
 
-  /// What a byte of a small body takes at most: a value for every other one.
+  /// The worst-case memory per byte of a small body, in which every second byte is a value.
   private static final int BYTES_PER_SMALL_BYTE = BYTES_PER_BYTE_READ + BYTES_PER_VALUE / 2;
 
-  /// An answer that counts as small, and so takes nothing here.
-  private static final int SMALL_ANSWER_BYTES_MAX = 16 * 1024;
+  /// The largest response that is not charged to the budget.
+  private static final int SMALL_RESPONSE_BYTES_MAX = 16 * 1024;
 
-  /// What a byte of a longer answer takes: it is gathered in one array that grows, and put
-  /// together with the rest in another.
-  private static final int BYTES_PER_BYTE_ANSWERED = 4;
+  /// The memory per byte of a larger response, which is built in a growing array and then copied
+  /// into the final body.
+  private static final int BYTES_PER_RESPONSE_BYTE = 4;
 
-  /// What the semaphores count.
+  /// The number of bytes that one semaphore permit represents.
   private static final int UNIT_BYTES = 1024;
 
   private final long requestBytesMax;
@@ -56,13 +56,13 @@ final class RequestMemory {
     this.large = new Semaphore(largeUnits, true);
   }
 
-  /// @param bodyBytes the length of the body, below 0 if it is not known
-  Share share(long bodyBytes) {
-    return new Share(bodyBytes);
+  /// @param bodyBytes the length of the body; negative if it is unknown
+  Reservation newReservation(long bodyBytes) {
+    return new Reservation(bodyBytes);
   }
 
-  /// What is taken, rounded up for each share.
-  long taken() {
+  /// Returns the reserved bytes, with each reservation rounded up to whole units.
+  long reservedBytes() {
     long free = (long) small.availablePermits() + large.availablePermits();
     return (smallUnits + (long) largeUnits - free) * UNIT_BYTES;
   }
@@ -73,28 +73,28 @@ final class RequestMemory {
 
   private static HttpStatusException busy() {
     return HttpStatusException.text(
-        503, "the requests under way take all memory there is for them");
+        503, "the memory budget for requests is exhausted; retry later");
   }
 
-  /// What one request has taken; given back as a whole.
-  final class Share implements AutoCloseable {
+  /// The memory that one request has reserved. Closing it releases all of that memory.
+  final class Reservation implements AutoCloseable {
     private final long bodyBytes;
     private boolean admitted;
     private int smallHeld;
     private int largeHeld;
     private long counted;
-    private long kept;
-    private long readSinceKept;
-    private int answerHeld;
+    private long retainedBytes;
+    private long transientBytes;
+    private int responseHeld;
 
-    private Share(long bodyBytes) {
+    private Reservation(long bodyBytes) {
       this.bodyBytes = bodyBytes;
     }
 
-    /// Makes room for a small body, and does not wait.
+    /// Reserves memory for a small body without blocking.
     ///
-    /// @return false if there is none, or the body may not be small
-    boolean admitAtOnce() {
+    /// @return false if the memory is not available or the body is too large
+    boolean tryAdmit() {
       int units = units((long) SMALL_BODY_BYTES_MAX * BYTES_PER_SMALL_BYTE);
       if (bodyBytes >= 0) {
         units = units(bodyBytes * BYTES_PER_SMALL_BYTE);
@@ -107,11 +107,12 @@ final class RequestMemory {
       return true;
     }
 
-    /// Makes room for the body before it is read, unless that is done. May wait.
+    /// Reserves memory for the body before it is read, unless that has been done already. May block.
     ///
-    /// @throws HttpStatusException with 413 if the body is too large, 503 if others keep the memory
+    /// @throws HttpStatusException with 413 if the body is too large, or with 503 if no memory
+    ///     becomes available in time
     void admit() {
-      if (admitted || admitAtOnce()) {
+      if (admitted || tryAdmit()) {
         return;
       }
       if (bodyBytes > requestBytesMax) {
@@ -129,26 +130,26 @@ final class RequestMemory {
       }
     }
 
-    /// Counts bytes of the body that the parser gets.
-    void read(int bytes) {
+    /// Charges body bytes that are passed to the parser.
+    void chargeRead(int bytes) {
       count(bytes);
-      readSinceKept += bytes;
-      hold(kept + readSinceKept * BYTES_PER_BYTE_READ);
+      transientBytes += bytes;
+      ensureReserved(retainedBytes + transientBytes * BYTES_PER_BYTE_READ);
     }
 
-    /// Counts a value, beside its own bytes.
-    void value() {
+    /// Charges the overhead of one value.
+    void chargeValue() {
       count(BYTES_PER_VALUE);
-      keep(BYTES_PER_VALUE);
+      chargeRetained(BYTES_PER_VALUE);
     }
 
-    /// Counts what stays of the bytes that were read so far.
+    /// Charges the memory that is retained from the bytes read so far.
     ///
-    /// @param bytes more than before; below 0 if it is less
-    void keep(long bytes) {
-      kept += bytes;
-      readSinceKept = 0;
-      hold(kept);
+    /// @param bytes the change in retained memory, which may be negative
+    void chargeRetained(long bytes) {
+      retainedBytes += bytes;
+      transientBytes = 0;
+      ensureReserved(retainedBytes);
     }
 
     private void count(long bytes) {
@@ -158,8 +159,8 @@ final class RequestMemory {
       }
     }
 
-    /// Makes sure that so much is taken.
-    private void hold(long bytes) {
+    /// Grows the reservation to at least `bytes`.
+    private void ensureReserved(long bytes) {
       int missing = units(bytes) - smallHeld - largeHeld;
       if (missing <= 0) {
         return;
@@ -175,32 +176,31 @@ final class RequestMemory {
       largeHeld += missing;
     }
 
-    /// Makes room for the answer, beside the request, and does not wait.
+    /// Reserves additional memory for the response without blocking.
     ///
-    /// @param bytes of all of it
-    /// @return false if there is none
-    boolean answerAtOnce(long bytes) {
-      int missing = units(bytes * BYTES_PER_BYTE_ANSWERED) - answerHeld;
-      if (bytes <= SMALL_ANSWER_BYTES_MAX || missing <= 0) {
+    /// @param bytes the total size of the response
+    /// @return false if the memory is not available
+    boolean tryReserveResponse(long bytes) {
+      int missing = units(bytes * BYTES_PER_RESPONSE_BYTE) - responseHeld;
+      if (bytes <= SMALL_RESPONSE_BYTES_MAX || missing <= 0) {
         return true;
       }
       if (!large.tryAcquire(missing)) {
         return false;
       }
-      answerHeld += missing;
+      responseHeld += missing;
       return true;
     }
 
-    /// Whether the answer is such that it has taken room, which the client may take its time
-    /// to give back.
-    boolean hasLongAnswer() {
-      return answerHeld > 0;
+    /// Returns whether memory is reserved for the response. A slow client may delay its release.
+    boolean hasLargeResponse() {
+      return responseHeld > 0;
     }
 
-    /// Gives back what only reading has needed.
-    void bodyIsRead() {
-      readSinceKept = 0;
-      int surplus = Math.min(largeHeld, smallHeld + largeHeld - units(kept));
+    /// Releases the memory that was needed only for parsing.
+    void releaseParserMemory() {
+      transientBytes = 0;
+      int surplus = Math.min(largeHeld, smallHeld + largeHeld - units(retainedBytes));
       if (surplus > 0) {
         large.release(surplus);
         largeHeld -= surplus;
@@ -209,13 +209,13 @@ final class RequestMemory {
 
     private HttpStatusException tooLarge(long bytes) {
       return HttpStatusException.text(
-          413, "the request takes more than " + bytes + " bytes of memory");
+          413, "the request needs more than " + bytes + " bytes of memory");
     }
 
-    private void await(Semaphore part, int units) {
+    private void await(Semaphore pool, int units) {
       try {
-        if (!part.tryAcquire(units)
-            && !part.tryAcquire(units, waitMax.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (!pool.tryAcquire(units)
+            && !pool.tryAcquire(units, waitMax.toNanos(), TimeUnit.NANOSECONDS)) {
           throw busy();
         }
       } catch (InterruptedException _) {
@@ -227,10 +227,10 @@ final class RequestMemory {
     @Override
     public void close() {
       small.release(smallHeld);
-      large.release(largeHeld + answerHeld);
+      large.release(largeHeld + responseHeld);
       smallHeld = 0;
       largeHeld = 0;
-      answerHeld = 0;
+      responseHeld = 0;
     }
   }
 }

@@ -5,31 +5,32 @@ import dev.verdigris.access.Role;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who makes a request, as the [RequestAuthenticator] has let them in.
+/// The user that a request was authenticated as.
 ///
-/// @param isWelcome whether it would still do so; for any thread
-record RequestPrincipal(Identity identity, BooleanSupplier isWelcome) {
-  boolean may(Role needed) {
+/// @param isAuthorized whether the credential is still valid; may be called from any thread
+record RequestPrincipal(Identity identity, BooleanSupplier isAuthorized) {
+  boolean hasRole(Role needed) {
     return identity.may(needed);
   }
 
-  /// Why the schema cannot be changed; null if it can.
-  @Nullable String schemaRule() {
-    return may(Role.ADMIN) ? null : refusal("changing the schema", Role.ADMIN);
+  /// Returns the error message for a schema change by this user, or null if the user may change the
+  /// schema.
+  @Nullable String schemaChangeDenial() {
+    return hasRole(Role.ADMIN) ? null : denialMessage("changing the schema", Role.ADMIN);
   }
 
-  /// The sentence for who may not.
-  String refusal(String what, Role needed) {
-    return what
+  /// Returns the error message for an action that the user's role does not allow.
+  String denialMessage(String action, Role needed) {
+    return action
         + " needs the role "
-        + word(needed)
+        + roleName(needed)
         + ", and "
         + identity.name()
         + " has "
-        + word(identity.role());
+        + roleName(identity.role());
   }
 
-  private static String word(Role role) {
+  private static String roleName(Role role) {
     return switch (role) {
       case READ -> "read";
       case WRITE -> "write";

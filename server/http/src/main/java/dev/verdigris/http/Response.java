@@ -3,10 +3,10 @@ package dev.verdigris.http;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// A whole response.
+/// A complete response.
 ///
 /// @param contentType null if there is no body
-/// @param allow the methods of the route, for 405
+/// @param allow the value of the `Allow` header, for status 405
 record Response(int status, @Nullable String contentType, @Nullable String allow, byte[] body) {
   static final String JSON = "application/json";
   static final String NDJSON = "application/x-ndjson";

@@ -12,57 +12,61 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Netty's encoder of HTTP/1.1, which also takes the [usual][#isUsual] [Response] as it is: its head
-/// is the same for a second, but for the length.
+/// Extends Netty's HTTP/1.1 encoder with a fast path that writes an [eligible][#isFastPathEligible]
+/// [Response] directly. Within one second, the heads of such responses differ only in the length, so
+/// the rest is cached.
 final class ResponseEncoder extends HttpResponseEncoder {
-  /// Longer bodies are not worth a copy.
+  /// Copying a larger body costs more than the fast path saves.
   private static final int BODY_BYTES_MAX = 16 * 1024;
 
-  /// The beginning of an answer to `HEAD`: nothing is sent of what follows it.
+  /// The head of a response to a `HEAD` request. Any content that follows it is not sent.
   static final class HeadOnly extends DefaultHttpResponse {
     HeadOnly(HttpResponseStatus status) {
       super(HttpVersion.HTTP_1_1, status);
     }
   }
 
-  /// A head up to the digits of the length.
-  private record Beginning(String contentType, String date, byte[] bytes) {}
+  /// An encoded head, up to the digits of `Content-Length`.
+  private record HeadPrefix(String contentType, String date, byte[] bytes) {}
 
   private static final byte[] END_OF_HEAD = {'\r', '\n', '\r', '\n'};
 
-  private @Nullable Beginning last;
+  private @Nullable HeadPrefix last;
 
-  /// Whether it may be written as it is, where the connection is kept and no header is added.
-  static boolean isUsual(Response answer) {
-    return answer.status() == HttpResponseStatus.OK.code()
-        && answer.contentType() != null
-        && answer.body().length <= BODY_BYTES_MAX;
+  /// Returns whether the response can use the fast path, provided that the connection is persistent
+  /// and there are no extra headers.
+  static boolean isFastPathEligible(Response response) {
+    return response.status() == HttpResponseStatus.OK.code()
+        && response.contentType() != null
+        && response.body().length <= BODY_BYTES_MAX;
   }
 
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise)
       throws Exception {
     if (message instanceof Response(_, String contentType, _, byte[] body)) {
-      var whole =
+      var encoded =
           new JsonBytes()
-              .raw(beginning(Objects.requireNonNull(contentType)))
+              .raw(headPrefix(Objects.requireNonNull(contentType)))
               .number(body.length)
               .raw(END_OF_HEAD)
               .raw(body);
       var _ =
           ctx.write(
-              ctx.alloc().ioBuffer(whole.length()).writeBytes(whole.array(), 0, whole.length()),
+              ctx.alloc()
+                  .ioBuffer(encoded.length())
+                  .writeBytes(encoded.array(), 0, encoded.length()),
               promise);
     } else {
       super.write(ctx, message, promise);
     }
   }
 
-  private byte[] beginning(String contentType) {
+  private byte[] headPrefix(String contentType) {
     String date = HttpDate.now();
     if (last == null || !last.date().equals(date) || !last.contentType().equals(contentType)) {
       last =
-          new Beginning(
+          new HeadPrefix(
               contentType,
               date,
               ("HTTP/1.1 200 OK\r\ncontent-type: "

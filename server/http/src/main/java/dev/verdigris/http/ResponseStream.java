@@ -7,44 +7,46 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes on their way to one client: whoever writes waits while the client is slow.
+/// Writes to one client with backpressure: the writer blocks while the client is slow.
 ///
-/// One thread writes; [#clientGone], [#isGone] and [#abort] are for any.
+/// One thread writes. [#onClientDisconnected], [#isDisconnected] and [#abort] may be called from any
+/// thread.
 final class ResponseStream {
-  /// How long a client may take nothing while all together have left too much.
+  /// The stall timeout while the write backlog of all clients exceeds its limit.
   private static final Duration STALL_TIMEOUT_IF_FULL = Duration.ofSeconds(5);
 
-  /// How often that is looked at.
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  /// How often a blocked writer checks the write backlog.
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Channel channel;
   private final Duration stallTimeout;
-  private final Backlog backlog;
+  private final WriteBacklog backlog;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition progressed = lock.newCondition();
   private long outstandingBytes;
   private long writesDone;
-  private volatile boolean gone;
-  private @Nullable Runnable whenGone;
+  private volatile boolean disconnected;
+  private @Nullable Runnable onDisconnect;
 
-  /// @param stallTimeout how long the client may take nothing before it is cut off
-  ResponseStream(Channel channel, Duration stallTimeout, Backlog backlog) {
+  /// @param stallTimeout how long the client may read nothing before it is disconnected
+  ResponseStream(Channel channel, Duration stallTimeout, WriteBacklog backlog) {
     this.channel = channel;
     this.stallTimeout = stallTimeout;
     this.backlog = backlog;
   }
 
-  /// True once nobody takes anything.
-  boolean isGone() {
-    return gone;
+  /// Returns whether the client has disconnected.
+  boolean isDisconnected() {
+    return disconnected;
   }
 
-  /// Has `action` run once the client is gone, at once if it is already. Must be quick.
-  void whenGone(Runnable action) {
+  /// Runs `action` when the client disconnects, or immediately if it already has. The action must
+  /// not block.
+  void onDisconnect(Runnable action) {
     lock.lock();
     try {
-      whenGone = action;
-      if (gone) {
+      onDisconnect = action;
+      if (disconnected) {
         action.run();
       }
     } finally {
@@ -52,12 +54,12 @@ final class ResponseStream {
     }
   }
 
-  void clientGone() {
+  void onClientDisconnected() {
     lock.lock();
     try {
-      gone = true;
-      if (whenGone != null) {
-        whenGone.run();
+      disconnected = true;
+      if (onDisconnect != null) {
+        onDisconnect.run();
       }
       progressed.signalAll();
     } finally {
@@ -65,14 +67,14 @@ final class ResponseStream {
     }
   }
 
-  /// Cuts the connection, or the stream of it.
+  /// Closes the connection or HTTP/2 stream.
   void abort() {
-    clientGone();
+    onClientDisconnected();
     var _ = channel.close();
   }
 
-  /// Whether the client has more than so many bytes left to take. For any thread.
-  boolean isBehind(int outstandingMax) {
+  /// Returns whether more than `outstandingMax` bytes are still unsent. Thread-safe.
+  boolean hasMoreUnsentThan(int outstandingMax) {
     lock.lock();
     try {
       return outstandingBytes > outstandingMax;
@@ -81,27 +83,26 @@ final class ResponseStream {
     }
   }
 
-  /// Has something run on the thread that serves the client, which must not be blocked. For any
-  /// thread.
+  /// Runs a task, which must not block, on the connection's event loop. Thread-safe.
   ///
-  /// @throws RejectedExecutionException if the server has ended
+  /// @throws RejectedExecutionException if the server has shut down
   void execute(Runnable action) {
     channel.eventLoop().execute(action);
   }
 
-  /// Hands a message to the transport and does not wait.
+  /// Passes a message to the transport without blocking.
   void write(Object message, int bytes) {
     backlog.add(bytes);
     lock.lock();
     try {
-      outstandingBytes += bytes + 1; // a message without bytes counts too
+      outstandingBytes += bytes + 1; // The extra byte makes empty messages count.
     } finally {
       lock.unlock();
     }
-    var _ = channel.writeAndFlush(message).addListener(done -> written(bytes, done.isSuccess()));
+    var _ = channel.writeAndFlush(message).addListener(done -> onWritten(bytes, done.isSuccess()));
   }
 
-  private void written(int bytes, boolean success) {
+  private void onWritten(int bytes, boolean success) {
     backlog.add(-bytes);
     lock.lock();
     try {
@@ -109,46 +110,47 @@ final class ResponseStream {
       writesDone++;
       progressed.signalAll();
       if (!success) {
-        clientGone();
+        onClientDisconnected();
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private Duration patience() {
+  private Duration effectiveStallTimeout() {
     return backlog.isFull() && stallTimeout.compareTo(STALL_TIMEOUT_IF_FULL) > 0
         ? STALL_TIMEOUT_IF_FULL
         : stallTimeout;
   }
 
-  /// Waits until the client may have as many bytes left to take, or fewer.
+  /// Blocks until at most `outstandingMax` bytes are unsent.
   ///
-  /// @throws ClientGone if it takes nothing for the stall timeout; the connection is cut then
+  /// @throws ClientDisconnectedException if the client reads nothing for the stall timeout; the
+  ///     connection is then closed
   void awaitWritten(int outstandingMax) {
     lock.lock();
     try {
       long before = writesDone;
       long stalledSince = System.nanoTime();
-      while (outstandingBytes > outstandingMax && !gone) {
-        Duration patience = patience();
-        var _ = progressed.awaitNanos(Math.min(patience.toNanos(), LOOK.toNanos()));
+      while (outstandingBytes > outstandingMax && !disconnected) {
+        Duration timeout = effectiveStallTimeout();
+        var _ = progressed.awaitNanos(Math.min(timeout.toNanos(), CHECK_INTERVAL.toNanos()));
         long now = System.nanoTime();
         if (writesDone != before) {
           before = writesDone;
           stalledSince = now;
-        } else if (now - stalledSince >= patience.toNanos()) {
+        } else if (now - stalledSince >= timeout.toNanos()) {
           abort();
-          throw new ClientGone("took nothing for " + patience.toSeconds() + " s");
+          throw new ClientDisconnectedException("read nothing for " + timeout.toSeconds() + " s");
         }
       }
-      if (gone) {
-        throw new ClientGone("closed");
+      if (disconnected) {
+        throw new ClientDisconnectedException("closed");
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       abort();
-      throw new ClientGone("the server is closing");
+      throw new ClientDisconnectedException("the server is shutting down");
     } finally {
       lock.unlock();
     }

@@ -4,30 +4,31 @@ import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
 import dev.verdigris.sqlite.Statement;
 
-/// The rows that the statements of one transaction give back with `RETURNING`, as JSON.
+/// Serializes the `RETURNING` rows of one transaction as JSON.
 ///
-/// On the writer's thread, for which others wait: it cannot wait until the client has taken some,
-/// so all of them must fit into memory.
+/// Runs on the database writer thread, which other transactions are waiting for. It cannot wait for
+/// the client to read, so all rows must fit in memory.
 final class ReturnedRows {
   static final int BYTES_LIMIT = 32 << 20;
 
-  /// Bytes of all of them: less where the heap is small.
+  /// The size limit for all rows of a transaction, which is lower on a small heap.
   static final int BYTES_MAX =
       Math.clamp(Runtime.getRuntime().maxMemory() / 32, 4 << 20, BYTES_LIMIT);
 
-  private final RequestMemory.Share memory;
+  private final RequestMemory.Reservation memory;
   private long bytes;
 
-  ReturnedRows(RequestMemory.Share memory) {
+  ReturnedRows(RequestMemory.Reservation memory) {
     this.memory = memory;
   }
 
-  /// Runs a statement to its end.
+  /// Runs a statement to completion.
   ///
-  /// @return the members `columns` and `rows` of its result
-  /// @throws SqlFailure if there is no room for them, or a text in them is not UTF-8
-  JsonBytes of(Statement statement) {
-    boolean hasRow = statement.step(); // which may compile it anew, with other columns
+  /// @return the JSON members `columns` and `rows` of its result
+  /// @throws SqlFailureException if the rows do not fit in memory or contain text that is not UTF-8
+  JsonBytes collect(Statement statement) {
+    // Stepping may recompile the statement and change its columns.
+    boolean hasRow = statement.step();
     JsonBytes json = RowJson.appendColumns(new JsonBytes(), statement).raw(",\"rows\":[");
     while (hasRow) {
       append(json.raw('['), statement);
@@ -36,24 +37,24 @@ final class ReturnedRows {
     }
     json.raw(']');
     bytes += json.length();
-    if (!memory.answerAtOnce(bytes)) {
-      throw SqlFailure.busy(
-          "answers under way take all memory there is for them: nothing" + " was changed");
+    if (!memory.tryReserveResponse(bytes)) {
+      throw SqlFailureException.busy(
+          "the memory budget for responses is exhausted: nothing was changed");
     }
     return json;
   }
 
   private void append(JsonBytes json, Statement row) {
     try {
-      int left = (int) (BYTES_MAX - bytes - json.length());
-      if (left < 0 || !RowValues.appendUpTo(json, row, left)) {
-        throw SqlFailure.tooLarge(
-            "a transaction gives back at most "
+      int remaining = (int) (BYTES_MAX - bytes - json.length());
+      if (remaining < 0 || !RowValues.appendUpTo(json, row, remaining)) {
+        throw SqlFailureException.tooLarge(
+            "a transaction can return at most "
                 + (BYTES_MAX >> 20)
-                + " MiB with RETURNING: name fewer columns, or change fewer rows at once");
+                + " MiB with RETURNING: list fewer columns, or change fewer rows at once");
       }
     } catch (RowValues.Unsendable unsendable) {
-      throw SqlFailure.misused(unsendable.message());
+      throw SqlFailureException.executionFailed(unsendable.message());
     }
   }
 }

@@ -5,45 +5,45 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A path of the API, with the one method it takes.
+/// An API path and the one HTTP method that it accepts.
 ///
-/// @param path may end with a name in braces, which stands for any one part: [PathParameter]
-/// @param needed who may use it
-/// @param permits how many of its requests may be under way until their answers begin
-record Route(String method, String path, Role needed, Semaphore permits, Handler handler) {
-  /// What a route does.
+/// @param path may end with a name in braces, which matches any one segment; see [PathParameter]
+/// @param requiredRole the role that a client needs
+/// @param permits limits the number of concurrent requests, counted until their responses start
+record Route(String method, String path, Role requiredRole, Semaphore permits, Handler handler) {
+  /// Handles the requests of a route.
   interface Handler {
-    /// Answers. On the virtual thread of the request.
+    /// Handles a request on its virtual thread.
     ///
-    /// @throws HttpStatusException if the request is not carried out
-    /// @throws ClientGone if nobody is left to be answered
-    void handle(Exchange exchange, RequestMemory.Share memory, Permit permit);
+    /// @throws HttpStatusException if the request is rejected
+    /// @throws ClientDisconnectedException if the client disconnected
+    void handle(Exchange exchange, RequestMemory.Reservation memory, Permit permit);
   }
 
-  /// What a route does if it can answer a small request, whose body came with its head, without a
-  /// thread.
-  interface Prompt extends Handler {
-    /// Begins to answer. On an event loop, which must not wait.
+  /// A handler that can also handle a small request on the event loop, if the body arrived together
+  /// with the head.
+  interface InlineHandler extends Handler {
+    /// Starts handling a request. Runs on an event loop and must not block.
     ///
-    /// @throws HttpStatusException if the request is not carried out; then `next` gets nothing
-    void begin(Exchange exchange, RequestMemory.Share memory, Next next);
+    /// @throws HttpStatusException if the request is rejected, in which case `next` is not called
+    void handleInline(Exchange exchange, RequestMemory.Reservation memory, Continuation next);
 
-    /// Does what had to wait until the client was answered.
-    void sent();
+    /// Performs work that was deferred until the response had been sent.
+    void afterResponse();
   }
 
-  /// How the answer to a request that an event loop has begun with goes on. Gets one call.
-  interface Next {
-    /// From any thread.
+  /// Completes a request that was started on an event loop. Exactly one method must be called, once.
+  interface Continuation {
+    /// Sends a response. May be called from any thread.
     ///
-    /// @param made what makes the answer
-    void answer(Supplier<Response> made);
+    /// @param response creates the response
+    void respond(Supplier<Response> response);
 
-    /// Goes on as [Handler#handle] does.
-    void onThread(Consumer<Permit> steps);
+    /// Continues on a virtual thread, like [Handler#handle].
+    void continueOnThread(Consumer<Permit> action);
   }
 
-  /// One of the permits of a route, given back when the answer begins or the request ends.
+  /// A permit of a route. It is released when the response starts or the request ends.
   static final class Permit implements AutoCloseable {
     private final Semaphore permits;
     private boolean held = true;
@@ -61,14 +61,15 @@ record Route(String method, String path, Role needed, Semaphore permits, Handler
     }
   }
 
-  /// @throws HttpStatusException with 403 if `guest` may not use it
-  void check(RequestPrincipal guest) {
-    if (!guest.may(needed)) {
-      throw HttpStatusException.text(403, guest.refusal(method + " " + path, needed));
+  /// @throws HttpStatusException with 403 if `principal` does not have the required role
+  void authorize(RequestPrincipal principal) {
+    if (!principal.hasRole(requiredRole)) {
+      throw HttpStatusException.text(
+          403, principal.denialMessage(method + " " + path, requiredRole));
     }
   }
 
-  /// @throws HttpStatusException with 503 if all permits are taken
+  /// @throws HttpStatusException with 503 if no permit is available
   Permit acquire() {
     if (!permits.tryAcquire()) {
       throw HttpStatusException.text(503, "max concurrency limit reached");

@@ -5,9 +5,9 @@ import dev.verdigris.json.RowValues;
 import dev.verdigris.sqlite.Statement;
 import java.nio.charset.StandardCharsets;
 
-/// The events of a result, each one line of JSON, straight from SQLite's own bytes.
+/// Serializes a query result as events, one line of JSON each, directly from SQLite's buffers.
 ///
-/// On the reader's thread.
+/// Confined to the thread that runs the query.
 final class RowJson {
   private static final byte[] ROW = "{\"row\":[".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] END = "]]}\n".getBytes(StandardCharsets.US_ASCII);
@@ -20,13 +20,13 @@ final class RowJson {
     this.statement = statement;
   }
 
-  /// Hands over the names of the columns.
-  void columns(Lines lines) {
+  /// Writes the event with the column names.
+  void writeColumns(LineSink lines) {
     json.clear();
     append(appendColumns(json.raw('{'), statement).raw("}\n"), lines);
   }
 
-  /// Appends the names of the columns, as a member of an object.
+  /// Appends the column names as a member of a JSON object.
   static JsonBytes appendColumns(JsonBytes json, Statement statement) {
     json.raw("\"columns\":[");
     for (int i = 0; i < statement.columnCount(); i++) {
@@ -38,11 +38,11 @@ final class RowJson {
     return json.raw(']');
   }
 
-  /// Hands over the current row, numbered from 1. One that is long goes in parts, so that it
-  /// takes no more memory than others.
+  /// Writes the current row. Rows are numbered from 1. A large row is written in parts, so that it
+  /// needs no more memory than a small one.
   ///
-  /// @throws SqlFailure if a text in it is not UTF-8, or it is too large
-  void row(Lines lines) {
+  /// @throws SqlFailureException if the row is too large or contains text that is not UTF-8
+  void writeRow(LineSink lines) {
     begin(++rows);
     try {
       if (RowValues.appendIfShort(json, statement)) {
@@ -54,7 +54,7 @@ final class RowJson {
           json, statement, part -> lines.appendPart(part.array(), part.length()));
       append(json.raw(END), lines);
     } catch (RowValues.Unsendable unsendable) {
-      throw SqlFailure.misused(unsendable.message());
+      throw SqlFailureException.executionFailed(unsendable.message());
     }
   }
 
@@ -63,16 +63,16 @@ final class RowJson {
     json.raw(ROW).number(row).raw(",[");
   }
 
-  private static void append(JsonBytes line, Lines lines) {
+  private static void append(JsonBytes line, LineSink lines) {
     lines.append(line.array(), line.length());
   }
 
-  /// The end of a whole result.
+  /// Returns the last line of a successful result.
   static byte[] end(long nanos) {
     return new JsonBytes().raw("{\"eoq\":{\"time\":").seconds(nanos).raw("}}\n").toByteArray();
   }
 
-  /// The end of a result that failed; also the body of a refused query.
+  /// Returns the last line of a failed result, which is also the response body of a rejected query.
   static byte[] error(String message) {
     return new JsonBytes().raw("{\"error\":").string(message).raw("}\n").toByteArray();
   }

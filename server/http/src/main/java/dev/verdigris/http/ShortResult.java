@@ -2,31 +2,31 @@ package dev.verdigris.http;
 
 import java.io.ByteArrayOutputStream;
 
-/// A result that is sent as a whole.
-final class ShortResult implements Lines {
+/// Buffers a result that is small enough to be sent in a single response.
+final class ShortResult implements LineSink {
   private static final int BYTES_MAX = 16 * 1024;
 
-  /// It is longer than that.
-  static final class TooLong extends RuntimeException {
+  /// Thrown when the result exceeds the size limit.
+  static final class TooLongException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private TooLong() {
-      super("a result of more than " + BYTES_MAX + " bytes", null, false, false);
+    private TooLongException() {
+      super("the result exceeds " + BYTES_MAX + " bytes", null, false, false);
     }
   }
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
 
-  /// @throws TooLong if it is not a short one
+  /// @throws TooLongException if the result exceeds the size limit
   @Override
   public void append(byte[] line, int length) {
     if (bytes.size() + length > BYTES_MAX) {
-      throw new TooLong();
+      throw new TooLongException();
     }
     bytes.write(line, 0, length);
   }
 
-  /// @throws TooLong as [#append]
+  /// @throws TooLongException see [#append]
   @Override
   public void appendPart(byte[] part, int length) {
     append(part, length);

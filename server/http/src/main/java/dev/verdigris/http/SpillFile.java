@@ -10,7 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
 
-/// A queue of bytes in a file that nobody else can open: it has no name once it is open.
+/// A byte queue in a temporary file. The file is unlinked once it is open, so no other process can
+/// open it.
 ///
 /// Not thread-safe.
 final class SpillFile implements AutoCloseable {
@@ -21,7 +22,7 @@ final class SpillFile implements AutoCloseable {
 
   SpillFile(SpillSpace space) {
     this.space = space;
-    Path path = space.folder().resolve("result-" + UUID.randomUUID());
+    Path path = space.directory().resolve("result-" + UUID.randomUUID());
     try {
       file =
           FileChannel.open(
@@ -33,7 +34,7 @@ final class SpillFile implements AutoCloseable {
                   StandardOpenOption.DELETE_ON_CLOSE),
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     } catch (IOException failure) {
-      throw new UncheckedIOException("cannot make a file for a result", failure);
+      throw new UncheckedIOException("cannot create a spill file", failure);
     }
   }
 
@@ -41,61 +42,61 @@ final class SpillFile implements AutoCloseable {
     return read == written;
   }
 
-  /// Adds bytes at the end.
+  /// Appends bytes to the queue.
   ///
-  /// @return false if there is no room; then nothing was added
+  /// @return false if a spill limit would be exceeded, in which case nothing is appended
   boolean add(byte[] bytes) {
-    if (!space.take(bytes.length, written)) {
+    if (!space.tryReserve(bytes.length, written)) {
       return false;
     }
-    ByteBuffer from = ByteBuffer.wrap(bytes);
+    ByteBuffer source = ByteBuffer.wrap(bytes);
     try {
-      while (from.hasRemaining()) {
-        file.write(from, written + from.position());
+      while (source.hasRemaining()) {
+        file.write(source, written + source.position());
       }
     } catch (IOException failure) {
-      space.giveBack(bytes.length);
-      throw new UncheckedIOException("cannot write a result to its file", failure);
+      space.release(bytes.length);
+      throw new UncheckedIOException("cannot write to a spill file", failure);
     }
     written += bytes.length;
     return true;
   }
 
-  /// Takes up to `bytesMax` bytes from the front; there must be some. Gives the space back once
-  /// all are taken.
+  /// Removes up to `bytesMax` bytes from the front of the queue, which must not be empty. Releases
+  /// the disk space when the queue becomes empty.
   byte[] take(int bytesMax) {
     var bytes = new byte[(int) Math.min(bytesMax, written - read)];
-    ByteBuffer to = ByteBuffer.wrap(bytes);
+    ByteBuffer destination = ByteBuffer.wrap(bytes);
     try {
-      while (to.hasRemaining()) {
-        if (file.read(to, read + to.position()) < 0) {
-          throw new IOException("the file ends early");
+      while (destination.hasRemaining()) {
+        if (file.read(destination, read + destination.position()) < 0) {
+          throw new IOException("unexpected end of file");
         }
       }
       read += bytes.length;
       if (isEmpty()) {
         file.truncate(0);
-        forget();
+        releaseSpace();
       }
     } catch (IOException failure) {
-      throw new UncheckedIOException("cannot read a result from its file", failure);
+      throw new UncheckedIOException("cannot read from a spill file", failure);
     }
     return bytes;
   }
 
-  private void forget() {
-    space.giveBack(written);
+  private void releaseSpace() {
+    space.release(written);
     written = 0;
     read = 0;
   }
 
   @Override
   public void close() {
-    forget();
+    releaseSpace();
     try {
       file.close();
     } catch (IOException failure) {
-      throw new UncheckedIOException("cannot close the file of a result", failure);
+      throw new UncheckedIOException("cannot close a spill file", failure);
     }
   }
 }

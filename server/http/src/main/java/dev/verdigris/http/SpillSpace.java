@@ -5,44 +5,44 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The folder in which results wait for slow clients, and how much of it is taken.
+/// The directory in which results are buffered for slow clients, and its space accounting.
 ///
-/// Safe for any thread.
+/// Thread-safe.
 final class SpillSpace {
-  private final Path folder;
+  private final Path directory;
   private final long resultBytesMax;
   private final long totalBytesMax;
-  private final AtomicLong taken = new AtomicLong();
+  private final AtomicLong reserved = new AtomicLong();
 
-  SpillSpace(Path folder, long resultBytesMax, long totalBytesMax) throws IOException {
-    this.folder = Files.createDirectories(folder);
+  SpillSpace(Path directory, long resultBytesMax, long totalBytesMax) throws IOException {
+    this.directory = Files.createDirectories(directory);
     this.resultBytesMax = resultBytesMax;
     this.totalBytesMax = totalBytesMax;
   }
 
-  Path folder() {
-    return folder;
+  Path directory() {
+    return directory;
   }
 
-  long takenBytes() {
-    return taken.get();
+  long reservedBytes() {
+    return reserved.get();
   }
 
-  /// Takes room for a result that has `own` bytes in here already.
+  /// Reserves space for a result that has already spilled `alreadySpilled` bytes.
   ///
-  /// @return false if there is none
-  boolean take(long bytes, long own) {
-    if (own + bytes > resultBytesMax) {
+  /// @return false if a limit would be exceeded
+  boolean tryReserve(long bytes, long alreadySpilled) {
+    if (alreadySpilled + bytes > resultBytesMax) {
       return false;
     }
-    if (taken.addAndGet(bytes) > totalBytesMax) {
-      taken.addAndGet(-bytes);
+    if (reserved.addAndGet(bytes) > totalBytesMax) {
+      reserved.addAndGet(-bytes);
       return false;
     }
     return true;
   }
 
-  void giveBack(long bytes) {
-    taken.addAndGet(-bytes);
+  void release(long bytes) {
+    reserved.addAndGet(-bytes);
   }
 }

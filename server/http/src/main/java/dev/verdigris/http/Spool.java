@@ -8,21 +8,21 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A result between the reader that makes it and the client that takes it.
+/// Buffers a query result between the reader that produces it and the client that consumes it.
 ///
-/// The reader must get away: it holds a connection and a snapshot that others need. So it does not
-/// wait for the client. What the client has not taken stays in memory up to [#MEMORY_BYTES_MAX],
-/// and what is more goes through a file; only when the space for files is used up does the reader
-/// wait, and not for long. Bytes leave in chunks; one that is not full leaves after
-/// [#FLUSH_DELAY_MILLIS], so that a row that is there is not kept back by one that takes long.
+/// The reader holds a database connection and a snapshot, so it must not wait for the client. Unsent
+/// data stays in memory up to [#MEMORY_BYTES_MAX], and the rest spills to a file. The reader waits
+/// only when the spill space is exhausted, and only for a limited time. Data is sent in chunks. A
+/// partial chunk is sent after [#FLUSH_DELAY_MILLIS], so that a slow row does not delay the rows
+/// before it.
 ///
-/// One thread appends, another takes; [#abandon] may be called by any.
-final class Spool implements Lines, AutoCloseable {
+/// One thread appends and another takes. Any thread may call [#abandon].
+final class Spool implements LineSink, AutoCloseable {
   static final int CHUNK_BYTES = 32 * 1024;
   static final int MEMORY_BYTES_MAX = 128 * 1024;
 
-  /// What one takes of memory: beside [#MEMORY_BYTES_MAX] what is being filled, and what is being
-  /// taken from the file.
+  /// The total memory use of a spool: [#MEMORY_BYTES_MAX], the chunk being filled, and the data
+  /// being read from the file.
   static final int BYTES_MAX = MEMORY_BYTES_MAX + 4 * CHUNK_BYTES;
 
   static final int FLUSH_DELAY_MILLIS = 5;
@@ -41,37 +41,37 @@ final class Spool implements Lines, AutoCloseable {
   private int chunkBytes;
   private @Nullable SpillFile file;
   private byte @Nullable [] lastLine;
-  private @Nullable SqlFailure failure;
-  private boolean begun;
+  private @Nullable SqlFailureException failure;
+  private boolean started;
   private boolean withinLine;
   private boolean ended;
   private volatile boolean abandoned;
 
-  // The order in which bytes leave is the order of these: chunks, file, filling, lastLine.
+  // Data is sent in this order: chunks, file, filling, lastLine.
 
-  /// @param readerWaitNanos how long, in all, [#append] may wait for room
+  /// @param readerWaitNanos the total time that [#append] may wait for space
   Spool(SpillSpace space, long readerWaitNanos) {
     this.space = space;
     this.readerWaitNanos = readerWaitNanos;
   }
 
-  /// True once nobody will take any more.
+  /// Returns whether the consumer has stopped reading.
   boolean isAbandoned() {
     return abandoned;
   }
 
-  // By the reader.
+  // Called by the reader.
 
-  /// Adds a line.
+  /// Appends a line.
   ///
-  /// @throws ClientGone if nobody takes it
-  /// @throws SqlFailure if the client is too slow for a result of this size
+  /// @throws ClientDisconnectedException if the spool was abandoned
+  /// @throws SqlFailureException if the client is too slow for a result of this size
   @Override
   public void append(byte[] bytes, int length) {
     append(bytes, length, true);
   }
 
-  /// Should the end of the line not come, the client is cut off.
+  /// Appends part of a line. If the line is never completed, the client is disconnected.
   @Override
   public void appendPart(byte[] bytes, int length) {
     append(bytes, length, false);
@@ -81,21 +81,21 @@ final class Spool implements Lines, AutoCloseable {
     lock.lock();
     try {
       if (abandoned) {
-        throw new ClientGone("in the middle of a result");
+        throw new ClientDisconnectedException("disconnected while a result was being sent");
       }
-      begun = true;
+      started = true;
       if (length > filling.length - filled) {
-        add(taken(filling, filled));
+        add(copyOf(filling, filled));
         filled = 0;
       }
       if (length > filling.length) {
-        add(taken(bytes, length));
+        add(copyOf(bytes, length));
       } else {
         System.arraycopy(bytes, 0, filling, filled, length);
         boolean isFirst = filled == 0;
         filled += length;
         if (isFirst) {
-          changed.signalAll(); // the taker begins to count the flush delay
+          changed.signalAll(); // The consumer starts the flush delay.
         }
       }
       withinLine = !endsLine;
@@ -104,7 +104,7 @@ final class Spool implements Lines, AutoCloseable {
     }
   }
 
-  /// Ends a whole result.
+  /// Completes a successful result.
   void end(byte[] line) {
     lock.lock();
     try {
@@ -116,24 +116,25 @@ final class Spool implements Lines, AutoCloseable {
     }
   }
 
-  /// Ends the result with an error: as its last line, or as the answer if it has not begun.
-  void fail(SqlFailure why, ErrorText errors) {
+  /// Ends the result with an error. The error becomes the last line, or the response itself if
+  /// nothing has been appended yet.
+  void fail(SqlFailureException cause, ErrorFormat errorFormat) {
     lock.lock();
     try {
       if (withinLine) {
-        abandon(); // what follows would be taken for more of the row
+        abandon(); // The client would parse the error as part of the row.
         return;
       }
-      if (!begun) {
-        failure = why;
+      if (!started) {
+        failure = cause;
       }
-      end(RowJson.error(why.queryMessage(errors)));
+      end(RowJson.error(cause.queryMessage(errorFormat)));
     } finally {
       lock.unlock();
     }
   }
 
-  private static byte[] taken(byte[] bytes, int length) {
+  private static byte[] copyOf(byte[] bytes, int length) {
     return Arrays.copyOf(bytes, length);
   }
 
@@ -152,37 +153,37 @@ final class Spool implements Lines, AutoCloseable {
   }
 
   private void spill(byte[] chunk) {
-    SpillFile to = file;
-    if (to == null) {
-      to = new SpillFile(space);
-      file = to;
+    SpillFile target = file;
+    if (target == null) {
+      target = new SpillFile(space);
+      file = target;
     }
     try {
-      while (!to.add(chunk)) {
+      while (!target.add(chunk)) {
         if (readerWaitNanos <= 0) {
-          throw SqlFailure.misused(
-              "the client takes the result too slowly: too much" + " of it is waiting");
+          throw SqlFailureException.executionFailed(
+              "the client reads the result too slowly: the spill file limit was reached");
         }
         readerWaitNanos = changed.awaitNanos(readerWaitNanos);
         if (abandoned) {
-          throw new ClientGone("in the middle of a result");
+          throw new ClientDisconnectedException("disconnected while a result was being sent");
         }
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new ClientGone("the server is closing");
+      throw new ClientDisconnectedException("the server is shutting down");
     }
   }
 
-  // By the thread of the request.
+  // Called by the request thread.
 
-  /// The next bytes, waiting for them; null at the end.
+  /// Blocks until data is available and returns it. Returns null at the end of the result.
   ///
-  /// @param isInDoubt whether the client may be gone without our knowing: then it gets an empty
-  ///     line whenever the result pauses, since only what is written to it can tell
-  /// @throws SqlFailure if there is no result
-  /// @throws ClientGone if it was abandoned
-  byte @Nullable [] take(BooleanSupplier isInDoubt) {
+  /// @param mayBeDisconnected whether the client may have disconnected unnoticed. If so, an empty
+  ///     line is returned whenever the result pauses, because only a write can detect the disconnect
+  /// @throws SqlFailureException if the query failed before producing output
+  /// @throws ClientDisconnectedException if the spool was abandoned
+  byte @Nullable [] take(BooleanSupplier mayBeDisconnected) {
     lock.lock();
     try {
       while (!abandoned) {
@@ -193,25 +194,29 @@ final class Spool implements Lines, AutoCloseable {
         }
         if (file != null && !file.isEmpty()) {
           byte[] spilled = file.take(2 * CHUNK_BYTES);
-          changed.signalAll(); // there may be room again
+          changed.signalAll(); // The reader may be waiting for space.
           return spilled;
         }
         if (ended) {
           return takeRest();
         }
         if (filled == 0) {
-          boolean isPausing = changed.awaitNanos(PAUSE_NANOS) <= 0 && begun && !ended;
-          if (isPausing && !withinLine && filled == 0 && hasNoChunk() && isInDoubt.getAsBoolean()) {
+          boolean isPausing = changed.awaitNanos(PAUSE_NANOS) <= 0 && started && !ended;
+          if (isPausing
+              && !withinLine
+              && filled == 0
+              && hasNoChunk()
+              && mayBeDisconnected.getAsBoolean()) {
             return EMPTY_LINE;
           }
         } else if (changed.awaitNanos(FLUSH_DELAY_NANOS) <= 0 && filled > 0 && hasNoChunk()) {
           return takeFilling();
         }
       }
-      throw new ClientGone("in the middle of a result");
+      throw new ClientDisconnectedException("disconnected while a result was being sent");
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
-      throw new ClientGone("the server is closing");
+      throw new ClientDisconnectedException("the server is shutting down");
     } finally {
       lock.unlock();
     }
@@ -222,7 +227,7 @@ final class Spool implements Lines, AutoCloseable {
   }
 
   private byte[] takeFilling() {
-    byte[] bytes = taken(filling, filled);
+    byte[] bytes = copyOf(filling, filled);
     filled = 0;
     return bytes;
   }
@@ -242,8 +247,8 @@ final class Spool implements Lines, AutoCloseable {
     return rest;
   }
 
-  /// True if the bytes last taken were the last.
-  boolean isTaken() {
+  /// Returns whether all data of the result has been taken.
+  boolean isDrained() {
     lock.lock();
     try {
       return ended && lastLine == null;
@@ -252,7 +257,7 @@ final class Spool implements Lines, AutoCloseable {
     }
   }
 
-  /// Nobody will take any more: the reader is told when it next appends.
+  /// Marks the result as no longer needed. The reader's next append fails.
   void abandon() {
     lock.lock();
     try {
@@ -263,7 +268,7 @@ final class Spool implements Lines, AutoCloseable {
     }
   }
 
-  /// Abandons what is left and frees its space.
+  /// Abandons any remaining data and releases its space.
   @Override
   public void close() {
     lock.lock();

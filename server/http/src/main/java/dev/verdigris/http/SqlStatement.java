@@ -3,18 +3,18 @@ package dev.verdigris.http;
 import dev.verdigris.model.SqlValue;
 import java.util.List;
 
-/// One statement of a request, with the values of its parameters.
+/// One statement of a request, with its parameter values.
 record SqlStatement(String sql, Parameters parameters) {
-  /// How the values are given.
+  /// The parameter values of a statement.
   sealed interface Parameters {
-    /// For `?`, in the order of their numbers.
+    /// Values for `?` parameters, in index order.
     record Positional(List<SqlValue> values) implements Parameters {}
 
-    /// By name, the prefix included.
+    /// Values for named parameters. The names include their prefix.
     record Named(List<NamedValue> values) implements Parameters {}
   }
 
-  /// @param name as in `:id`, `@id` or `$id`
+  /// @param name the name with its prefix, such as `:id`, `@id` or `$id`
   record NamedValue(String name, SqlValue value) {}
 
   static final Parameters NO_PARAMETERS = new Parameters.Positional(List.of());

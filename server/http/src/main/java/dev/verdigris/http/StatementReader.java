@@ -13,22 +13,23 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
-/// Reads the statements of a request: `"sql"`, `["sql"]`, `["sql", […]]`, `["sql", {…}]` or
-/// `{"query": "sql", "params": […], "named_params": {…}}`.
+/// Parses the statements in a request body. A statement has one of these forms: `"sql"`, `["sql"]`,
+/// `["sql", […]]`, `["sql", {…}]` or `{"query": "sql", "params": […], "named_params": {…}}`.
 ///
-/// What follows the value is not looked at. Not thread-safe.
+/// Input after the top-level value is ignored. Not thread-safe.
 final class StatementReader implements AutoCloseable {
-  /// How deep values may be nested, a parameter that is stored as JSON text included.
+  /// The maximum nesting depth, including parameters that are stored as JSON text.
   static final int NESTING_MAX = 128;
 
-  /// Digits of one number.
+  /// The maximum length of a number.
   static final int NUMBER_CHARACTERS_MAX = 1_000;
 
-  /// What SQL takes until it is compiled: it is there as characters and as UTF-8.
+  /// The memory per character of SQL until it is compiled. The text exists both as characters and as
+  /// UTF-8.
   private static final int BYTES_PER_CHARACTER = 4;
 
-  /// What SQLite makes of an item of a list when it compiles the statement. That is not of the
-  /// heap, but of a host that has no more memory than its heap is meant for.
+  /// The memory that SQLite uses per list item when it compiles a statement. This is native memory,
+  /// but it is charged because the host may have little memory beyond the heap.
   private static final long BYTES_PER_ITEM = 200;
 
   private static final String NO_VARIANT =
@@ -42,88 +43,91 @@ final class StatementReader implements AutoCloseable {
               StreamReadConstraints.builder()
                   .maxNestingDepth(NESTING_MAX)
                   .maxNumberLength(NUMBER_CHARACTERS_MAX)
-                  .maxStringLength(Integer.MAX_VALUE) // RequestMemory bounds them
+                  .maxStringLength(Integer.MAX_VALUE) // RequestMemory limits the length.
                   .maxNameLength(Integer.MAX_VALUE)
                   .build())
           .build();
 
-  /// The JSON is well-formed but no statement.
-  private static final class WrongShape extends RuntimeException {
+  /// Thrown when the JSON is well-formed but does not have the expected structure.
+  private static final class InvalidStructureException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    WrongShape(String message) {
+    InvalidStructureException(String message) {
       super(message, null, false, false);
     }
   }
 
   private final JsonParser json;
-  private final RequestMemory.Share memory;
+  private final RequestMemory.Reservation memory;
   private final ParameterReader parameters;
 
-  /// Statements of one request mostly have the same, which so is kept and hashed once.
+  /// The previous SQL text. The statements of a request often have the same text, which is then
+  /// stored and hashed only once.
   private String lastSql = "";
 
-  private StatementReader(Body body, RequestMemory.Share memory) {
+  private StatementReader(RequestBody body, RequestMemory.Reservation memory) {
     this.json = body.parser(FACTORY, memory);
     this.memory = memory;
     this.parameters = new ParameterReader(json, memory);
   }
 
-  /// Reads the body of `/v1/transactions`.
+  /// Parses the body of `/v1/transactions`.
   ///
-  /// @throws HttpStatusException with 400 if it is not JSON, 422 if it is something else
-  static List<SqlStatement> readList(Body body, RequestMemory.Share memory) {
+  /// @throws HttpStatusException with 400 if it is not JSON, or with 422 if it has the wrong
+  ///     structure
+  static List<SqlStatement> readList(RequestBody body, RequestMemory.Reservation memory) {
     return read(body, memory, StatementReader::list);
   }
 
-  /// Reads the body of `/v1/queries` and `/v1/subscriptions`.
+  /// Parses the body of `/v1/queries` and `/v1/subscriptions`.
   ///
-  /// @throws HttpStatusException as [#readList]
-  static SqlStatement readOne(Body body, RequestMemory.Share memory) {
+  /// @throws HttpStatusException see [#readList]
+  static SqlStatement readOne(RequestBody body, RequestMemory.Reservation memory) {
     return read(
         body,
         memory,
         reader -> {
-          reader.first();
+          reader.readFirstToken();
           return reader.statement();
         });
   }
 
-  /// Reads the body of `/v1/table_stats`, `{"tables": ["a", "b"]}`.
+  /// Parses the body of `/v1/table_stats`, such as `{"tables": ["a", "b"]}`.
   ///
-  /// @throws HttpStatusException as [#readList]
-  static List<String> readTables(Body body, RequestMemory.Share memory) {
+  /// @throws HttpStatusException see [#readList]
+  static List<String> readTables(RequestBody body, RequestMemory.Reservation memory) {
     return read(body, memory, StatementReader::tables);
   }
 
   private static <T> T read(
-      Body body, RequestMemory.Share memory, Function<StatementReader, T> what) {
+      RequestBody body, RequestMemory.Reservation memory, Function<StatementReader, T> parse) {
     memory.admit();
     try (var reader = new StatementReader(body, memory)) {
-      T read = what.apply(reader);
-      memory.bodyIsRead();
+      T read = parse.apply(reader);
+      memory.releaseParserMemory();
       return read;
     } catch (JacksonException malformed) {
       throw malformed(malformed);
-    } catch (WrongShape wrong) {
+    } catch (InvalidStructureException invalid) {
       throw HttpStatusException.text(
-          422, "Failed to deserialize the JSON body into the target type: " + wrong.getMessage());
+          422, "Failed to deserialize the JSON body into the target type: " + invalid.getMessage());
     }
   }
 
   private static HttpStatusException malformed(JacksonException malformed) {
     var at = malformed.getLocation();
-    String place = at == null ? "" : " at line " + at.getLineNr() + " column " + at.getColumnNr();
-    // The parser also names its own settings, which mean nothing to clients.
-    String what =
+    String location =
+        at == null ? "" : " at line " + at.getLineNr() + " column " + at.getColumnNr();
+    // Remove references to the parser's settings, which mean nothing to clients.
+    String message =
         malformed
             .getOriginalMessage()
             .replaceFirst(" \\(start marker at .*|, from `StreamReadConstraints[^`]*`", "");
     return HttpStatusException.text(
-        400, "Failed to parse the request body as JSON: " + what + place);
+        400, "Failed to parse the request body as JSON: " + message + location);
   }
 
-  private void first() {
+  private void readFirstToken() {
     if (json.nextToken() == null) {
       throw HttpStatusException.text(
           400,
@@ -133,29 +137,31 @@ final class StatementReader implements AutoCloseable {
   }
 
   private List<SqlStatement> list() {
-    first();
+    readFirstToken();
     if (json.currentToken() != JsonToken.START_ARRAY) {
       json.skipChildren();
-      throw new WrongShape("invalid type: " + kind() + ", expected a sequence" + place());
+      throw new InvalidStructureException(
+          "invalid type: " + kind() + ", expected a sequence" + location());
     }
     var statements = new ArrayList<SqlStatement>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       try {
         statements.add(statement());
-      } catch (WrongShape wrong) {
-        throw new WrongShape("[" + statements.size() + "]: " + wrong.getMessage() + place());
+      } catch (InvalidStructureException invalid) {
+        throw new InvalidStructureException(
+            "[" + statements.size() + "]: " + invalid.getMessage() + location());
       }
     }
     return statements;
   }
 
   private List<String> tables() {
-    first();
+    readFirstToken();
     List<String> tables = null;
     if (json.currentToken() == JsonToken.START_OBJECT) {
       while (json.nextToken() != JsonToken.END_OBJECT) {
-        boolean isThem = json.currentName().equals("tables") && tables == null;
-        if (json.nextToken() == JsonToken.START_ARRAY && isThem) {
+        boolean isTablesField = json.currentName().equals("tables") && tables == null;
+        if (json.nextToken() == JsonToken.START_ARRAY && isTablesField) {
           tables = names();
         } else {
           json.skipChildren();
@@ -163,7 +169,7 @@ final class StatementReader implements AutoCloseable {
       }
     }
     if (tables == null) {
-      throw new WrongShape("missing field `tables`" + place());
+      throw new InvalidStructureException("missing field `tables`" + location());
     }
     return tables;
   }
@@ -172,9 +178,9 @@ final class StatementReader implements AutoCloseable {
     var names = new ArrayList<String>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       if (json.currentToken() != JsonToken.VALUE_STRING) {
-        throw new WrongShape("tables: expected a string" + place());
+        throw new InvalidStructureException("tables: expected a string" + location());
       }
-      memory.value();
+      memory.chargeValue();
       names.add(sql());
     }
     return names;
@@ -190,27 +196,27 @@ final class StatementReader implements AutoCloseable {
     };
   }
 
-  private String place() {
+  private String location() {
     var at = json.currentLocation();
     return " at line " + at.getLineNr() + " column " + at.getColumnNr();
   }
 
-  /// Reads the statement whose first token is current. If it is none, it is read to its end all
-  /// the same, so that a mistake in its JSON is told as that.
+  /// Reads the statement that starts at the current token. A value that is not a statement is still
+  /// read to its end, so that a JSON syntax error in it is reported as such.
   private SqlStatement statement() {
-    memory.value();
+    memory.chargeValue();
     return switch (json.currentToken()) {
       case VALUE_STRING -> new SqlStatement(sql(), SqlStatement.NO_PARAMETERS);
       case START_ARRAY -> fromArray();
       case START_OBJECT -> fromObject();
-      default -> throw new WrongShape(NO_VARIANT);
+      default -> throw new InvalidStructureException(NO_VARIANT);
     };
   }
 
   private SqlStatement fromArray() {
     String sql = null;
     Parameters values = SqlStatement.NO_PARAMETERS;
-    boolean fits = true;
+    boolean isValid = true;
     int elements = 0;
     for (; json.nextToken() != JsonToken.END_ARRAY; elements++) {
       JsonToken token = json.currentToken();
@@ -221,12 +227,12 @@ final class StatementReader implements AutoCloseable {
       } else if (elements == 1 && token == JsonToken.START_OBJECT) {
         values = named();
       } else {
-        fits = false;
+        isValid = false;
         json.skipChildren();
       }
     }
-    if (sql == null || !fits) {
-      throw new WrongShape(NO_VARIANT);
+    if (sql == null || !isValid) {
+      throw new InvalidStructureException(NO_VARIANT);
     }
     return new SqlStatement(sql, values);
   }
@@ -235,7 +241,7 @@ final class StatementReader implements AutoCloseable {
     String sql = null;
     Parameters positional = null;
     Parameters named = null;
-    boolean fits = true;
+    boolean isValid = true;
     while (json.nextToken() != JsonToken.END_OBJECT) {
       String key = json.currentName();
       JsonToken token = json.nextToken();
@@ -247,39 +253,40 @@ final class StatementReader implements AutoCloseable {
       } else if (key.equals("named_params") && token == JsonToken.START_OBJECT && named == null) {
         named = named();
       } else {
-        fits &= !KEYS.contains(key) || isNull && !key.equals("query");
+        isValid &= !KEYS.contains(key) || isNull && !key.equals("query");
         json.skipChildren();
       }
     }
-    if (sql == null || !fits) {
-      throw new WrongShape(NO_VARIANT);
+    if (sql == null || !isValid) {
+      throw new InvalidStructureException(NO_VARIANT);
     }
-    return new SqlStatement(sql, chosen(positional, named));
+    return new SqlStatement(sql, selectParameters(positional, named));
   }
 
   private String sql() {
     String sql = parameters.string();
-    long items = sql.length() > RequestMemory.SMALL_BODY_BYTES_MAX ? items(sql) : 0;
-    memory.keep((long) sql.length() * BYTES_PER_CHARACTER + items * BYTES_PER_ITEM);
+    long listItems = sql.length() > RequestMemory.SMALL_BODY_BYTES_MAX ? countListItems(sql) : 0;
+    memory.chargeRetained((long) sql.length() * BYTES_PER_CHARACTER + listItems * BYTES_PER_ITEM);
     if (!sql.equals(lastSql)) {
       lastSql = sql;
     }
     return lastSql;
   }
 
-  /// How many commas there are outside of texts.
-  private static long items(String sql) {
-    long items = 0;
-    boolean withinText = false;
+  /// Counts the commas outside string literals.
+  private static long countListItems(String sql) {
+    long listItems = 0;
+    boolean inString = false;
     for (int i = 0; i < sql.length(); i++) {
       char c = sql.charAt(i);
-      withinText ^= c == '\'';
-      items += !withinText && c == ',' ? 1 : 0;
+      inString ^= c == '\'';
+      listItems += !inString && c == ',' ? 1 : 0;
     }
-    return items;
+    return listItems;
   }
 
-  private static Parameters chosen(@Nullable Parameters positional, @Nullable Parameters named) {
+  private static Parameters selectParameters(
+      @Nullable Parameters positional, @Nullable Parameters named) {
     if (positional != null) {
       return positional;
     }

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// Timers of a connection. One that outlived it would keep it in memory, where no limit on
-/// connections counts it.
+/// Schedules timers that are cancelled when their connection closes. A timer that outlived its
+/// connection would keep it in memory, where the connection limit does not count it.
 final class Timers {
   private Timers() {}
 
-  /// Has something run on the channel's event loop later, unless the channel is closed by then.
-  static void whileOpen(Channel channel, Duration wait, Runnable action) {
-    Future<?> timer = channel.eventLoop().schedule(action, wait.toNanos(), TimeUnit.NANOSECONDS);
+  /// Runs `action` on the channel's event loop after a delay, unless the channel closes first.
+  static void scheduleWhileOpen(Channel channel, Duration delay, Runnable action) {
+    Future<?> timer = channel.eventLoop().schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
     var _ = channel.closeFuture().addListener(_ -> timer.cancel(false));
   }
 }

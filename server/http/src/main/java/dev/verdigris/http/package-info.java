@@ -1,12 +1,11 @@
-/// The HTTP API: transactions, queries and live queries over HTTP/1.1 and cleartext HTTP/2, on one
-/// port.
+/// The HTTP API: transactions, queries and live queries over HTTP/1.1 and cleartext HTTP/2 on one
+/// port. Start with `HttpServer.start`, which lists the routes, and then read `Dispatcher` and the
+/// handlers, such as `QueryHandler` and `SubscriptionHandler`. SQL is executed by the store, which
+/// also notifies gossip of commits.
 ///
-/// - Not here: SQL itself (`verdigris.store`); gossip, which learns of commits from the store.
-/// - Imports: access, core model, json, live, sqlite, store, Netty, Jackson. Imported by: agent.
-/// - Thread: a virtual one per request, none for a stream that has nothing to tell; event loops
-///   move bytes, and answer small transactions and queries themselves.
-/// - Start at: `HttpServer.start`, then `Dispatcher.answer`, `Queries` and `Subscriptions`.
-/// - Sources: `docs/http.md`, RFC 9110, 9112, 9113; `docs/adr/0007-http-on-netty.md`.
+/// Each request runs on a virtual thread, except for small transactions and queries, which the Netty
+/// event loops handle inline. An idle event stream has no thread. Sources: `docs/http.md`,
+/// `docs/adr/0007-http-on-netty.md`, RFC 9110, RFC 9112 and RFC 9113.
 @NullMarked
 package dev.verdigris.http;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What users with tokens may do over HTTP.
+/// Tests what users with bearer tokens may do over HTTP.
 @Timeout(120)
 class AccessTest {
   private static final User ANNA = user("anna", Role.READ);
@@ -30,7 +30,7 @@ class AccessTest {
   private final Identities identities = new Identities(List.of(ANNA, APP, BOSS));
   private HttpNode node;
 
-  /// Whose name is the token too.
+  /// Creates a user whose token equals its name.
   private static User user(String name, Role role) {
     return new User(name, role, List.of(), List.of(TokenHash.of(name)), List.of());
   }
@@ -57,13 +57,13 @@ class AccessTest {
   }
 
   private HttpResponse<String> transact(String user, String sql) {
-    return post(user, Transactions.PATH, "[\"" + sql + "\"]");
+    return post(user, TransactionHandler.PATH, "[\"" + sql + "\"]");
   }
 
   @Test
-  void aReaderReadsAndIsToldWhatWritingNeeds() {
-    assertThat(post("anna", Queries.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(200);
-    assertThat(post("anna", TableStats.PATH, "{\"tables\":[]}").statusCode()).isEqualTo(200);
+  void readRoleCanQueryButNotWrite() {
+    assertThat(post("anna", QueryHandler.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(200);
+    assertThat(post("anna", TableStatsHandler.PATH, "{\"tables\":[]}").statusCode()).isEqualTo(200);
     assertThat(
             node.send(
                     HttpRequest.newBuilder(node.uri(HealthCheck.PATH))
@@ -71,32 +71,32 @@ class AccessTest {
                 .statusCode())
         .isEqualTo(200);
 
-    HttpResponse<String> refused = transact("anna", "DELETE FROM tests");
-    assertThat(refused.statusCode()).isEqualTo(403);
-    assertThat(refused.body())
+    HttpResponse<String> rejected = transact("anna", "DELETE FROM tests");
+    assertThat(rejected.statusCode()).isEqualTo(403);
+    assertThat(rejected.body())
         .isEqualTo("POST /v1/transactions needs the role write, and anna has read");
   }
 
   @Test
-  void aWriterWritesRowsAndLeavesTheSchemaToAdmins() {
+  void writeRoleCanWriteRowsButNotChangeSchema() {
     String create = "CREATE TABLE mine(x)";
     assertThat(transact("app", "INSERT INTO tests(id) VALUES (1)").statusCode()).isEqualTo(200);
 
-    HttpResponse<String> refused = transact("app", create);
-    assertThat(refused.statusCode()).isEqualTo(403);
-    assertThat(refused.body())
+    HttpResponse<String> rejected = transact("app", create);
+    assertThat(rejected.statusCode()).isEqualTo(403);
+    assertThat(rejected.body())
         .contains("changing the schema needs the role admin, and app has write");
     assertThat(transact("boss", create).statusCode()).isEqualTo(200);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "nobody", "ANNA"})
-  void whoHasNoTokenIsNobody(String token) {
-    assertThat(post(token, Queries.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(401);
+  void rejectsMissingOrUnknownToken(String token) {
+    assertThat(post(token, QueryHandler.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(401);
   }
 
   @Test
-  void otherRulesCountFromTheNextRequestOn() {
+  void changedUsersApplyFromNextRequest() {
     identities.use(List.of(user("anna", Role.WRITE), BOSS));
 
     assertThat(transact("anna", "DELETE FROM tests").statusCode()).isEqualTo(200);
@@ -104,9 +104,9 @@ class AccessTest {
   }
 
   @Test
-  void theStreamsOfWhoIsRemovedEndAndThoseOfOthersGoOn() {
-    try (var anna = new Follower(node, follow("anna"));
-        var app = new Follower(node, follow("app"))) {
+  void removingUserClosesOnlyThatUsersStreams() {
+    try (var anna = new StreamClient(node, subscribeRequest("anna"));
+        var app = new StreamClient(node, subscribeRequest("app"))) {
       anna.next(2);
       app.next(2);
       identities.use(List.of(APP, BOSS));
@@ -117,7 +117,7 @@ class AccessTest {
     }
   }
 
-  private HttpRequest follow(String user) {
-    return request(user, Subscriptions.PATH, "\"SELECT id FROM tests\"").build();
+  private HttpRequest subscribeRequest(String user) {
+    return request(user, SubscriptionHandler.PATH, "\"SELECT id FROM tests\"").build();
   }
 }

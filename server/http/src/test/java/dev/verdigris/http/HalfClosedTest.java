@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients that shut down their sending side as soon as the request is out, as `nc -N` does; and
-/// those that have closed, which looks the same.
+/// Tests clients that shut down their sending side right after the request, as `nc -N` does, and
+/// clients that have disconnected, which look the same to the server.
 @Timeout(60)
 class HalfClosedTest {
   private static final String INSERT = "[\"INSERT INTO tests VALUES(1,'a')\"]";
@@ -30,54 +30,55 @@ class HalfClosedTest {
     node.close();
   }
 
-  private RawClient sent(String request) throws IOException {
+  private RawClient sendAndHalfClose(String request) throws IOException {
     var client = new RawClient(node.address());
     client.send(request);
-    client.endInput();
+    client.shutdownOutput();
     return client;
   }
 
-  /// All that a client reads until the server closes.
-  private String answers(String requests) throws IOException {
-    try (RawClient client = sent(requests)) {
-      return client.untilEnd("\0");
+  /// Returns everything that the client reads until the server closes the connection.
+  private String responses(String requests) throws IOException {
+    try (RawClient client = sendAndHalfClose(requests)) {
+      return client.readUntil("\0");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"HTTP/1.1", "HTTP/1.0"})
-  void theyGetTheirAnswersAndThenTheEnd(String version) throws IOException {
-    assertThat(answers(RawClient.post(Transactions.PATH, INSERT).replace("HTTP/1.1", version)))
+  void halfClosedClientReceivesResponseBeforeClose(String version) throws IOException {
+    assertThat(
+            responses(RawClient.post(TransactionHandler.PATH, INSERT).replace("HTTP/1.1", version)))
         .startsWith("HTTP/1.1 200 ")
         .contains("\"rows_affected\":1");
     assertThat(
-            answers(
-                RawClient.post(Queries.PATH, "\"SELECT text FROM tests\"")
+            responses(
+                RawClient.post(QueryHandler.PATH, "\"SELECT text FROM tests\"")
                     .replace("HTTP/1.1", version)))
         .startsWith("HTTP/1.1 200 ")
         .contains("[\"a\"]");
   }
 
   @Test
-  void allRequestsThatWereOutAreAnswered() throws IOException {
-    String query = RawClient.post(Queries.PATH, "\"SELECT count(*) FROM tests\"");
-    assertThat(answers(RawClient.post(Transactions.PATH, INSERT) + query + query))
+  void handlesAllRequestsPipelinedBeforeHalfClose() throws IOException {
+    String query = RawClient.post(QueryHandler.PATH, "\"SELECT count(*) FROM tests\"");
+    assertThat(responses(RawClient.post(TransactionHandler.PATH, INSERT) + query + query))
         .containsSubsequence("\"rows_affected\":1", "[1,[1]]", "[1,[1]]");
   }
 
   @Test
-  void aRequestThatBreaksOffIsRefused() throws IOException {
-    String request = RawClient.post(Transactions.PATH, INSERT);
-    try (RawClient client = sent(request.substring(0, request.length() - 3))) {
-      assertThat(client.response()).startsWith("HTTP/1.1 400 ").contains("it breaks off");
+  void rejectsTruncatedRequest() throws IOException {
+    String request = RawClient.post(TransactionHandler.PATH, INSERT);
+    try (RawClient client = sendAndHalfClose(request.substring(0, request.length() - 3))) {
+      assertThat(client.response()).startsWith("HTTP/1.1 400 ").contains("the body is truncated");
       assertThat(client.isAtEnd()).isTrue();
     }
   }
 
   @Test
-  void whoeverWaitsForLongIsAskedWhetherItListens() throws Exception {
+  void probesWaitingClientWithInterimResponse() throws Exception {
     var isBusy = new CountDownLatch(1);
-    var goOn = new CountDownLatch(1);
+    var release = new CountDownLatch(1);
     Thread busy =
         Thread.ofVirtual()
             .start(
@@ -86,32 +87,32 @@ class HalfClosedTest {
                         Deadline.NONE,
                         _ -> {
                           isBusy.countDown();
-                          HttpNode.await().until(() -> goOn.getCount() == 0);
+                          HttpNode.await().until(() -> release.getCount() == 0);
                           return true;
                         }));
     isBusy.await();
-    try (RawClient client = sent(RawClient.post(Transactions.PATH, INSERT))) {
+    try (RawClient client = sendAndHalfClose(RawClient.post(TransactionHandler.PATH, INSERT))) {
       assertThat(client.response()).isEqualTo("HTTP/1.1 102 Processing\r\n\r\n");
-      goOn.countDown();
-      String answer = client.response();
-      while (answer.startsWith("HTTP/1.1 102 ")) {
-        answer = client.response();
+      release.countDown();
+      String response = client.response();
+      while (response.startsWith("HTTP/1.1 102 ")) {
+        response = client.response();
       }
-      assertThat(answer).startsWith("HTTP/1.1 200 ").contains("\"rows_affected\":1");
+      assertThat(response).startsWith("HTTP/1.1 200 ").contains("\"rows_affected\":1");
     }
     busy.join();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aQueryWhoseClientHasClosedIsStopped(boolean afterTheBeginning) throws IOException {
+  void cancelsQueryWhenClientCloses(boolean afterResponseStarted) throws IOException {
     try (var client = new RawClient(node.address())) {
       client.send(
           RawClient.post(
-              Queries.PATH + "?timeout=0",
+              QueryHandler.PATH + "?timeout=0",
               "\"SELECT count(*) FROM generate_series(1,9223372036854775807)\""));
-      if (afterTheBeginning) {
-        assertThat(client.untilEnd("{\"columns\":[\"count(*)\"]}\n\r\n")).isNotEmpty();
+      if (afterResponseStarted) {
+        assertThat(client.readUntil("{\"columns\":[\"count(*)\"]}\n\r\n")).isNotEmpty();
       }
     }
     assertThat(node.queryOnReader("\"SELECT 1\"").statusCode())
@@ -120,12 +121,13 @@ class HalfClosedTest {
   }
 
   @Test
-  void aStreamGoesOnUntilItsClientHasClosed() throws IOException {
-    try (RawClient client = sent(RawClient.post(Subscriptions.PATH, "\"SELECT * FROM tests\""))) {
-      assertThat(client.untilEnd("\"eoq\"")).startsWith("HTTP/1.1 200 ");
-      assertThat(client.untilEnd("\r\n1\r\n\n\r\n")).as("an empty line").isNotEmpty();
+  void streamContinuesUntilClientFullyCloses() throws IOException {
+    try (RawClient client =
+        sendAndHalfClose(RawClient.post(SubscriptionHandler.PATH, "\"SELECT * FROM tests\""))) {
+      assertThat(client.readUntil("\"eoq\"")).startsWith("HTTP/1.1 200 ");
+      assertThat(client.readUntil("\r\n1\r\n\n\r\n")).as("an empty line").isNotEmpty();
       node.transact(INSERT);
-      assertThat(client.untilEnd("\"insert\",1,[1,\"a\"]")).isNotEmpty();
+      assertThat(client.readUntil("\"insert\",1,[1,\"a\"]")).isNotEmpty();
       assertThat(node.live.list().getFirst().followers()).isOne();
     }
     HttpNode.await().until(() -> node.live.list().getFirst().followers() == 0);

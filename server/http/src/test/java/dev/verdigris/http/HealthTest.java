@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `GET /v1/health` and `POST /v1/table_stats`, case by case.
+/// Tests `GET /v1/health` and `POST /v1/table_stats`. Case numbers are explained in
+/// [TransactionsTest].
 class HealthTest {
-  static final DiskSpace ROOMY = new DiskSpace(60L << 30, 100L << 30);
+  static final DiskSpace AMPLE_DISK_SPACE = new DiskSpace(60L << 30, 100L << 30);
 
-  private static final Health WELL = new Health.Well();
+  private static final Health HEALTHY = new Health.Well();
 
   private HttpNode node;
 
@@ -41,18 +42,19 @@ class HealthTest {
   }
 
   @Test
-  void case121RowsAreCountedInAllTablesThatExist() {
+  void case121CountsRowsOfExistingTables() {
     node.transact("[\"INSERT INTO tests(id) VALUES(1),(2),(3)\"]");
     HttpResponse<String> stats =
-        node.post(TableStats.PATH, "{\"tables\":[\"tests\",\"nope\",\"wi\\\"de\"]}");
+        node.post(TableStatsHandler.PATH, "{\"tables\":[\"tests\",\"nope\",\"wi\\\"de\"]}");
     assertThat(stats.statusCode()).isEqualTo(200);
     assertThat(stats.body())
         .isEqualTo("{\"total_row_count\":3,\"invalid_tables\":[\"nope\",\"wi\\\"de\"]}\n");
-    assertThat(node.post(TableStats.PATH, "{\"tables\":\"tests\"}").statusCode()).isEqualTo(422);
+    assertThat(node.post(TableStatsHandler.PATH, "{\"tables\":\"tests\"}").statusCode())
+        .isEqualTo(422);
   }
 
   @Test
-  void case122ANodeThatHeardNothingIsHealthy() {
+  void case122NodeWithoutRemoteChangesIsHealthy() {
     HttpResponse<String> health = health("");
     assertThat(health.statusCode()).isEqualTo(200);
     assertThat(health.headers().firstValue("content-type")).contains("application/json");
@@ -79,11 +81,11 @@ class HealthTest {
     "?p99_lag=0.2&queue_size=9&failure_status=7, 503",
     "?gaps=x, 400"
   })
-  void case124TheStatusSaysWhetherTheLimitsHold(String query, int status) {
-    node.vitals =
+  void case124StatusCodeReflectsThresholds(String query, int status) {
+    node.healthStatus =
         new HealthStatus(
-            WELL,
-            ROOMY,
+            HEALTHY,
+            AMPLE_DISK_SPACE,
             3,
             Duration.ofSeconds(2),
             2,
@@ -105,11 +107,11 @@ class HealthTest {
 
   @ParameterizedTest
   @CsvSource({"'', 503", "?gaps=9, 503", "?failure_status=418, 418"})
-  void aNodeThatCannotWriteIsNotHealthyAndSaysWhy(String query, int status) {
-    node.vitals =
+  void nodeThatCannotWriteReportsUnhealthyWithReason(String query, int status) {
+    node.healthStatus =
         new HealthStatus(
             new Health.Unwell(Instant.EPOCH, "the \"disk\" is full"),
-            ROOMY,
+            AMPLE_DISK_SPACE,
             0,
             Duration.ZERO,
             2,
@@ -126,10 +128,10 @@ class HealthTest {
   }
 
   @Test
-  void aNodeWhoseDiskIsNearlyFullSaysSoAndIsWellAsLongAsItWrites() {
-    node.vitals =
+  void nearlyFullDiskIsReportedButStillHealthy() {
+    node.healthStatus =
         new HealthStatus(
-            WELL, new DiskSpace(3L << 30, 100L << 30), 0, Duration.ZERO, 2, null, 0, List.of());
+            HEALTHY, new DiskSpace(3L << 30, 100L << 30), 0, Duration.ZERO, 2, null, 0, List.of());
     HttpResponse<String> health = health("");
     assertThat(health.statusCode()).isEqualTo(200);
     assertThat(health.body())
@@ -138,22 +140,26 @@ class HealthTest {
   }
 
   @Test
-  void aNodeThatIsBehindSaysSoToWhoReadsFromIt() {
-    node.vitals = new HealthStatus(WELL, ROOMY, 3, Duration.ofMillis(1500), 2, null, 0, List.of());
-    HttpResponse<String> behind = node.post(Queries.PATH, "\"SELECT 1\"");
+  void laggingNodeAddsLagHeadersToQueries() {
+    node.healthStatus =
+        new HealthStatus(
+            HEALTHY, AMPLE_DISK_SPACE, 3, Duration.ofMillis(1500), 2, null, 0, List.of());
+    HttpResponse<String> behind = node.post(QueryHandler.PATH, "\"SELECT 1\"");
     assertThat(behind.headers().firstValue("verdigris-behind-versions")).contains("3");
     assertThat(behind.headers().firstValue("verdigris-behind-seconds")).contains("1.5");
   }
 
   @Test
-  void aNodeThatHasAllButTheLatestSaysNothing() {
-    node.vitals = new HealthStatus(WELL, ROOMY, 3, Duration.ofMillis(900), 2, null, 0, List.of());
-    assertThat(node.post(Queries.PATH, "\"SELECT 1\"").headers().map().keySet())
+  void omitsLagHeadersBelowOneSecond() {
+    node.healthStatus =
+        new HealthStatus(
+            HEALTHY, AMPLE_DISK_SPACE, 3, Duration.ofMillis(900), 2, null, 0, List.of());
+    assertThat(node.post(QueryHandler.PATH, "\"SELECT 1\"").headers().map().keySet())
         .noneMatch(name -> name.startsWith("verdigris-"));
   }
 
   @Test
-  void headIsAnsweredWithoutABody() throws Exception {
+  void headResponseHasNoBody() throws Exception {
     HttpResponse<String> head =
         node.send(
             HttpRequest.newBuilder(node.uri(HealthCheck.PATH))
@@ -169,7 +175,7 @@ class HealthTest {
   }
 
   @Test
-  void case125ThereAreNoMigrations() {
+  void case125MigrationsRouteDoesNotExist() {
     assertThat(node.post("/v1/migrations", "[]").statusCode()).isEqualTo(404);
   }
 }

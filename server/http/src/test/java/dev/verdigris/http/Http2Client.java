@@ -33,16 +33,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Cleartext HTTP/2 by prior knowledge, as upstream's own clients speak it.
+/// A client for cleartext HTTP/2 with prior knowledge, which is what Corrosion's own clients use.
 final class Http2Client implements AutoCloseable {
-  /// One request and what has come of its answer.
+  /// One request and the part of its response received so far.
   static final class Stream {
     final CompletableFuture<String> status = new CompletableFuture<>();
     final CompletableFuture<String> body = new CompletableFuture<>();
     private final StringBuilder text = new StringBuilder();
     private @Nullable Http2StreamChannel channel;
 
-    /// What has come so far.
+    /// Returns the body received so far.
     String text() {
       synchronized (text) {
         return text.toString();
@@ -55,7 +55,7 @@ final class Http2Client implements AutoCloseable {
   }
 
   final CompletableFuture<Long> pong = new CompletableFuture<>();
-  final CompletableFuture<Boolean> goodbye = new CompletableFuture<>();
+  final CompletableFuture<Boolean> goAway = new CompletableFuture<>();
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final Channel connection;
 
@@ -94,7 +94,7 @@ final class Http2Client implements AutoCloseable {
         if (frame instanceof Http2PingFrame ping && ping.ack()) {
           pong.complete(ping.content());
         } else if (frame instanceof Http2GoAwayFrame) {
-          goodbye.complete(true);
+          goAway.complete(true);
         }
       }
     };
@@ -104,7 +104,7 @@ final class Http2Client implements AutoCloseable {
     connection.writeAndFlush(new DefaultHttp2PingFrame(content)).syncUninterruptibly();
   }
 
-  /// @param reads whether the answer is read; if not, its window fills up
+  /// @param reads whether to read the response; if false, its flow control window fills up
   Stream post(String target, String body, boolean reads) throws Exception {
     Stream stream = open(reads);
     Http2StreamChannel channel = requireNonNull(stream.channel);
@@ -147,7 +147,7 @@ final class Http2Client implements AutoCloseable {
                 new SimpleChannelInboundHandler<Http2StreamFrame>() {
                   @Override
                   protected void channelRead0(ChannelHandlerContext ctx, Http2StreamFrame frame) {
-                    take(stream, frame);
+                    onFrame(stream, frame);
                     if (!reads) {
                       ctx.channel().config().setAutoRead(false);
                     }
@@ -164,7 +164,7 @@ final class Http2Client implements AutoCloseable {
     return stream;
   }
 
-  private static void take(Stream stream, Http2StreamFrame frame) {
+  private static void onFrame(Stream stream, Http2StreamFrame frame) {
     boolean ends = false;
     if (frame instanceof Http2HeadersFrame headers) {
       stream.status.complete(headers.headers().status().toString());

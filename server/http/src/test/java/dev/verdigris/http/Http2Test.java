@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The same API over cleartext HTTP/2 with prior knowledge.
+/// Tests the API over cleartext HTTP/2 with prior knowledge.
 class Http2Test {
   private HttpNode node;
   private Http2Client client;
@@ -33,68 +33,71 @@ class Http2Test {
   }
 
   @Test
-  void case2TransactionsAndQueriesAnswerAsOverHttp1() throws Exception {
-    var tx = client.post(Transactions.PATH, "[\"INSERT INTO tests VALUES(1,'a')\"]", true);
+  void case2TransactionsAndQueriesBehaveAsOverHttp1() throws Exception {
+    var tx = client.post(TransactionHandler.PATH, "[\"INSERT INTO tests VALUES(1,'a')\"]", true);
     assertThat(body(tx))
         .startsWith("{\"results\":[{\"rows_affected\":1,")
         .contains("\"version\":1,\"actor_id\":\"" + HttpNode.ACTOR + "\"}");
     assertThat(tx.status.get()).isEqualTo("200");
-    var query = client.post(Queries.PATH, "\"SELECT * FROM tests\"", true);
+    var query = client.post(QueryHandler.PATH, "\"SELECT * FROM tests\"", true);
     assertThat(body(query))
         .startsWith("{\"columns\":[\"id\",\"text\"]}\n{\"row\":[1,[1,\"a\"]]}\n{\"eoq\":");
     assertThat(client.post("/nope", "x", true).status.get(60, TimeUnit.SECONDS)).isEqualTo("404");
   }
 
   @Test
-  void case3APingIsAnswered() throws Exception {
+  void case3AcknowledgesPing() throws Exception {
     client.ping(0x1122334455667788L);
 
     assertThat(client.pong.get(60, TimeUnit.SECONDS)).isEqualTo(0x1122334455667788L);
   }
 
   @Test
-  void aLargeBodyAndALargeResultPassTheWindows() throws Exception {
+  void transfersBodiesLargerThanFlowControlWindow() throws Exception {
     String text = "x".repeat(1 << 20);
     var tx =
         client.post(
-            Transactions.PATH, "[[\"INSERT INTO tests VALUES(1,?)\",[\"" + text + "\"]]]", true);
+            TransactionHandler.PATH,
+            "[[\"INSERT INTO tests VALUES(1,?)\",[\"" + text + "\"]]]",
+            true);
     assertThat(body(tx)).contains("\"rows_affected\":1,");
-    var query = client.post(Queries.PATH, "\"SELECT text FROM tests, generate_series(1,8)\"", true);
+    var query =
+        client.post(QueryHandler.PATH, "\"SELECT text FROM tests, generate_series(1,8)\"", true);
     assertThat(body(query)).hasSizeGreaterThan(8 << 20).contains("\"eoq\"");
   }
 
   @Test
-  void streamsThatAreNotReadDoNotHoldUpOthersOfTheirConnection() throws Exception {
+  void unreadStreamsDoNotBlockTheirConnection() throws Exception {
     List<Http2Client.Stream> stalled = new ArrayList<>();
-    for (int i = 0; i < 5; i++) { // more windows of a stream than one of the connection
-      stalled.add(client.post(Queries.PATH, HttpNode.LARGE, false));
+    for (int i = 0; i < 5; i++) { // Together, the stream windows exceed the connection window.
+      stalled.add(client.post(QueryHandler.PATH, HttpNode.LARGE, false));
     }
     assertThat(node.query("\"SELECT 1\"").statusCode()).isEqualTo(200);
     for (var stream : stalled) {
       stream.reset();
     }
-    assertThat(body(client.post(Queries.PATH, "\"SELECT 1\"", true))).contains("\"eoq\"");
+    assertThat(body(client.post(QueryHandler.PATH, "\"SELECT 1\"", true))).contains("\"eoq\"");
   }
 
   @Test
-  void aResetStreamStopsItsQuery() throws Exception {
-    for (int i = 0; i < 8; i++) { // twice as many as there are readers
+  void resettingStreamCancelsItsQuery() throws Exception {
+    for (int i = 0; i < 8; i++) { // Twice the number of read connections.
       var stream =
           client.post(
-              Queries.PATH + "?timeout=0",
+              QueryHandler.PATH + "?timeout=0",
               "\"SELECT value FROM generate_series(1,9223372036854775807) WHERE value < 3\"",
               true);
       assertThat(stream.status.get(60, TimeUnit.SECONDS)).isEqualTo("200");
       stream.reset();
     }
-    assertThat(body(client.post(Queries.PATH, "\"SELECT 1\"", true))).contains("\"eoq\"");
+    assertThat(body(client.post(QueryHandler.PATH, "\"SELECT 1\"", true))).contains("\"eoq\"");
   }
 
   @Test
-  void liveQueriesShareAConnectionAndEndOneByOne() throws Exception {
+  void liveQueriesShareConnectionAndCloseIndependently() throws Exception {
     List<Http2Client.Stream> streams = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      streams.add(client.post(Subscriptions.PATH, "\"SELECT * FROM tests\"", true));
+      streams.add(client.post(SubscriptionHandler.PATH, "\"SELECT * FROM tests\"", true));
     }
     HttpNode.await()
         .until(() -> streams.stream().allMatch(each -> each.text().contains("\"eoq\"")));
@@ -109,17 +112,18 @@ class Http2Test {
     HttpNode.await().until(() -> streams.getLast().text().contains("\"change_id\":1}}"));
     node.server.close();
     assertThat(streams.getLast().body)
-        .as("cut, so that the client comes back")
+        .as("aborted, so that the client reconnects")
         .failsWithin(Duration.ofSeconds(60));
   }
 
   @Test
-  void aServerThatClosesSaysGoodbyeAndFinishesWhatIsUnderWay() throws Exception {
-    var query = client.post(Queries.PATH, "\"SELECT value FROM generate_series(1,500000)\"", true);
+  void shutdownSendsGoAwayAndFinishesActiveRequests() throws Exception {
+    var query =
+        client.post(QueryHandler.PATH, "\"SELECT value FROM generate_series(1,500000)\"", true);
     query.status.get(60, TimeUnit.SECONDS);
     node.server.close();
 
     assertThat(body(query)).contains("{\"row\":[500000,[500000]]}").contains("\"eoq\"");
-    assertThat(client.goodbye.get(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(client.goAway.get(60, TimeUnit.SECONDS)).isTrue();
   }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// `docs/http.md` names what there is.
+/// Checks that `docs/http.md` documents every route and limit.
 class HttpDocsTest {
   private static final Path DOCUMENT = Path.of("../..", "docs/reference/http.md");
 
@@ -28,15 +28,17 @@ class HttpDocsTest {
         .contains(streams.openMax() + " streams")
         .contains("nothing for " + streams.stallTimeout().toMinutes() + " minutes")
         .contains(
-            Subscriptions.ID_HEADER, Subscriptions.HASH_HEADER, Subscriptions.HEARTBEAT_HEADER)
+            SubscriptionHandler.ID_HEADER,
+            SubscriptionHandler.HASH_HEADER,
+            SubscriptionHandler.HEARTBEAT_HEADER)
         .contains(requests.perRouteMax() + " requests of one route")
         .contains((requests.bytesMax() >> 20) + " MiB")
         .contains("up to " + (ReturnedRows.BYTES_LIMIT >> 20) + " MiB")
         .contains("for " + requests.memoryWaitMax().toSeconds() + " s")
         .contains(results.streamsMax() + " results")
         .contains((results.spillBytesMax() >> 30) + " GiB")
-        .contains((results.spillBytesInAllMax() >> 30) + " GiB")
+        .contains((results.totalSpillBytesMax() >> 30) + " GiB")
         .contains(results.stallTimeout().toSeconds() + " s")
-        .contains(Queries.TIMEOUT_DEFAULT.toSeconds() + " seconds");
+        .contains(QueryHandler.TIMEOUT_DEFAULT.toSeconds() + " seconds");
   }
 }

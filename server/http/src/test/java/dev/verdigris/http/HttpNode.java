@@ -31,7 +31,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 
-/// A store and an HTTP server on loopback, with the tables of the conformance cases.
+/// A store and an HTTP server on the loopback interface, with the tables that the conformance cases
+/// use.
 final class HttpNode implements AutoCloseable {
   static final ActorId ACTOR = ActorId.parse("0f0e0d0c0b0a49088706050403020100");
 
@@ -43,28 +44,28 @@ final class HttpNode implements AutoCloseable {
               + "int INTEGER NOT NULL DEFAULT 1, float REAL NOT NULL DEFAULT 1.0,"
               + " blob BLOB, PRIMARY KEY(id1, id2))");
 
-  /// A query for 10 MB, which no socket takes while the client does not read.
+  /// A query with a 10 MB result, which exceeds the socket buffers if the client does not read.
   static final String LARGE = "\"SELECT value, hex(zeroblob(5000)) FROM generate_series(1,1000)\"";
 
-  /// Never ends by itself.
+  /// A query that never finishes.
   static final String ENDLESS = "\"SELECT value FROM generate_series(1,9223372036854775807)\"";
 
-  private static final Identities NOBODY = new Identities(List.of());
+  private static final Identities NO_USERS = new Identities(List.of());
 
-  final Path folder;
+  final Path directory;
   final Store store;
   final LiveQueries live;
-  volatile @Nullable HealthStatus vitals =
+  volatile @Nullable HealthStatus healthStatus =
       new HealthStatus(
-          new Health.Well(), HealthTest.ROOMY, 0, Duration.ZERO, 1, null, 0, List.of());
+          new Health.Well(), HealthTest.AMPLE_DISK_SPACE, 0, Duration.ZERO, 1, null, 0, List.of());
   final HttpServer server;
   final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private HttpNode(
       @Nullable String endpointName, Identities identities, HttpLimits limits, int readers)
       throws IOException {
-    folder = Files.createTempDirectory("verdigris-http");
-    var replica = ReplicaConfig.file(folder.resolve("db.sqlite"), ACTOR);
+    directory = Files.createTempDirectory("verdigris-http");
+    var replica = ReplicaConfig.file(directory.resolve("db.sqlite"), ACTOR);
     var config =
         new StoreConfig(
             replica,
@@ -73,21 +74,22 @@ final class HttpNode implements AutoCloseable {
             StoreConfig.WAL_THRESHOLD_BYTES_DEFAULT);
     store = Store.open(config, new HybridClock(HttpNode::unixNanos), _ -> {});
     store.applySchema(Deadline.NONE, SCHEMA);
-    live = LiveQueries.open(store, LiveConfig.of(folder.resolve("subscriptions")));
+    live = LiveQueries.open(store, LiveConfig.of(directory.resolve("subscriptions")));
     server =
         HttpServer.start(
             new HttpConfig(
                 List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
                 endpointName,
                 identities,
-                folder.resolve("spill"),
+                directory.resolve("spill"),
                 limits),
             store,
             live,
-            () -> vitals);
+            () -> healthStatus);
   }
 
-  /// Waits as long as the busiest machine may need; where all is well that costs nothing.
+  /// Returns a wait with a timeout long enough for a heavily loaded machine. A passing test does not
+  /// wait for it.
   static ConditionFactory await() {
     return Awaitility.await().atMost(Duration.ofSeconds(60));
   }
@@ -102,12 +104,12 @@ final class HttpNode implements AutoCloseable {
   }
 
   static HttpNode start(HttpLimits limits) throws IOException {
-    return new HttpNode(null, NOBODY, limits, StoreConfig.READERS_DEFAULT);
+    return new HttpNode(null, NO_USERS, limits, StoreConfig.READERS_DEFAULT);
   }
 
-  /// Runs one query at a time.
+  /// Starts a node that runs one query at a time.
   static HttpNode withOneReader(HttpLimits limits) throws IOException {
-    return new HttpNode(null, NOBODY, limits, 1);
+    return new HttpNode(null, NO_USERS, limits, 1);
   }
 
   static HttpNode withToken(String token) throws IOException {
@@ -119,7 +121,7 @@ final class HttpNode implements AutoCloseable {
   }
 
   static HttpNode named(String endpointName) throws IOException {
-    return new HttpNode(endpointName, NOBODY, HttpLimits.DEFAULT, StoreConfig.READERS_DEFAULT);
+    return new HttpNode(endpointName, NO_USERS, HttpLimits.DEFAULT, StoreConfig.READERS_DEFAULT);
   }
 
   void addColumn(String table, String definition) {
@@ -143,16 +145,16 @@ final class HttpNode implements AutoCloseable {
   }
 
   HttpResponse<String> transact(String body) {
-    return post(Transactions.PATH, body);
+    return post(TransactionHandler.PATH, body);
   }
 
   HttpResponse<String> query(String body) {
-    return post(Queries.PATH, body);
+    return post(QueryHandler.PATH, body);
   }
 
-  /// A query that waits for a reader, as all do that have a time limit.
+  /// Runs a query on a pooled read connection. The timeout parameter prevents inline execution.
   HttpResponse<String> queryOnReader(String body) {
-    return post(Queries.PATH + "?timeout=60", body);
+    return post(QueryHandler.PATH + "?timeout=60", body);
   }
 
   HttpResponse<String> post(String target, String body) {
@@ -176,7 +178,7 @@ final class HttpNode implements AutoCloseable {
     server.close();
     live.close();
     store.close();
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -22,7 +22,7 @@ class KeepAliveTest {
       """;
 
   @Test
-  void oneConnectionServesOneRequestAfterTheOther() throws IOException {
+  void connectionServesSequentialRequests() throws IOException {
     try (var node = HttpNode.start();
         var socket = new Socket(node.address().getAddress(), node.address().getPort())) {
       socket.setSoTimeout(60_000);
@@ -32,7 +32,7 @@ class KeepAliveTest {
       for (int request = 0; request < 3; request++) {
         socket.getOutputStream().write(REQUEST.getBytes(StandardCharsets.UTF_8));
         String line = in.readLine();
-        while (!line.startsWith("HTTP/1.1")) { // the last chunk of the answer before
+        while (!line.startsWith("HTTP/1.1")) { // Skip the last chunk of the previous response.
           line = in.readLine();
         }
         assertThat(line).isEqualTo("HTTP/1.1 200 OK");
@@ -44,7 +44,7 @@ class KeepAliveTest {
   }
 
   @Test
-  void aMistakeIsToldAlikeWhetherItsHeadIsNewOrNot() throws IOException {
+  void errorResponseIsSameWithCachedRequestHead() throws IOException {
     try (var node = HttpNode.start()) {
       for (String body :
           List.of(
@@ -58,7 +58,7 @@ class KeepAliveTest {
               "[\n[\"x\",[tru]]]",
               "[\"\\ud800\"]")) {
         try (var client = new RawClient(node.address())) {
-          client.send(RawClient.post(Transactions.PATH, body).repeat(2));
+          client.send(RawClient.post(TransactionHandler.PATH, body).repeat(2));
 
           assertThat(client.response().replaceFirst("date: .*", ""))
               .as(body)
@@ -70,13 +70,15 @@ class KeepAliveTest {
   }
 
   @Test
-  void eachRequestOfAConnectionShowsItsOwnToken() throws IOException {
+  void authenticatesEachRequestOnConnection() throws IOException {
     try (var node = HttpNode.withToken("right");
         var client = new RawClient(node.address())) {
       for (String token : List.of("right", "right", "wrong", "wrong", "right")) {
         client.send(
             RawClient.post(
-                Transactions.PATH, "[\"DELETE FROM tests\"]", "authorization: Bearer " + token));
+                TransactionHandler.PATH,
+                "[\"DELETE FROM tests\"]",
+                "authorization: Bearer " + token));
 
         assertThat(client.response())
             .startsWith(token.equals("right") ? "HTTP/1.1 200" : "HTTP/1.1 401");
@@ -85,13 +87,13 @@ class KeepAliveTest {
   }
 
   @Test
-  void nothingFollowsTheHeadOfAStreamThatIsAskedForByHead() throws IOException {
+  void headRequestForStreamSendsNoContent() throws IOException {
     try (var node = HttpNode.start();
-        var follower = new RawClient(node.address());
+        var subscriber = new RawClient(node.address());
         var client = new RawClient(node.address())) {
-      follower.send(RawClient.post(Subscriptions.PATH, "\"SELECT id FROM tests\""));
-      follower.untilEnd(Subscriptions.ID_HEADER + ": ");
-      String id = follower.untilEnd("\r").strip();
+      subscriber.send(RawClient.post(SubscriptionHandler.PATH, "\"SELECT id FROM tests\""));
+      subscriber.readUntil(SubscriptionHandler.ID_HEADER + ": ");
+      String id = subscriber.readUntil("\r").strip();
 
       client.send("HEAD /v1/subscriptions/" + id + " HTTP/1.1\r\n\r\n" + REQUEST);
 

@@ -13,13 +13,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// What a client sees at the limits of connections and requests, and at the end of the server.
+/// Tests what a client observes at the connection and request limits and during shutdown.
 class LimitsTest {
   private static final Requests SMALL_REQUESTS =
       new Requests(128, 64 * 1024, 600 * 1024, Duration.ofMillis(10), Duration.ofSeconds(2));
 
   @Test
-  void aRequestThatIsTooLargeIsRefusedAndTheNextOneIsNot() throws IOException {
+  void rejectsOversizedRequestAndAcceptsNextOne() throws IOException {
     try (HttpNode node =
         HttpNode.start(
             new HttpLimits(
@@ -31,12 +31,13 @@ class LimitsTest {
   }
 
   @Test
-  void aRequestThatFindsNoMemoryIsToldToComeLater() throws IOException {
-    var patient =
+  void sendsRetryAfterWhenMemoryIsExhausted() throws IOException {
+    var longTimeouts =
         new Requests(128, 64 * 1024, 600 * 1024, Duration.ofMillis(10), Duration.ofMinutes(5));
     try (HttpNode node =
             HttpNode.start(
-                new HttpLimits(Connections.DEFAULT, patient, Results.DEFAULT, Streams.DEFAULT));
+                new HttpLimits(
+                    Connections.DEFAULT, longTimeouts, Results.DEFAULT, Streams.DEFAULT));
         var slow = new RawClient(node.address())) {
       slow.send(
           String.join(
@@ -57,7 +58,7 @@ class LimitsTest {
   }
 
   @Test
-  void aBodyThatStallsIsRefused() throws IOException {
+  void rejectsStalledBody() throws IOException {
     try (HttpNode node =
             HttpNode.start(
                 new HttpLimits(
@@ -81,7 +82,7 @@ class LimitsTest {
   }
 
   @Test
-  void connectionsWithoutARequestAreClosed() throws IOException {
+  void closesIdleConnections() throws IOException {
     var limits = new Connections(100, Duration.ofSeconds(2), Duration.ofSeconds(1));
     try (HttpNode node =
             HttpNode.start(
@@ -95,13 +96,13 @@ class LimitsTest {
   }
 
   @Test
-  void aConnectionTooManyIsClosedAtOnceAndOneLessIsRoomAgain() throws IOException {
+  void rejectsConnectionsAtLimitUntilOneCloses() throws IOException {
     var limits = new Connections(1, Duration.ofMinutes(1), Duration.ofSeconds(1));
     try (HttpNode node =
         HttpNode.start(
             new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT))) {
       try (var only = new RawClient(node.address())) {
-        only.send(RawClient.post(Queries.PATH, "\"SELECT 1\""));
+        only.send(RawClient.post(QueryHandler.PATH, "\"SELECT 1\""));
         assertThat(only.response()).startsWith("HTTP/1.1 200 OK");
         try (var second = new RawClient(node.address())) {
           assertThat(second.isAtEnd()).isTrue();
@@ -113,50 +114,54 @@ class LimitsTest {
   }
 
   @Test
-  void closingLetsRequestsUnderWayEndAndTakesNoNewOnes() throws IOException {
+  void shutdownFinishesActiveRequestsAndClosesIdleConnections() throws IOException {
     var limits = new Connections(100, Duration.ofMinutes(1), Duration.ofMinutes(1));
     try (HttpNode node =
             HttpNode.start(
                 new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
         var busy = new RawClient(node.address());
         var idle = new RawClient(node.address())) {
-      busy.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      busy.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
       assertThat(busy.response()).startsWith("HTTP/1.1 200 OK");
       Thread closing = Thread.ofVirtual().start(node.server::close);
       assertThat(idle.isAtEnd()).isTrue();
-      assertThat(busy.untilEnd("0\r\n\r\n")).contains("\"eoq\"");
+      assertThat(busy.readUntil("0\r\n\r\n")).contains("\"eoq\"");
       assertThat(busy.isAtEnd()).isTrue();
       HttpNode.await().until(() -> !closing.isAlive());
     }
   }
 
   @Test
-  void aRequestThatComesAsTheServerClosesIsAnsweredAsTheLastOfItsConnection() throws IOException {
+  void requestDuringShutdownIsHandledWithConnectionClose() throws IOException {
     var limits =
         new Connections(100, Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
-    String query = RawClient.post(Queries.PATH, "\"SELECT 1\"");
+    String query = RawClient.post(QueryHandler.PATH, "\"SELECT 1\"");
     try (HttpNode node =
             HttpNode.start(
                 new HttpLimits(limits, Requests.DEFAULT, Results.DEFAULT, Streams.DEFAULT));
         var client = new RawClient(node.address())) {
       client.send(query);
-      assertThat(answer(client)).startsWith("HTTP/1.1 200 OK");
+      assertThat(readFullResponse(client)).startsWith("HTTP/1.1 200 OK");
       Thread closing = Thread.ofVirtual().start(node.server::close);
-      HttpNode.await().until(() -> isRefused(node));
+      HttpNode.await().until(() -> rejectsNewConnections(node));
       client.send(query);
-      assertThat(answer(client)).startsWith("HTTP/1.1 200 OK").contains("connection: close");
+      assertThat(readFullResponse(client))
+          .startsWith("HTTP/1.1 200 OK")
+          .contains("connection: close");
       assertThat(client.isAtEnd()).isTrue();
       HttpNode.await().until(() -> !closing.isAlive());
     }
   }
 
-  /// With its chunks, which a busy machine sends where a quick one has the length.
-  private static String answer(RawClient client) throws IOException {
-    String answer = client.response();
-    return answer.contains("content-length") ? answer : answer + client.untilEnd("\r\n0\r\n\r\n");
+  /// Reads a complete response. On a busy machine it is chunked instead of having a length.
+  private static String readFullResponse(RawClient client) throws IOException {
+    String response = client.response();
+    return response.contains("content-length")
+        ? response
+        : response + client.readUntil("\r\n0\r\n\r\n");
   }
 
-  private static boolean isRefused(HttpNode node) {
+  private static boolean rejectsNewConnections(HttpNode node) {
     try (var another = new RawClient(node.address())) {
       return another.isAtEnd();
     } catch (IOException _) {
@@ -166,13 +171,14 @@ class LimitsTest {
 
   @Test
   @Timeout(60)
-  void closingDoesNotWaitForAClientThatNeverReads() throws IOException {
+  void shutdownDoesNotWaitForStalledClient() throws IOException {
     var limits = new Connections(100, Duration.ofMinutes(1), Duration.ofMillis(200));
-    var patient = new Results(8, 1L << 30, 1L << 30, Duration.ofHours(1), Duration.ofHours(1));
+    var longTimeouts = new Results(8, 1L << 30, 1L << 30, Duration.ofHours(1), Duration.ofHours(1));
     try (HttpNode node =
-            HttpNode.start(new HttpLimits(limits, Requests.DEFAULT, patient, Streams.DEFAULT));
+            HttpNode.start(
+                new HttpLimits(limits, Requests.DEFAULT, longTimeouts, Streams.DEFAULT));
         var stalled = new RawClient(node.address())) {
-      stalled.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      stalled.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
       assertThat(stalled.response()).startsWith("HTTP/1.1 200 OK");
       node.server.close();
       assertThat(node.server.openConnections()).isZero();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// `POST /v1/queries`, case by case.
+/// Tests `POST /v1/queries`. Case numbers are explained in [TransactionsTest].
 class QueriesTest {
   private static final Pattern END =
       Pattern.compile("\\{\"eoq\":\\{\"time\":\\d+(\\.\\d+)?(e-\\d+)?\\}\\}");
@@ -39,7 +39,7 @@ class QueriesTest {
     node.close();
   }
 
-  /// The values of each row of a whole result.
+  /// Returns the values of each row in a complete result.
   static List<String> rows(String body) {
     return body.lines()
         .filter(line -> line.startsWith("{\"row\":"))
@@ -72,11 +72,12 @@ class QueriesTest {
   }
 
   @Test
-  void aColumnThatIsAddedMeanwhileIsNamed() {
+  void resultIncludesNewlyAddedColumn() {
     String all = "\"SELECT * FROM tests\"";
     assertThat(node.query(all).body()).startsWith("{\"columns\":[\"id\",\"text\"]}");
     node.addColumn("tests", "note TEXT DEFAULT 'n'");
-    for (int i = 0; i < 2 * StoreConfig.READERS_DEFAULT; i++) { // each has its connection
+    // Each reader has its own connection.
+    for (int i = 0; i < 2 * StoreConfig.READERS_DEFAULT; i++) {
       assertThat(node.query(all).body())
           .startsWith(
               """
@@ -86,9 +87,9 @@ class QueriesTest {
     }
   }
 
-  /// It goes out in parts, which may end in the middle of a character or a list of bytes.
+  /// A large row is sent in parts, which may split a character or a byte array.
   @Test
-  void aLongRowArrivesAsItIs() {
+  void largeRowArrivesIntact() {
     String sql =
         "WITH t(e) AS (SELECT replace(hex(zeroblob(10001)), '0', 'aé€\uD83D\uDE00'))"
             + " SELECT e, 1 AS one, CAST(e AS BLOB) AS b FROM t";
@@ -103,7 +104,7 @@ class QueriesTest {
   }
 
   @Test
-  void aLongRowThatCannotBeSentIsAnErrorAndNoRow() {
+  void unsendableLargeRowProducesErrorWithoutPartialRow() {
     for (String sql :
         List.of(
             "SELECT CAST(zeroblob(100000) || x'ff' AS TEXT) AS t",
@@ -139,7 +140,7 @@ class QueriesTest {
     assertThat(response.headers().firstValue("content-type")).hasValue("application/x-ndjson");
   }
 
-  static Stream<Arguments> refusals() {
+  static Stream<Arguments> invalidQueries() {
     return Stream.of(
         Arguments.of(56, 400, "SELECT * FROM nope", "no such table: nope"),
         Arguments.of(57, 400, "SELEC 1", "near \\\"SELEC\\\": syntax error in SELEC 1 at offset 0"),
@@ -156,8 +157,8 @@ class QueriesTest {
   }
 
   @ParameterizedTest(name = "case {0}: {2}")
-  @MethodSource("refusals")
-  void refuses(int number, int status, String sql, String error) {
+  @MethodSource("invalidQueries")
+  void rejectsInvalidQuery(int number, int status, String sql, String error) {
     HttpResponse<String> response = node.query("\"" + sql + "\"");
 
     assertThat(response.body()).as("case %d", number).isEqualTo("{\"error\":\"" + error + "\"}\n");
@@ -167,10 +168,10 @@ class QueriesTest {
   }
 
   @Test
-  void aCompressedBodyIsNotTakenForBrokenJson() {
+  void rejectsCompressedBodyAsUnsupportedMediaType() {
     HttpResponse<String> response =
         node.send(
-            HttpRequest.newBuilder(node.uri(Queries.PATH))
+            HttpRequest.newBuilder(node.uri(QueryHandler.PATH))
                 .header("content-type", "application/json")
                 .header("content-encoding", "gzip")
                 .POST(BodyPublishers.ofByteArray(new byte[] {0x1f, (byte) 0x8b})));
@@ -179,15 +180,15 @@ class QueriesTest {
   }
 
   @ParameterizedTest(name = "case 61: {0}")
-  @MethodSource("harmful")
-  void case61WhatWouldChangeTheConnectionIsRefused(String sql) {
+  @MethodSource("connectionChangingStatements")
+  void case61RejectsStatementsThatChangeConnectionState(String sql) {
     HttpResponse<String> response = node.query("\"" + sql + "\"");
 
     assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
     assertThat(response.body()).startsWith("{\"error\":\"").endsWith("\"}\n");
   }
 
-  static Stream<String> harmful() {
+  static Stream<String> connectionChangingStatements() {
     return Stream.of(
         "BEGIN",
         "BEGIN IMMEDIATE",
@@ -202,10 +203,10 @@ class QueriesTest {
   }
 
   @Test
-  void case63AnEndlessQueryIsInterruptedAtTheEndOfTheStream() {
+  void case63TimeoutEndsStreamWithInterruptedError() {
     HttpResponse<String> response =
         node.post(
-            Queries.PATH + "?timeout=1",
+            QueryHandler.PATH + "?timeout=1",
             "\"WITH RECURSIVE n(i) AS (VALUES(1) UNION ALL SELECT i+1 FROM n)"
                 + " SELECT i FROM n WHERE i < 0\"");
 
@@ -214,7 +215,7 @@ class QueriesTest {
   }
 
   @Test
-  void case64AnErrorInTheMiddleIsTheLastLine() {
+  void case64ErrorAfterRowsIsLastLine() {
     HttpResponse<String> response =
         node.query(
             "\"SELECT CASE WHEN value=3 THEN"
@@ -232,7 +233,7 @@ class QueriesTest {
   }
 
   @Test
-  void aTextThatIsNotUtf8EndsTheResult() {
+  void invalidUtf8EndsResultWithError() {
     String body = node.query("\"SELECT 1, CAST(x'41ff' AS TEXT)\"").body();
 
     assertThat(body)
@@ -242,7 +243,7 @@ class QueriesTest {
   }
 
   @Test
-  void aResultOfAnyLengthComesWhole() {
+  void largeResultArrivesComplete() {
     HttpResponse<String> response =
         node.query("\"SELECT value, 'row ' || value FROM generate_series(1,200000)\"");
 
@@ -254,9 +255,9 @@ class QueriesTest {
 
   @Test
   @Timeout(60)
-  void theFirstRowsDoNotWaitForTheLastOnes() throws Exception {
+  void streamsFirstRowsBeforeQueryFinishes() throws Exception {
     var request =
-        java.net.http.HttpRequest.newBuilder(node.uri(Queries.PATH + "?timeout=0"))
+        java.net.http.HttpRequest.newBuilder(node.uri(QueryHandler.PATH + "?timeout=0"))
             .header("content-type", "application/json")
             .POST(
                 java.net.http.HttpRequest.BodyPublishers.ofString(

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// A socket that speaks HTTP/1.1 as it is told, and reads only when it is told.
+/// A socket client that sends raw HTTP/1.1 and reads only on demand.
 final class RawClient implements AutoCloseable {
   private final Socket socket = new Socket();
   private final InputStream in;
@@ -36,12 +36,13 @@ final class RawClient implements AutoCloseable {
     socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Sends nothing more, and goes on reading.
-  void endInput() throws IOException {
+  /// Shuts down the sending side. The client can still read.
+  void shutdownOutput() throws IOException {
     socket.shutdownOutput();
   }
 
-  /// The head of the next response, and its body by its length; chunks are left unread.
+  /// Reads the head of the next response, and its body if it has a `Content-Length`. A chunked body
+  /// is left unread.
   String response() throws IOException {
     var head = new ByteArrayOutputStream();
     while (!head.toString(StandardCharsets.UTF_8).endsWith("\r\n\r\n")) {
@@ -60,8 +61,8 @@ final class RawClient implements AutoCloseable {
     return text + new String(in.readNBytes(length), StandardCharsets.UTF_8);
   }
 
-  /// Everything up to and with `end`.
-  String untilEnd(String end) throws IOException {
+  /// Reads up to and including `end`.
+  String readUntil(String end) throws IOException {
     var text = new ByteArrayOutputStream();
     byte[] last = end.getBytes(StandardCharsets.UTF_8);
     int matched = 0;
@@ -76,12 +77,12 @@ final class RawClient implements AutoCloseable {
     return text.toString(StandardCharsets.UTF_8);
   }
 
-  /// True if the server has closed.
+  /// Returns whether the server has closed the connection.
   boolean isAtEnd() throws IOException {
     return in.read() < 0;
   }
 
-  /// Ends without a goodbye.
+  /// Closes the connection with a TCP reset.
   void reset() throws IOException {
     socket.setSoLinger(true, 0);
     socket.close();

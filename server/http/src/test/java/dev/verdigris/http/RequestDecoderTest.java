@@ -37,51 +37,51 @@ class RequestDecoderTest {
       new EmbeddedChannel(new RequestDecoder(new HttpDecoderConfig()));
 
   @Test
-  void transactionsAndQueriesInTurnAreParsedOnceEach() {
-    assertThat(isWhole(RawClient.post(ApiPaths.QUERIES, "1"))).isFalse();
-    assertThat(isWhole(RawClient.post(ApiPaths.TRANSACTIONS, "1"))).isFalse();
+  void cachesTransactionAndQueryHeadsSeparately() {
+    assertThat(usesFastPath(RawClient.post(ApiPaths.QUERIES, "1"))).isFalse();
+    assertThat(usesFastPath(RawClient.post(ApiPaths.TRANSACTIONS, "1"))).isFalse();
 
-    assertThat(isWhole(RawClient.post(ApiPaths.QUERIES, "1".repeat(100)))).isTrue();
-    assertThat(isWhole(RawClient.post(ApiPaths.TRANSACTIONS, "22"))).isTrue();
+    assertThat(usesFastPath(RawClient.post(ApiPaths.QUERIES, "1".repeat(100)))).isTrue();
+    assertThat(usesFastPath(RawClient.post(ApiPaths.TRANSACTIONS, "22"))).isTrue();
   }
 
   @Test
-  void whatIsLargeOrExpectsAWordIsParsedEachTime() {
+  void largeOrExpectContinueRequestsBypassCache() {
     for (String request :
         List.of(
             RawClient.post(ApiPaths.QUERIES, "1".repeat(RequestMemory.SMALL_BODY_BYTES_MAX + 1)),
             RawClient.post(ApiPaths.QUERIES, "1", "x: " + "y".repeat(CachedRequestHead.BYTES_MAX)),
             RawClient.post(ApiPaths.QUERIES, "1", "expect: 100-continue"))) {
-      assertThat(List.of(isWhole(request), isWhole(request))).containsOnly(false);
+      assertThat(List.of(usesFastPath(request), usesFastPath(request))).containsOnly(false);
     }
   }
 
   @Test
-  void tooManyRequestsAtOnceAreRefused() {
+  void rejectsTooManyPipelinedRequests() {
     String one = RawClient.post(ApiPaths.QUERIES, "1");
     String many = one.repeat(RequestDecoder.PIPELINED_MAX);
-    assertThat(List.of(isWhole(many), isWhole(many))).containsExactly(false, true);
+    assertThat(List.of(usesFastPath(many), usesFastPath(many))).containsExactly(false, true);
 
-    assertThatThrownBy(() -> isWhole(many + one)).hasMessageContaining("requests at once");
+    assertThatThrownBy(() -> usesFastPath(many + one)).hasMessageContaining("pipelined requests");
   }
 
   @Test
-  void howeverBytesAreCutOrSpoiltTheyMeanWhatTheyDoToNetty() {
+  void matchesNettyOnFragmentedAndCorruptedInput() {
     for (long seed = 1; seed <= 3_000; seed++) {
-      List<String> pieces = pieces(new SplittableRandom(seed));
+      List<String> fragments = fragments(new SplittableRandom(seed));
 
-      assertThat(meaning(new RequestDecoder(new HttpDecoderConfig()), pieces))
-          .as("seed %d: %s", seed, pieces)
-          .isEqualTo(meaning(new HttpRequestDecoder(), pieces));
+      assertThat(decode(new RequestDecoder(new HttpDecoderConfig()), fragments))
+          .as("seed %d: %s", seed, fragments)
+          .isEqualTo(decode(new HttpRequestDecoder(), fragments));
     }
   }
 
-  private static List<String> pieces(SplittableRandom random) {
+  private static List<String> fragments(SplittableRandom random) {
     var all = new StringBuilder();
     for (int i = 0; i < 4; i++) {
       all.repeat(REQUESTS.get(random.nextInt(REQUESTS.size())), random.nextInt(1, 4));
     }
-    String odd = "019 \t\r\n:,+-x";
+    String corruptions = "019 \t\r\n:,+-x";
     int at =
         random.nextBoolean()
             ? random.nextInt(all.length())
@@ -89,30 +89,32 @@ class RequestDecoderTest {
     all.replace(
         at,
         at + random.nextInt(2),
-        String.valueOf(odd.charAt(random.nextInt(odd.length()))).repeat(random.nextInt(3)));
-    var pieces = new ArrayList<String>();
-    for (int from = 0; from < all.length(); from += pieces.getLast().length()) {
-      pieces.add(all.substring(from, Math.min(all.length(), from + random.nextInt(1, 600))));
+        String.valueOf(corruptions.charAt(random.nextInt(corruptions.length())))
+            .repeat(random.nextInt(3)));
+    var fragments = new ArrayList<String>();
+    for (int from = 0; from < all.length(); from += fragments.getLast().length()) {
+      fragments.add(all.substring(from, Math.min(all.length(), from + random.nextInt(1, 600))));
     }
-    return pieces;
+    return fragments;
   }
 
-  /// Heads and bodies in turn, and where something is malformed.
-  private static List<Object> meaning(HttpRequestDecoder decoder, List<String> pieces) {
+  /// Returns the decoded heads and bodies in order, with `false` for each malformed message.
+  private static List<Object> decode(HttpRequestDecoder decoder, List<String> fragments) {
     var decoding = new EmbeddedChannel(decoder);
-    pieces.forEach(piece -> decoding.writeInbound(bytes(piece)));
-    var meaning = new ArrayList<Object>();
+    fragments.forEach(fragment -> decoding.writeInbound(bytes(fragment)));
+    var decoded = new ArrayList<Object>();
     var body = new StringBuilder();
     for (Object message : decoding.inboundMessages()) {
       switch (message) {
-        case WholeRequest whole ->
-            meaning.addAll(List.of(whole.head(), new String(whole.body(), StandardCharsets.UTF_8)));
-        case HttpObject part when part.decoderResult().isFailure() -> meaning.add(false);
-        case HttpRequest head -> meaning.add(RequestHead.of(head));
+        case BufferedRequest request ->
+            decoded.addAll(
+                List.of(request.head(), new String(request.body(), StandardCharsets.UTF_8)));
+        case HttpObject part when part.decoderResult().isFailure() -> decoded.add(false);
+        case HttpRequest head -> decoded.add(RequestHead.of(head));
         case HttpContent part -> {
           body.append(part.content().toString(StandardCharsets.UTF_8));
           if (part instanceof LastHttpContent) {
-            meaning.add(body.toString());
+            decoded.add(body.toString());
             body.setLength(0);
           }
         }
@@ -120,14 +122,14 @@ class RequestDecoderTest {
       }
     }
     decoding.finishAndReleaseAll();
-    return meaning;
+    return decoded;
   }
 
-  private boolean isWhole(String request) {
+  private boolean usesFastPath(String request) {
     channel.writeInbound(bytes(request));
-    boolean isWhole = channel.inboundMessages().peek() instanceof WholeRequest;
+    boolean usesFastPath = channel.inboundMessages().peek() instanceof BufferedRequest;
     channel.releaseInbound();
-    return isWhole;
+    return usesFastPath;
   }
 
   private static ByteBuf bytes(String text) {

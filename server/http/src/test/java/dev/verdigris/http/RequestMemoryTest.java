@@ -10,12 +10,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Who gets memory, who waits for it and who is refused.
+/// Tests when a request gets memory, waits for it, or is rejected.
 @Timeout(60)
 class RequestMemoryTest {
   private static final int MEMORY = 1 << 20;
 
-  /// What is for large bodies.
+  /// The part of the budget that large bodies can use.
   private static final int LARGE = MEMORY / 4 * 3;
 
   private final RequestMemory memory = memory(Duration.ofMinutes(1));
@@ -25,109 +25,111 @@ class RequestMemoryTest {
   }
 
   @Test
-  void aTextThatTheHeapDoesNotHoldIsRefused() {
+  void rejectsStringThatExceedsBudget() {
     String text = "x".repeat(MEMORY / RequestMemory.BYTES_PER_BYTE_READ);
-    try (RequestMemory.Share share = memory.share(text.length())) {
-      assertRefused(413, () -> read(share, "[\"x\",[\"" + text + "\"]]"));
+    try (RequestMemory.Reservation reservation = memory.newReservation(text.length())) {
+      assertRejected(413, () -> read(reservation, "[\"x\",[\"" + text + "\"]]"));
     }
-    assertThat(memory.taken()).isZero();
+    assertThat(memory.reservedBytes()).isZero();
   }
 
   @Test
-  void aBodyAboveTheLimitIsRefusedBeforeItIsRead() {
-    try (RequestMemory.Share share = memory.share(10 * MEMORY + 1)) {
-      assertRefused(413, () -> StatementReader.readOne(new Body.Whole(new byte[0]), share));
+  void rejectsOversizedBodyBeforeReadingIt() {
+    try (RequestMemory.Reservation reservation = memory.newReservation(10 * MEMORY + 1)) {
+      assertRejected(
+          413, () -> StatementReader.readOne(new RequestBody.Buffered(new byte[0]), reservation));
     }
   }
 
   @Test
-  void ofABlobOnlyTheBytesCountAndNotTheirJson() {
+  void chargesBlobByDecodedSize() {
     String blob = "255,".repeat(MEMORY / 8) + "0";
     String body = "[\"x\",[[" + blob + "]]]";
-    try (RequestMemory.Share share = memory.share(body.length())) {
-      read(share, body);
-      assertThat(memory.taken()).isBetween(MEMORY / 8L, MEMORY / 6L);
+    try (RequestMemory.Reservation reservation = memory.newReservation(body.length())) {
+      read(reservation, body);
+      assertThat(memory.reservedBytes()).isBetween(MEMORY / 8L, MEMORY / 6L);
     }
-    assertThat(memory.taken()).isZero();
+    assertThat(memory.reservedBytes()).isZero();
   }
 
   @Test
-  void manySmallValuesAreAsMuchAsALargeOne() {
+  void rejectsManySmallValuesThatExceedBudget() {
     String body = "[\"x\",[" + "1,".repeat(MEMORY / RequestMemory.BYTES_PER_VALUE) + "1]]";
-    try (RequestMemory.Share share = memory.share(body.length())) {
-      assertRefused(413, () -> read(share, body));
+    try (RequestMemory.Reservation reservation = memory.newReservation(body.length())) {
+      assertRejected(413, () -> read(reservation, body));
     }
   }
 
   @Test
-  void aLargeBodyWaitsUntilAnotherGivesMemoryBackAndASmallOneDoesNot() throws Exception {
-    RequestMemory.Share first = memory.share(LARGE);
+  void largeBodyWaitsForMemoryWhileSmallBodyProceeds() throws Exception {
+    RequestMemory.Reservation first = memory.newReservation(LARGE);
     first.admit();
-    RequestMemory.Share second = memory.share(LARGE);
+    RequestMemory.Reservation second = memory.newReservation(LARGE);
     Thread waiting = Thread.ofPlatform().start(second::admit);
     while (waiting.getState() != Thread.State.TIMED_WAITING) {
       assertThat(waiting.isAlive()).isTrue();
       Thread.onSpinWait();
     }
-    try (RequestMemory.Share small = memory.share(100)) {
-      assertThat(small.admitAtOnce()).isTrue();
+    try (RequestMemory.Reservation small = memory.newReservation(100)) {
+      assertThat(small.tryAdmit()).isTrue();
     }
     first.close();
     waiting.join();
-    assertThat(memory.taken()).isEqualTo(LARGE);
+    assertThat(memory.reservedBytes()).isEqualTo(LARGE);
     second.close();
-    assertThat(memory.taken()).isZero();
+    assertThat(memory.reservedBytes()).isZero();
   }
 
   @Test
-  void whoWaitsInVainIsToldToComeLater() {
-    RequestMemory impatient = memory(Duration.ofMillis(1));
-    try (RequestMemory.Share first = impatient.share(LARGE);
-        RequestMemory.Share second = impatient.share(LARGE)) {
+  void rejectsWith503AfterWaitTimesOut() {
+    RequestMemory shortWait = memory(Duration.ofMillis(1));
+    try (RequestMemory.Reservation first = shortWait.newReservation(LARGE);
+        RequestMemory.Reservation second = shortWait.newReservation(LARGE)) {
       first.admit();
-      assertRefused(503, second::admit);
+      assertRejected(503, second::admit);
     }
-    assertThat(impatient.taken()).isZero();
+    assertThat(shortWait.reservedBytes()).isZero();
   }
 
-  /// Two that each hold what the other waits for would wait for ever.
+  /// Two requests that each waited for the other's memory would deadlock.
   @Test
-  void whoHoldsMemoryDoesNotWaitForMore() {
-    try (RequestMemory.Share one = memory.share(-1);
-        RequestMemory.Share two = memory.share(-1)) {
-      one.keep(LARGE / 2);
-      two.keep(LARGE / 2);
-      assertRefused(503, () -> two.keep(LARGE / 4));
+  void requestHoldingMemoryDoesNotWaitForMore() {
+    try (RequestMemory.Reservation one = memory.newReservation(-1);
+        RequestMemory.Reservation two = memory.newReservation(-1)) {
+      one.chargeRetained(LARGE / 2);
+      two.chargeRetained(LARGE / 2);
+      assertRejected(503, () -> two.chargeRetained(LARGE / 4));
     }
-    assertThat(memory.taken()).isZero();
+    assertThat(memory.reservedBytes()).isZero();
   }
 
   @Test
-  void aLongAnswerHasItsRoomUntilItIsTakenAndASmallOneNeedsNone() {
-    try (RequestMemory.Share share = memory.share(0)) {
-      assertThat(share.answerAtOnce(1_000)).isTrue();
-      assertThat(share.hasLongAnswer()).isFalse();
-      assertThat(share.answerAtOnce(100_000)).isTrue();
-      long taken = memory.taken();
-      assertThat(share.answerAtOnce(100_000)).isTrue(); // as when it is made anew
-      assertThat(memory.taken()).isEqualTo(taken).isGreaterThan(100_000);
-      assertThat(share.answerAtOnce(MEMORY)).isFalse();
-      assertThat(share.hasLongAnswer()).isTrue();
+  void reservesMemoryOnlyForLargeResponses() {
+    try (RequestMemory.Reservation reservation = memory.newReservation(0)) {
+      assertThat(reservation.tryReserveResponse(1_000)).isTrue();
+      assertThat(reservation.hasLargeResponse()).isFalse();
+      assertThat(reservation.tryReserveResponse(100_000)).isTrue();
+      long reserved = memory.reservedBytes();
+      // Repeated, as when a transaction is retried.
+      assertThat(reservation.tryReserveResponse(100_000)).isTrue();
+      assertThat(memory.reservedBytes()).isEqualTo(reserved).isGreaterThan(100_000);
+      assertThat(reservation.tryReserveResponse(MEMORY)).isFalse();
+      assertThat(reservation.hasLargeResponse()).isTrue();
     }
-    assertThat(memory.taken()).isZero();
+    assertThat(memory.reservedBytes()).isZero();
   }
 
-  private static void read(RequestMemory.Share share, String body) {
-    var input = new BodyInput(-1, () -> {}, Duration.ZERO);
+  private static void read(RequestMemory.Reservation reservation, String body) {
+    var input = new StreamingBody(-1, () -> {}, Duration.ZERO);
     input.put(Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
     input.end(null);
-    StatementReader.readOne(input, share);
+    StatementReader.readOne(input, reservation);
   }
 
-  private static void assertRefused(int status, ThrowingCallable action) {
+  private static void assertRejected(int status, ThrowingCallable action) {
     assertThatThrownBy(action)
         .isInstanceOfSatisfying(
             HttpStatusException.class,
-            refused -> assertThat(refused.answer().status()).isEqualTo(status));
+            rejected -> assertThat(rejected.response().status()).isEqualTo(status));
   }
 }

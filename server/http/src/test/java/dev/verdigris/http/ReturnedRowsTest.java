@@ -16,11 +16,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a transaction tells of the rows it has written: `RETURNING`, and the keys that were picked.
+/// Tests what a transaction reports about the rows it wrote: `RETURNING` rows and generated keys.
 class ReturnedRowsTest {
   private static final Pattern KEY = Pattern.compile("\"last_insert_rowid\":(\\d+)");
 
-  /// 700 KB for a small request.
+  /// A small request with a 700 KB response.
   private static final String LONG =
       "[\"INSERT INTO tests(id) SELECT value FROM" + " generate_series(1, 100000) RETURNING id\"]";
 
@@ -40,7 +40,7 @@ class ReturnedRowsTest {
     node.close();
   }
 
-  /// Without the times.
+  /// Runs the statements and returns their results without the timings.
   private String results(String statements) {
     HttpResponse<String> response = node.transact(statements);
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
@@ -48,7 +48,7 @@ class ReturnedRowsTest {
   }
 
   @Test
-  void eachStatementGivesBackItsRowsBelowTheirColumns() {
+  void eachStatementReturnsItsColumnsAndRows() {
     assertThat(
             results(
                 "[\"INSERT INTO wide(id1, id2, float) VALUES (x'01ff', 'é\\\"', 2)"
@@ -64,7 +64,7 @@ class ReturnedRowsTest {
   }
 
   @Test
-  void aKeyThatWasPickedIsToldAndOneThatWasGivenIsNot() {
+  void reportsGeneratedKeyButNotExplicitKey() {
     String results =
         results(
             "[\"INSERT INTO guest(name) VALUES ('Ida'), ('Tom')\","
@@ -83,7 +83,7 @@ class ReturnedRowsTest {
   }
 
   @Test
-  void laterStatementsCanNameTheRowThatWasInserted() {
+  void laterStatementsCanUseLastInsertRowid() {
     List<String> keys =
         KEY.matcher(
                 results(
@@ -99,7 +99,7 @@ class ReturnedRowsTest {
   }
 
   @Test
-  void aColumnThatWasAddedMeanwhileIsAmongAll() {
+  void returningStarIncludesNewlyAddedColumn() {
     String insert = "[\"INSERT OR REPLACE INTO tests(id) VALUES (1) RETURNING *\"]";
     assertThat(results(insert)).contains("\"columns\":[\"id\",\"text\"],\"rows\":[[1,\"\"]]");
     node.addColumn("tests", "more INTEGER DEFAULT 5");
@@ -108,24 +108,24 @@ class ReturnedRowsTest {
   }
 
   @Test
-  void aLongAnswerToASmallRequestIsWhole() {
+  void largeResponseToSmallRequestIsComplete() {
     assertThat(results(LONG)).endsWith(",[99999],[100000]]}]");
   }
 
   @Test
-  void moreThanFitsIsRefusedAndNothingIsChanged() {
-    HttpResponse<String> refused =
+  void oversizedReturningResultRollsBackTransaction() {
+    HttpResponse<String> rejected =
         node.transact(
             "[\"INSERT INTO tests(id) SELECT value FROM"
                 + " generate_series(1, 9) RETURNING hex(zeroblob(4000000))\"]");
-    assertThat(refused.statusCode()).isEqualTo(413);
-    assertThat(refused.body())
-        .contains("gives back at most " + (ReturnedRows.BYTES_MAX >> 20) + " MiB with RETURNING");
+    assertThat(rejected.statusCode()).isEqualTo(413);
+    assertThat(rejected.body())
+        .contains("can return at most " + (ReturnedRows.BYTES_MAX >> 20) + " MiB with RETURNING");
     assertThat(results("[\"DELETE FROM tests RETURNING id\"]")).contains("\"rows\":[]");
   }
 
   @Test
-  void answersThatFillTheMemoryRefuseALongOneAndNoSmallOne() throws IOException {
+  void smallMemoryBudgetRejectsOnlyLargeResponses() throws IOException {
     var requests =
         new Requests(128, 1 << 20, 1 << 20, Duration.ofSeconds(1), Duration.ofSeconds(30));
     try (HttpNode small =
@@ -135,31 +135,31 @@ class ReturnedRowsTest {
                 requests,
                 Results.DEFAULT,
                 HttpLimits.Streams.DEFAULT))) {
-      HttpResponse<String> refused = small.transact(LONG);
-      assertThat(refused.statusCode()).isEqualTo(503);
-      assertThat(refused.body()).contains("nothing was changed");
+      HttpResponse<String> rejected = small.transact(LONG);
+      assertThat(rejected.statusCode()).isEqualTo(503);
+      assertThat(rejected.body()).contains("nothing was changed");
       assertThat(small.transact("[\"INSERT INTO tests(id) VALUES (1) RETURNING id\"]").body())
           .contains("\"rows\":[[1]]");
     }
   }
 
   @Test
-  void aClientThatDoesNotTakeALongAnswerIsCutOff() throws IOException {
+  void disconnectsClientThatDoesNotReadLargeResponse() throws IOException {
     var results = new Results(8, 1L << 30, 1L << 30, Duration.ofSeconds(10), Duration.ofSeconds(1));
-    try (HttpNode impatient =
+    try (HttpNode shortTimeoutNode =
             HttpNode.start(
                 new HttpLimits(
                     HttpLimits.Connections.DEFAULT,
                     Requests.DEFAULT,
                     results,
                     HttpLimits.Streams.DEFAULT));
-        var client = new RawClient(impatient.address())) {
+        var client = new RawClient(shortTimeoutNode.address())) {
       client.send(
           RawClient.post(
-              Transactions.PATH,
+              TransactionHandler.PATH,
               "[\"INSERT INTO tests(id) VALUES (1), (2)" + " RETURNING hex(zeroblob(3500000))\"]"));
-      HttpNode.await().until(() -> impatient.server.openConnections() == 1);
-      HttpNode.await().until(() -> impatient.server.openConnections() == 0);
+      HttpNode.await().until(() -> shortTimeoutNode.server.openConnections() == 1);
+      HttpNode.await().until(() -> shortTimeoutNode.server.openConnections() == 0);
     }
   }
 }

@@ -12,15 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Clients that do not take what they asked for.
+/// Tests clients that read their responses slowly or not at all.
 class SlowClientsTest {
   @Test
-  void case67TwentyClientsThatNeverReadHoldUpNobody() throws IOException {
+  void case67StalledClientsDoNotBlockOthers() throws IOException {
     try (HttpNode node = HttpNode.start()) {
       List<RawClient> stalled = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
         var client = new RawClient(node.address());
-        client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+        client.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
         stalled.add(client);
       }
       assertThat(node.transact("[\"INSERT INTO tests VALUES(1,'a')\"]").statusCode())
@@ -34,21 +34,21 @@ class SlowClientsTest {
   }
 
   @Test
-  void aClientThatStallsIsCutOff() throws IOException {
+  void disconnectsStalledClient() throws IOException {
     try (HttpNode node =
             HttpNode.start(
                 results(
                     new Results(
                         8, 1L << 30, 1L << 30, Duration.ofSeconds(10), Duration.ofSeconds(2))));
         var client = new RawClient(node.address())) {
-      client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      client.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
       assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
       HttpNode.await().until(() -> node.server.openConnections() == 0);
     }
   }
 
   @Test
-  void aResultTooLargeForASlowClientEndsWithAnError() throws IOException {
+  void resultEndsWithErrorAtSpillLimit() throws IOException {
     try (HttpNode node =
             HttpNode.withOneReader(
                 results(
@@ -56,55 +56,56 @@ class SlowClientsTest {
                         8, 1L << 20, 1L << 20, Duration.ofMillis(200), Duration.ofMinutes(5))));
         var client = new RawClient(node.address())) {
       assertThat(lastLineReadLate(node, client))
-          .contains("{\"error\":\"the client takes the result too slowly");
+          .contains("{\"error\":\"the client reads the result too slowly");
     }
   }
 
-  /// An error would be taken for more of the row.
+  /// The client would parse an error message as part of the row.
   @Test
-  void aClientThatTakesALongRowTooSlowlyIsCutOff() throws IOException {
+  void disconnectsSlowClientInMiddleOfLargeRow() throws IOException {
     try (HttpNode node =
             HttpNode.withOneReader(
                 results(
                     new Results(
                         8, 1L << 20, 1L << 20, Duration.ofMillis(200), Duration.ofMinutes(5))));
         var client = new RawClient(node.address())) {
-      client.send(RawClient.post(Queries.PATH, "\"SELECT hex(zeroblob(8000000))\""));
+      client.send(RawClient.post(QueryHandler.PATH, "\"SELECT hex(zeroblob(8000000))\""));
       assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
       assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
-      assertThat(client.untilEnd("\r\n0\r\n\r\n")).doesNotContain("error", "eoq");
+      assertThat(client.readUntil("\r\n0\r\n\r\n")).doesNotContain("error", "eoq");
     }
   }
 
   @Test
-  void aDiskThatDoesNotTakeTheRestIsNamed() throws IOException {
+  void reportsFailureToCreateSpillFile() throws IOException {
     try (HttpNode node = HttpNode.withOneReader(HttpLimits.DEFAULT);
         var client = new RawClient(node.address())) {
-      Files.delete(node.folder.resolve("spill"));
+      Files.delete(node.directory.resolve("spill"));
       assertThat(lastLineReadLate(node, client))
-          .contains("{\"error\":\"cannot make a file for a result");
+          .contains("{\"error\":\"cannot create a spill file");
     }
   }
 
-  /// The end of a large result, of which the client takes nothing until its query is over.
+  /// Returns the last line of a large result that the client starts reading only after the query has
+  /// finished.
   private static String lastLineReadLate(HttpNode node, RawClient client) throws IOException {
-    client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+    client.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
     assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
-    // There is one reader: once another query has had its turn, the first is over.
+    // There is only one reader, so the first query has finished once another query has run.
     assertThat(node.queryOnReader("\"SELECT 1\"").statusCode()).isEqualTo(200);
     return client
-        .untilEnd("\r\n0\r\n\r\n")
+        .readUntil("\r\n0\r\n\r\n")
         .lines()
         .filter(line -> line.startsWith("{"))
         .reduce("", (_, last) -> last);
   }
 
   @Test
-  void aClientThatGoesAwayStopsItsQuery() throws IOException {
+  void disconnectCancelsQuery() throws IOException {
     try (HttpNode node = HttpNode.start()) {
-      for (int i = 0; i < 8; i++) { // twice as many as there are readers
+      for (int i = 0; i < 8; i++) { // Twice the number of read connections.
         try (var client = new RawClient(node.address())) {
-          client.send(RawClient.post(Queries.PATH + "?timeout=0", HttpNode.ENDLESS));
+          client.send(RawClient.post(QueryHandler.PATH + "?timeout=0", HttpNode.ENDLESS));
           assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
           client.reset();
         }
@@ -114,12 +115,12 @@ class SlowClientsTest {
   }
 
   @Test
-  void aClientThatGoesAwayStopsItsTransaction() throws IOException {
+  void disconnectCancelsTransaction() throws IOException {
     try (HttpNode node = HttpNode.start()) {
       try (var client = new RawClient(node.address())) {
         client.send(
             RawClient.post(
-                Transactions.PATH,
+                TransactionHandler.PATH,
                 "[\"WITH RECURSIVE n(i) AS (VALUES(1)"
                     + " UNION ALL SELECT i+1 FROM n) INSERT INTO tests(id) SELECT i FROM n"
                     + " WHERE i < 0\"]"));
@@ -132,14 +133,14 @@ class SlowClientsTest {
   }
 
   @Test
-  void moreStreamsThanAllowedAreRefused() throws IOException {
+  void rejectsQueryAtResultStreamLimit() throws IOException {
     try (HttpNode node =
             HttpNode.start(
                 results(
                     new Results(
                         1, 1L << 30, 1L << 30, Duration.ofSeconds(10), Duration.ofSeconds(30))));
         var client = new RawClient(node.address())) {
-      client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      client.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
       assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
       assertThat(node.query(HttpNode.LARGE).statusCode()).isEqualTo(503);
     }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A node whose process ends with the first [OutOfMemoryError], as the launcher has it.
+/// Tests a node with a small heap that exits on the first [OutOfMemoryError], as it does under the
+/// launcher.
 @Order(1)
 @Timeout(300)
 class SmallHeapTest {
@@ -62,12 +63,12 @@ class SmallHeapTest {
     process.waitFor();
   }
 
-  /// Serves until the standard input ends.
+  /// Runs the server until standard input is closed.
   public static void main(String[] args) throws IOException {
     try (HttpNode node = HttpNode.start()) {
       System.out.println(node.address().getPort());
       while (System.in.read() >= 0) {
-        // Nothing is said.
+        // Ignore the input.
       }
     }
   }
@@ -88,19 +89,19 @@ class SmallHeapTest {
         "/v1/subscriptions [\"SELECT * FROM tests WHERE text = ?\", [\"%text%\"]]",
         "/v1/table_stats {\"tables\": [\"%text%\"]}"
       })
-  void largeRequestsAtOnceAreAnsweredAndTheNodeLives(String request) throws Exception {
+  void survivesConcurrentLargeRequests(String request) throws Exception {
     String target = request.substring(0, request.indexOf(' '));
     String body =
         request
             .substring(request.indexOf(' ') + 1)
             .replace("%text%", TEN_MEGABYTES)
             .replace("%blob%", BLOB);
-    var answers = new ArrayList<CompletableFuture<Integer>>();
+    var responses = new ArrayList<CompletableFuture<Integer>>();
     for (int i = 0; i < CLIENTS; i++) {
-      answers.add(post(target, body));
+      responses.add(post(target, body));
     }
-    for (CompletableFuture<Integer> answer : answers) {
-      assertThat(answer.get()).isIn(200, 413, 500, 503);
+    for (CompletableFuture<Integer> response : responses) {
+      assertThat(response.get()).isIn(200, 413, 500, 503);
     }
     assertThat(post("/v1/queries", "\"SELECT 1\"").get()).isEqualTo(200);
     assertThat(process.isAlive()).isTrue();
@@ -114,6 +115,6 @@ class SmallHeapTest {
                 .POST(BodyPublishers.ofString(body))
                 .build(),
             BodyHandlers.discarding())
-        .thenApply(answer -> answer.statusCode());
+        .thenApply(response -> response.statusCode());
   }
 }

@@ -12,27 +12,27 @@ class SpoolTest {
   private static final int ROUNDS = 20;
 
   @Test
-  void aLargeRowBehindASmallOneIsNotKeptBack(@TempDir Path folder)
+  void deliversLargeRowAppendedDuringFlushDelay(@TempDir Path directory)
       throws IOException, InterruptedException {
-    var space = new SpillSpace(folder, 1L << 30, 4L << 30);
+    var space = new SpillSpace(directory, 1L << 30, 4L << 30);
     var large = new byte[Spool.CHUNK_BYTES + 1];
     for (int round = 0; round < ROUNDS; round++) {
       try (var spool = new Spool(space, 0)) {
         spool.append(new byte[1], 1);
-        Thread taker =
+        Thread consumer =
             Thread.ofPlatform()
                 .start(
                     () -> {
-                      for (int taken = 0; taken <= large.length; ) {
+                      for (int consumed = 0; consumed <= large.length; ) {
                         byte[] part = spool.take(() -> false);
-                        taken += part == null ? 0 : part.length;
+                        consumed += part == null ? 0 : part.length;
                       }
                     });
-        while (taker.getState() == Thread.State.RUNNABLE) {
-          Thread.onSpinWait(); // until it waits for more to join the first
+        while (consumer.getState() == Thread.State.RUNNABLE) {
+          Thread.onSpinWait(); // Wait until the consumer is in its flush delay.
         }
         spool.append(large, large.length);
-        assertThat(taker.join(Duration.ofSeconds(60))).isTrue();
+        assertThat(consumer.join(Duration.ofSeconds(60))).isTrue();
       }
     }
   }

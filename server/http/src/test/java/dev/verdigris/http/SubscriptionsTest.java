@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// `/v1/subscriptions`, case by case.
+/// Tests `/v1/subscriptions`. Case numbers are explained in [TransactionsTest].
 @Order(2)
 @Timeout(120)
 class SubscriptionsTest {
@@ -44,8 +44,8 @@ class SubscriptionsTest {
     assertThat(node.transact("[\"" + sql + "\"]").statusCode()).isEqualTo(200);
   }
 
-  private Follower subscribe(String query, String body) {
-    return Follower.post(node, Subscriptions.PATH + query, body);
+  private StreamClient subscribe(String query, String body) {
+    return StreamClient.post(node, SubscriptionHandler.PATH + query, body);
   }
 
   private static String row(int row, int id, String text) {
@@ -71,8 +71,8 @@ class SubscriptionsTest {
   }
 
   @Test
-  void cases68To72RowsAndThenEveryChange() {
-    try (Follower first = subscribe("", ALL)) {
+  void cases68To72SendsRowsThenEveryChange() {
+    try (StreamClient first = subscribe("", ALL)) {
       assertThat(first.response.statusCode()).isEqualTo(200);
       assertThat(first.header("content-type")).isEqualTo("application/x-ndjson");
       assertThat(UUID.fromString(first.header("corro-query-id")).version()).isEqualTo(4);
@@ -86,7 +86,7 @@ class SubscriptionsTest {
       write("DELETE FROM tests WHERE id=2");
       assertThat(first.next(1)).containsExactly(change("delete", 2, 2, "b", 3));
 
-      try (Follower second = subscribe("", ALL)) {
+      try (StreamClient second = subscribe("", ALL)) {
         assertThat(second.header("corro-query-id")).isEqualTo(first.header("corro-query-id"));
         assertThat(second.next(3)).containsExactly(COLUMNS, row(1, 1, "new"), end(3));
       }
@@ -94,11 +94,11 @@ class SubscriptionsTest {
   }
 
   @Test
-  void aQueryFollowedAfterAColumnWasAddedHasIt() {
-    try (Follower before = subscribe("", ALL)) {
+  void newSubscriptionIncludesAddedColumn() {
+    try (StreamClient before = subscribe("", ALL)) {
       assertThat(before.next(3)).contains(COLUMNS);
       node.addColumn("tests", "note TEXT DEFAULT 'n'");
-      try (Follower after = subscribe("", "\"SELECT *, 1 AS one FROM tests\"")) {
+      try (StreamClient after = subscribe("", "\"SELECT *, 1 AS one FROM tests\"")) {
         assertThat(after.next(3))
             .startsWith(
                 "{\"columns\":[\"id\",\"text\",\"note\",\"one\"]}",
@@ -108,37 +108,37 @@ class SubscriptionsTest {
   }
 
   @Test
-  void aStreamThatEndsInOrderLeavesItsConnectionForTheNextRequest() throws IOException {
-    String ask = RawClient.post(Subscriptions.PATH, "\"SELECT * FROM tests\"");
+  void connectionIsReusableAfterStreamEndsNormally() throws IOException {
+    String request = RawClient.post(SubscriptionHandler.PATH, "\"SELECT * FROM tests\"");
     try (var client = new RawClient(node.address())) {
-      client.send(ask);
-      client.untilEnd("eoq");
+      client.send(request);
+      client.readUntil("eoq");
       node.addColumn("tests", "note TEXT DEFAULT 'n'");
-      assertThat(client.untilEnd("\r\n0\r\n\r\n")).contains("error");
-      client.send(ask);
-      assertThat(client.untilEnd("eoq")).startsWith("HTTP/1.1 200").contains("note");
+      assertThat(client.readUntil("\r\n0\r\n\r\n")).contains("error");
+      client.send(request);
+      assertThat(client.readUntil("eoq")).startsWith("HTTP/1.1 200").contains("note");
     }
   }
 
   @Test
-  void valuesThatSqliteWouldRoundOrCutAreFilledInAsTheyAre() {
+  void expandsParametersWithoutRoundingOrTruncation() {
     node.transact("[[\"INSERT INTO tests VALUES (5, ?)\", [\"a\\u0000b\"]]]");
     String sql =
         "\"SELECT id FROM tests" + " WHERE text = ?2 AND 0.1 + 0.2 = ?1 AND id < ?3 AND id > ?4\"";
-    try (Follower follower =
+    try (StreamClient subscriber =
         subscribe("", "[" + sql + ",[0.30000000000000004,\"a\\u0000b\",9e999,-9e999]]")) {
-      assertThat(follower.next(3)).contains("{\"row\":[1,[5]]}");
+      assertThat(subscriber.next(3)).contains("{\"row\":[1,[5]]}");
     }
   }
 
   @Test
-  void cases73And74TheTextWithItsParametersFilledInIsTheQuery() {
-    try (Follower lower = subscribe("", "\"select * from tests\"");
-        Follower spaced = subscribe("", "\"select  * from tests\"");
-        Follower bound = subscribe("", "[\"SELECT * FROM tests WHERE id=?\",[1]]");
-        Follower named =
+  void cases73And74ExpandedSqlIdentifiesQuery() {
+    try (StreamClient lower = subscribe("", "\"select * from tests\"");
+        StreamClient spaced = subscribe("", "\"select  * from tests\"");
+        StreamClient bound = subscribe("", "[\"SELECT * FROM tests WHERE id=?\",[1]]");
+        StreamClient named =
             subscribe("", "[\"SELECT * FROM tests WHERE id=:id\",{\":id\":1,\":no\":2}]");
-        Follower literal = subscribe("", "\"SELECT * FROM tests WHERE id=1\"")) {
+        StreamClient literal = subscribe("", "\"SELECT * FROM tests WHERE id=1\"")) {
       assertThat(lower.header("corro-query-hash")).isEqualTo("2ae3ae574c3252c6");
       assertThat(spaced.header("corro-query-id")).isNotEqualTo(lower.header("corro-query-id"));
       assertThat(Stream.of(bound, named).map(each -> each.header("corro-query-id")))
@@ -147,23 +147,23 @@ class SubscriptionsTest {
   }
 
   @Test
-  void case75WhatNobodyFollowsCannotBeResumed() {
+  void case75CannotResumeUnknownSubscription() {
     for (String from : List.of("?from=0", "?from=5", "?from=0&skip_rows=true")) {
-      HttpResponse<String> refused = node.post(Subscriptions.PATH + from, ALL);
-      assertThat(refused.statusCode()).isEqualTo(400);
-      assertThat(refused.body())
+      HttpResponse<String> rejected = node.post(SubscriptionHandler.PATH + from, ALL);
+      assertThat(rejected.statusCode()).isEqualTo(400);
+      assertThat(rejected.body())
           .isEqualTo(
               "{\"error\":\"a `from` query param was supplied,"
                   + " but no existing subscription found\"}\n");
     }
-    try (Follower retry = subscribe("", ALL)) {
+    try (StreamClient retry = subscribe("", ALL)) {
       assertThat(retry.next(1)).containsExactly(COLUMNS);
     }
   }
 
   @Test
-  void cases76To81AStreamBeginsWhereItIsAskedTo() {
-    try (Follower changes = subscribe("?skip_rows=true", ALL)) {
+  void cases76To81StreamStartsAtRequestedPosition() {
+    try (StreamClient changes = subscribe("?skip_rows=true", ALL)) {
       write("INSERT INTO tests VALUES(2,'b')");
       write("INSERT INTO tests VALUES(3,'c')");
       write("INSERT INTO tests VALUES(4,'d')");
@@ -174,11 +174,11 @@ class SubscriptionsTest {
               change("insert", 3, 3, "c", 2),
               change("insert", 4, 4, "d", 3));
       String one = "/v1/subscriptions/" + changes.header("corro-query-id");
-      try (Follower after1 = subscribe("?from=1", ALL);
-          Follower skipping = subscribe("?from=1&skip_rows=true", ALL);
-          Follower zero = subscribe("?from=0", ALL);
-          Follower byId = Follower.get(node, one);
-          Follower byIdAfter2 = Follower.get(node, one + "?from=2")) {
+      try (StreamClient after1 = subscribe("?from=1", ALL);
+          StreamClient skipping = subscribe("?from=1&skip_rows=true", ALL);
+          StreamClient zero = subscribe("?from=0", ALL);
+          StreamClient byId = StreamClient.get(node, one);
+          StreamClient byIdAfter2 = StreamClient.get(node, one + "?from=2")) {
         assertThat(after1.next(2)).isEqualTo(all.subList(1, 3));
         assertThat(skipping.next(2)).isEqualTo(all.subList(1, 3));
         assertThat(zero.next(6)).startsWith(COLUMNS, row(1, 1, "a")).endsWith(end(3));
@@ -187,7 +187,7 @@ class SubscriptionsTest {
         assertThat(byIdAfter2.next(1)).isEqualTo(all.subList(2, 3));
 
         write("INSERT INTO tests VALUES(5,'e')");
-        for (Follower each : List.of(changes, after1, skipping, zero, byId, byIdAfter2)) {
+        for (StreamClient each : List.of(changes, after1, skipping, zero, byId, byIdAfter2)) {
           assertThat(each.next(1)).containsExactly(change("insert", 5, 5, "e", 4));
         }
       }
@@ -195,7 +195,7 @@ class SubscriptionsTest {
   }
 
   @Test
-  void cases82And83AnIdMustBeOneAndExist() {
+  void cases82And83RejectsUnknownOrMalformedId() {
     HttpResponse<String> absent = get("/v1/subscriptions/67e55044-10b1-426f-9247-bb680e5fe0c8");
     assertThat(absent.statusCode()).isEqualTo(404);
     assertThat(absent.headers().firstValue("content-type")).contains("application/json");
@@ -217,7 +217,7 @@ class SubscriptionsTest {
     return node.send(HttpRequest.newBuilder(node.uri(target)));
   }
 
-  static Stream<Arguments> refused() {
+  static Stream<Arguments> unsupportedQueries() {
     return Stream.of(
         Arguments.of(89, "SELECT * FROM nope", "no such table: nope"),
         Arguments.of(90, "SELECT 1", "at least 1 table is required"),
@@ -232,31 +232,31 @@ class SubscriptionsTest {
   }
 
   @ParameterizedTest(name = "case {0}: {1}")
-  @MethodSource("refused")
-  void refusesWhatCannotBeFollowed(int number, String sql, String message) {
-    HttpResponse<String> refused = node.post(Subscriptions.PATH, "\"" + sql + "\"");
-    assertThat(refused.body()).as("case %d", number).startsWith("{\"error\":\"").contains(message);
-    assertThat(refused.statusCode()).isEqualTo(400);
+  @MethodSource("unsupportedQueries")
+  void rejectsUnsupportedQuery(int number, String sql, String message) {
+    HttpResponse<String> rejected = node.post(SubscriptionHandler.PATH, "\"" + sql + "\"");
+    assertThat(rejected.body()).as("case %d", number).startsWith("{\"error\":\"").contains(message);
+    assertThat(rejected.statusCode()).isEqualTo(400);
   }
 
   @Test
-  void aValueTooManyIsRefusedAndOneTooFewIsNull() {
-    assertThat(node.post(Subscriptions.PATH, "[\"SELECT * FROM tests WHERE id=?\",[1,2]]"))
-        .satisfies(refused -> assertThat(refused.statusCode()).isEqualTo(400));
-    try (Follower none = subscribe("", "\"SELECT * FROM tests WHERE id=?\"")) {
+  void rejectsExtraParameterAndBindsMissingOneAsNull() {
+    assertThat(node.post(SubscriptionHandler.PATH, "[\"SELECT * FROM tests WHERE id=?\",[1,2]]"))
+        .satisfies(rejected -> assertThat(rejected.statusCode()).isEqualTo(400));
+    try (StreamClient none = subscribe("", "\"SELECT * FROM tests WHERE id=?\"")) {
       assertThat(none.next(2)).containsExactly(COLUMNS, end(0));
     }
   }
 
-  /// As when it has followed the query at another node.
+  /// This happens when the client was previously subscribed on another node.
   @Test
-  void aClientWithAChangeThatWasNeverToldHereHasToBeginAgain() {
-    try (Follower changes = subscribe("", ALL)) {
+  void resumingFromUnknownChangeRequiresResubscribing() {
+    try (StreamClient changes = subscribe("", ALL)) {
       changes.next(3);
       String one = "/v1/subscriptions/" + changes.header("corro-query-id");
-      try (Follower ahead = subscribe("?from=99", ALL);
-          Follower aheadById = Follower.get(node, one + "?from=99&skip_rows=true")) {
-        for (Follower each : List.of(ahead, aheadById)) {
+      try (StreamClient ahead = subscribe("?from=99", ALL);
+          StreamClient aheadById = StreamClient.get(node, one + "?from=99&skip_rows=true")) {
+        for (StreamClient each : List.of(ahead, aheadById)) {
           assertThat(each.next(1))
               .containsExactly(
                   "{\"error\":\"change 99 was not told"
@@ -269,25 +269,25 @@ class SubscriptionsTest {
   }
 
   @Test
-  void aMalformedQueryStringIsRefused() {
+  void rejectsMalformedQueryString() {
     for (String query : List.of("?from=x", "?skip_rows=1", "?from=1&from=2", "?heartbeat=-1")) {
-      HttpResponse<String> refused = node.post(Subscriptions.PATH + query, ALL);
-      assertThat(refused.statusCode()).isEqualTo(400);
-      assertThat(refused.body()).startsWith("Failed to deserialize query string: ");
+      HttpResponse<String> rejected = node.post(SubscriptionHandler.PATH + query, ALL);
+      assertThat(rejected.statusCode()).isEqualTo(400);
+      assertThat(rejected.body()).startsWith("Failed to deserialize query string: ");
     }
   }
 
   @Test
-  void case85AClientThatStopsReadingMissesNothing() throws IOException {
+  void case85PausedClientMissesNoChanges() throws IOException {
     try (var slow = new RawClient(node.address())) {
-      slow.send(RawClient.post(Subscriptions.PATH, ALL));
-      slow.untilEnd("\"change_id\":0}}\n");
+      slow.send(RawClient.post(SubscriptionHandler.PATH, ALL));
+      slow.readUntil("\"change_id\":0}}\n");
       write(
           "INSERT INTO tests SELECT value, 'some text that fills all the buffers there are'"
               + " FROM generate_series(2,41000)");
       write("INSERT INTO tests VALUES(50000,'last')");
       assertThat(
-              slow.untilEnd("\"last\"],41000]}\n")
+              slow.readUntil("\"last\"],41000]}\n")
                   .lines()
                   .filter(line -> line.startsWith("{\"change\":"))
                   .count())
@@ -296,30 +296,30 @@ class SubscriptionsTest {
   }
 
   @Test
-  void aClientThatTakesNothingForTooLongIsCutOff() throws IOException {
+  void disconnectsStalledSubscriber() throws IOException {
     var limits = new HttpLimits.Streams(10, Duration.ofSeconds(2), Duration.ofHours(1));
-    try (HttpNode impatient =
+    try (HttpNode shortTimeoutNode =
             HttpNode.start(
                 new HttpLimits(
                     HttpLimits.Connections.DEFAULT,
                     HttpLimits.Requests.DEFAULT,
                     HttpLimits.Results.DEFAULT,
                     limits));
-        var stalled = new RawClient(impatient.address())) {
-      stalled.send(RawClient.post(Subscriptions.PATH, ALL));
-      stalled.untilEnd("\"change_id\":0}}\n");
-      assertThat(impatient.live.list().getFirst().followers()).isOne();
-      impatient.transact(
+        var stalled = new RawClient(shortTimeoutNode.address())) {
+      stalled.send(RawClient.post(SubscriptionHandler.PATH, ALL));
+      stalled.readUntil("\"change_id\":0}}\n");
+      assertThat(shortTimeoutNode.live.list().getFirst().followers()).isOne();
+      shortTimeoutNode.transact(
           "[\"INSERT INTO tests SELECT value, hex(zeroblob(500))"
               + " FROM generate_series(1,20000)\"]");
-      HttpNode.await().until(() -> impatient.live.list().getFirst().followers() == 0);
+      HttpNode.await().until(() -> shortTimeoutNode.live.list().getFirst().followers() == 0);
     }
   }
 
   @Test
-  void headOfASubscriptionOpensNoStream() {
-    try (Follower follower = subscribe("", ALL)) {
-      String one = "/v1/subscriptions/" + follower.header("corro-query-id");
+  void headRequestOpensNoStream() {
+    try (StreamClient subscriber = subscribe("", ALL)) {
+      String one = "/v1/subscriptions/" + subscriber.header("corro-query-id");
       HttpResponse<String> head =
           node.send(
               HttpRequest.newBuilder(node.uri(one))
@@ -330,21 +330,21 @@ class SubscriptionsTest {
   }
 
   @Test
-  void heartbeatsComeIfTheyAreAskedFor() {
-    try (Follower beating = subscribe("?heartbeat=1", ALL);
-        Follower silent = subscribe("", ALL)) {
-      assertThat(beating.header("verdigris-heartbeat")).isEqualTo("1");
+  void sendsHeartbeatsOnlyWhenRequested() {
+    try (StreamClient withHeartbeat = subscribe("?heartbeat=1", ALL);
+        StreamClient silent = subscribe("", ALL)) {
+      assertThat(withHeartbeat.header("verdigris-heartbeat")).isEqualTo("1");
       assertThat(silent.header("verdigris-heartbeat")).isEmpty();
-      assertThat(beating.next(5)).endsWith(end(0), "", "");
+      assertThat(withHeartbeat.next(5)).endsWith(end(0), "", "");
       write("INSERT INTO tests VALUES(2,'b')");
       assertThat(silent.next(4)).endsWith(end(0), change("insert", 2, 2, "b", 1));
     }
   }
 
   @Test
-  void streamsOfClientsThatAreGoneAreClosed() {
-    try (Follower follower = subscribe("", ALL)) {
-      follower.next(3);
+  void closesStreamsOfDisconnectedClients() {
+    try (StreamClient subscriber = subscribe("", ALL)) {
+      subscriber.next(3);
       assertThat(node.live.list())
           .singleElement()
           .satisfies(query -> assertThat(query.followers()).isOne());
@@ -354,18 +354,18 @@ class SubscriptionsTest {
   }
 
   @Test
-  void aServerThatClosesCutsItsStreamsAtOnce() {
-    try (Follower follower = subscribe("", ALL)) {
-      follower.next(3);
+  void shutdownAbortsStreamsImmediately() {
+    try (StreamClient subscriber = subscribe("", ALL)) {
+      subscriber.next(3);
       node.server.close();
-      assertThatThrownBy(follower::isAtEnd)
-          .as("or the client would not come back")
+      assertThatThrownBy(subscriber::isAtEnd)
+          .as("aborted, so that the client reconnects")
           .isInstanceOf(UncheckedIOException.class);
     }
   }
 
   @Test
-  void thereAreOnlySoManyStreams() throws IOException {
+  void rejectsStreamsAtLimitUntilOneCloses() throws IOException {
     var limits =
         new HttpLimits.Streams(
             1,
@@ -378,16 +378,16 @@ class SubscriptionsTest {
                 HttpLimits.Requests.DEFAULT,
                 HttpLimits.Results.DEFAULT,
                 limits))) {
-      try (Follower only = Follower.post(small, Subscriptions.PATH, ALL)) {
+      try (StreamClient only = StreamClient.post(small, SubscriptionHandler.PATH, ALL)) {
         only.next(2);
-        HttpResponse<String> refused = small.post("/v1/updates/tests", "");
-        assertThat(refused.statusCode()).isEqualTo(503);
-        assertThat(refused.body()).isEqualTo("too many streams are open");
+        HttpResponse<String> rejected = small.post("/v1/updates/tests", "");
+        assertThat(rejected.statusCode()).isEqualTo(503);
+        assertThat(rejected.body()).isEqualTo("too many streams are open");
       }
       HttpNode.await()
           .until(
               () -> {
-                try (Follower next = Follower.post(small, Subscriptions.PATH, ALL)) {
+                try (StreamClient next = StreamClient.post(small, SubscriptionHandler.PATH, ALL)) {
                   return next.response.statusCode() == 200;
                 }
               });

@@ -10,16 +10,17 @@ import org.junit.jupiter.api.Test;
 
 class TimersTest {
   @Test
-  void aTimerEndsWithItsChannel() {
+  void closingChannelCancelsItsTimers() {
     var channel = new EmbeddedChannel();
     channel.freezeTime();
     var done = new ArrayList<String>();
-    Timers.whileOpen(channel, Duration.ofSeconds(1), () -> done.add("before"));
-    Timers.whileOpen(channel, Duration.ofSeconds(3), () -> done.add("after"));
+    Timers.scheduleWhileOpen(channel, Duration.ofSeconds(1), () -> done.add("before"));
+    Timers.scheduleWhileOpen(channel, Duration.ofSeconds(3), () -> done.add("after"));
     channel.advanceTimeBy(2, TimeUnit.SECONDS);
     assertThat(channel.runScheduledPendingTasks()).isPositive();
 
-    var _ = channel.pipeline().close(); // the channel's own would cancel all timers
+    // Closing the EmbeddedChannel itself would cancel all timers.
+    var _ = channel.pipeline().close();
 
     assertThat(channel.runScheduledPendingTasks()).as("no timer is left").isNegative();
     assertThat(done).containsExactly("before");

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// `POST /v1/transactions`, case by case; numbers are those of the conformance table that
-/// upstream's behaviour was written down in.
+/// Tests `POST /v1/transactions`. The case numbers identify conformance cases that record
+/// Corrosion's behaviour.
 class TransactionsTest {
   private static final String INSERT = "INSERT INTO tests VALUES(?,?)";
   private static final String NUMBER = "\\d+\\.\\d+(e-?\\d+)?|\\de-\\d+|\\d\\.\\d+e-\\d+";
@@ -137,7 +137,7 @@ class TransactionsTest {
                 + "\"}"));
   }
 
-  /// JSON with `'` for `"` and `~` for `'`.
+  /// Converts to JSON by replacing `'` with `"` and `~` with `'`.
   private static String json(String relaxed) {
     return relaxed.replace('\'', '"').replace('~', '\'');
   }
@@ -152,12 +152,12 @@ class TransactionsTest {
         "CREATE TRIGGER r AFTER INSERT ON tests BEGIN SELECT 1; END | trigger r is on this node",
         "CREATE TABLE IF NOT EXISTS tests(id) | "
       })
-  void whoMakesWhatOtherNodesDoNotHaveIsTold(String sql, @Nullable String notice) {
-    String answer = node.post("/v1/transactions", "[\"" + sql + "\"]").body();
+  void creatingLocalOnlyObjectReturnsNotice(String sql, @Nullable String notice) {
+    String responseBody = node.post("/v1/transactions", "[\"" + sql + "\"]").body();
     if (notice == null) {
-      assertThat(answer).doesNotContain("notices");
+      assertThat(responseBody).doesNotContain("notices");
     } else {
-      assertThat(answer)
+      assertThat(responseBody)
           .containsOnlyOnce("on this node only")
           .contains(",\"notices\":[\"" + notice);
     }
@@ -165,10 +165,10 @@ class TransactionsTest {
 
   @ParameterizedTest(name = "case {0}: {1}")
   @MethodSource("cases")
-  void answersAsTheTableSays(int number, String body, int status, String answer) {
+  void matchesConformanceCase(int number, String body, int status, String responseBody) {
     HttpResponse<String> response = node.transact(body);
 
-    assertThat(response.body()).as("case %d", number).matches(answer);
+    assertThat(response.body()).as("case %d", number).matches(responseBody);
     assertThat(response.statusCode()).isEqualTo(status);
     assertThat(response.headers().firstValue("content-type")).hasValue("application/json");
     if (status != 200) {
@@ -177,8 +177,8 @@ class TransactionsTest {
   }
 
   @Test
-  void whoAsksForItGetsWhatSqliteSaysAndNothingAroundIt() {
-    for (String target : List.of(Transactions.PATH, Transactions.PATH + "?timeout=9")) {
+  void plainErrorFormatReturnsOnlySqliteMessage() {
+    for (String target : List.of(TransactionHandler.PATH, TransactionHandler.PATH + "?timeout=9")) {
       HttpResponse<String> response =
           node.send(
               HttpRequest.newBuilder(node.uri(target))
@@ -191,7 +191,7 @@ class TransactionsTest {
     }
     assertThat(
             node.send(
-                    HttpRequest.newBuilder(node.uri(Queries.PATH))
+                    HttpRequest.newBuilder(node.uri(QueryHandler.PATH))
                         .header("content-type", "application/json")
                         .header("verdigris-errors", "plain")
                         .POST(BodyPublishers.ofString("\"SELEC 1\"")))
@@ -200,8 +200,8 @@ class TransactionsTest {
   }
 
   @Test
-  void ofSeveralStatementsItIsSaidWhichOneFailed() {
-    var request = HttpRequest.newBuilder(node.uri(Transactions.PATH));
+  void errorIdentifiesFailedStatement() {
+    var request = HttpRequest.newBuilder(node.uri(TransactionHandler.PATH));
     HttpResponse<String> response =
         node.send(
             request
@@ -217,7 +217,7 @@ class TransactionsTest {
   }
 
   @Test
-  void case27VersionsCountTransactions() {
+  void case27EachTransactionIncrementsVersion() {
     assertThat(node.transact("[\"INSERT INTO tests(id) VALUES(1)\"]").body())
         .contains("\"version\":1,");
     assertThat(node.transact("[\"INSERT INTO tests(id) VALUES(2)\"]").body())
@@ -225,7 +225,7 @@ class TransactionsTest {
   }
 
   @Test
-  void case40AnUpdateThatChangesNothingIsNoVersion() {
+  void case40NoOpUpdateCreatesNoVersion() {
     node.transact("[\"INSERT INTO tests VALUES(1,'a')\"]");
 
     assertThat(node.transact("[\"UPDATE tests SET text='a' WHERE id=1\"]").body())
@@ -234,7 +234,7 @@ class TransactionsTest {
   }
 
   @Test
-  void case42LocalTablesAreNoVersionAndTheCounterRepeats() {
+  void case42LocalTablesCreateNoVersionAndDdlRepeatsRowCount() {
     String body =
         node.transact(
                 "[\"CREATE TABLE loc(x)\","
@@ -246,8 +246,8 @@ class TransactionsTest {
   }
 
   @ParameterizedTest(name = "case 43: {0}")
-  @MethodSource("refused")
-  void case43WhatWouldLeaveTheTransactionIsRefused(String sql) {
+  @MethodSource("forbiddenStatements")
+  void case43RejectsForbiddenStatementAndRollsBack(String sql) {
     HttpResponse<String> response =
         node.transact("[\"INSERT INTO tests(id) VALUES(1)\",\"" + sql + "\"]");
 
@@ -257,7 +257,7 @@ class TransactionsTest {
     assertThat(node.transact("[\"INSERT INTO tests(id) VALUES(2)\"]").statusCode()).isEqualTo(200);
   }
 
-  static Stream<String> refused() {
+  static Stream<String> forbiddenStatements() {
     return Stream.of(
         "COMMIT",
         "BEGIN",
@@ -275,10 +275,10 @@ class TransactionsTest {
   }
 
   @Test
-  void case44ATimeoutInterruptsAndChangesNothing() {
+  void case44TimeoutInterruptsAndRollsBack() {
     HttpResponse<String> response =
         node.post(
-            Transactions.PATH + "?timeout=1",
+            TransactionHandler.PATH + "?timeout=1",
             "[\"WITH RECURSIVE n(i) AS (VALUES(1) UNION ALL SELECT i+1 FROM n LIMIT 1000000000)"
                 + " INSERT INTO tests(id) SELECT i FROM n\"]");
 
@@ -321,7 +321,7 @@ class TransactionsTest {
   }
 
   @Test
-  void case51AStatementOfTenThousandRowsIsOneVersion() {
+  void case51LargeInsertCreatesOneVersion() {
     String body =
         node.transact(
                 "[\"INSERT INTO tests(id) WITH RECURSIVE n(i) AS (VALUES(1)"
@@ -336,13 +336,13 @@ class TransactionsTest {
   }
 
   @Test
-  void whatIsTooLargeOrHasNoRoomIsToldApartFromBadSql() {
+  void oversizedRowAndFullDiskHaveDistinctStatusCodes() {
     HttpResponse<String> large =
         node.transact("[\"INSERT INTO tests VALUES(1, hex(zeroblob(5000000)))\"]");
     assertThat(large.statusCode()).isEqualTo(413);
-    assertThat(large.body()).contains("a row that is stored has at most 8 MiB");
+    assertThat(large.body()).contains("a stored row can be at most 8 MiB");
 
-    // No row number left, which SQLite calls a full disk.
+    // The rowids are exhausted, which SQLite reports as a full disk.
     HttpResponse<String> full =
         node.transact(
             "[\"CREATE TABLE f(i INTEGER PRIMARY KEY "
@@ -353,9 +353,10 @@ class TransactionsTest {
   }
 
   @Test
-  void vacuumIsRefusedWithWhatToDoInstead() {
+  void rejectsVacuumAndSuggestsCliCommand() {
     HttpResponse<String> response = node.transact("[\"VACUUM\"]");
     assertThat(response.statusCode()).isEqualTo(400);
-    assertThat(response.body()).contains("VACUUM is not for clients", "verdigris db vacuum");
+    assertThat(response.body())
+        .contains("VACUUM is not allowed for clients", "verdigris db vacuum");
   }
 }

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What holds for every route: protocol, gate, routing, limits. Case numbers as in
-/// [TransactionsTest].
+/// Tests behaviour that all routes share: protocol, authentication, routing and limits. Case numbers
+/// are explained in [TransactionsTest].
 class TransportTest {
   private static final String OK = "[\"SELECT 1 WHERE 0\"]";
   private static final String JSON = "application/json";
@@ -37,7 +37,8 @@ class TransportTest {
   }
 
   private static HttpRequest.Builder tx(HttpNode node, String body) {
-    return HttpRequest.newBuilder(node.uri(Transactions.PATH)).POST(BodyPublishers.ofString(body));
+    return HttpRequest.newBuilder(node.uri(TransactionHandler.PATH))
+        .POST(BodyPublishers.ofString(body));
   }
 
   private static HttpRequest.Builder jsonTx(HttpNode node) {
@@ -45,30 +46,30 @@ class TransportTest {
   }
 
   @Test
-  void case1AConnectionIsKept() throws IOException {
+  void case1ConnectionIsPersistent() throws IOException {
     try (var client = new RawClient(node.address())) {
-      client.send(RawClient.post(Transactions.PATH, OK));
+      client.send(RawClient.post(TransactionHandler.PATH, OK));
       assertThat(client.response()).startsWith("HTTP/1.1 200 OK").contains("\"results\":");
-      client.send(RawClient.post(Transactions.PATH, OK));
+      client.send(RawClient.post(TransactionHandler.PATH, OK));
       assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
     }
   }
 
   @Test
-  void pipelinedRequestsAreAnsweredInOrder() throws IOException {
+  void respondsToPipelinedRequestsInOrder() throws IOException {
     try (var client = new RawClient(node.address())) {
       client.send(
-          RawClient.post(Transactions.PATH, OK)
+          RawClient.post(TransactionHandler.PATH, OK)
               + RawClient.post("/nope", "x")
-              + RawClient.post(Queries.PATH, "\"SELECT 7\""));
+              + RawClient.post(QueryHandler.PATH, "\"SELECT 7\""));
       assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
       assertThat(client.response()).startsWith("HTTP/1.1 404 Not Found");
-      assertThat(client.untilEnd("eoq")).contains("{\"row\":[1,[7]]}");
+      assertThat(client.readUntil("eoq")).contains("{\"row\":[1,[7]]}");
     }
   }
 
   @Test
-  void aBodyMayComeInPiecesAndAfterAnInvitation() throws IOException {
+  void acceptsChunkedBodyAfter100Continue() throws IOException {
     try (var client = new RawClient(node.address())) {
       client.send(
           String.join(
@@ -88,7 +89,7 @@ class TransportTest {
   }
 
   @Test
-  void http10ClientsGetAnAnswerAndTheEnd() throws IOException {
+  void closesHttp10ConnectionAfterResponse() throws IOException {
     try (var client = new RawClient(node.address())) {
       client.send(
           String.join(
@@ -98,7 +99,7 @@ class TransportTest {
               "content-length: 10",
               "",
               "\"SELECT 1\""));
-      assertThat(client.untilEnd("}}\n"))
+      assertThat(client.readUntil("}}\n"))
           .startsWith("HTTP/1.1 200 OK")
           .contains("{\"row\":[1,[1]]}", "{\"eoq\"")
           .doesNotContain("chunked");
@@ -107,7 +108,7 @@ class TransportTest {
   }
 
   @Test
-  void whatIsNoHttpIsRefused() throws IOException {
+  void rejectsMalformedHttp() throws IOException {
     try (var client = new RawClient(node.address())) {
       client.send("\u0001\u0002\u0003 what?\r\n\r\n");
       assertThat(client.response()).startsWith("HTTP/1.1 400 Bad Request");
@@ -124,25 +125,25 @@ class TransportTest {
   }
 
   @Test
-  void whatIsNoHttpIsRefusedAfterTheAnswerBeforeIt() throws IOException {
+  void rejectsMalformedHttpAfterPreviousResponse() throws IOException {
     try (var client = new RawClient(node.address())) {
-      client.send(RawClient.post(Queries.PATH, HttpNode.LARGE));
+      client.send(RawClient.post(QueryHandler.PATH, HttpNode.LARGE));
       assertThat(client.response()).startsWith("HTTP/1.1 200 OK");
       client.send("what?\r\n\r\n");
-      client.untilEnd("\r\n0\r\n\r\n");
+      client.readUntil("\r\n0\r\n\r\n");
       assertThat(client.response()).startsWith("HTTP/1.1 400 Bad Request");
       assertThat(client.isAtEnd()).isTrue();
     }
   }
 
   @Test
-  void aRefusedClientMaySendItsWholeBodyBeforeItReadsTheAnswer() throws IOException {
-    String piece = "x".repeat(1 << 20);
+  void rejectedClientCanSendFullBodyBeforeReadingResponse() throws IOException {
+    String chunk = "x".repeat(1 << 20);
     try (var client = new RawClient(node.address())) {
       client.send(
-          "POST /nope HTTP/1.1\r\nhost: x\r\ncontent-length: " + 20 * piece.length() + "\r\n\r\n");
+          "POST /nope HTTP/1.1\r\nhost: x\r\ncontent-length: " + 20 * chunk.length() + "\r\n\r\n");
       for (int i = 0; i < 20; i++) {
-        client.send(piece);
+        client.send(chunk);
       }
       assertThat(client.response()).startsWith("HTTP/1.1 404 Not Found");
       assertThat(client.isAtEnd()).isTrue();
@@ -150,43 +151,45 @@ class TransportTest {
   }
 
   @Test
-  void cases4And5UnknownPathsAndMethods() {
+  void cases4And5RejectsUnknownPathsAndMethods() {
     HttpResponse<String> unknown = node.send(HttpRequest.newBuilder(node.uri("/nope")));
     assertThat(unknown.statusCode()).isEqualTo(404);
     assertThat(unknown.body()).isEmpty();
     assertThat(node.post("/v1/transactions/", OK).statusCode()).isEqualTo(404);
 
-    HttpResponse<String> wrong = node.send(HttpRequest.newBuilder(node.uri(Transactions.PATH)));
+    HttpResponse<String> wrong =
+        node.send(HttpRequest.newBuilder(node.uri(TransactionHandler.PATH)));
     assertThat(wrong.statusCode()).isEqualTo(405);
     assertThat(wrong.headers().firstValue("allow")).hasValue("POST");
     assertThat(wrong.body()).isEmpty();
   }
 
   @Test
-  void cases6To8TheTokenDecides() throws IOException {
-    try (HttpNode closed = HttpNode.withToken("s3cret")) {
-      HttpResponse<String> without = closed.send(jsonTx(closed));
+  void cases6To8RequiresValidBearerToken() throws IOException {
+    try (HttpNode secured = HttpNode.withToken("s3cret")) {
+      HttpResponse<String> without = secured.send(jsonTx(secured));
       assertThat(without.statusCode()).isEqualTo(401);
       assertThat(without.body()).isEmpty();
-      assertThat(closed.send(jsonTx(closed).header("authorization", "bearer s3cret")).statusCode())
+      assertThat(
+              secured.send(jsonTx(secured).header("authorization", "bearer s3cret")).statusCode())
           .isEqualTo(200);
-      assertThat(closed.send(jsonTx(closed).header("authorization", "Bearer s3cre")).statusCode())
+      assertThat(secured.send(jsonTx(secured).header("authorization", "Bearer s3cre")).statusCode())
           .isEqualTo(401);
-      assertThat(closed.send(jsonTx(closed).header("authorization", "Basic s3cret")).statusCode())
+      assertThat(secured.send(jsonTx(secured).header("authorization", "Basic s3cret")).statusCode())
           .isEqualTo(401);
-      assertThat(closed.send(HttpRequest.newBuilder(closed.uri("/nope"))).statusCode())
+      assertThat(secured.send(HttpRequest.newBuilder(secured.uri("/nope"))).statusCode())
           .isEqualTo(401);
     }
   }
 
   @Test
-  void case9WithoutATokenTheHeaderIsIgnored() {
+  void case9IgnoresAuthorizationHeaderWhenNoTokenIsConfigured() {
     assertThat(node.send(jsonTx(node).header("authorization", "Basic eA==")).statusCode())
         .isEqualTo(200);
   }
 
   @Test
-  void cases10To12TheEndpointDecides() throws IOException {
+  void cases10To12ChecksRequestedEndpointName() throws IOException {
     try (HttpNode us = HttpNode.named("us")) {
       HttpResponse<String> eu = us.send(jsonTx(us).header(RequestHead.ENDPOINT_HEADER, "eu"));
       assertThat(eu.statusCode()).isEqualTo(421);
@@ -245,10 +248,10 @@ class TransportTest {
 
   @ParameterizedTest(name = "case {0}: {1} {2} {3}")
   @MethodSource("extractors")
-  void requestsAreReadAsTheTableSays(
+  void parsesRequestAsInConformanceCase(
       int number, String query, String contentType, String body, int status, String prefix) {
     var request =
-        HttpRequest.newBuilder(node.uri(Transactions.PATH + query))
+        HttpRequest.newBuilder(node.uri(TransactionHandler.PATH + query))
             .POST(BodyPublishers.ofString(body));
     if (contentType != null) {
       request.header("content-type", contentType);
@@ -262,9 +265,9 @@ class TransportTest {
   }
 
   @Test
-  void case19TheHundredAndTwentyNinthWaitingRequestIsRefused() throws Exception {
+  void case19RejectsRequestAboveConcurrencyLimit() throws Exception {
     var release = new CountDownLatch(1);
-    var holds = new CountDownLatch(1);
+    var writerBlocked = new CountDownLatch(1);
     try (ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
         HttpNode busy = HttpNode.start()) {
       var _ =
@@ -273,15 +276,15 @@ class TransportTest {
                   busy.store.transact(
                       Deadline.NONE,
                       _ -> {
-                        holds.countDown();
+                        writerBlocked.countDown();
                         awaitQuietly(release);
                         return true;
                       }));
-      holds.await();
+      writerBlocked.await();
       var waiting =
           Stream.generate(() -> requests.submit(() -> busy.transact(OK))).limit(128).toList();
       try {
-        HttpNode.await().until(() -> busy.server.freePermits(Transactions.PATH) == 0);
+        HttpNode.await().until(() -> busy.server.freePermits(TransactionHandler.PATH) == 0);
         HttpResponse<String> shed = busy.transact(OK);
         assertThat(shed.statusCode()).isEqualTo(503);
         assertThat(shed.body()).isEqualTo("max concurrency limit reached");
@@ -295,9 +298,9 @@ class TransportTest {
   }
 
   @Test
-  void aTransactionDoesNotWaitLongerThanItsTimeout() throws Exception {
+  void queuedTransactionFailsAtItsTimeout() throws Exception {
     var release = new CountDownLatch(1);
-    var holds = new CountDownLatch(1);
+    var writerBlocked = new CountDownLatch(1);
     try (ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
         HttpNode busy = HttpNode.start()) {
       var _ =
@@ -306,14 +309,15 @@ class TransportTest {
                   busy.store.transact(
                       Deadline.NONE,
                       _ -> {
-                        holds.countDown();
+                        writerBlocked.countDown();
                         awaitQuietly(release);
                         return true;
                       }));
-      holds.await();
+      writerBlocked.await();
       try {
         HttpResponse<String> late =
-            busy.post(Transactions.PATH + "?timeout=1", "[\"INSERT INTO tests(id) VALUES(1)\"]");
+            busy.post(
+                TransactionHandler.PATH + "?timeout=1", "[\"INSERT INTO tests(id) VALUES(1)\"]");
         assertThat(late.statusCode()).isEqualTo(503);
         assertThat(late.body()).startsWith("{\"results\":[{\"error\":\"rusqlite: ");
       } finally {
@@ -332,8 +336,8 @@ class TransportTest {
   }
 
   @Test
-  void case20ABodyOf64MebibytesIsAccepted() {
-    String row = "(x'" + "00".repeat(1 << 20) + "')"; // 2 MiB of text each
+  void case20AcceptsBodyOf64Mebibytes() {
+    String row = "(x'" + "00".repeat(1 << 20) + "')"; // Each row is 2 MiB of text.
     var sql = new StringBuilder("[\"INSERT INTO big VALUES").append(row);
     for (int i = 1; i < 32; i++) {
       sql.append(',').append(row);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// `POST /v1/updates/{table}`, case by case.
+/// Tests `POST /v1/updates/{table}`. Case numbers are explained in [TransactionsTest].
 @Timeout(120)
 class UpdatesTest {
   private HttpNode node;
@@ -32,10 +32,10 @@ class UpdatesTest {
   }
 
   @Test
-  void cases114To120KeysOfRowsThatChangeAreToldToAll() {
-    try (Follower one = Follower.post(node, "/v1/updates/tests", "");
-        Follower other = Follower.post(node, "/v1/updates/tests", "not even JSON");
-        Follower wide = Follower.post(node, "/v1/updates/wide", "")) {
+  void cases114To120SendsChangedKeysToAllSubscribers() {
+    try (StreamClient one = StreamClient.post(node, "/v1/updates/tests", "");
+        StreamClient other = StreamClient.post(node, "/v1/updates/tests", "not even JSON");
+        StreamClient wide = StreamClient.post(node, "/v1/updates/wide", "")) {
       assertThat(one.response.statusCode()).isEqualTo(200);
       assertThat(one.header("corro-query-id"))
           .hasSize(36)
@@ -43,7 +43,7 @@ class UpdatesTest {
           .isNotEqualTo(wide.header("corro-query-id"));
       write("INSERT INTO tests VALUES(1,'a')");
       assertThat(one.next(1)).containsExactly("{\"notify\":[\"update\",[1]]}");
-      write("UPDATE tests SET text='a' WHERE id=1"); // changes nothing
+      write("UPDATE tests SET text='a' WHERE id=1"); // A no-op update.
       write("DELETE FROM tests WHERE id=1");
       assertThat(one.next(1)).containsExactly("{\"notify\":[\"delete\",[1]]}");
       assertThat(other.next(2))
@@ -53,23 +53,24 @@ class UpdatesTest {
     }
   }
 
-  /// What is written so quickly may be told as one, by what became of it, and then once more.
+  /// Writes in quick succession may be coalesced into one event with the final state, which may then
+  /// be repeated.
   @Test
-  void case117AnInsertIsNeverToldAfterItsDelete() {
-    try (Follower follower = Follower.post(node, "/v1/updates/tests", "")) {
+  void case117InsertIsNeverSentAfterItsDelete() {
+    try (StreamClient subscriber = StreamClient.post(node, "/v1/updates/tests", "")) {
       var deleted = new HashSet<String>();
       for (int id = 1; id <= 50; id++) {
         write("INSERT INTO tests VALUES(" + id + ",'a')");
         write("DELETE FROM tests WHERE id=" + id);
         String key = "[" + id + "]]}";
         while (!deleted.contains(key)) {
-          String line = follower.next(1).getFirst();
-          String told = line.substring(line.indexOf(',') + 1);
+          String line = subscriber.next(1).getFirst();
+          String eventKey = line.substring(line.indexOf(',') + 1);
           if (line.startsWith("{\"notify\":[\"delete\",")) {
-            deleted.add(told);
+            deleted.add(eventKey);
           } else {
             assertThat(line).startsWith("{\"notify\":[\"update\",");
-            assertThat(deleted).doesNotContain(told);
+            assertThat(deleted).doesNotContain(eventKey);
           }
         }
       }
@@ -77,11 +78,11 @@ class UpdatesTest {
   }
 
   @Test
-  void case118OnlyTablesOfTheSchemaAreFollowed() {
-    HttpResponse<String> refused =
+  void case118RejectsTableOutsideSchema() {
+    HttpResponse<String> rejected =
         node.send(
             HttpRequest.newBuilder(node.uri("/v1/updates/no%20pe")).POST(BodyPublishers.noBody()));
-    assertThat(refused.statusCode()).isEqualTo(400);
-    assertThat(refused.body()).isEqualTo("{\"error\":\"table not found in schema: no pe\"}\n");
+    assertThat(rejected.statusCode()).isEqualTo(400);
+    assertThat(rejected.body()).isEqualTo("{\"error\":\"table not found in schema: no pe\"}\n");
   }
 }

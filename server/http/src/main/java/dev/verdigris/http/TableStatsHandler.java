@@ -10,35 +10,35 @@ import dev.verdigris.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `POST /v1/table_stats`: how many rows tables have.
-final class TableStats implements Route.Handler {
+/// Handles `POST /v1/table_stats`, which counts the rows of the given tables.
+final class TableStatsHandler implements Route.Handler {
   static final String PATH = "/v1/table_stats";
 
-  private record Counted(long rows, List<String> unknown) {}
+  private record RowCounts(long rows, List<String> unknown) {}
 
   private final Store store;
 
-  TableStats(Store store) {
+  TableStatsHandler(Store store) {
     this.store = store;
   }
 
   @Override
-  public void handle(Exchange exchange, RequestMemory.Share memory, Route.Permit permit) {
+  public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     exchange.head().requireJson();
     List<String> tables = StatementReader.readTables(exchange.body(), memory);
-    Deadline deadline = Deadline.after(Queries.TIMEOUT_DEFAULT);
-    Response answer;
+    Deadline deadline = Deadline.after(QueryHandler.TIMEOUT_DEFAULT);
+    Response response;
     try {
-      Counted counted =
-          store.query(deadline.orWhen(exchange::isGone), session -> count(session, tables));
-      answer = answer(200, counted);
+      RowCounts counts =
+          store.query(deadline.orWhen(exchange::isDisconnected), session -> count(session, tables));
+      response = response(200, counts);
     } catch (SqliteException | StoreException _) {
-      answer = answer(500, new Counted(0, List.of()));
+      response = response(500, new RowCounts(0, List.of()));
     }
-    exchange.send(answer);
+    exchange.send(response);
   }
 
-  private static Counted count(QuerySession session, List<String> tables) {
+  private static RowCounts count(QuerySession session, List<String> tables) {
     long rows = 0;
     var unknown = new ArrayList<String>();
     for (String table : tables) {
@@ -52,7 +52,7 @@ final class TableStats implements Route.Handler {
         unknown.add(table);
       }
     }
-    return new Counted(rows, unknown);
+    return new RowCounts(rows, unknown);
   }
 
   private static boolean exists(QuerySession session, String table) {
@@ -63,17 +63,17 @@ final class TableStats implements Route.Handler {
     }
   }
 
-  private static Response answer(int status, Counted counted) {
+  private static Response response(int status, RowCounts counts) {
     var json =
         new JsonBytes()
             .raw("{\"total_row_count\":")
-            .number(counted.rows())
+            .number(counts.rows())
             .raw(",\"invalid_tables\":[");
-    for (int i = 0; i < counted.unknown().size(); i++) {
+    for (int i = 0; i < counts.unknown().size(); i++) {
       if (i > 0) {
         json.raw(',');
       }
-      json.string(counted.unknown().get(i));
+      json.string(counts.unknown().get(i));
     }
     return Response.json(status, json.raw("]}\n").toByteArray());
   }

@@ -1,34 +1,34 @@
 package dev.verdigris.http;
 
-import dev.verdigris.http.Transactions.Executed;
+import dev.verdigris.http.TransactionHandler.StatementResult;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.store.Commit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The body of an answer to a transaction. Its four keys are always there; `notices`, and what a
-/// result has beside its count and time, only if there is something to tell.
-final class ExecAnswer {
-  private ExecAnswer() {}
+/// Builds the response to a transaction. The four top-level keys are always present. `notices`, and
+/// the fields of a result other than its row count and time, are present only if they have a value.
+final class TransactionResponses {
+  private TransactionResponses() {}
 
   static Response committed(
-      List<Executed> executed,
+      List<StatementResult> executed,
       long nanos,
       @Nullable Commit commit,
       List<String> notices,
       String actor) {
     var json = new JsonBytes().raw("{\"results\":[");
     for (int i = 0; i < executed.size(); i++) {
-      Executed one = executed.get(i);
+      StatementResult result = executed.get(i);
       json.raw(i == 0 ? "{\"rows_affected\":" : ",{\"rows_affected\":")
-          .number(one.rowsAffected())
+          .number(result.rowsAffected())
           .raw(",\"time\":")
-          .seconds(one.nanos());
-      if (one.pickedKey() != null) {
-        json.raw(",\"last_insert_rowid\":").number(one.pickedKey());
+          .seconds(result.nanos());
+      if (result.generatedKey() != null) {
+        json.raw(",\"last_insert_rowid\":").number(result.generatedKey());
       }
-      if (one.returned() != null) {
-        json.raw(',').raw(one.returned());
+      if (result.returned() != null) {
+        json.raw(',').raw(result.returned());
       }
       json.raw('}');
     }
@@ -44,20 +44,21 @@ final class ExecAnswer {
     if (!notices.isEmpty()) {
       json.raw("]");
     }
-    return Response.json(200, actor(json, actor));
+    return Response.json(200, finishWithActor(json, actor));
   }
 
-  /// A transaction of which nothing was done: one result, whatever the statement it failed at.
+  /// Builds the response to a failed transaction. It has exactly one result, regardless of which
+  /// statement failed.
   static Response failed(int status, String error, String actor) {
     var json =
         new JsonBytes()
             .raw("{\"results\":[{\"error\":")
             .string(error)
             .raw("}],\"time\":0.0,\"version\":null");
-    return Response.json(status, actor(json, actor));
+    return Response.json(status, finishWithActor(json, actor));
   }
 
-  private static byte[] actor(JsonBytes json, String actor) {
+  private static byte[] finishWithActor(JsonBytes json, String actor) {
     return json.raw(",\"actor_id\":\"").raw(actor).raw("\"}").toByteArray();
   }
 }

@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// How values are read and written.
-class CodecsTest {
+/// Tests JSON encoding and request body parsing.
+class StatementReaderTest {
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Long.getLong("verdigris.json.seeds", 4));
   }
 
-  /// Against the JSON reader: what we write, it reads as what it was.
+  /// Checks that the JSON reader decodes every string that the JSON writer encodes.
   @ParameterizedTest
   @MethodSource("seeds")
-  void everyStringComesBack(long seed) {
+  void randomStringsRoundTrip(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {
       String text = randomText(random);
@@ -52,26 +52,26 @@ class CodecsTest {
     return text.toString();
   }
 
-  /// Bodies that are nearly right, cut and changed at random: each is read or refused.
+  /// Truncates and mutates a valid body at random. Each variant must be parsed or rejected cleanly.
   @ParameterizedTest
   @MethodSource("seeds")
-  void noBodyBreaksTheReader(long seed) {
+  void mutatedBodiesAreParsedOrRejected(long seed) {
     var random = new Random(seed);
-    byte[] good =
+    byte[] valid =
         ("[\"a\",[\"b\",[1,null,1.5e3,[1,2],{\"x\":[{}]}]],"
                 + "[\"c\",{\":d\":\"\\u00e9\"}],"
                 + "{\"query\":\"q\",\"params\":[true],\"named_params\":null,\"more\":[1]}]")
             .getBytes(StandardCharsets.UTF_8);
     for (int i = 0; i < 5_000; i++) {
-      byte[] body = Arrays.copyOf(good, random.nextInt(good.length + 1));
+      byte[] body = Arrays.copyOf(valid, random.nextInt(valid.length + 1));
       for (int changes = random.nextInt(4); changes > 0 && body.length > 0; changes--) {
         body[random.nextInt(body.length)] =
-            random.nextInt(3) == 0 ? (byte) random.nextInt() : good[random.nextInt(good.length)];
+            random.nextInt(3) == 0 ? (byte) random.nextInt() : valid[random.nextInt(valid.length)];
       }
       try {
         assertThat(read(body)).isNotNull();
-      } catch (HttpStatusException refused) {
-        assertThat(refused.answer().status())
+      } catch (HttpStatusException rejected) {
+        assertThat(rejected.response().status())
             .as("seed %d: %s", seed, new String(body, StandardCharsets.UTF_8))
             .isIn(400, 422);
       }
@@ -79,13 +79,13 @@ class CodecsTest {
   }
 
   @Test
-  void nestingIsBounded() {
+  void rejectsExcessiveNesting() {
     String deep = "[[\"x\",[" + "[".repeat(100_000);
     assertThatThrownBy(() -> read(deep)).isInstanceOf(HttpStatusException.class);
   }
 
   @Test
-  void halfASurrogatePairIsRefused() {
+  void rejectsUnpairedSurrogate() {
     assertThatThrownBy(() -> read("[\"\\ud800\"]")).isInstanceOf(HttpStatusException.class);
   }
 
@@ -95,8 +95,8 @@ class CodecsTest {
 
   private static List<SqlStatement> read(byte[] body) {
     var memory = new RequestMemory(256L << 20, 256L << 20, Duration.ofSeconds(10));
-    try (RequestMemory.Share share = memory.share(body.length)) {
-      return StatementReader.readList(new Body.Whole(body), share);
+    try (RequestMemory.Reservation share = memory.newReservation(body.length)) {
+      return StatementReader.readList(new RequestBody.Buffered(body), share);
     }
   }
 

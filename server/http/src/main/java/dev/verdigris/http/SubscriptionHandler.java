@@ -15,20 +15,20 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Streams without an end: the rows of a query and every change of them, and the keys of a table's
-/// rows as they change.
-final class Subscriptions {
+/// Handles the unbounded streams: subscriptions, which send the rows of a query and then every
+/// change to them, and table updates, which send the keys of changed rows.
+final class SubscriptionHandler {
   static final String PATH = "/v1/subscriptions";
-  static final String PATH_OF_ONE = "/v1/subscriptions/{id}";
-  static final String PATH_OF_TABLE = "/v1/updates/{table}";
+  static final String PATH_BY_ID = "/v1/subscriptions/{id}";
+  static final String UPDATES_PATH = "/v1/updates/{table}";
 
   static final String ID_HEADER = "corro-query-id";
   static final String HASH_HEADER = "corro-query-hash";
 
-  /// Promises a client the heartbeats that it has asked for. Ours.
+  /// Confirms the heartbeat interval that the client requested. A Verdigris extension.
   static final String HEARTBEAT_HEADER = "verdigris-heartbeat";
 
-  /// Dashed or not, in braces or as a URN.
+  /// Matches a UUID with or without hyphens, in braces, or as a URN.
   private static final Pattern UUID_TEXT =
       Pattern.compile(
           "(?i)(?:urn:uuid:|\\{)?"
@@ -36,35 +36,37 @@ final class Subscriptions {
 
   private final LiveQueries live;
   private final HttpLimits.Streams limits;
-  private final Semaphore places;
+  private final Semaphore streamPermits;
 
-  Subscriptions(LiveQueries live, HttpLimits.Streams limits) {
+  SubscriptionHandler(LiveQueries live, HttpLimits.Streams limits) {
     this.live = live;
     this.limits = limits;
-    this.places = new Semaphore(limits.openMax());
+    this.streamPermits = new Semaphore(limits.openMax());
   }
 
-  /// `POST /v1/subscriptions`
-  void subscribe(Exchange exchange, RequestMemory.Share memory, Route.Permit permit) {
+  /// Handles `POST /v1/subscriptions`.
+  void subscribe(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
     Start start = start(exchange);
     exchange.head().requireJson();
-    SqlStatement sent = StatementReader.readOne(exchange.body(), memory);
-    ErrorText errors = exchange.head().errors();
+    SqlStatement request = StatementReader.readOne(exchange.body(), memory);
+    ErrorFormat errorFormat = exchange.head().errorFormat();
     stream(
         exchange,
         () -> {
           try {
             return live.subscribe(
-                sent.sql(), statement -> ExpandedQuery.of(statement, sent.parameters()), start);
+                request.sql(),
+                statement -> ExpandedQuery.of(statement, request.parameters()),
+                start);
           } catch (SqliteException failure) {
-            throw refused(errors, SqlFailure.of(failure, sent.sql(), null));
+            throw toHttpError(errorFormat, SqlFailureException.of(failure, request.sql(), null));
           }
         });
   }
 
-  /// `GET /v1/subscriptions/{id}`
-  void follow(Exchange exchange, RequestMemory.Share memory, Route.Permit permit) {
-    UUID id = id(PathParameter.of(PATH_OF_ONE, exchange.head().uri()));
+  /// Handles `GET /v1/subscriptions/{id}`.
+  void subscribeById(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
+    UUID id = id(PathParameter.of(PATH_BY_ID, exchange.head().uri()));
     Start start = start(exchange);
     stream(
         exchange,
@@ -78,21 +80,21 @@ final class Subscriptions {
         });
   }
 
-  /// `POST /v1/updates/{table}`
-  void updates(Exchange exchange, RequestMemory.Share memory, Route.Permit permit) {
-    String table = PathParameter.of(PATH_OF_TABLE, exchange.head().uri());
+  /// Handles `POST /v1/updates/{table}`.
+  void updates(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
+    String table = PathParameter.of(UPDATES_PATH, exchange.head().uri());
     stream(exchange, () -> live.updates(table));
   }
 
   private static Start start(Exchange exchange) {
     var query = new QueryString(exchange.head().uri());
-    return Start.of(query.count("from"), query.flag("skip_rows"));
+    return Start.of(query.unsignedLong("from"), query.flag("skip_rows"));
   }
 
   private static UUID id(String text) {
     Matcher parts = UUID_TEXT.matcher(text);
     if (!parts.matches()) {
-      throw PathParameter.invalid("id", text, "it is no UUID");
+      throw PathParameter.invalid("id", text, "not a valid UUID");
     }
     return UUID.fromString(
         parts.group(1)
@@ -106,34 +108,34 @@ final class Subscriptions {
             + parts.group(5));
   }
 
-  private void stream(Exchange exchange, Supplier<Subscription> opening) {
+  private void stream(Exchange exchange, Supplier<Subscription> opener) {
     Duration heartbeat = heartbeat(exchange);
-    if (!places.tryAcquire()) {
+    if (!streamPermits.tryAcquire()) {
       throw HttpStatusException.text(503, "too many streams are open");
     }
-    boolean goesOn = false;
+    boolean isStreaming = false;
     try {
-      Subscription subscription = opening.get();
-      exchange.follow(
+      Subscription subscription = opener.get();
+      exchange.streamEvents(
           headers(subscription, heartbeat),
           subscription.events(),
           limits.stallTimeout(),
           heartbeat,
-          places::release);
-      goesOn = true;
-    } catch (LiveRefused refusal) {
+          streamPermits::release);
+      isStreaming = true;
+    } catch (LiveRefused rejection) {
       throw new HttpStatusException(
-          Response.json(status(refusal.reason()), RowJson.error(refusal.message())));
+          Response.json(status(rejection.reason()), RowJson.error(rejection.message())));
     } catch (StoreException failure) {
-      throw refused(ErrorText.PLAIN, SqlFailure.of(failure));
+      throw toHttpError(ErrorFormat.PLAIN, SqlFailureException.of(failure));
     } finally {
-      if (!goesOn) {
-        places.release();
+      if (!isStreaming) {
+        streamPermits.release();
       }
     }
   }
 
-  /// 503 if trying again later may work.
+  /// Returns 503 if a retry may succeed.
   private static int status(LiveRefused.Reason reason) {
     return switch (reason) {
       case NOT_A_QUERY, NOT_REPLICATED, NOT_DETERMINISTIC, NOT_FOLLOWED -> 400;
@@ -142,13 +144,15 @@ final class Subscriptions {
     };
   }
 
-  private static HttpStatusException refused(ErrorText errors, SqlFailure failure) {
+  private static HttpStatusException toHttpError(
+      ErrorFormat errorFormat, SqlFailureException failure) {
     return new HttpStatusException(
-        Response.json(failure.kind().queryStatus, RowJson.error(failure.queryMessage(errors))));
+        Response.json(
+            failure.kind().queryStatus, RowJson.error(failure.queryMessage(errorFormat))));
   }
 
   private Duration heartbeat(Exchange exchange) {
-    Long seconds = new QueryString(exchange.head().uri()).count("heartbeat");
+    Long seconds = new QueryString(exchange.head().uri()).unsignedLong("heartbeat");
     return seconds == null
         ? Duration.ZERO
         : Duration.ofSeconds(Math.min(seconds, limits.heartbeatMax().toSeconds()));

@@ -6,14 +6,14 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.List;
 
-/// Gives a statement the values of its parameters.
-final class Binder {
-  private Binder() {}
+/// Binds parameter values to a prepared statement.
+final class ParameterBinder {
+  private ParameterBinder() {}
 
-  /// Positional values must be as many as there are parameters; a named one must exist, and a
-  /// parameter without a value is NULL.
+  /// Binds all parameters. The number of positional values must equal the number of parameters. Each
+  /// named value must match a parameter, and a named parameter without a value is NULL.
   ///
-  /// @throws SqlFailure if the values do not fit
+  /// @throws SqlFailureException if the values do not match the parameters
   static void bind(Statement statement, Parameters parameters) {
     switch (parameters) {
       case Parameters.Positional(var values) -> bindPositional(statement, values);
@@ -24,8 +24,8 @@ final class Binder {
   private static void bindPositional(Statement statement, List<SqlValue> values) {
     int needed = statement.parameterCount();
     if (values.size() != needed) {
-      int got = Math.min(values.size(), needed + 1); // upstream stops counting there
-      throw SqlFailure.parameters(
+      int got = Math.min(values.size(), needed + 1); // Corrosion stops counting at this point.
+      throw SqlFailureException.parameters(
           "Wrong number of parameters passed to query. Got " + got + ", needed " + needed);
     }
     for (int i = 0; i < needed; i++) {
@@ -37,13 +37,13 @@ final class Binder {
     for (NamedValue named : values) {
       int parameter = index(statement, named.name());
       if (parameter == 0) {
-        throw SqlFailure.parameters("Invalid parameter name: " + named.name());
+        throw SqlFailureException.parameters("Invalid parameter name: " + named.name());
       }
       bind(statement, parameter, named.value());
     }
   }
 
-  /// 0 if there is none.
+  /// Returns the index of the named parameter, or 0 if the statement has no such parameter.
   static int index(Statement statement, String name) {
     return name.indexOf('\0') >= 0 ? 0 : statement.parameterIndex(name);
   }

@@ -10,12 +10,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reads a stream of events line by line over HTTP/1.1.
-final class Follower implements AutoCloseable {
+/// Reads an event stream line by line over HTTP/1.1.
+final class StreamClient implements AutoCloseable {
   final HttpResponse<Stream<String>> response;
   private final Iterator<String> lines;
 
-  Follower(HttpNode node, HttpRequest request) {
+  StreamClient(HttpNode node, HttpRequest request) {
     try {
       response = node.client.send(request, BodyHandlers.ofLines());
     } catch (IOException | InterruptedException failure) {
@@ -24,8 +24,8 @@ final class Follower implements AutoCloseable {
     lines = response.body().iterator();
   }
 
-  static Follower post(HttpNode node, String target, String body) {
-    return new Follower(
+  static StreamClient post(HttpNode node, String target, String body) {
+    return new StreamClient(
         node,
         HttpRequest.newBuilder(node.uri(target))
             .header("content-type", "application/json")
@@ -33,15 +33,15 @@ final class Follower implements AutoCloseable {
             .build());
   }
 
-  static Follower get(HttpNode node, String target) {
-    return new Follower(node, HttpRequest.newBuilder(node.uri(target)).build());
+  static StreamClient get(HttpNode node, String target) {
+    return new StreamClient(node, HttpRequest.newBuilder(node.uri(target)).build());
   }
 
   String header(String name) {
     return response.headers().firstValue(name).orElse("");
   }
 
-  /// The next lines, waiting for them; times that were measured are 0 in them.
+  /// Waits for the next lines and returns them, with measured times replaced by 0.
   List<String> next(int count) {
     var next = new ArrayList<String>();
     while (next.size() < count) {
@@ -50,7 +50,7 @@ final class Follower implements AutoCloseable {
     return next;
   }
 
-  /// True if the stream ends in order and not in a broken connection.
+  /// Returns true if the stream ended normally. Throws if the connection broke.
   boolean isAtEnd() {
     return !lines.hasNext();
   }

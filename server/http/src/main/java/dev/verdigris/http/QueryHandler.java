@@ -1,0 +1,244 @@
+package dev.verdigris.http;
+
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.QuerySession;
+import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/// Handles `POST /v1/queries`: runs one read-only statement and streams its rows as they are
+/// produced.
+final class QueryHandler implements Route.InlineHandler {
+  static final String PATH = ApiPaths.QUERIES;
+
+  /// The query timeout if the request specifies none.
+  static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
+
+  private static final Logger LOG = System.getLogger(QueryHandler.class.getName());
+
+  private final Store store;
+  private final SpillSpace space;
+  private final Semaphore streams;
+  private final int streamsMax;
+  private final long readerWaitNanos;
+  private final LagHeaders lagHeaders;
+  private final RequestListener listener;
+
+  QueryHandler(
+      Store store,
+      SpillSpace space,
+      HttpLimits.Results limits,
+      LagHeaders lagHeaders,
+      RequestListener listener) {
+    this.store = store;
+    this.space = space;
+    this.streamsMax = limits.streamsMax();
+    this.streams = new Semaphore(streamsMax);
+    this.readerWaitNanos = limits.readerWaitMax().toNanos();
+    this.lagHeaders = lagHeaders;
+    this.listener = listener;
+  }
+
+  /// Returns the number of results that are being sent to clients.
+  int activeResults() {
+    return streamsMax - streams.availablePermits();
+  }
+
+  @Override
+  public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
+    Deadline deadline = new QueryString(exchange.head().uri()).deadline(TIMEOUT_DEFAULT);
+    streamResult(exchange, memory, permit, statement(exchange, memory), deadline);
+  }
+
+  @Override
+  public void handleInline(
+      Exchange exchange, RequestMemory.Reservation memory, Route.Continuation next) {
+    SqlStatement statement = statement(exchange, memory);
+    byte[] result = tryQueryInline(exchange, statement);
+    if (result == null) {
+      next.continueOnThread(
+          permit ->
+              streamResult(exchange, memory, permit, statement, Deadline.after(TIMEOUT_DEFAULT)));
+    } else {
+      next.respond(() -> new Response(200, Response.NDJSON, null, result));
+    }
+  }
+
+  @Override
+  public void afterResponse() {}
+
+  /// @return null if the query is too slow, returns too much data or fails
+  private byte @Nullable [] tryQueryInline(Exchange exchange, SqlStatement statement) {
+    Map<String, String> headers = lagHeaders.cached();
+    if (headers == null) {
+      return null;
+    }
+    long started = System.nanoTime();
+    try {
+      byte[] result =
+          store.queryBriefly(
+              session -> {
+                var lines = new ShortResult();
+                readInline(session, statement, lines);
+                byte[] end = RowJson.end(System.nanoTime() - started);
+                lines.append(end, end.length);
+                return lines.toByteArray();
+              });
+      if (result != null) {
+        exchange.setExtraHeaders(headers);
+        listener.queried(System.nanoTime() - started, true);
+      }
+      return result;
+    } catch (SqlFailureException | SqliteException | ShortResult.TooLongException _) {
+      return null; // The query runs again on a thread, which reports any error.
+    }
+  }
+
+  private static SqlStatement statement(Exchange exchange, RequestMemory.Reservation memory) {
+    exchange.head().requireJson();
+    return StatementReader.readOne(exchange.body(), memory);
+  }
+
+  private void streamResult(
+      Exchange exchange,
+      RequestMemory.Reservation memory,
+      Route.Permit permit,
+      SqlStatement statement,
+      Deadline deadline) {
+    if (!streams.tryAcquire()) {
+      throw HttpStatusException.text(503, "too many query results are being sent; retry later");
+    }
+    try (var spool = new Spool(space, readerWaitNanos)) {
+      exchange.onDisconnect(spool::abandon);
+      exchange.setExtraHeaders(lagHeaders.current());
+      ErrorFormat errorFormat = exchange.head().errorFormat();
+      Thread.ofVirtual()
+          .name("http-query")
+          .start(() -> run(deadline, statement, spool, errorFormat));
+      deliver(exchange, memory, spool, errorFormat, permit);
+    } finally {
+      streams.release();
+    }
+  }
+
+  private static void deliver(
+      Exchange exchange,
+      RequestMemory.Reservation memory,
+      Spool spool,
+      ErrorFormat errorFormat,
+      Route.Permit permit) {
+    byte[] part;
+    try {
+      part = spool.take(exchange::hasInputEnded);
+    } catch (SqlFailureException failure) {
+      throw new HttpStatusException(
+          Response.json(
+              failure.kind().queryStatus, RowJson.error(failure.queryMessage(errorFormat))));
+    }
+    if (part != null && spool.isDrained()) { // A short result is sent as a single response.
+      permit.close();
+      exchange.send(new Response(200, Response.NDJSON, null, part));
+      return;
+    }
+    memory.chargeRetained(Spool.BYTES_MAX + Exchange.WINDOW_BYTES);
+    permit.close();
+    exchange.open(200, Response.NDJSON);
+    try {
+      for (; part != null; part = spool.take(exchange::hasInputEnded)) {
+        exchange.write(part);
+      }
+    } catch (ClientDisconnectedException disconnected) {
+      exchange.abort(); // The failure may be on the server side, with the connection still open.
+      throw disconnected;
+    }
+    exchange.end();
+  }
+
+  private void run(Deadline deadline, SqlStatement request, Spool spool, ErrorFormat errorFormat) {
+    long started = System.nanoTime();
+    try {
+      boolean hasSucceeded = fill(spool, deadline, request, errorFormat, started);
+      listener.queried(System.nanoTime() - started, hasSucceeded);
+    } catch (ClientDisconnectedException _) {
+      spool.abandon();
+    }
+  }
+
+  /// @return whether the query succeeded; if not, the error has been passed to the spool
+  private boolean fill(
+      Spool spool, Deadline deadline, SqlStatement request, ErrorFormat errorFormat, long started) {
+    try {
+      store.query(
+          deadline.orWhen(spool::isAbandoned),
+          session -> {
+            read(session, request, spool);
+            return true;
+          });
+      spool.end(RowJson.end(System.nanoTime() - started));
+      return true;
+    } catch (SqlFailureException failure) {
+      spool.fail(failure, errorFormat);
+    } catch (SqliteException failure) { // Opening or closing the read transaction failed.
+      spool.fail(SqlFailureException.of(failure, "", null), errorFormat);
+    } catch (StoreException failure) {
+      spool.fail(SqlFailureException.of(failure), errorFormat);
+    } catch (UncheckedIOException failure) { // The spill file could not be written.
+      spool.fail(
+          SqlFailureException.executionFailed(
+              failure.getMessage()
+                  + ", which is needed because the client reads slowly: "
+                  + failure.getCause()),
+          errorFormat);
+    } catch (ClientDisconnectedException disconnected) {
+      throw disconnected;
+    } catch (RuntimeException unexpected) {
+      LOG.log(Level.ERROR, "HTTP query failed", unexpected);
+      spool.fail(SqlFailureException.internal(), errorFormat);
+    } catch (Error fatal) {
+      spool.fail(SqlFailureException.internal(), errorFormat);
+      throw fatal;
+    }
+    return false;
+  }
+
+  private static void read(QuerySession session, SqlStatement request, LineSink lines) {
+    try (Statement statement = session.prepare(request.sql())) {
+      bind(statement, request);
+      var events = new RowJson(statement);
+      events.writeColumns(lines);
+      while (statement.step()) {
+        events.writeRow(lines);
+      }
+    } catch (SqliteException failure) {
+      throw SqlFailureException.ofQuery(failure, request.sql(), session.refusal());
+    }
+  }
+
+  /// The variant of [#read] for inline queries, which steps before it reads the column names.
+  private static void readInline(QuerySession session, SqlStatement request, LineSink lines) {
+    try (Statement statement = session.prepare(request.sql())) {
+      bind(statement, request);
+      boolean hasRow = statement.step();
+      var events = new RowJson(statement);
+      events.writeColumns(lines);
+      for (; hasRow; hasRow = statement.step()) {
+        events.writeRow(lines);
+      }
+    }
+  }
+
+  private static void bind(Statement statement, SqlStatement request) {
+    if (!statement.isReadOnly() && !statement.isExplain()) {
+      throw SqlFailureException.notAllowed("statement is not readonly");
+    }
+    ParameterBinder.bind(statement, request.parameters());
+  }
+}

@@ -1,0 +1,207 @@
+package dev.verdigris.http;
+
+import dev.verdigris.json.JsonBytes;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.Commit;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreException;
+import dev.verdigris.store.TransactionLost;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Handles `POST /v1/transactions`: runs all statements of the request in one atomic transaction.
+final class TransactionHandler implements Route.InlineHandler {
+  static final String PATH = ApiPaths.TRANSACTIONS;
+
+  /// The maximum number of statements in a transaction that may run on an event loop.
+  private static final int INLINE_STATEMENTS_MAX = 4;
+
+  /// @param rowsAffected SQLite's change count for the statement
+  /// @param generatedKey the primary key that the node generated for an inserted row; null if there
+  ///     is none
+  /// @param returned see [ReturnedRows#collect]; null if the statement has no `RETURNING` clause
+  record StatementResult(
+      long rowsAffected, long nanos, @Nullable Long generatedKey, @Nullable JsonBytes returned) {}
+
+  /// The result of running the statements on the writer thread.
+  private record Execution(
+      List<StatementResult> executed, List<String> notices, long startedNanos) {}
+
+  /// The request data that is needed to build the response.
+  ///
+  /// @param nanos when the request was received
+  private record RequestContext(ErrorFormat errorFormat, @Nullable String traceparent, long nanos) {
+    static RequestContext of(Exchange exchange) {
+      RequestHead head = exchange.head();
+      return new RequestContext(head.errorFormat(), head.traceparent(), System.nanoTime());
+    }
+  }
+
+  private final Store store;
+  private final String actor;
+  private final RequestListener listener;
+
+  TransactionHandler(Store store, RequestListener listener) {
+    this.store = store;
+    this.actor = store.actor().toString();
+    this.listener = listener;
+  }
+
+  @Override
+  public void handle(Exchange exchange, RequestMemory.Reservation memory, Route.Permit permit) {
+    RequestContext context = RequestContext.of(exchange);
+    Deadline deadline = deadline(exchange);
+    List<SqlStatement> statements = statements(exchange, memory);
+    RequestPrincipal principal = exchange.principal();
+    exchange.send(
+        toResponse(
+            context,
+            () ->
+                store.transact(deadline, session -> run(session, statements, principal, memory))));
+  }
+
+  @Override
+  public void handleInline(
+      Exchange exchange, RequestMemory.Reservation memory, Route.Continuation next) {
+    RequestContext context = RequestContext.of(exchange);
+    Deadline deadline = deadline(exchange);
+    List<SqlStatement> statements = statements(exchange, memory);
+    RequestPrincipal principal = exchange.principal();
+    try {
+      store.begin(
+          deadline,
+          session -> run(session, statements, principal, memory),
+          isSmall(statements),
+          outcome -> next.respond(() -> toResponse(context, outcome)));
+    } catch (StoreException busy) {
+      throw new HttpStatusException(failed(context, SqlFailureException.of(busy)));
+    }
+  }
+
+  @Override
+  public void afterResponse() {
+    store.announce();
+  }
+
+  private static boolean isSmall(List<SqlStatement> statements) {
+    boolean isSmall = statements.size() <= INLINE_STATEMENTS_MAX;
+    for (int i = 0; isSmall && i < statements.size(); i++) {
+      isSmall = LocalSession.changesRows(statements.get(i).sql());
+    }
+    return isSmall;
+  }
+
+  private static Deadline deadline(Exchange exchange) {
+    return new QueryString(exchange.head().uri())
+        .deadline(Duration.ZERO)
+        .orWhen(exchange::isDisconnected);
+  }
+
+  private List<SqlStatement> statements(Exchange exchange, RequestMemory.Reservation memory) {
+    exchange.head().requireJson();
+    List<SqlStatement> statements = StatementReader.readList(exchange.body(), memory);
+    if (statements.isEmpty()) {
+      throw new HttpStatusException(
+          TransactionResponses.failed(400, "at least 1 statement is required", actor));
+    }
+    return statements;
+  }
+
+  private Response toResponse(
+      RequestContext context, Store.Outcome<Execution, RuntimeException> outcome) {
+    try {
+      LocalResult<Execution> result = outcome.get();
+      Execution execution = result.value();
+      notifyListener(context, result.commit());
+      return TransactionResponses.committed(
+          execution.executed(),
+          System.nanoTime() - execution.startedNanos(),
+          result.commit(),
+          execution.notices(),
+          actor);
+    } catch (SqlFailureException failure) {
+      return failed(context, failure);
+    } catch (SqliteException failure) { // The commit failed.
+      return failed(context, SqlFailureException.of(failure, "", null));
+    } catch (TransactionLost lost) {
+      return failed(
+          context, SqlFailureException.executionFailed(String.valueOf(lost.getMessage())));
+    } catch (StoreException failure) {
+      return failed(context, SqlFailureException.of(failure));
+    }
+  }
+
+  private void notifyListener(RequestContext context, @Nullable Commit commit) {
+    long nanos = System.nanoTime() - context.nanos();
+    listener.transacted(nanos, true);
+    if (commit != null) {
+      listener.committed(commit, context.traceparent(), nanos);
+    }
+  }
+
+  private Response failed(RequestContext context, SqlFailureException failure) {
+    listener.transacted(System.nanoTime() - context.nanos(), false);
+    return TransactionResponses.failed(
+        failure.kind().transactionStatus, failure.transactionMessage(context.errorFormat()), actor);
+  }
+
+  private static Execution run(
+      LocalSession session,
+      List<SqlStatement> statements,
+      RequestPrincipal principal,
+      RequestMemory.Reservation memory) {
+    long started = System.nanoTime();
+    String schemaChangeDenial = principal.schemaChangeDenial();
+    if (schemaChangeDenial != null) {
+      session.keepSchema(schemaChangeDenial);
+    }
+    var executed = new ArrayList<StatementResult>(statements.size());
+    var notices = new ArrayList<String>(0);
+    var rows = new ReturnedRows(memory);
+    for (SqlStatement statement : statements) {
+      long before = System.nanoTime();
+      JsonBytes returned;
+      try {
+        returned = execute(session, statement, rows);
+      } catch (SqliteException failure) {
+        if (schemaChangeDenial != null && schemaChangeDenial.equals(session.refusal())) {
+          throw SqlFailureException.forbidden(schemaChangeDenial);
+        }
+        throw SqlFailureException.of(failure, statement.sql(), session.refusal())
+            .inStatement(executed.size(), statements);
+      } catch (SqlFailureException failure) {
+        throw failure.inStatement(executed.size(), statements);
+      }
+      executed.add(
+          new StatementResult(
+              session.changes(), System.nanoTime() - before, session.pickedKey(), returned));
+      String notice = session.takeNotice();
+      if (notice != null) {
+        notices.add(notice);
+      }
+    }
+    return new Execution(executed, notices, started);
+  }
+
+  /// @return the `RETURNING` rows, or null if the statement returns none
+  private static @Nullable JsonBytes execute(
+      LocalSession session, SqlStatement request, ReturnedRows rows) {
+    try (Statement statement = session.prepare(request.sql())) {
+      ParameterBinder.bind(statement, request.parameters());
+      if (statement.columnCount() > 0 && !statement.isReadOnly()) {
+        return rows.collect(statement);
+      }
+      if (statement.step()) {
+        throw SqlFailureException.executionFailed(
+            "Execute returned results - did you mean to call query?");
+      }
+      return null;
+    }
+  }
+}
