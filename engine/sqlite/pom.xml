@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-sqlite</artifactId>
   <name>Verdigris sqlite</name>
-  <description>SQLite for Java, and its rows as JSON.</description>
+  <description>SQLite binding for Java, and JSON encoding of SQLite values.</description>
 
   <properties>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED,dev.verdigris.sqlite,org.xerial.sqlitejdbc</test.jvm.args>

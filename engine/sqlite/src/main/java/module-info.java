@@ -1,4 +1,5 @@
-/// SQLite through the foreign function interface; see `ARCHITECTURE.md`.
+/// A SQLite binding built on the Foreign Function and Memory API, and JSON encoding of SQLite
+/// values.
 module dev.verdigris.sqlite {
   requires java.sql;
   requires org.xerial.sqlitejdbc;

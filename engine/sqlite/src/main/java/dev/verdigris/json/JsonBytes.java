@@ -8,10 +8,11 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// JSON as UTF-8 bytes in an array that grows: knows values, not structure.
+/// A growable buffer of UTF-8 JSON. It encodes individual values; the caller writes the structure
+/// around them.
 ///
-/// Text that comes as UTF-8 is copied as a block and only looked at byte by byte when something in
-/// it must be escaped or checked. Not thread-safe.
+/// UTF-8 input is copied in bulk and is scanned byte by byte only if it contains something that must
+/// be escaped or validated. Not thread-safe.
 public final class JsonBytes {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -23,11 +24,11 @@ public final class JsonBytes {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final long NANOS_PER_MICRO = 1_000;
 
-  /// Text that is not UTF-8.
-  public static final class MalformedText extends RuntimeException {
+  /// Thrown when text is not valid UTF-8.
+  public static final class MalformedTextException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    MalformedText(int at) {
+    MalformedTextException(int at) {
       super("invalid utf-8 sequence from index " + at, null, false, false);
     }
   }
@@ -35,10 +36,10 @@ public final class JsonBytes {
   private byte[] bytes = new byte[256];
   private int length;
 
-  /// Nothing yet.
+  /// Creates an empty buffer.
   public JsonBytes() {}
 
-  /// The bytes themselves, of which the first [#length] count, until more is appended.
+  /// Returns the backing array. Its first [#length] bytes are valid until the next append.
   public byte[] array() {
     return bytes;
   }
@@ -55,12 +56,12 @@ public final class JsonBytes {
     length = 0;
   }
 
-  /// Forgets what came after the first `toLength` bytes.
+  /// Discards everything after the first `toLength` bytes.
   public void truncate(int toLength) {
     length = toLength;
   }
 
-  /// Appends a piece of JSON as it is.
+  /// Appends a JSON fragment verbatim.
   public JsonBytes raw(byte[] json) {
     reserve(json.length);
     System.arraycopy(json, 0, bytes, length, json.length);
@@ -68,7 +69,7 @@ public final class JsonBytes {
     return this;
   }
 
-  /// Appends what `json` has now.
+  /// Appends the current contents of `json`.
   public JsonBytes raw(JsonBytes json) {
     reserve(json.length);
     System.arraycopy(json.bytes, 0, bytes, length, json.length);
@@ -76,7 +77,7 @@ public final class JsonBytes {
     return this;
   }
 
-  /// Appends a piece of JSON as it is, in ASCII.
+  /// Appends an ASCII JSON fragment verbatim.
   public JsonBytes raw(String json) {
     return raw(json.getBytes(StandardCharsets.US_ASCII));
   }
@@ -92,32 +93,33 @@ public final class JsonBytes {
       return raw(LONG_MIN);
     }
     reserve(LONG_DIGITS_MAX);
-    long left = value;
-    if (left < 0) {
+    long remaining = value;
+    if (remaining < 0) {
       bytes[length++] = '-';
-      left = -left;
+      remaining = -remaining;
     }
     int digits = 1;
-    for (long more = left; more >= 10; more /= 10) {
+    for (long rest = remaining; rest >= 10; rest /= 10) {
       digits++;
     }
     int at = length + digits;
     length = at;
     do {
-      bytes[--at] = (byte) ('0' + left % 10);
-      left /= 10;
-    } while (left != 0);
+      bytes[--at] = (byte) ('0' + remaining % 10);
+      remaining /= 10;
+    } while (remaining != 0);
     return this;
   }
 
-  /// Appends a number that stays recognisable as a real; null if it is not finite, since some
-  /// parsers refuse the whole of a text that has a number too large for a double.
+  /// Appends a number in a form that is recognizable as a real. Non-finite values become `null`,
+  /// because some parsers reject a whole document that contains a number too large for a double.
   public JsonBytes number(double value) {
     return raw(Double.isFinite(value) ? RealText.of(value) : "null");
   }
 
-  /// Appends a time as [#number(double)] would its seconds. From a microsecond to a second, as
-  /// most statements take, the digits are those of the nanoseconds and need not be searched for.
+  /// Appends a duration in seconds, in the same format as [#number(double)]. Between one microsecond
+  /// and one second, which covers most statements, the digits come directly from the nanosecond
+  /// count, which avoids a floating-point conversion.
   public JsonBytes seconds(long nanos) {
     if (nanos < NANOS_PER_MICRO || nanos >= NANOS_PER_SECOND) {
       return number(nanos / (double) NANOS_PER_SECOND);
@@ -127,7 +129,7 @@ public final class JsonBytes {
     number(nanos / unit);
     if (nanos % unit != 0) {
       int point = length;
-      number(unit + nanos % unit); // its leading 1 holds the place of the point
+      number(unit + nanos % unit); // the leading 1 reserves a byte for the decimal point
       bytes[point] = '.';
       while (bytes[length - 1] == '0') {
         length--;
@@ -138,11 +140,11 @@ public final class JsonBytes {
 
   /// Appends bytes as an array of numbers from 0 to 255.
   public JsonBytes blob(MemorySegment blob) {
-    return raw('[').partOfBlob(blob).raw(']');
+    return raw('[').blobSlice(blob).raw(']');
   }
 
-  /// Appends some of the numbers of a blob, with commas between them.
-  JsonBytes partOfBlob(MemorySegment part) {
+  /// Appends a slice of a blob as comma-separated numbers, without brackets.
+  JsonBytes blobSlice(MemorySegment part) {
     for (long i = 0; i < part.byteSize(); i++) {
       if (i > 0) {
         raw(',');
@@ -158,15 +160,17 @@ public final class JsonBytes {
 
   /// Appends a string.
   ///
-  /// @throws MalformedText if `utf8` is not UTF-8; then a part of it is appended
+  ///
+  /// @throws MalformedTextException if `utf8` is not valid UTF-8; part of it has then been appended
   public JsonBytes string(MemorySegment utf8) {
-    return raw('"').partOfString(utf8).raw('"');
+    return raw('"').stringSlice(utf8).raw('"');
   }
 
-  /// Appends what is between the quotes of a string, or whole characters of it.
+  /// Appends string content without the quotes. `utf8` must not begin or end inside a character.
   ///
-  /// @throws MalformedText as [#string(MemorySegment)]
-  JsonBytes partOfString(MemorySegment utf8) {
+  ///
+  /// @throws MalformedTextException as for [#string(MemorySegment)]
+  JsonBytes stringSlice(MemorySegment utf8) {
     int size = Math.toIntExact(utf8.byteSize());
     reserve(size);
     MemorySegment.copy(utf8, ValueLayout.JAVA_BYTE, 0, bytes, length, size);
@@ -175,16 +179,16 @@ public final class JsonBytes {
       length += size;
     } else {
       length += plain;
-      escaped(utf8, plain, size);
+      appendEscaped(utf8, plain, size);
     }
     return this;
   }
 
-  /// How many bytes from `from` on are ASCII that stands for itself in JSON.
+  /// Returns the number of leading bytes, starting at `from`, that are ASCII and need no escaping.
   private static int plainPrefix(byte[] bytes, int from, int size) {
     int i = 0;
     for (; i + Long.BYTES <= size; i += Long.BYTES) {
-      if (holdsSpecial((long) LONGS.get(bytes, from + i))) {
+      if (containsSpecialByte((long) LONGS.get(bytes, from + i))) {
         break;
       }
     }
@@ -194,9 +198,10 @@ public final class JsonBytes {
     return i;
   }
 
-  /// True if any of eight bytes is above 0x7f, below 0x20, a quote or a backslash. Each test sets
-  /// a byte's high bit: (x - n) does so if x < n, and x ^ c is below 1 only for x = c.
-  private static boolean holdsSpecial(long word) {
+  /// Returns whether any of the eight bytes is above 0x7f, below 0x20, a quote or a backslash. Each
+  /// test sets the high bit of a matching byte: (x - n) does so if x < n, and x ^ c is below 1 only
+  /// if x = c.
+  private static boolean containsSpecialByte(long word) {
     long quote = word ^ '"' * EVERY_BYTE;
     long backslash = word ^ '\\' * EVERY_BYTE;
     long found = word | word - 0x20 * EVERY_BYTE | quote - EVERY_BYTE | backslash - EVERY_BYTE;
@@ -207,27 +212,27 @@ public final class JsonBytes {
     return b >= 0x20 && b != '"' && b != '\\';
   }
 
-  private void escaped(MemorySegment utf8, int from, int size) {
+  private void appendEscaped(MemorySegment utf8, int from, int size) {
     int i = from;
     while (i < size) {
       byte b = utf8.get(ValueLayout.JAVA_BYTE, i);
       if (b < 0) {
-        int unit = Utf8.sequenceLength(utf8, i, size);
-        if (unit == 0) {
-          throw new MalformedText(i);
+        int sequenceLength = Utf8.sequenceLength(utf8, i, size);
+        if (sequenceLength == 0) {
+          throw new MalformedTextException(i);
         }
-        reserve(unit);
-        MemorySegment.copy(utf8, ValueLayout.JAVA_BYTE, i, bytes, length, unit);
-        length += unit;
-        i += unit;
+        reserve(sequenceLength);
+        MemorySegment.copy(utf8, ValueLayout.JAVA_BYTE, i, bytes, length, sequenceLength);
+        length += sequenceLength;
+        i += sequenceLength;
       } else {
-        ascii(b);
+        appendAscii(b);
         i++;
       }
     }
   }
 
-  private void ascii(byte b) {
+  private void appendAscii(byte b) {
     reserve(6);
     if (isPlain(b)) {
       bytes[length++] = b;
@@ -251,11 +256,11 @@ public final class JsonBytes {
     }
   }
 
-  private void reserve(int more) {
-    if (bytes.length - length < more) {
-      int enough = Math.addExact(length, more);
+  private void reserve(int extraBytes) {
+    if (bytes.length - length < extraBytes) {
+      int required = Math.addExact(length, extraBytes);
       int doubled = (int) Math.min(2L * bytes.length, 1 << 30);
-      bytes = Arrays.copyOf(bytes, Math.max(enough, doubled));
+      bytes = Arrays.copyOf(bytes, Math.max(required, doubled));
     }
   }
 }

@@ -6,28 +6,28 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.function.Consumer;
 
-/// The values of a row, straight from SQLite's own bytes. Values that differ in type or content
-/// differ in their JSON, and equal ones have equal bytes; only numbers that are not finite are all
-/// `null`.
+/// Encodes the values of a row as JSON directly from SQLite's memory. Values that differ in type or
+/// content produce different JSON, and equal values produce identical bytes. The exception is
+/// non-finite numbers, which all become `null`.
 public final class RowValues {
-  /// Bytes of text and blobs in one row; a blob grows up to fourfold as JSON.
+  /// The maximum bytes of text and blobs in one row. A blob grows up to fourfold as JSON.
   public static final int ROW_BYTES_MAX = 64 << 20;
 
-  /// Bytes of JSON up to which a row is put together as a whole: less where the heap is small.
+  /// The maximum bytes of JSON for a row that is encoded in one buffer. Lower on a small heap.
   public static final int WHOLE_JSON_BYTES_MAX =
       (int) Math.min(4L * ROW_BYTES_MAX, Runtime.getRuntime().maxMemory() / 32);
 
-  /// The same of a row that [#appendIfShort] takes.
+  /// The maximum bytes of text and blobs in a row that [#appendIfShort] accepts.
   public static final int SHORT_BYTES_MAX = 64 << 10;
 
   private static final int JSON_BYTES_PER_BLOB_BYTE = 4;
 
-  /// Bytes of a value that [#appendInParts] writes at once.
+  /// The number of bytes of a value that [#appendInParts] encodes at a time.
   private static final int PART_BYTES = 8 << 10;
 
   private RowValues() {}
 
-  /// A row that cannot be sent.
+  /// Thrown when a row cannot be encoded for a client.
   public static final class Unsendable extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -35,20 +35,22 @@ public final class RowValues {
       super(message, null, false, false);
     }
 
-    /// Why, for people.
+    /// Returns the human-readable reason.
     public String message() {
       return String.valueOf(getMessage());
     }
   }
 
-  /// Appends the current row's values from column `from` on, with commas between them.
+  /// Appends the current row's values, comma-separated, starting at column `from`.
   ///
-  /// @throws Unsendable if a text in it is not UTF-8, or it is too large; then a part is appended
+  ///
+  /// @throws UnsendableRowException if the row is too large or contains text that is not UTF-8; part
+  ///     of it has then been appended
   public static void append(JsonBytes json, Statement row, int from) {
     append(json, row, from, row.columnCount());
   }
 
-  /// As the other, up to but without column `to`.
+  /// Like [#append(JsonBytes, Statement, int)], but stops before column `to`.
   public static void append(JsonBytes json, Statement row, int from, int to) {
     if (!append(json, row, from, to, ROW_BYTES_MAX, WHOLE_JSON_BYTES_MAX)) {
       throw new Unsendable(
@@ -56,29 +58,33 @@ public final class RowValues {
               + ROW_BYTES_MAX
               + " bytes, or more than "
               + WHOLE_JSON_BYTES_MAX
-              + " as JSON, which is what this node's heap allows");
+              + " as JSON, the limit for this node's heap size");
     }
   }
 
-  /// Appends all values of the current row if it has at most [#SHORT_BYTES_MAX].
+  /// Appends all values of the current row if it has at most [#SHORT_BYTES_MAX] bytes.
   ///
-  /// @return false if it has more; then a part is appended
-  /// @throws Unsendable if a text in it is not UTF-8; then a part is appended too
+  ///
+  /// @return false if the row is larger; part of it has then been appended
+  /// @throws UnsendableRowException if the row contains text that is not UTF-8; part of it has then
+  ///     been appended
   public static boolean appendIfShort(JsonBytes json, Statement row) {
     return append(json, row, 0, row.columnCount(), SHORT_BYTES_MAX, Integer.MAX_VALUE);
   }
 
-  /// Appends all values of the current row if they take at most `jsonMax` bytes, about.
+  /// Appends all values of the current row if their JSON needs at most about `jsonMax` bytes.
   ///
-  /// @return false if they take more; then a part is appended
-  /// @throws Unsendable if a text in it is not UTF-8; then a part is appended too
+  ///
+  /// @return false if the row is larger; part of it has then been appended
+  /// @throws UnsendableRowException if the row contains text that is not UTF-8; part of it has then
+  ///     been appended
   public static boolean appendUpTo(JsonBytes json, Statement row, int jsonMax) {
     return append(json, row, 0, row.columnCount(), ROW_BYTES_MAX, jsonMax);
   }
 
-  /// @param bytesMax of text and blobs
-  /// @param jsonMax of what is appended, about
-  /// @return false if there is more
+  /// @param bytesMax the limit on the bytes of text and blobs
+  /// @param jsonMax the approximate limit on the bytes appended
+  /// @return false if a limit is exceeded
   private static boolean append(
       JsonBytes json, Statement row, int from, int to, int bytesMax, int jsonMax) {
     long bytesLeft = bytesMax;
@@ -95,9 +101,9 @@ public final class RowValues {
         case TEXT, BLOB -> {
           MemorySegment bytes = row.columnBytes(i);
           boolean isBlob = type == ValueType.BLOB;
-          long more = bytes.byteSize() * (isBlob ? JSON_BYTES_PER_BLOB_BYTE : 1);
+          long jsonBytes = bytes.byteSize() * (isBlob ? JSON_BYTES_PER_BLOB_BYTE : 1);
           bytesLeft -= bytes.byteSize();
-          if (bytesLeft < 0 || json.length() + more > jsonEnd) {
+          if (bytesLeft < 0 || json.length() + jsonBytes > jsonEnd) {
             return false;
           }
           if (isBlob) {
@@ -114,17 +120,18 @@ public final class RowValues {
   private static void string(JsonBytes json, int column, MemorySegment utf8) {
     try {
       json.string(utf8);
-    } catch (JsonBytes.MalformedText malformed) {
+    } catch (JsonBytes.MalformedTextException malformed) {
       throw unsendable(column, malformed);
     }
   }
 
-  /// Appends all values of the current row, however long it is, in little memory: what is there
-  /// is taken away whenever it has grown.
+  /// Appends all values of the current row in bounded memory, by flushing the buffer whenever it
+  /// fills up.
   ///
-  /// @param taker gets `json`, which is cleared then
-  /// @throws Unsendable as [#append]; then nothing is appended
-  public static void appendInParts(JsonBytes json, Statement row, Consumer<JsonBytes> taker) {
+  ///
+  /// @param sink receives `json`, which is cleared afterwards
+  /// @throws UnsendableRowException as for [#append]; nothing has then been appended
+  public static void appendInParts(JsonBytes json, Statement row, Consumer<JsonBytes> sink) {
     requireSendable(row);
     for (int i = 0; i < row.columnCount(); i++) {
       if (i > 0) {
@@ -132,24 +139,24 @@ public final class RowValues {
       }
       ValueType type = row.columnType(i);
       if (type == ValueType.TEXT) {
-        string(json, row.columnBytes(i), taker);
+        string(json, row.columnBytes(i), sink);
       } else if (type == ValueType.BLOB) {
-        blob(json, row.columnBytes(i), taker);
+        blob(json, row.columnBytes(i), sink);
       } else {
         append(json, row, i, i + 1);
       }
     }
   }
 
-  private static void string(JsonBytes json, MemorySegment utf8, Consumer<JsonBytes> taker) {
+  private static void string(JsonBytes json, MemorySegment utf8, Consumer<JsonBytes> sink) {
     json.raw('"');
     for (long at = 0; at < utf8.byteSize(); ) {
       long end = Math.min(at + PART_BYTES, utf8.byteSize());
       while (end < utf8.byteSize() && isWithinCharacter(utf8, end)) {
         end--;
       }
-      json.partOfString(utf8.asSlice(at, end - at));
-      takeIfLong(json, taker);
+      json.stringSlice(utf8.asSlice(at, end - at));
+      flushIfFull(json, sink);
       at = end;
     }
     json.raw('"');
@@ -159,21 +166,21 @@ public final class RowValues {
     return (utf8.get(ValueLayout.JAVA_BYTE, at) & 0xc0) == 0x80;
   }
 
-  private static void blob(JsonBytes json, MemorySegment blob, Consumer<JsonBytes> taker) {
+  private static void blob(JsonBytes json, MemorySegment blob, Consumer<JsonBytes> sink) {
     json.raw('[');
     for (long at = 0; at < blob.byteSize(); at += PART_BYTES) {
       if (at > 0) {
         json.raw(',');
       }
-      json.partOfBlob(blob.asSlice(at, Math.min(PART_BYTES, blob.byteSize() - at)));
-      takeIfLong(json, taker);
+      json.blobSlice(blob.asSlice(at, Math.min(PART_BYTES, blob.byteSize() - at)));
+      flushIfFull(json, sink);
     }
     json.raw(']');
   }
 
-  private static void takeIfLong(JsonBytes json, Consumer<JsonBytes> taker) {
+  private static void flushIfFull(JsonBytes json, Consumer<JsonBytes> sink) {
     if (json.length() >= PART_BYTES) {
-      taker.accept(json);
+      sink.accept(json);
       json.clear();
     }
   }
@@ -190,13 +197,13 @@ public final class RowValues {
         }
         long malformed = type == ValueType.TEXT ? Utf8.firstMalformed(bytes) : -1;
         if (malformed >= 0) {
-          throw unsendable(i, new JsonBytes.MalformedText((int) malformed));
+          throw unsendable(i, new JsonBytes.MalformedTextException((int) malformed));
         }
       }
     }
   }
 
-  private static Unsendable unsendable(int column, JsonBytes.MalformedText malformed) {
+  private static Unsendable unsendable(int column, JsonBytes.MalformedTextException malformed) {
     return new Unsendable(
         "Conversion error from type Text at index: " + column + ", " + malformed.getMessage());
   }

@@ -3,13 +3,13 @@ package dev.verdigris.json;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// Well-formed UTF-8: no overlong form, no surrogate, nothing above U+10FFFF.
+/// Validates UTF-8: no overlong forms, no surrogates and nothing above U+10FFFF.
 ///
 /// Sources: Unicode 16, table 3-7.
 final class Utf8 {
   private Utf8() {}
 
-  /// Where a malformed sequence starts; -1 if there is none.
+  /// Returns the offset of the first malformed sequence, or -1 if there is none.
   static long firstMalformed(MemorySegment text) {
     long end = text.byteSize();
     for (long i = 0; i < end; ) {
@@ -22,7 +22,7 @@ final class Utf8 {
     return -1;
   }
 
-  /// The bytes of the sequence that starts at `at` with a byte above 0x7f; 0 if it is malformed.
+  /// Returns the length of the multi-byte sequence that starts at `at`, or 0 if it is malformed.
   static int sequenceLength(MemorySegment text, long at, long end) {
     int first = text.get(ValueLayout.JAVA_BYTE, at) & 0xff;
     int length =

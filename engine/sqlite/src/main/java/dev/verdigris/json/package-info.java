@@ -1,10 +1,8 @@
-/// What SQLite holds as JSON: the values of rows, byte for byte the same wherever they are sent.
+/// Encodes SQLite values as JSON, so that a row has identical bytes in every API that sends it.
+/// Start with `RowValues`, then `JsonBytes`. Call them on the thread that owns the statement being
+/// read.
 ///
-/// - Not here: events and answers (`verdigris.http`, `verdigris.live`); reading JSON.
-/// - Imports: sqlite. Imported by: http, live.
-/// - Thread: the owner of the statement that is read.
-/// - Start at: `RowValues`, then `JsonBytes`.
-/// - Sources: RFC 8259; docs/http.md, "Values".
+/// The format follows RFC 8259 and the section "Values" of `docs/http.md`.
 @NullMarked
 package dev.verdigris.json;
 

@@ -5,24 +5,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The arguments of one call from SQL, counted from 0. A reused view: see [ScalarFunction].
+/// The arguments of one SQL function call, indexed from 0. The object is a reused view; see
+/// [ScalarFunction].
 public final class Arguments {
   private long values;
   private int count;
 
   Arguments() {}
 
-  /// Looks at `count` values from the `sqlite3_value**` on.
-  void view(int count, long values) {
+  /// Points this view at an array of `count` values (`sqlite3_value**`).
+  void pointAt(int count, long values) {
     this.count = count;
     this.values = values;
   }
 
-  int viewedCount() {
+  int currentCount() {
     return count;
   }
 
-  long viewedValues() {
+  long currentValues() {
     return values;
   }
 
@@ -38,30 +39,30 @@ public final class Arguments {
     return type(argument) == ValueType.NULL;
   }
 
-  /// The value as an integer; NULL is 0.
+  /// Returns the value as an integer, or 0 for NULL.
   public long longAt(int argument) {
     return Native.valueLong(value(argument));
   }
 
-  /// The value as a number; NULL is 0.
+  /// Returns the value as a double, or 0 for NULL.
   public double doubleAt(int argument) {
     return Native.valueDouble(value(argument));
   }
 
-  /// The value as text; null for NULL.
+  /// Returns the value as text, or null for NULL.
   public @Nullable String textAt(int argument) {
     byte[] utf8 = textUtf8At(argument);
     return utf8 == null ? null : new String(utf8, StandardCharsets.UTF_8);
   }
 
-  /// The UTF-8 bytes of the value as text; null for NULL.
+  /// Returns the value as UTF-8 text, or null for NULL.
   public byte @Nullable [] textUtf8At(int argument) {
     long value = value(argument);
     long text = Native.valueText(value);
     return text == 0 ? null : Native.copy(text, Native.valueBytes(value));
   }
 
-  /// The bytes of a blob, or of the value as text; null for NULL.
+  /// Returns the bytes of a blob or of the value's text form, or null for NULL.
   public byte @Nullable [] blobAt(int argument) {
     long value = value(argument);
     if (Native.valueType(value) == Native.NULL_TYPE) {
@@ -71,8 +72,9 @@ public final class Arguments {
     return Native.copy(bytes, Native.valueBytes(value));
   }
 
-  /// SQLite's own bytes of a blob, or of the value as UTF-8 text; none for NULL. They last until
-  /// the call returns or the argument is read as another type; later reads are not caught.
+  /// Returns SQLite's own memory for a blob or for the value's UTF-8 text; empty for NULL. The
+  /// segment is valid until the call returns or the argument is read as another type. Later access
+  /// is not detected.
   public MemorySegment bytesAt(int argument) {
     long value = value(argument);
     long bytes =
@@ -80,7 +82,7 @@ public final class Arguments {
     return Native.MEMORY.asSlice(bytes, Native.valueBytes(value));
   }
 
-  /// The `sqlite3_value*`.
+  /// Returns the argument's `sqlite3_value*`.
   long value(int argument) {
     return Native.readPointer(values + (long) Objects.checkIndex(argument, count) * Long.BYTES);
   }

@@ -2,20 +2,21 @@ package dev.verdigris.sqlite;
 
 import org.jspecify.annotations.Nullable;
 
-/// Judges each thing a statement wants to do, while it is compiled.
+/// Authorizes each action of a statement while the statement is compiled.
 ///
-/// Runs inside [Connection#prepare], and inside [Statement#step] when a schema change recompiles.
-/// Must not use the connection. Whatever it throws denies the statement.
+/// It runs inside [Connection#prepare], and inside [Statement#step] when a schema change forces a
+/// recompilation. It must not use the connection. If it throws, the statement is denied.
 ///
 /// Sources: sqlite.org/c3ref/set_authorizer.html.
 @FunctionalInterface
 public interface Authorizer {
-  /// Judges one action.
+  /// Decides whether one action is allowed.
   ///
-  /// @param first what [Action] says it is
-  /// @param second what [Action] says it is
-  /// @param database `main`, `temp` or an attached name
-  /// @param within the innermost trigger or view the access comes from; null for top-level SQL
+  ///
+  /// @param first the first argument, as documented for the [Action]
+  /// @param second the second argument, as documented for the [Action]
+  /// @param database `main`, `temp` or the name of an attached database
+  /// @param within the innermost trigger or view that causes the access; null for top-level SQL
   Verdict judge(
       Action action,
       @Nullable String first,
@@ -23,12 +24,13 @@ public interface Authorizer {
       @Nullable String database,
       @Nullable String within);
 
-  /// The answer.
+  /// The authorizer's decision.
   enum Verdict {
     ALLOW(0),
     /// The statement fails to compile.
     DENY(1),
-    /// A column reads as NULL, a function or a change is left out; the statement compiles.
+    /// The statement compiles, but the column reads as NULL, or the function call or change is
+    /// skipped.
     IGNORE(2);
 
     final int code;
@@ -38,9 +40,9 @@ public interface Authorizer {
     }
   }
 
-  /// What is to be done, with the meaning of the two arguments.
+  /// The action to authorize. Each constant's comment lists its `first` and `second` arguments.
   enum Action {
-    /// An action of a newer SQLite that this list does not know.
+    /// An action added by a newer version of SQLite.
     OTHER(0),
     /// Index, table.
     CREATE_INDEX(1),
@@ -82,7 +84,7 @@ public interface Authorizer {
     PRAGMA(19),
     /// Table, column; the column is empty if a table is read without naming one.
     READ(20),
-    /// Nothing.
+    /// No arguments.
     SELECT(21),
     /// `BEGIN`, `COMMIT` or `ROLLBACK`.
     TRANSACTION(22),
@@ -106,7 +108,7 @@ public interface Authorizer {
     FUNCTION(31),
     /// `BEGIN`, `RELEASE` or `ROLLBACK`, and the name.
     SAVEPOINT(32),
-    /// Nothing: a common table expression refers to itself.
+    /// No arguments. A common table expression refers to itself.
     RECURSIVE(33);
 
     private static final Action[] BY_CODE = values();
@@ -117,7 +119,7 @@ public interface Authorizer {
       this.code = code;
     }
 
-    /// Holds because the list above is in the order of the codes and leaves none out.
+    /// Relies on the constants being declared in the order of their codes, without gaps.
     static Action of(int code) {
       if (code <= 0 || code >= BY_CODE.length) {
         return OTHER;

@@ -12,38 +12,41 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.sqlite.SQLiteConfig;
 
-/// The SQLite inside `org.xerial:sqlite-jdbc`, which exports no SQLite symbol, only a JDBC driver.
+/// Provides access to the SQLite library inside `org.xerial:sqlite-jdbc`, which exports only JNI
+/// functions and no SQLite symbols.
 ///
-/// SQLite hands each extension it loads a table of all its functions. So the driver is asked, once
-/// and on a throw-away in-memory database, to load an extension whose entry point jumps to
-/// [#receive]; from then on we call SQLite through that table and the driver is not used again.
+/// SQLite passes a table of all its functions to every extension that it loads. This class therefore
+/// uses the driver once, on a temporary in-memory database, to load an extension whose entry point
+/// jumps to [#receive]. All later calls go through that table and bypass the driver.
 ///
 /// Sources: sqlite.org/loadext.html; `sqlite3ext.h`.
 final class BundledSqlite {
   static final String ORIGIN = "org.xerial:sqlite-jdbc";
 
-  /// Where the driver unpacks its library to.
+  /// The system property for the directory that the driver unpacks its library into.
   private static final String UNPACK_DIRECTORY = "org.sqlite.tmpdir";
 
-  /// Where the driver finds a library that is unpacked already.
+  /// The system property for the directory in which the driver finds an already unpacked library.
   private static final String LIBRARY_DIRECTORY = "org.sqlite.lib.path";
 
   private static final String LIBRARY = "libsqlitejdbc.so";
 
   /// `SQLITE_OK_LOAD_PERMANENTLY`.
-  private static final int LOADED_FOR_GOOD = 256;
+  private static final int OK_LOAD_PERMANENTLY = 256;
 
-  /// `sqlite3_api_routines*`, once [#receive] was called.
+  /// The `sqlite3_api_routines*`, set by [#receive].
   private long routines;
 
   private BundledSqlite() {}
 
-  /// Loads the driver's library and returns its table of functions.
+  /// Loads the driver's library and returns its function table.
   ///
-  /// Both native files go into a directory that only we can enter and that is gone on return:
-  /// what is mapped needs no name, so even a killed process leaves nothing behind.
+  /// Both native files are written to a private directory that is deleted before this method
+  /// returns. A mapped library does not need its file, so even a killed process leaves nothing
+  /// behind.
   ///
-  /// @throws SqliteUnavailableException if the platform or its temporary directory does not do
+  ///
+  /// @throws SqliteUnavailableException if the platform or its temporary directory is unusable
   static SqliteLibrary.Source open() {
     try {
       Path directory =
@@ -59,7 +62,7 @@ final class BundledSqlite {
     }
   }
 
-  /// The driver's configuration makes calendars, which Java is slow with the first time.
+  /// Warms up the driver's configuration class, which creates calendars and is slow on first use.
   static void prepare() {
     new SQLiteConfig();
   }
@@ -67,7 +70,7 @@ final class BundledSqlite {
   private SqliteLibrary.Source load(Path directory) throws IOException, SQLException {
     var machine = EntryPointFile.Machine.current();
     String property = unpack(machine, directory) ? LIBRARY_DIRECTORY : UNPACK_DIRECTORY;
-    String valueBefore = System.getProperty(property);
+    String previousValue = System.getProperty(property);
     System.setProperty(property, directory.toString());
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment receiver =
@@ -76,29 +79,31 @@ final class BundledSqlite {
       Files.write(extension, EntryPointFile.jumpingTo(receiver.address(), machine));
       loadExtension(extension);
     } finally {
-      if (valueBefore == null) {
+      if (previousValue == null) {
         System.clearProperty(property);
       } else {
-        System.setProperty(property, valueBefore);
+        System.setProperty(property, previousValue);
       }
     }
     if (routines == 0) {
-      throw new SqliteUnavailableException("the extension was not entered");
+      throw new SqliteUnavailableException("SQLite did not call the entry point of the loader extension");
     }
     long table = routines;
     return (_, index) -> entry(table, index);
   }
 
-  /// Unpacks the library that the driver would choose, which to find out starts another process.
+  /// Unpacks the library that the driver would select. The driver itself starts a subprocess to make
+  /// that choice.
   ///
-  /// @return false where it is not plain which one that is; the driver does it then
+  ///
+  /// @return false if the choice is not obvious, in which case the driver unpacks the library
   private static boolean unpack(EntryPointFile.Machine machine, Path directory) throws IOException {
     if (!Files.exists(Path.of(machine.loader))) {
-      return false; // perhaps another C library than GNU's
+      return false; // the C library may not be glibc
     }
     try (InputStream library =
         SQLiteConfig.class.getResourceAsStream(
-            "/org/sqlite/native/Linux/" + machine.folder + "/" + LIBRARY)) {
+            "/org/sqlite/native/Linux/" + machine.resourceDirectory + "/" + LIBRARY)) {
       if (library == null) {
         return false;
       }
@@ -121,7 +126,7 @@ final class BundledSqlite {
   /// The extension's entry point: `int (sqlite3*, char**, sqlite3_api_routines*)`.
   private int receive(long apiRoutines) {
     routines = apiRoutines;
-    return LOADED_FOR_GOOD;
+    return OK_LOAD_PERMANENTLY;
   }
 
   @SuppressWarnings("restricted")

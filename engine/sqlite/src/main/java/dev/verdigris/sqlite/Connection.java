@@ -24,57 +24,58 @@ import org.jspecify.annotations.Nullable;
 
 /// A connection to one SQLite database.
 ///
-/// Used by one platform thread at a time; handing it over needs a happens-before edge. Only
-/// [#interrupt] may be called from another thread. A virtual thread is refused, since a native call
-/// holds on to its carrier for as long as a query runs.
+/// Only one platform thread may use it at a time, and passing it to another thread requires a
+/// happens-before edge. Only [#interrupt] may be called concurrently. Virtual threads are rejected,
+/// because a native call pins the carrier thread for as long as a query runs.
 ///
-/// Every failure of SQLite is a [SqliteException]; the use of a closed connection is a mistake of
-/// the caller, `IllegalStateException`.
+/// Every SQLite error is thrown as a [SqliteException]. Using a closed connection is a programming
+/// error and throws `IllegalStateException`.
 public final class Connection implements AutoCloseable {
-  /// Statements kept for [#cached] while nobody uses them; beyond it the least recently used one
-  /// is freed. A kept statement costs some kilobytes, compiling one again about ten microseconds.
-  public static final int STATEMENTS_KEPT_MAX = 128;
+  /// The maximum number of idle statements in the cache of [#cached]. Beyond it, the least recently
+  /// used one is freed. A cached statement costs a few kilobytes; recompiling one takes about ten
+  /// microseconds.
+  public static final int CACHED_STATEMENTS_MAX = 128;
 
-  /// Characters of a statement that [#cached] keeps; it would hold on to its text as well.
-  private static final int KEPT_SQL_CHARS_MAX = 16 * 1024;
+  /// The longest SQL, in characters, that [#cached] caches, because the cache also retains the text.
+  private static final int CACHED_SQL_CHARS_MAX = 16 * 1024;
 
-  /// Instructions of SQLite's machine between two questions to [#stopWhen]: about ten
+  /// The number of SQLite VM instructions between two checks of the [#stopWhen] condition: about ten
   /// microseconds.
   public static final int INSTRUCTIONS_PER_STOP_CHECK = 1_000;
 
-  /// Copied by [#replaceBy] between two reports: some megabytes.
+  /// The number of pages that [#restoreFrom] copies between two progress reports: a few megabytes.
   private static final int PAGES_PER_STEP = 1_024;
 
-  /// The longest text read without an allocation of its own bytes.
+  /// The longest text that can be read without allocating a temporary byte array.
   private static final int SCRATCH_BYTES = 8 * 1024;
 
-  // sqlite.org/c3ref/c_open_autoproxy.html: no mutex, as one thread at a time is our rule;
-  // failures come with their extended code.
+  // Open flags (sqlite.org/c3ref/c_open_autoproxy.html). No mutex is needed because one thread uses
+  // the connection at a time. Errors carry their extended result code.
   private static final int OPEN_URI = 0x40;
   private static final int OPEN_NOMUTEX = 0x8000;
   private static final int OPEN_EXTENDED_CODES = 0x200_0000;
   private static final int PREPARE_PERSISTENT = 1;
-  private static final int DEFERRED_REFERENCES = 10;
-  private static final int CONSTRAINT_REFERENCE = ResultCode.CONSTRAINT | 3 << 8;
+  private static final int DBSTATUS_DEFERRED_FKS = 10;
+  private static final int CONSTRAINT_FOREIGNKEY = ResultCode.CONSTRAINT | 3 << 8;
 
   // sqlite.org/c3ref/c_deserialize_freeonclose.html: SQLite owns the memory and may enlarge it.
   private static final int DESERIALIZE_OWNED = 1 | 2;
   private static final int DESERIALIZE_READONLY = 4;
 
   private final Object handleLock = new Object();
-  private final List<Callee> callees = new ArrayList<>();
+  private final List<UpcallTarget> upcallTargets = new ArrayList<>();
   private final UpcallFailures upcallFailures = new UpcallFailures();
   private final Set<Statement> statements = Collections.newSetFromMap(new IdentityHashMap<>());
-  private final StatementCache cache = new StatementCache(STATEMENTS_KEPT_MAX);
+  private final StatementCache cache = new StatementCache(CACHED_STATEMENTS_MAX);
   private final Map<String, @Nullable DatabaseImage> images = new HashMap<>();
   private final byte[] scratch = new byte[SCRATCH_BYTES];
   private @Nullable ConnectionUpcalls upcalls;
   private long schemaVersion = -1;
-  private @Nullable FailedRuns failedRuns;
-  private long runs;
-  private long run;
+  private @Nullable FailureListener failureListener;
+  private long lastExecutionId;
+  private long currentExecutionId;
 
-  // Written under `handleLock`, so that an interrupt never meets a freed connection.
+  // Written under `handleLock`, so that an interrupt never uses a freed connection.
   private long handle;
 
   private Connection(long handle) {
@@ -83,14 +84,16 @@ public final class Connection implements AutoCloseable {
 
   /// Opens a database file.
   ///
-  /// @throws SqliteUnavailableException if there is no SQLite to open it with
+  ///
+  /// @throws SqliteUnavailableException if no usable SQLite library is found
   public static Connection open(Path file, OpenMode mode) {
-    // An absolute path is neither ":memory:" nor a "file:" URI, whatever it is called.
+    // An absolute path cannot be mistaken for ":memory:" or a "file:" URI.
     return open(file.toAbsolutePath().toString(), mode.flags);
   }
 
-  /// Opens a database file that nobody writes meanwhile: only reads, takes no locks, and makes
-  /// no files beside it. What stands in a write-ahead log or a journal beside it is not seen.
+  /// Opens a database file read-only, without taking locks or creating files next to it. The file
+  /// must not be written while it is open. The contents of its write-ahead log or journal are
+  /// ignored.
   public static Connection openImmutable(Path file) {
     String path =
         file.toAbsolutePath()
@@ -101,14 +104,14 @@ public final class Connection implements AutoCloseable {
     return open("file:" + path + "?immutable=1", OpenMode.READ_ONLY.flags | OPEN_URI);
   }
 
-  /// Opens a new empty database that lives in memory and ends with the connection.
+  /// Opens an empty in-memory database, which is discarded when the connection closes.
   public static Connection openMemory() {
     return open(":memory:", OpenMode.READ_WRITE_CREATE.flags);
   }
 
   private static Connection open(String name, int mode) {
     requirePlatformThread();
-    SqliteLibrary.load(); // here a missing library is an exception, in `Native` a broken class
+    SqliteLibrary.load(); // report a missing library here, not as a failed initializer of `Native`
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment out = arena.allocate(JAVA_LONG);
       int flags = mode | OPEN_NOMUTEX | OPEN_EXTENDED_CODES;
@@ -125,49 +128,49 @@ public final class Connection implements AutoCloseable {
 
   // SQL.
 
-  /// Compiles exactly one statement; space, comments and semicolons around it are fine.
+  /// Compiles exactly one statement. Surrounding whitespace, comments and semicolons are allowed.
   ///
-  /// @throws SqliteException also, as [ResultCode#MISUSE], if there is none or more than one
+  ///
+  /// @throws SqliteException if compilation fails, or with [ResultCode#MISUSE] if `sql` contains no
+  ///     statement or more than one
   public Statement prepare(String sql) {
     return prepareOne(sql, false);
   }
 
-  /// Compiles the first statement of `sql` and leaves the rest as its [Statement#tail]; null if
-  /// there is none.
+  /// Compiles the first statement of `sql` and stores the rest as its [Statement#tail]. Returns null
+  /// if `sql` contains no statement.
   public @Nullable Statement prepareFirst(String sql) {
     return compile(sql, false);
   }
 
-  /// As [#prepare], but [Statement#close] keeps the compiled statement for the next time this
-  /// SQL is asked for, unless it is long. For SQL that recurs, not for SQL with values in its
-  /// text.
-  public Statement cached(String sql) {
-    open();
+  /// Like [#prepare], but [Statement#close] returns the compiled statement to a cache, unless the
+  /// SQL is long. Use it for recurring SQL, not for SQL with inlined values.
+  public Statement cached(String sql) { requireOpen();
     requirePlatformThread();
-    Statement waiting = cache.take(sql);
-    return waiting != null ? waiting.lend() : prepareOne(sql, sql.length() <= KEPT_SQL_CHARS_MAX);
+    Statement cachedStatement = cache.take(sql);
+    return cachedStatement != null ? cachedStatement.reopen() : prepareOne(sql, sql.length() <= CACHED_SQL_CHARS_MAX);
   }
 
-  /// Compiles `sql` in the place of a statement that has not run, which is freed. To whoever uses
-  /// it, it is the former: it has its text, under which [#cached] keeps it.
-  public Statement instead(Statement former, String sql) {
+  /// Compiles `sql` as a replacement for `original`, which must not have run and is freed. The
+  /// replacement reports the original's text, and [#cached] caches it under that text.
+  public Statement instead(Statement original, String sql) {
     try {
-      Statement made = prepareOne(sql, former.isKept());
-      made.standFor(former);
-      return made;
+      Statement replacement = prepareOne(sql, original.isCacheable());
+      replacement.adoptSqlOf(original);
+      return replacement;
     } finally {
-      free(former);
+      free(original);
     }
   }
 
-  /// Frees the statements that are kept, to have them compiled anew.
+  /// Frees all cached statements, so that they are recompiled on their next use.
   public void forgetStatements() {
     cache.takeAll().forEach(this::free);
   }
 
-  /// Takes notice if another connection has changed the schema. SQLite itself does so when a
-  /// statement runs: one that was only compiled has the columns of before. Within a transaction
-  /// the schema then stays as it is.
+  /// Reloads the schema if another connection has changed it. SQLite does this only when a statement
+  /// runs, so a statement that was only compiled would report outdated columns. Inside a
+  /// transaction, the schema then stays fixed.
   ///
   /// Sources: sqlite.org/pragma.html#pragma_schema_version.
   public void refreshSchema() {
@@ -179,17 +182,18 @@ public final class Connection implements AutoCloseable {
     if (version != schemaVersion) {
       forgetStatements();
       try (Statement any = prepare("SELECT 1 FROM sqlite_schema LIMIT 1")) {
-        any.step(); // finds that it is outdated, and has the schema read
+        any.step(); // makes SQLite detect the stale schema and reload it
       }
       schemaVersion = version;
     }
   }
 
-  /// Runs any number of statements without parameters, and ignores rows.
+  /// Runs any number of statements without parameters and discards their rows.
   ///
-  /// @throws SqliteException if one failed; those before it have run
+  ///
+  /// @throws SqliteException if a statement fails; the preceding ones have already run
   public void exec(String sql) {
-    long db = open();
+    long db = requireOpen();
     requirePlatformThread();
     requireNoNul(sql);
     try (Arena text = Arena.ofConfined()) {
@@ -199,77 +203,80 @@ public final class Connection implements AutoCloseable {
 
   // Counters and state.
 
-  /// Rows changed by the last `INSERT`, `UPDATE` or `DELETE`, without those of its triggers.
+  /// Returns the number of rows changed by the last `INSERT`, `UPDATE` or `DELETE`, excluding
+  /// triggers.
   public long changes() {
-    return Native.changes(open());
+    return Native.changes(requireOpen());
   }
 
-  /// Rows changed since the connection was opened, those of triggers included.
+  /// Returns the number of rows changed since the connection was opened, including by triggers.
   public long totalChanges() {
-    return Native.totalChanges(open());
+    return Native.totalChanges(requireOpen());
   }
 
-  /// What `last_insert_rowid()` gives.
+  /// Returns the value of `last_insert_rowid()`.
   public long lastInsertRowid() {
-    return Native.lastInsertRowid(open());
+    return Native.lastInsertRowid(requireOpen());
   }
 
-  /// Has `last_insert_rowid()` give `rowid` until a row is inserted.
+  /// Sets the value that `last_insert_rowid()` returns until the next insert.
   public void lastInsertRowid(long rowid) {
-    Native.setLastInsertRowid(open(), rowid);
+    Native.setLastInsertRowid(requireOpen(), rowid);
   }
 
-  /// True between `BEGIN` or `SAVEPOINT` and the end of that transaction, also if an error
-  /// ended it.
+  /// Returns whether a transaction is open: from `BEGIN` or `SAVEPOINT` until it commits, is rolled
+  /// back or is aborted by an error.
   public boolean inTransaction() {
-    return !Native.autocommit(open());
+    return !Native.autocommit(requireOpen());
   }
 
-  /// Fails as COMMIT would if a row refers to one that is not there.
+  /// Fails as COMMIT would if a deferred foreign key constraint is violated.
   ///
   /// Sources: sqlite.org/c3ref/c_dbstatus_options.html, `SQLITE_DBSTATUS_DEFERRED_FKS`.
   ///
-  /// @throws SqliteException as a [constraint][SqliteException#isConstraint]
+  ///
+  /// @throws SqliteException a [constraint violation][SqliteException#isConstraint]
   public void requireReferences() {
     try (Arena memory = Arena.ofConfined()) {
-      MemorySegment broken = memory.allocate(JAVA_INT);
-      check(Native.status(open(), DEFERRED_REFERENCES, broken, memory.allocate(JAVA_INT)));
-      if (broken.get(JAVA_INT, 0) != 0) {
+      MemorySegment violations = memory.allocate(JAVA_INT);
+      check(Native.status(requireOpen(), DBSTATUS_DEFERRED_FKS, violations, memory.allocate(JAVA_INT)));
+      if (violations.get(JAVA_INT, 0) != 0) {
         throw new SqliteException(
-            CONSTRAINT_REFERENCE, "FOREIGN KEY constraint failed", SqliteException.NO_OFFSET, null);
+            CONSTRAINT_FOREIGNKEY, "FOREIGN KEY constraint failed", SqliteException.NO_OFFSET, null);
       }
     }
   }
 
-  /// Counts the runs of statements: the one that SQLite is in now, also from within a function
-  /// that it calls, whose own statements are part of it; 0 outside of any.
+  /// Returns the sequence number of the statement execution in progress, or 0 if there is none.
+  /// Statements that a SQL function runs belong to the execution that called the function.
   public long run() {
-    return run;
+    return currentExecutionId;
   }
 
-  /// The last run that was begun.
+  /// Returns the sequence number of the most recently started execution.
   public long lastRun() {
-    return runs;
+    return lastExecutionId;
   }
 
-  /// Has `told` hear of runs that fail; null ends that.
-  public void onFailure(@Nullable FailedRuns told) {
-    failedRuns = told;
+  /// Sets the listener for failed executions; null removes it.
+  public void onFailure(@Nullable FailureListener listener) {
+    failureListener = listener;
   }
 
-  /// Hears of a run that has failed, before its caller does. What it wrote is undone by then, or
-  /// the whole transaction, or nothing, as the conflict clause says. Must run no SQL.
+  /// Notified of a failed execution before the caller sees the exception. By then SQLite has rolled
+  /// back the statement, the whole transaction or nothing, depending on the conflict clause. The
+  /// listener must not run SQL.
   @FunctionalInterface
-  public interface FailedRuns {
-    /// @param mayWrite whether the statement is one that writes
-    void failed(long run, boolean mayWrite);
+  public interface FailureListener {
+    /// @param mayWrite whether the statement can modify the database
+    void failed(long executionId, boolean mayWrite);
   }
 
   // Control.
 
-  /// Ends what is running with [SqliteException#isInterrupted]; does nothing if nothing is
-  /// running or the connection is closed. From any thread. To stop also what has not begun yet,
-  /// use [#stopWhen].
+  /// Aborts the running statement with [SqliteException#isInterrupted]. Does nothing if no statement
+  /// is running or the connection is closed. Safe to call from any thread. To also stop statements
+  /// that have not started yet, use [#stopWhen].
   public void interrupt() {
     synchronized (handleLock) {
       if (handle != 0) {
@@ -278,59 +285,61 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /// Asks `condition` now and then while statements run, and interrupts them once it is true;
-  /// null asks no more. The condition must not use the connection. A deadline is
-  /// `() -> System.nanoTime() - deadlineNanos > 0`.
+  /// Polls `condition` while statements run and interrupts them once it is true; null removes the
+  /// condition. The condition must not use the connection. For a deadline, pass `() ->
+  /// System.nanoTime() - deadlineNanos > 0`.
   public void stopWhen(@Nullable BooleanSupplier condition) {
-    Native.progressHandler(open(), INSTRUCTIONS_PER_STOP_CHECK, upcalls().stopWhen(condition));
+    Native.progressHandler(requireOpen(), INSTRUCTIONS_PER_STOP_CHECK, upcalls().stopWhen(condition));
   }
 
-  /// Runs a statement that [#stopWhen] does not end. SQLite counts the instructions of a prepared
-  /// statement over all its runs, and asks also when one has done its work: a transaction that
-  /// has begun, or is committed, would be reported as interrupted.
+  /// Runs a statement with the [#stopWhen] condition disabled. SQLite counts a prepared statement's
+  /// instructions across all its executions and may poll the condition after the work is done, so a
+  /// successful BEGIN or COMMIT could otherwise be reported as interrupted.
   public void steadily(Statement statement) {
-    upcalls().steady(true);
+    upcalls().setUninterruptible(true);
     try {
       statement.run();
     } finally {
-      upcalls().steady(false);
+      upcalls().setUninterruptible(false);
     }
   }
 
-  /// How long to wait for a lock of another connection before failing as busy; zero at first.
+  /// Sets how long to wait for another connection's lock before failing as busy. The default is
+  /// zero.
   public void busyTimeout(Duration timeout) {
     int millis = Math.clamp(timeout.toMillis(), 0, Integer.MAX_VALUE);
-    check(Native.busyTimeout(open(), millis));
+    check(Native.busyTimeout(requireOpen(), millis));
   }
 
-  /// Has `authorizer` judge all statements compiled from now on; null ends that.
+  /// Sets the authorizer for all statements compiled from now on; null removes it.
   public void authorizer(@Nullable Authorizer authorizer) {
-    check(Native.setAuthorizer(open(), upcalls().authorizer(authorizer)));
+    check(Native.setAuthorizer(requireOpen(), upcalls().authorizer(authorizer)));
   }
 
-  /// Has `told` hear after each commit of this connection how many frames the write-ahead log
-  /// then has, and ends the checkpoints that SQLite makes by itself: from now on they are the
-  /// caller's to make. Called within the commit, on its thread; must not use the connection.
+  /// Calls `listener` after each commit on this connection with the number of frames in the
+  /// write-ahead log. This disables SQLite's automatic checkpoints, so the caller must run them. The
+  /// listener runs inside the commit, on its thread, and must not use the connection.
   ///
   /// Sources: sqlite.org/c3ref/wal_hook.html.
-  public void afterCommit(IntConsumer told) {
-    Native.walHook(open(), upcalls().afterCommit(told));
+  public void afterCommit(IntConsumer listener) {
+    Native.walHook(requireOpen(), upcalls().afterCommit(listener));
   }
 
-  /// Lowers or raises a limit and returns what it was.
+  /// Sets a limit and returns its previous value.
   public int limit(Limit limit, int value) {
-    return Native.limit(open(), limit.code, value);
+    return Native.limit(requireOpen(), limit.code, value);
   }
 
   public void set(Setting setting, boolean on) {
-    check(Native.dbConfig(open(), setting.code, on ? 1 : 0));
+    check(Native.dbConfig(requireOpen(), setting.code, on ? 1 : 0));
   }
 
-  /// The collation that the definition of a column gives it, as `BINARY`.
+  /// Returns the declared collation of a column, such as `BINARY`.
+  ///
   ///
   /// @throws SqliteException if there is no such column
   public String collation(String table, String column) {
-    long db = open();
+    long db = requireOpen();
     try (Arena text = Arena.ofConfined()) {
       MemorySegment out = text.allocate(JAVA_LONG);
       check(
@@ -346,7 +355,8 @@ public final class Connection implements AutoCloseable {
 
   // Functions.
 
-  /// Adds or replaces a function of SQL. What it takes is freed with the connection, not before.
+  /// Registers or replaces a SQL function. Its resources are freed only when the connection closes.
+  ///
   ///
   /// @param argumentCount 0 to 127, or -1 for any number
   public void createFunction(
@@ -356,38 +366,38 @@ public final class Connection implements AutoCloseable {
       bits |= flag.bit;
     }
     ScalarUpcall upcall = ScalarUpcall.of(function, upcallFailures);
-    callees.add(upcall);
+    upcallTargets.add(upcall);
     try (Arena text = Arena.ofConfined()) {
       MemorySegment utf8 = text.allocateFrom(name, StandardCharsets.UTF_8);
-      check(Native.createFunction(open(), utf8, argumentCount, bits, upcall.stub));
+      check(Native.createFunction(requireOpen(), utf8, argumentCount, bits, upcall.stub));
     }
   }
 
-  /// Adds or replaces a table of SQL whose rows Java computes, such as [GenerateSeries].
+  /// Registers or replaces a table-valued function, such as [GenerateSeries].
   public void createTableFunction(String name, TableFunction function) {
     TableModule module = TableModule.of(function, upcallFailures);
-    callees.add(module);
+    upcallTargets.add(module);
     try (Arena text = Arena.ofConfined()) {
       MemorySegment utf8 = text.allocateFrom(name, StandardCharsets.UTF_8);
-      check(Native.createModule(open(), utf8, module.struct));
+      check(Native.createModule(requireOpen(), utf8, module.struct));
     }
   }
 
-  // The file.
+  // Serialization, backup and checkpoints.
 
-  /// The whole main database as the bytes of its file. Call it outside of transactions.
+  /// Returns the main database in file format. Call it outside a transaction.
   public byte[] serialize() {
     return serialized("main", image -> image.toArray(JAVA_BYTE));
   }
 
-  /// A database as others can [#attach] it: `main`, or what is attached under this name. Call it
-  /// outside of transactions.
+  /// Returns an image of `main` or of an attached database, which other connections can [#attach].
+  /// Call it outside a transaction.
   public DatabaseImage image(String schema) {
     return serialized(schema, DatabaseImage::new);
   }
 
   private <T> T serialized(String schema, Function<MemorySegment, T> copy) {
-    long db = open();
+    long db = requireOpen();
     try (Arena out = Arena.ofConfined()) {
       MemorySegment size = out.allocate(JAVA_LONG);
       long image = Native.serialize(db, out.allocateFrom(schema), size);
@@ -403,12 +413,13 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /// Replaces the main database by one in memory with this content; a file it had is untouched.
-  /// No statement may be under way. An image of a database in WAL mode cannot be read: leave that
-  /// mode before it is taken.
+  /// Replaces the main database with an in-memory database that has this content. The previous
+  /// database file, if any, is not modified. No statement may be running. An image of a database in
+  /// WAL mode is unreadable, so leave WAL mode before serializing.
   public void deserialize(byte[] image) {
-    long db = open();
-    // One byte at least: an empty database has an empty image, and SQLite wants a pointer.
+    long db = requireOpen();
+    // Allocate at least one byte: an empty database has an empty image, but SQLite requires a
+    // pointer.
     long copy = Native.malloc(Math.max(image.length, 1));
     if (copy == 0) {
       throw failure(ResultCode.NOMEM);
@@ -420,15 +431,16 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /// Attaches a database that is read where it is in memory, and that nobody can write. It takes
-  /// the place of one that was attached so under this name, and does nothing if it is that one.
+  /// Attaches an image as a read-only database, without copying it. It replaces any image already
+  /// attached under this name; attaching the same image again does nothing.
   ///
-  /// This can be done within a transaction too, unless that has read the former one. An
-  /// [#authorizer] must let `ATTACH` pass.
+  /// This also works inside a transaction, unless the transaction has read the previous image. The
+  /// [#authorizer] must allow `ATTACH`.
   ///
-  /// @param schema a plain name
+  ///
+  /// @param schema an identifier that needs no quoting
   public void attach(String schema, DatabaseImage image) {
-    long db = open();
+    long db = requireOpen();
     if (images.get(schema) == image) {
       return;
     }
@@ -445,34 +457,35 @@ public final class Connection implements AutoCloseable {
               image.byteSize(),
               DESERIALIZE_READONLY));
     }
-    images.put(schema, image); // which keeps its memory from being given back
-    exec("PRAGMA " + schema + ".mmap_size = " + image.byteSize()); // no copies of its pages
+    images.put(schema, image); // the reference keeps the image's memory alive
+    exec("PRAGMA " + schema + ".mmap_size = " + image.byteSize()); // avoids copying its pages
   }
 
-  /// Gives the main database the content of another one, in one transaction: other connections,
-  /// and whoever comes after a crash, see the former or the new as a whole. No transaction may be
-  /// under way on either, and nobody may write to the other meanwhile.
+  /// Replaces the contents of the main database with those of `source` in one transaction. Other
+  /// connections, and recovery after a crash, see either the old or the new contents. Neither
+  /// connection may have an open transaction, and `source` must not be written during the copy.
   ///
   /// Sources: sqlite.org/backup.html.
   ///
-  /// @param pagesLeft is told now and then how many there are to copy
-  /// @throws SqliteException also, as [ResultCode#READONLY], if this database has a write-ahead
-  ///     log and pages of another size
-  public void replaceBy(Connection other, IntConsumer pagesLeft) {
-    long db = open();
+  ///
+  /// @param pagesLeft periodically receives the number of pages left to copy
+  /// @throws SqliteException if the copy fails; with [ResultCode#READONLY] if this database is in
+  ///     WAL mode and has a different page size
+  public void replaceBy(Connection source, IntConsumer pagesLeft) {
+    long db = requireOpen();
     try (Arena text = Arena.ofConfined()) {
-      long copy = Native.beginCopy(other.open(), db, text.allocateFrom("main"));
+      long copy = Native.backupInit(source.requireOpen(), db, text.allocateFrom("main"));
       if (copy == 0) {
         throw failure(ResultCode.ERROR);
       }
       int result;
       try {
         do {
-          result = Native.copyPages(copy, PAGES_PER_STEP);
-          pagesLeft.accept(Native.pagesLeft(copy));
+          result = Native.backupStep(copy, PAGES_PER_STEP);
+          pagesLeft.accept(Native.backupRemaining(copy));
         } while (result == ResultCode.OK);
       } finally {
-        Native.endCopy(copy); // undoes what is not complete
+        Native.backupFinish(copy); // rolls back an incomplete copy
       }
       if (result != ResultCode.DONE) {
         throw failure(result);
@@ -480,9 +493,9 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /// Moves the write-ahead log of all attached databases into their files.
+  /// Checkpoints the write-ahead logs of all attached databases.
   public Checkpoint checkpoint(Checkpoint.Mode mode) {
-    long db = open();
+    long db = requireOpen();
     try (Arena out = Arena.ofConfined()) {
       MemorySegment log = out.allocate(JAVA_INT);
       MemorySegment copied = out.allocate(JAVA_INT);
@@ -495,13 +508,14 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /// Waits until the disk has what checkpoints have copied into the main database's file. They do
-  /// so themselves only when they have come to the end of the log.
+  /// Calls `fsync` on the main database file, to make checkpointed pages durable. A checkpoint does
+  /// this itself only when it reaches the end of the log.
   ///
-  /// Java's own files cannot do it: to close one would end the process's locks on the database.
+  /// Java's file API cannot be used for this, because closing the file would release the process's
+  /// POSIX locks on the database.
   public void sync() {
     try (Arena out = Arena.ofConfined()) {
-      int result = Native.sync(open(), out.allocate(JAVA_LONG));
+      int result = Native.sync(requireOpen(), out.allocate(JAVA_LONG));
       if (result != ResultCode.OK) {
         throw new SqliteException(
             result, Native.errorText(result), SqliteException.NO_OFFSET, null);
@@ -509,11 +523,11 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  /// Frees all statements and the connection; an open transaction is rolled back.
+  /// Frees all statements and closes the connection. An open transaction is rolled back.
   @Override
   public void close() {
-    if (upcallFailures.inside()) {
-      throw new IllegalStateException("close from within a function called by SQLite");
+    if (upcallFailures.isInCallback()) {
+      throw new IllegalStateException("cannot close the connection from within a function called by SQLite");
     }
     long db;
     synchronized (handleLock) {
@@ -528,52 +542,53 @@ public final class Connection implements AutoCloseable {
     }
     statements.clear();
     Native.close(db);
-    callees.forEach(Callee::release); // only now: SQLite held the addresses of their code
+    upcallTargets.forEach(UpcallTarget::release); // only after closing: SQLite held pointers to their stubs
     images.clear();
   }
 
-  // For statements.
+  // Internal methods used by Statement.
 
-  /// "Read-only file system", on Linux and macOS.
+  /// The errno for "Read-only file system" on Linux and macOS.
   private static final int EROFS = 30;
 
-  long beginRun() {
-    return run != 0 ? run : ++runs;
+  long beginExecution() {
+    return currentExecutionId != 0 ? currentExecutionId : ++lastExecutionId;
   }
 
-  /// @return the run that SQLite was in before
-  long enter(long entered) {
-    long outer = run;
-    run = entered;
+  /// @return the previously current execution
+  long enterExecution(long executionId) {
+    long outer = currentExecutionId;
+    currentExecutionId = executionId;
     return outer;
   }
 
-  void failed(long failedRun, boolean mayWrite) {
-    FailedRuns told = failedRuns;
-    if (told != null) {
-      told.failed(failedRun, mayWrite);
+  void failed(long executionId, boolean mayWrite) {
+    FailureListener listener = failureListener;
+    if (listener != null) {
+      listener.failed(executionId, mayWrite);
     }
   }
 
-  /// A failure with what SQLite says about it. An `Error` from a callback is thrown instead.
+  /// Creates an exception with SQLite's error message. If a callback threw an `Error`, throws that
+  /// instead.
   SqliteException failure(int result) {
     Throwable thrown = upcallFailures.take();
     if (thrown instanceof Error error) {
       throw error;
     }
-    long db = open();
+    long db = requireOpen();
     if ((result & 0xFF) == ResultCode.IOERR && Native.systemErrno(db) == EROFS) {
-      // Of a file system that the kernel has made read-only under us, as after an error of
-      // the disk. SQLite speaks of whichever write or sync found out.
+      // The kernel has remounted the file system read-only, for example after a disk error. SQLite
+      // would only report the write or sync that happened to fail.
       return new SqliteException(
           ResultCode.READONLY, "the disk has become read-only", SqliteException.NO_OFFSET, thrown);
     }
-    boolean told = (result & 0xFF) != ResultCode.MISUSE && (result & 0xFF) != ResultCode.NOMEM;
-    String message = told ? Native.errorMessage(db) : Native.errorText(result);
+    boolean hasDetailedMessage = (result & 0xFF) != ResultCode.MISUSE && (result & 0xFF) != ResultCode.NOMEM;
+    String message = hasDetailedMessage ? Native.errorMessage(db) : Native.errorText(result);
     return new SqliteException(result, message, Native.errorOffset(db), thrown);
   }
 
-  /// Reads UTF-8 text; the bytes take no allocation unless they are many.
+  /// Decodes UTF-8 text. Only long texts need a temporary byte array.
   String text(long pointer, int length) {
     if (length > SCRATCH_BYTES) {
       return new String(Native.copy(pointer, length), StandardCharsets.UTF_8);
@@ -582,10 +597,10 @@ public final class Connection implements AutoCloseable {
     return new String(scratch, 0, length, StandardCharsets.UTF_8);
   }
 
-  void giveBack(Statement statement) {
-    Statement surplus = cache.put(statement);
-    if (surplus != null) {
-      free(surplus);
+  void returnToCache(Statement statement) {
+    Statement evicted = cache.put(statement);
+    if (evicted != null) {
+      free(evicted);
     }
   }
 
@@ -598,8 +613,8 @@ public final class Connection implements AutoCloseable {
     statements.remove(statement);
   }
 
-  private Statement prepareOne(String sql, boolean keep) {
-    Statement statement = compile(sql, keep);
+  private Statement prepareOne(String sql, boolean cacheable) {
+    Statement statement = compile(sql, cacheable);
     if (statement == null) {
       throw misuse("No statement provided");
     }
@@ -610,8 +625,8 @@ public final class Connection implements AutoCloseable {
     return statement;
   }
 
-  private @Nullable Statement compile(String sql, boolean keep) {
-    long db = open();
+  private @Nullable Statement compile(String sql, boolean cacheable) {
+    long db = requireOpen();
     requirePlatformThread();
     requireNoNul(sql);
     byte[] utf8 = sql.getBytes(StandardCharsets.UTF_8);
@@ -624,19 +639,19 @@ public final class Connection implements AutoCloseable {
       MemorySegment.copy(utf8, 0, text, JAVA_BYTE, 0, utf8.length);
       MemorySegment out = memory.allocate(JAVA_LONG, 2);
       MemorySegment outTail = out.asSlice(Long.BYTES);
-      int flags = keep ? PREPARE_PERSISTENT : 0;
+      int flags = cacheable ? PREPARE_PERSISTENT : 0;
       check(Native.prepare(db, text, flags, out, outTail));
       int end = (int) (outTail.get(JAVA_LONG, 0) - text.address());
       int next = SqlTail.nextStatement(utf8, end);
       String tail = new String(utf8, next, utf8.length - next, StandardCharsets.UTF_8);
-      String own = tail.isEmpty() ? sql : new String(utf8, 0, end, StandardCharsets.UTF_8);
-      var statement = new Statement(this, out.get(JAVA_LONG, 0), own, tail, keep);
+      String statementSql = tail.isEmpty() ? sql : new String(utf8, 0, end, StandardCharsets.UTF_8);
+      var statement = new Statement(this, out.get(JAVA_LONG, 0), statementSql, tail, cacheable);
       statements.add(statement);
       return statement;
     }
   }
 
-  /// SQLite would stop reading there, so that what is checked and what runs could differ.
+  /// SQLite stops reading at a NUL, so the SQL that was checked could differ from the SQL that runs.
   private static void requireNoNul(String sql) {
     if (sql.indexOf('\0') >= 0) {
       throw misuse("SQL contains a NUL character");
@@ -649,18 +664,18 @@ public final class Connection implements AutoCloseable {
 
   private static void requirePlatformThread() {
     if (Thread.currentThread().isVirtual()) {
-      throw new IllegalStateException("SQLite on a virtual thread would pin its carrier");
+      throw new IllegalStateException("SQLite must be called from a platform thread; a virtual thread would pin its carrier");
     }
   }
 
   private ConnectionUpcalls upcalls() {
-    ConnectionUpcalls made = upcalls;
-    if (made == null) {
-      made = ConnectionUpcalls.of(upcallFailures);
-      callees.add(made);
-      upcalls = made;
+    ConnectionUpcalls current = upcalls;
+    if (current == null) {
+      current = ConnectionUpcalls.of(upcallFailures);
+      upcallTargets.add(current);
+      upcalls = current;
     }
-    return made;
+    return current;
   }
 
   private void check(int result) {
@@ -669,7 +684,7 @@ public final class Connection implements AutoCloseable {
     }
   }
 
-  private long open() {
+  private long requireOpen() {
     long db = handle;
     if (db == 0) {
       throw new IllegalStateException("the connection is closed");

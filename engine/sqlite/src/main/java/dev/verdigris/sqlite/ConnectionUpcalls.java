@@ -5,8 +5,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What SQLite calls for the authorizer, the stop condition and the commits of one connection.
-final class ConnectionUpcalls implements Callee {
+/// The authorizer, progress and commit callbacks of one connection.
+final class ConnectionUpcalls implements UpcallTarget {
   private static final Pool<ConnectionUpcalls> POOL = new Pool<>(ConnectionUpcalls::new);
 
   private final MemorySegment authorizeStub;
@@ -14,8 +14,8 @@ final class ConnectionUpcalls implements Callee {
   private final MemorySegment committedStub;
   private UpcallFailures failures = new UpcallFailures();
   private @Nullable Authorizer authorizer;
-  private @Nullable BooleanSupplier stop;
-  private boolean isSteady;
+  private @Nullable BooleanSupplier stopCondition;
+  private boolean isUninterruptible;
   private @Nullable IntConsumer afterCommit;
 
   private ConnectionUpcalls() {
@@ -36,10 +36,10 @@ final class ConnectionUpcalls implements Callee {
   @Override
   public void release() {
     authorizer = null;
-    stop = null;
+    stopCondition = null;
     afterCommit = null;
     failures = new UpcallFailures();
-    POOL.giveBack(this);
+    POOL.release(this);
   }
 
   MemorySegment authorizer(@Nullable Authorizer newAuthorizer) {
@@ -47,9 +47,9 @@ final class ConnectionUpcalls implements Callee {
     return newAuthorizer == null ? MemorySegment.NULL : authorizeStub;
   }
 
-  MemorySegment stopWhen(@Nullable BooleanSupplier newStop) {
-    stop = newStop;
-    return newStop == null ? MemorySegment.NULL : progressStub;
+  MemorySegment stopWhen(@Nullable BooleanSupplier condition) {
+    stopCondition = condition;
+    return condition == null ? MemorySegment.NULL : progressStub;
   }
 
   MemorySegment afterCommit(IntConsumer newAfterCommit) {
@@ -57,20 +57,20 @@ final class ConnectionUpcalls implements Callee {
     return committedStub;
   }
 
-  /// Whether [#stopWhen] is not asked.
-  void steady(boolean wanted) {
-    isSteady = wanted;
+  /// Sets whether the [#stopWhen] condition is ignored.
+  void setUninterruptible(boolean uninterruptible) {
+    isUninterruptible = uninterruptible;
   }
 
   /// `int (void*, int, const char*, const char*, const char*, const char*)`.
   private int authorize(int action, long first, long second, long database, long within) {
     failures.enter();
     try {
-      Authorizer judge = authorizer;
-      if (judge == null) {
+      Authorizer current = authorizer;
+      if (current == null) {
         return Authorizer.Verdict.ALLOW.code;
       }
-      return judge.judge(
+      return current.judge(
               Authorizer.Action.of(action),
               Native.string(first),
               Native.string(second),
@@ -78,40 +78,41 @@ final class ConnectionUpcalls implements Callee {
               Native.string(within))
           .code;
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
       return Authorizer.Verdict.DENY.code;
     } finally {
       failures.leave();
     }
   }
 
-  /// `int (void*)`; anything but zero interrupts.
+  /// `int (void*)`. A non-zero result interrupts the statement.
   private int progress() {
-    if (isSteady) {
+    if (isUninterruptible) {
       return 0;
     }
     failures.enter();
     try {
-      BooleanSupplier condition = stop;
+      BooleanSupplier condition = stopCondition;
       return condition != null && condition.getAsBoolean() ? 1 : 0;
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
       return 1;
     } finally {
       failures.leave();
     }
   }
 
-  /// `int (void*, sqlite3*, const char*, int)`. The commit is done: it must not fail any more.
+  /// `int (void*, sqlite3*, const char*, int)`. The commit has completed, so this must not report an
+  /// error.
   private int committed(int frames) {
     failures.enter();
     try {
-      IntConsumer told = afterCommit;
-      if (told != null) {
-        told.accept(frames);
+      IntConsumer listener = afterCommit;
+      if (listener != null) {
+        listener.accept(frames);
       }
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
     } finally {
       failures.leave();
     }

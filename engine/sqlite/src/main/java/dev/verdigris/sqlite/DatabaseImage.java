@@ -3,12 +3,12 @@ package dev.verdigris.sqlite;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/// What a database held at one time. Any number of connections can [read it][Connection#attach]
-/// where it is; its memory is given back once nobody refers to it.
+/// An immutable in-memory copy of a database. Any number of connections can
+/// [attach][Connection#attach] it without copying. Its memory is freed once it is unreachable.
 public final class DatabaseImage {
   final MemorySegment bytes;
 
-  /// @param source is copied
+  /// Copies `source`.
   DatabaseImage(MemorySegment source) {
     bytes = Arena.ofAuto().allocate(source.byteSize(), Long.BYTES).copyFrom(source);
   }

@@ -5,18 +5,18 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/// The smallest shared object that `dlopen` accepts: one exported function, which jumps to a given
-/// address of this process and leaves the arguments as they are.
+/// Generates the smallest shared object that `dlopen` accepts. It exports one function, which jumps
+/// to a given address in this process with its arguments unchanged.
 ///
-/// The file is one page of headers, symbol and code, mapped readable and executable, and one of the
-/// dynamic section, mapped writable because older C libraries relocate it in place. Nothing is both
-/// writable and executable, and a `PT_GNU_STACK` header asks for a plain stack; without it the
-/// loader would make all stacks executable. The second segment starts 64 KiB on, the largest page
-/// of either machine.
+/// The file has one page of headers, symbol and code, mapped readable and executable, and one page
+/// for the dynamic section, mapped writable because older C libraries relocate it in place. Nothing
+/// is both writable and executable. A `PT_GNU_STACK` header requests a non-executable stack; without
+/// it, the loader would make all stacks executable. The second segment starts at 64 KiB, the largest
+/// page size of the supported architectures.
 ///
 /// Sources: System V ABI, chapters 4 and 5; `elf(5)`.
 final class EntryPointFile {
-  /// The exported function.
+  /// The name of the exported function.
   static final String SYMBOL = "sqlite3_verdigris_init";
 
   private static final int PAGE = 0x1_0000;
@@ -25,7 +25,7 @@ final class EntryPointFile {
   private static final int SYMBOL_BYTES = 24;
   private static final int SEGMENTS = 4;
 
-  // Offsets in the file, and addresses of all but the dynamic section.
+  // File offsets, which are also the virtual addresses of everything except the dynamic section.
   private static final int HASH = HEADER_BYTES + SEGMENTS * SEGMENT_BYTES;
   private static final int SYMBOLS = HASH + 24;
   private static final int NAMES = SYMBOLS + 2 * SYMBOL_BYTES;
@@ -40,41 +40,42 @@ final class EntryPointFile {
 
   private EntryPointFile() {}
 
-  /// A processor we can write a jump for, running Linux.
+  /// A supported CPU architecture on Linux.
   enum Machine {
     X86_64(62, "x86_64", "/lib64/ld-linux-x86-64.so.2"),
     AARCH64(183, "aarch64", "/lib/ld-linux-aarch64.so.1");
 
     private final int elfMachine;
 
-    /// What the driver calls it.
-    final String folder;
+    /// The driver's resource directory for this architecture.
+    final String resourceDirectory;
 
-    /// The dynamic linker of GNU's C library.
+    /// The path of glibc's dynamic linker.
     final String loader;
 
-    Machine(int elfMachine, String folder, String loader) {
+    Machine(int elfMachine, String resourceDirectory, String loader) {
       this.elfMachine = elfMachine;
-      this.folder = folder;
+      this.resourceDirectory = resourceDirectory;
       this.loader = loader;
     }
 
-    /// The machine we run on.
+    /// Returns the architecture of this host.
     ///
-    /// @throws SqliteUnavailableException if it is none of these
+    ///
+    /// @throws SqliteUnavailableException if it is not supported
     static Machine current() {
       String system = System.getProperty("os.name");
-      String processor = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
-      if (system.equals("Linux") && processor.equals("amd64")) {
+      String architecture = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
+      if (system.equals("Linux") && architecture.equals("amd64")) {
         return X86_64;
       }
-      if (system.equals("Linux") && processor.equals("aarch64")) {
+      if (system.equals("Linux") && architecture.equals("aarch64")) {
         return AARCH64;
       }
-      throw new SqliteUnavailableException("not usable on " + system + " " + processor);
+      throw new SqliteUnavailableException("not supported on " + system + " " + architecture);
     }
 
-    /// A jump through a register that no caller expects to be kept.
+    /// Writes an indirect jump through a caller-saved scratch register.
     private void writeJump(ByteBuffer out, long target) {
       switch (this) {
         case X86_64 -> // movabs rax, target; jmp rax
@@ -85,7 +86,8 @@ final class EntryPointFile {
     }
   }
 
-  /// The file's bytes; valid for this process only, as `target` is an address of it.
+  /// Returns the file's contents. They are valid only in this process, because `target` is one of
+  /// its addresses.
   static byte[] jumpingTo(long target, Machine machine) {
     ByteBuffer out = ByteBuffer.allocate(DYNAMIC + DYNAMIC_BYTES);
     out.order(ByteOrder.LITTLE_ENDIAN);

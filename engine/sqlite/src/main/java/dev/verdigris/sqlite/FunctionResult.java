@@ -3,19 +3,19 @@ package dev.verdigris.sqlite;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Where a call from SQL leaves its one result; the last one set counts. A reused view: see
-/// [ScalarFunction].
+/// Receives the result of a SQL function call. The last value set wins. The object is a reused view;
+/// see [ScalarFunction].
 public final class FunctionResult {
   private long context;
 
   FunctionResult() {}
 
   /// Sets the `sqlite3_context*`.
-  void view(long context) {
+  void pointAt(long context) {
     this.context = context;
   }
 
-  long viewed() {
+  long currentContext() {
     return context;
   }
 
@@ -40,7 +40,7 @@ public final class FunctionResult {
     }
   }
 
-  /// Text from its UTF-8 bytes, which are copied and not checked.
+  /// Sets a text result from UTF-8 bytes, which are copied but not validated.
   public void setTextUtf8(byte[] utf8) {
     Native.resultText(context, utf8);
   }
@@ -53,7 +53,7 @@ public final class FunctionResult {
     }
   }
 
-  /// The argument itself, type and all.
+  /// Sets the result to one of the arguments, preserving its type.
   public void setArgument(Arguments arguments, int argument) {
     Native.resultValue(context, arguments.value(argument));
   }
@@ -63,7 +63,8 @@ public final class FunctionResult {
     Native.resultError(context, message.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Fails the statement because of what was thrown, even if memory is too short to say so.
+  /// Fails the statement with the throwable's message, or as out of memory if the message cannot be
+  /// set.
   void setFailure(Throwable thrown) {
     try {
       setError(UpcallFailures.message(thrown));

@@ -2,16 +2,17 @@ package dev.verdigris.sqlite;
 
 import java.util.List;
 
-/// `generate_series(start, stop, step)`: the integers from `start` to `stop`, both included.
+/// `generate_series(start, stop, step)` returns the integers from `start` to `stop`, inclusive.
 ///
-/// As the extension of the same name in the SQLite shell: without `stop` it goes to 4294967295, a
-/// step of 0 is 1, a negative one counts down, a NULL argument gives no rows.
+/// It behaves like the extension of the same name in the SQLite shell: `stop` defaults to
+/// 4294967295, a step of 0 means 1, a negative step counts down, and a NULL argument produces no
+/// rows.
 ///
 /// Sources: sqlite.org/series.html.
 public final class GenerateSeries implements TableFunction {
   private static final long DEFAULT_STOP = 0xFFFF_FFFFL;
 
-  /// A function without state: one does for any number of connections.
+  /// Creates the function. It is stateless, so connections can share one instance.
   public GenerateSeries() {}
 
   @Override

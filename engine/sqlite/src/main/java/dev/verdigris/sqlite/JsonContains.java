@@ -4,11 +4,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// `corro_json_contains(selector, value)`: whether every key of the one JSON object is in the other
-/// with a value that contains its own. What is not an object must be equal, numbers by kind too:
-/// `1` is not `1.0`. Text that is not JSON fails the statement; NULL gives NULL.
+/// `corro_json_contains(selector, value)` returns whether every key of the JSON object `selector`
+/// exists in `value` with a value that recursively contains the selector's. Non-objects must be
+/// equal, and numbers must also have the same type: `1` does not equal `1.0`. Invalid JSON fails the
+/// statement. A NULL argument returns NULL.
 public final class JsonContains implements ScalarFunction {
-  /// A function without state: one does for any number of connections.
+  /// Creates the function. It is stateless, so connections can share one instance.
   public JsonContains() {}
 
   @Override
@@ -22,12 +23,12 @@ public final class JsonContains implements ScalarFunction {
   }
 
   private static boolean contains(@Nullable Object selector, @Nullable Object value) {
-    if (!(selector instanceof Map<?, ?> wanted) || !(value instanceof Map<?, ?> there)) {
+    if (!(selector instanceof Map<?, ?> expected) || !(value instanceof Map<?, ?> actual)) {
       return Objects.equals(selector, value);
     }
-    for (Map.Entry<?, ?> entry : wanted.entrySet()) {
-      if (!there.containsKey(entry.getKey())
-          || !contains(entry.getValue(), there.get(entry.getKey()))) {
+    for (Map.Entry<?, ?> entry : expected.entrySet()) {
+      if (!actual.containsKey(entry.getKey())
+          || !contains(entry.getValue(), actual.get(entry.getKey()))) {
         return false;
       }
     }

@@ -7,33 +7,33 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads JSON that is short: the arguments of a function of SQL.
+/// Parses short JSON documents, such as the arguments of a SQL function.
 ///
-/// Values are maps, lists, strings, booleans, null, `BigInteger` for numbers without point and
-/// exponent, and `Double` for others. Of two equal keys the last counts.
+/// Values are maps, lists, strings, booleans, null, `BigInteger` for numbers without a fraction or
+/// exponent, and `Double` for other numbers. If a key is repeated, the last value wins.
 ///
 /// Sources: RFC 8259.
 public final class JsonText {
-  /// How deep arrays and objects may be nested.
+  /// The maximum nesting depth of arrays and objects.
   static final int NESTING_MAX = 128;
 
-  /// Reading a number takes the square of its length.
+  /// Limited because parsing a number takes time quadratic in its length.
   static final int NUMBER_CHARACTERS_MAX = 1_000;
 
   private final String text;
-  private int at;
+  private int position;
   private int depth;
 
   private JsonText(String text) {
     this.text = text;
   }
 
-  /// @throws IllegalArgumentException if `text` is not one JSON value
+  /// @throws IllegalArgumentException if `text` is not exactly one JSON value
   public static @Nullable Object parse(String text) {
     var json = new JsonText(text);
     Object value = json.value();
     json.skipSpace();
-    if (json.at < text.length()) {
+    if (json.position < text.length()) {
       throw json.malformed("trailing characters");
     }
     return value;
@@ -45,9 +45,9 @@ public final class JsonText {
       case '{' -> object();
       case '[' -> array();
       case '"' -> string();
-      case 't' -> word("true", true);
-      case 'f' -> word("false", false);
-      case 'n' -> word("null", null);
+      case 't' -> literal("true", true);
+      case 'f' -> literal("false", false);
+      case 'n' -> literal("null", null);
       default -> number();
     };
   }
@@ -55,16 +55,16 @@ public final class JsonText {
   private Map<String, @Nullable Object> object() {
     var members = new LinkedHashMap<String, @Nullable Object>();
     enter();
-    if (!takeIf('}')) {
+    if (!accept('}')) {
       do {
         skipSpace();
         String key = string();
         skipSpace();
-        take(':');
+        expect(':');
         members.put(key, value());
         skipSpace();
-      } while (takeIf(','));
-      take('}');
+      } while (accept(','));
+      expect('}');
     }
     depth--;
     return members;
@@ -73,19 +73,19 @@ public final class JsonText {
   private List<@Nullable Object> array() {
     var elements = new ArrayList<@Nullable Object>();
     enter();
-    if (!takeIf(']')) {
+    if (!accept(']')) {
       do {
         elements.add(value());
         skipSpace();
-      } while (takeIf(','));
-      take(']');
+      } while (accept(','));
+      expect(']');
     }
     depth--;
     return elements;
   }
 
   private void enter() {
-    at++;
+    position++;
     if (++depth > NESTING_MAX) {
       throw malformed("nested too deep");
     }
@@ -93,11 +93,11 @@ public final class JsonText {
   }
 
   private String string() {
-    take('"');
+    expect('"');
     var out = new StringBuilder();
     while (true) {
       char c = peek();
-      at++;
+      position++;
       if (c == '"') {
         return out.toString();
       }
@@ -110,7 +110,7 @@ public final class JsonText {
 
   private char escape() {
     char c = peek();
-    at++;
+    position++;
     return switch (c) {
       case '"', '\\', '/' -> c;
       case 'b' -> '\b';
@@ -125,7 +125,7 @@ public final class JsonText {
 
   private char hex() {
     int code = 0;
-    for (int i = 0; i < 4; i++, at++) {
+    for (int i = 0; i < 4; i++, position++) {
       int digit = Character.digit(peek(), 16);
       if (digit < 0 || peek() > 'f') {
         throw malformed("bad \\u escape");
@@ -136,77 +136,77 @@ public final class JsonText {
   }
 
   private Object number() {
-    int start = at;
-    takeIf('-');
-    if (!takeIf('0')) {
+    int start = position;
+    accept('-');
+    if (!accept('0')) {
       digits();
     }
     boolean isInteger = true;
-    if (takeIf('.')) {
+    if (accept('.')) {
       isInteger = false;
       digits();
     }
-    if (takeIf('e') || takeIf('E')) {
+    if (accept('e') || accept('E')) {
       isInteger = false;
-      if (!takeIf('+')) {
-        takeIf('-');
+      if (!accept('+')) {
+        accept('-');
       }
       digits();
     }
-    if (at - start > NUMBER_CHARACTERS_MAX) {
+    if (position - start > NUMBER_CHARACTERS_MAX) {
       throw malformed("the number is too long");
     }
-    String number = text.substring(start, at);
-    return isInteger ? new BigInteger(number) : Double.valueOf(number) + 0.0; // no -0.0
+    String number = text.substring(start, position);
+    return isInteger ? new BigInteger(number) : Double.valueOf(number) + 0.0; // normalizes -0.0
   }
 
   private void digits() {
-    int start = at;
-    while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
-      at++;
+    int start = position;
+    while (position < text.length() && text.charAt(position) >= '0' && text.charAt(position) <= '9') {
+      position++;
     }
-    if (at == start) {
+    if (position == start) {
       throw malformed("a value was expected");
     }
   }
 
-  private @Nullable Object word(String word, @Nullable Object value) {
-    if (!text.startsWith(word, at)) {
+  private @Nullable Object literal(String word, @Nullable Object value) {
+    if (!text.startsWith(word, position)) {
       throw malformed("a value was expected");
     }
-    at += word.length();
+    position += word.length();
     return value;
   }
 
   private void skipSpace() {
-    while (at < text.length() && " \t\n\r".indexOf(text.charAt(at)) >= 0) {
-      at++;
+    while (position < text.length() && " \t\n\r".indexOf(text.charAt(position)) >= 0) {
+      position++;
     }
   }
 
   private char peek() {
-    if (at >= text.length()) {
-      throw malformed("it ends early");
+    if (position >= text.length()) {
+      throw malformed("unexpected end of input");
     }
-    return text.charAt(at);
+    return text.charAt(position);
   }
 
-  private void take(char expected) {
+  private void expect(char expected) {
     if (peek() != expected) {
       throw malformed("'" + expected + "' was expected");
     }
-    at++;
+    position++;
   }
 
-  private boolean takeIf(char expected) {
-    if (at < text.length() && text.charAt(at) == expected) {
-      at++;
+  private boolean accept(char expected) {
+    if (position < text.length() && text.charAt(position) == expected) {
+      position++;
       return true;
     }
     return false;
   }
 
-  private IllegalArgumentException malformed(String why) {
-    return new IllegalArgumentException("malformed JSON at character " + at + ": " + why);
+  private IllegalArgumentException malformed(String reason) {
+    return new IllegalArgumentException("malformed JSON at character " + position + ": " + reason);
   }
 }

@@ -1,6 +1,6 @@
 package dev.verdigris.sqlite;
 
-/// A run-time limit of one connection; SQLite's compiled-in limits cannot be passed.
+/// A run-time limit of one connection. It cannot exceed SQLite's compile-time limit.
 ///
 /// Sources: sqlite.org/c3ref/c_limit_attached.html.
 public enum Limit {
@@ -24,7 +24,7 @@ public enum Limit {
   PATTERN_BYTES(8),
   /// The highest parameter number.
   PARAMETERS(9),
-  /// How deep triggers call triggers.
+  /// Recursion depth of triggers.
   TRIGGER_DEPTH(10),
   /// Helper threads of a statement.
   WORKER_THREADS(11);

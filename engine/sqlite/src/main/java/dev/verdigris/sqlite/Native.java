@@ -8,21 +8,23 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// The native functions we call: one line each in the table, one typed method each below.
+/// Bindings for the SQLite C API. Each function has one entry in the table and one typed method
+/// below it.
 ///
-/// The number in the table is the function's place in `sqlite3_api_routines` (`sqlite3ext.h`), the
-/// name without `sqlite3_` is its exported symbol; [SqliteLibrary] serves either. SQLite only
-/// appends to that structure, so a number once right stays right.
+/// An entry gives the exported symbol without its `sqlite3_` prefix and the function's index in
+/// `sqlite3_api_routines` (`sqlite3ext.h`); [SqliteLibrary] resolves it by either. SQLite only
+/// appends to that structure, so the indexes are stable.
 ///
-/// Pointers are `long`: handles are never dereferenced here, and a plain number costs no liveness
-/// check. The methods check nothing; [Connection] and [Statement] do.
+/// Pointers are `long` values: handles are never dereferenced here, and a plain number needs no
+/// liveness check. These methods validate nothing; [Connection] and [Statement] do.
 ///
-/// *Quick* calls skip the thread state change and may be handed a Java array. They must be
-/// short and must not block or call back into Java, so only reading and writing of single values
-/// is marked so, and arrays above [#CRITICAL_BYTES_MAX] go the other way.
+/// *Critical* calls skip the thread state transition and may receive a Java array. They must be
+/// short and must not block or call back into Java. They are therefore used only to read and write
+/// single values, and arrays larger than [#CRITICAL_BYTES_MAX] use ordinary calls.
 @SuppressWarnings("restricted")
 final class Native {
-  /// Bytes copied while the garbage collector waits: about ten microseconds' worth.
+  /// The maximum bytes copied in a critical call, which blocks garbage collection: about ten
+  /// microseconds.
   static final int CRITICAL_BYTES_MAX = 64 * 1024;
 
   /// Tells SQLite to copy the bytes before the call returns.
@@ -30,8 +32,8 @@ final class Native {
 
   private static final byte UTF8 = 1;
 
-  // sqlite.org/c3ref/io_methods.html: how a file is asked for, where among its methods `xSync`
-  // is, and the usual kind of sync.
+  // From sqlite.org/c3ref/io_methods.html: the file control opcode that returns the file object, the
+  // offset of `xSync` in its method table, and the normal sync flag.
   private static final int FILE_POINTER = 7;
   private static final int SYNC_OFFSET = 5 * Long.BYTES;
   private static final int SYNC_NORMAL = 2;
@@ -39,7 +41,7 @@ final class Native {
   /// `SQLITE_NULL`.
   static final int NULL_TYPE = 5;
 
-  /// All of memory: the window through which bytes owned by SQLite are read.
+  /// A segment that spans the whole address space, used to read memory owned by SQLite.
   static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
   private static final SqliteLibrary LIBRARY = SqliteLibrary.load();
@@ -136,73 +138,73 @@ final class Native {
   private Native() {}
 
   static int open(MemorySegment path, MemorySegment outHandle, int flags) {
-    return (int) Calls.words(OPEN, path.address(), outHandle.address(), flags, 0L);
+    return (int) Downcalls.words(OPEN, path.address(), outHandle.address(), flags, 0L);
   }
 
   static int close(long db) {
-    return (int) Calls.words(CLOSE, db);
+    return (int) Downcalls.words(CLOSE, db);
   }
 
   static int exec(long db, MemorySegment sql) {
-    return (int) Calls.words(EXEC, db, sql.address(), 0L, 0L, 0L);
+    return (int) Downcalls.words(EXEC, db, sql.address(), 0L, 0L, 0L);
   }
 
   static void interrupt(long db) {
-    Calls.words(INTERRUPT, db);
+    Downcalls.words(INTERRUPT, db);
   }
 
   static int busyTimeout(long db, int millis) {
-    return (int) Calls.words(BUSY_TIMEOUT, db, millis);
+    return (int) Downcalls.words(BUSY_TIMEOUT, db, millis);
   }
 
   static long changes(long db) {
-    return Calls.quick(CHANGES, db);
+    return Downcalls.critical(CHANGES, db);
   }
 
   static long totalChanges(long db) {
-    return Calls.words(TOTAL_CHANGES, db);
+    return Downcalls.words(TOTAL_CHANGES, db);
   }
 
   static long lastInsertRowid(long db) {
-    return Calls.quick(LAST_ROWID, db);
+    return Downcalls.critical(LAST_ROWID, db);
   }
 
   static void setLastInsertRowid(long db, long rowid) {
-    Calls.quick(SET_LAST_ROWID, db, rowid);
+    Downcalls.critical(SET_LAST_ROWID, db, rowid);
   }
 
   static boolean autocommit(long db) {
-    return (int) Calls.quick(AUTOCOMMIT, db) != 0;
+    return (int) Downcalls.critical(AUTOCOMMIT, db) != 0;
   }
 
   static String errorMessage(long db) {
-    return requireString(Calls.words(ERRMSG, db));
+    return requireString(Downcalls.words(ERRMSG, db));
   }
 
   static String errorText(int code) {
-    return requireString(Calls.words(ERRSTR, code));
+    return requireString(Downcalls.words(ERRSTR, code));
   }
 
   static int errorOffset(long db) {
-    return (int) Calls.words(ERROR_OFFSET, db);
+    return (int) Downcalls.words(ERROR_OFFSET, db);
   }
 
-  /// The `errno` of the system call that failed last.
+  /// Returns the `errno` of the most recent failed system call.
   static int systemErrno(long db) {
-    return (int) Calls.words(SYSTEM_ERRNO, db);
+    return (int) Downcalls.words(SYSTEM_ERRNO, db);
   }
 
-  /// @param current gets an int
-  /// @param highest gets an int
+  /// @param current receives an int
+  /// @param highest receives an int
   static int status(long db, int operation, MemorySegment current, MemorySegment highest) {
-    return (int) Calls.words(DB_STATUS, db, operation, current.address(), highest.address(), 0);
+    return (int) Downcalls.words(DB_STATUS, db, operation, current.address(), highest.address(), 0);
   }
 
-  /// @param out gets the address of the collation's name
+  /// @param out receives the address of the collation's name
   static int collation(
       long db, MemorySegment schema, MemorySegment table, MemorySegment column, MemorySegment out) {
     return (int)
-        Calls.words(
+        Downcalls.words(
             COLUMN_METADATA,
             db,
             schema.address(),
@@ -216,99 +218,100 @@ final class Native {
   }
 
   static int limit(long db, int id, int value) {
-    return (int) Calls.quick(LIMIT, db, id, value);
+    return (int) Downcalls.critical(LIMIT, db, id, value);
   }
 
   static void free(long pointer) {
-    Calls.words(FREE, pointer);
+    Downcalls.words(FREE, pointer);
   }
 
   static long malloc(long bytes) {
-    return Calls.words(MALLOC, bytes);
+    return Downcalls.words(MALLOC, bytes);
   }
 
   static long serialize(long db, MemorySegment schema, MemorySegment outSize) {
-    return Calls.words(SERIALIZE, db, schema.address(), outSize.address(), 0);
+    return Downcalls.words(SERIALIZE, db, schema.address(), outSize.address(), 0);
   }
 
   static int deserialize(long db, MemorySegment schema, long data, long size, int flags) {
-    return (int) Calls.words(DESERIALIZE, db, schema.address(), data, size, size, flags);
+    return (int) Downcalls.words(DESERIALIZE, db, schema.address(), data, size, size, flags);
   }
 
   static int checkpoint(long db, int mode, MemorySegment outLog, MemorySegment outCopied) {
-    return (int) Calls.words(CHECKPOINT, db, 0L, mode, outLog.address(), outCopied.address());
+    return (int) Downcalls.words(CHECKPOINT, db, 0L, mode, outLog.address(), outCopied.address());
   }
 
   /// Syncs the file of the main database, if it has one.
   ///
-  /// @param out room for a pointer
+  ///
+  /// @param out scratch space for one pointer
   static int sync(long db, MemorySegment out) {
-    int result = (int) Calls.words(FILE_CONTROL, db, 0L, FILE_POINTER, out.address());
+    int result = (int) Downcalls.words(FILE_CONTROL, db, 0L, FILE_POINTER, out.address());
     long file = out.get(JAVA_LONG, 0);
     long methods = result == ResultCode.OK ? readPointer(file) : 0;
     return methods == 0
         ? result
         : (int)
-            Calls.words(
+            Downcalls.words(
                 MemorySegment.ofAddress(readPointer(methods + SYNC_OFFSET)), file, SYNC_NORMAL);
   }
 
-  /// 0 if it failed, as the connection `to` says.
-  static long beginCopy(long from, long to, MemorySegment schema) {
-    return Calls.words(BACKUP_INIT, to, schema.address(), from, schema.address());
+  /// Starts a backup. Returns 0 on failure; the error is then set on the connection `to`.
+  static long backupInit(long from, long to, MemorySegment schema) {
+    return Downcalls.words(BACKUP_INIT, to, schema.address(), from, schema.address());
   }
 
-  static int copyPages(long copy, int pages) {
-    return (int) Calls.words(BACKUP_STEP, copy, pages);
+  static int backupStep(long backup, int pages) {
+    return (int) Downcalls.words(BACKUP_STEP, backup, pages);
   }
 
-  static int pagesLeft(long copy) {
-    return (int) Calls.words(BACKUP_REMAINING, copy);
+  static int backupRemaining(long backup) {
+    return (int) Downcalls.words(BACKUP_REMAINING, backup);
   }
 
-  static int endCopy(long copy) {
-    return (int) Calls.words(BACKUP_FINISH, copy);
+  static int backupFinish(long backup) {
+    return (int) Downcalls.words(BACKUP_FINISH, backup);
   }
 
   static int dbConfig(long db, int operation, int value) {
-    return (int) Calls.variadic(DB_CONFIG, db, operation, value, 0L);
+    return (int) Downcalls.variadic(DB_CONFIG, db, operation, value, 0L);
   }
 
   static int prepare(
       long db, MemorySegment sql, int flags, MemorySegment outHandle, MemorySegment outTail) {
     int bytes = (int) sql.byteSize();
     return (int)
-        Calls.words(
+        Downcalls.words(
             PREPARE, db, sql.address(), bytes, flags, outHandle.address(), outTail.address());
   }
 
-  static int finish(long statement) {
-    return (int) Calls.words(FINALIZE, statement);
+  static int finalizeStatement(long statement) {
+    return (int) Downcalls.words(FINALIZE, statement);
   }
 
   static int step(long statement) {
-    return (int) Calls.words(STEP, statement);
+    return (int) Downcalls.words(STEP, statement);
   }
 
   static int reset(long statement) {
-    return (int) Calls.words(RESET, statement);
+    return (int) Downcalls.words(RESET, statement);
   }
 
   static int clearBindings(long statement) {
-    return (int) Calls.words(CLEAR_BINDINGS, statement);
+    return (int) Downcalls.words(CLEAR_BINDINGS, statement);
   }
 
   static boolean isReadOnly(long statement) {
-    return (int) Calls.quick(READONLY, statement) != 0;
+    return (int) Downcalls.critical(READONLY, statement) != 0;
   }
 
   static boolean isExplain(long statement) {
-    return (int) Calls.words(IS_EXPLAIN, statement) != 0;
+    return (int) Downcalls.words(IS_EXPLAIN, statement) != 0;
   }
 
-  /// Null when memory is short or the text would pass the length limit.
+  /// Returns null if memory runs out or the text would exceed the length limit.
   static @Nullable String expandedSql(long statement) {
-    long text = Calls.words(EXPANDED_SQL, statement);
+    long text = Downcalls.words(EXPANDED_SQL, statement);
     try {
       return string(text);
     } finally {
@@ -317,104 +320,104 @@ final class Native {
   }
 
   static int parameterCount(long statement) {
-    return (int) Calls.quick(PARAM_COUNT, statement);
+    return (int) Downcalls.critical(PARAM_COUNT, statement);
   }
 
   static @Nullable String parameterName(long statement, int parameter) {
-    return string(Calls.quick(PARAM_NAME, statement, parameter));
+    return string(Downcalls.critical(PARAM_NAME, statement, parameter));
   }
 
   static int parameterIndex(long statement, MemorySegment name) {
-    return (int) Calls.words(PARAM_INDEX, statement, name.address());
+    return (int) Downcalls.words(PARAM_INDEX, statement, name.address());
   }
 
   static int bindNull(long statement, int parameter) {
-    return (int) Calls.quick(BIND_NULL, statement, parameter);
+    return (int) Downcalls.critical(BIND_NULL, statement, parameter);
   }
 
   static int bindLong(long statement, int parameter, long value) {
-    return (int) Calls.quick(BIND_LONG, statement, parameter, value);
+    return (int) Downcalls.critical(BIND_LONG, statement, parameter, value);
   }
 
   static int bindDouble(long statement, int parameter, double value) {
-    return (int) Calls.withDouble(BIND_DOUBLE, statement, parameter, value);
+    return (int) Downcalls.withDouble(BIND_DOUBLE, statement, parameter, value);
   }
 
   static int bindText(long statement, int parameter, byte[] utf8, int from, int length) {
     MemorySegment bytes = MemorySegment.ofArray(utf8).asSlice(from, length);
     if (length <= CRITICAL_BYTES_MAX) {
-      return (int) Calls.bytes(BIND_TEXT, statement, parameter, bytes, length, TRANSIENT, UTF8);
+      return (int) Downcalls.bytes(BIND_TEXT, statement, parameter, bytes, length, TRANSIENT, UTF8);
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment copy = arena.allocate(length).copyFrom(bytes);
       return (int)
-          Calls.words(BIND_TEXT, statement, parameter, copy.address(), length, TRANSIENT, UTF8);
+          Downcalls.words(BIND_TEXT, statement, parameter, copy.address(), length, TRANSIENT, UTF8);
     }
   }
 
   static int bindBlob(long statement, int parameter, byte[] blob, int from, int length) {
     MemorySegment bytes = MemorySegment.ofArray(blob).asSlice(from, length);
     if (length <= CRITICAL_BYTES_MAX) {
-      return (int) Calls.bytes(BIND_BLOB, statement, parameter, bytes, length, TRANSIENT, 0);
+      return (int) Downcalls.bytes(BIND_BLOB, statement, parameter, bytes, length, TRANSIENT, 0);
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment copy = arena.allocate(length).copyFrom(bytes);
-      return (int) Calls.words(BIND_BLOB, statement, parameter, copy.address(), length, TRANSIENT);
+      return (int) Downcalls.words(BIND_BLOB, statement, parameter, copy.address(), length, TRANSIENT);
     }
   }
 
   static int columnCount(long statement) {
-    return (int) Calls.quick(COLUMN_COUNT, statement);
+    return (int) Downcalls.critical(COLUMN_COUNT, statement);
   }
 
   static int columnType(long statement, int column) {
-    return (int) Calls.quick(COLUMN_TYPE, statement, column);
+    return (int) Downcalls.critical(COLUMN_TYPE, statement, column);
   }
 
   static long columnLong(long statement, int column) {
-    return Calls.quick(COLUMN_LONG, statement, column);
+    return Downcalls.critical(COLUMN_LONG, statement, column);
   }
 
   static double columnDouble(long statement, int column) {
-    return Calls.toDouble(COLUMN_DOUBLE, statement, column);
+    return Downcalls.toDouble(COLUMN_DOUBLE, statement, column);
   }
 
   static long columnText(long statement, int column) {
-    return Calls.quick(COLUMN_TEXT, statement, column);
+    return Downcalls.critical(COLUMN_TEXT, statement, column);
   }
 
   static long columnBlob(long statement, int column) {
-    return Calls.quick(COLUMN_BLOB, statement, column);
+    return Downcalls.critical(COLUMN_BLOB, statement, column);
   }
 
   static int columnBytes(long statement, int column) {
-    return (int) Calls.quick(COLUMN_BYTES, statement, column);
+    return (int) Downcalls.critical(COLUMN_BYTES, statement, column);
   }
 
   static @Nullable String columnName(long statement, int column) {
-    return string(Calls.quick(COLUMN_NAME, statement, column));
+    return string(Downcalls.critical(COLUMN_NAME, statement, column));
   }
 
   static @Nullable String columnDatabase(long statement, int column) {
-    return string(Calls.quick(COLUMN_DATABASE, statement, column));
+    return string(Downcalls.critical(COLUMN_DATABASE, statement, column));
   }
 
   static @Nullable String columnTable(long statement, int column) {
-    return string(Calls.quick(COLUMN_TABLE, statement, column));
+    return string(Downcalls.critical(COLUMN_TABLE, statement, column));
   }
 
   static @Nullable String columnOrigin(long statement, int column) {
-    return string(Calls.quick(COLUMN_ORIGIN, statement, column));
+    return string(Downcalls.critical(COLUMN_ORIGIN, statement, column));
   }
 
   static @Nullable String columnDeclaredType(long statement, int column) {
-    return string(Calls.quick(COLUMN_DECLTYPE, statement, column));
+    return string(Downcalls.critical(COLUMN_DECLTYPE, statement, column));
   }
 
   static int createFunction(
       long db, MemorySegment name, int argumentCount, int flags, MemorySegment function) {
     return (int)
-        Calls.words(
+        Downcalls.words(
             CREATE_FUNCTION,
             db,
             name.address(),
@@ -428,104 +431,104 @@ final class Native {
   }
 
   static int valueType(long value) {
-    return (int) Calls.quick(VALUE_TYPE, value);
+    return (int) Downcalls.critical(VALUE_TYPE, value);
   }
 
   static long valueLong(long value) {
-    return Calls.quick(VALUE_LONG, value);
+    return Downcalls.critical(VALUE_LONG, value);
   }
 
   static double valueDouble(long value) {
-    return Calls.toDouble(VALUE_DOUBLE, value, 0);
+    return Downcalls.toDouble(VALUE_DOUBLE, value, 0);
   }
 
   static long valueText(long value) {
-    return Calls.quick(VALUE_TEXT, value);
+    return Downcalls.critical(VALUE_TEXT, value);
   }
 
   static long valueBlob(long value) {
-    return Calls.quick(VALUE_BLOB, value);
+    return Downcalls.critical(VALUE_BLOB, value);
   }
 
   static int valueBytes(long value) {
-    return (int) Calls.quick(VALUE_BYTES, value);
+    return (int) Downcalls.critical(VALUE_BYTES, value);
   }
 
   static void resultNull(long context) {
-    Calls.quick(RESULT_NULL, context);
+    Downcalls.critical(RESULT_NULL, context);
   }
 
   static void resultLong(long context, long value) {
-    Calls.quick(RESULT_LONG, context, value);
+    Downcalls.critical(RESULT_LONG, context, value);
   }
 
   static void resultDouble(long context, double value) {
-    Calls.withDouble(RESULT_DOUBLE, context, 0, value);
+    Downcalls.withDouble(RESULT_DOUBLE, context, 0, value);
   }
 
   static void resultValue(long context, long value) {
-    Calls.quick(RESULT_VALUE, context, value);
+    Downcalls.critical(RESULT_VALUE, context, value);
   }
 
   static void resultText(long context, byte[] utf8) {
     if (utf8.length <= CRITICAL_BYTES_MAX) {
       MemorySegment bytes = MemorySegment.ofArray(utf8);
-      Calls.bytes(RESULT_TEXT, context, bytes, utf8.length, TRANSIENT, UTF8);
+      Downcalls.bytes(RESULT_TEXT, context, bytes, utf8.length, TRANSIENT, UTF8);
       return;
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, utf8);
-      Calls.words(RESULT_TEXT, context, bytes.address(), utf8.length, TRANSIENT, UTF8);
+      Downcalls.words(RESULT_TEXT, context, bytes.address(), utf8.length, TRANSIENT, UTF8);
     }
   }
 
   static void resultBlob(long context, byte[] blob) {
     if (blob.length <= CRITICAL_BYTES_MAX) {
       MemorySegment bytes = MemorySegment.ofArray(blob);
-      Calls.bytes(RESULT_BLOB, context, bytes, blob.length, TRANSIENT, 0);
+      Downcalls.bytes(RESULT_BLOB, context, bytes, blob.length, TRANSIENT, 0);
       return;
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment bytes = arena.allocateFrom(JAVA_BYTE, blob);
-      Calls.words(RESULT_BLOB, context, bytes.address(), blob.length, TRANSIENT);
+      Downcalls.words(RESULT_BLOB, context, bytes.address(), blob.length, TRANSIENT);
     }
   }
 
   static void resultError(long context, byte[] utf8) {
     int length = Math.min(utf8.length, CRITICAL_BYTES_MAX);
-    Calls.bytes(RESULT_ERROR, context, MemorySegment.ofArray(utf8), length, 0, 0);
+    Downcalls.bytes(RESULT_ERROR, context, MemorySegment.ofArray(utf8), length, 0, 0);
   }
 
   static void resultNoMemory(long context) {
-    Calls.quick(RESULT_NOMEM, context);
+    Downcalls.critical(RESULT_NOMEM, context);
   }
 
   static void progressHandler(long db, int instructions, MemorySegment callback) {
-    Calls.words(PROGRESS, db, instructions, callback.address(), 0L);
+    Downcalls.words(PROGRESS, db, instructions, callback.address(), 0L);
   }
 
   static int setAuthorizer(long db, MemorySegment callback) {
-    return (int) Calls.words(AUTHORIZER, db, callback.address(), 0L);
+    return (int) Downcalls.words(AUTHORIZER, db, callback.address(), 0L);
   }
 
-  /// @return the data of the hook before
+  /// @return the user data of the previous hook
   static long walHook(long db, MemorySegment callback) {
-    return Calls.words(WAL_HOOK, db, callback.address(), 0L);
+    return Downcalls.words(WAL_HOOK, db, callback.address(), 0L);
   }
 
   static int createModule(long db, MemorySegment name, MemorySegment module) {
-    return (int) Calls.words(CREATE_MODULE, db, name.address(), module.address(), 0L, 0L);
+    return (int) Downcalls.words(CREATE_MODULE, db, name.address(), module.address(), 0L, 0L);
   }
 
   static int declareTable(long db, MemorySegment createTable) {
-    return (int) Calls.words(DECLARE_VTAB, db, createTable.address());
+    return (int) Downcalls.words(DECLARE_VTAB, db, createTable.address());
   }
 
   static int tableConfig(long db, int operation) {
-    return (int) Calls.variadic(VTAB_CONFIG, db, operation, 0, 0);
+    return (int) Downcalls.variadic(VTAB_CONFIG, db, operation, 0, 0);
   }
 
-  /// The NUL-terminated UTF-8 text at `pointer`, or null for a null pointer.
+  /// Returns the NUL-terminated UTF-8 text at `pointer`, or null for a null pointer.
   static @Nullable String string(long pointer) {
     return pointer == 0 ? null : MEMORY.getString(pointer, StandardCharsets.UTF_8);
   }
@@ -535,7 +538,7 @@ final class Native {
     return text == null ? "" : text;
   }
 
-  /// Copies `length` bytes at `pointer`; any pointer does for none.
+  /// Copies `length` bytes from `pointer`. If `length` is 0, any pointer is accepted.
   static byte[] copy(long pointer, int length) {
     byte[] bytes = new byte[length];
     MemorySegment.copy(MEMORY, JAVA_BYTE, pointer, bytes, 0, length);

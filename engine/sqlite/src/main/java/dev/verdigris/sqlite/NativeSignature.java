@@ -11,26 +11,25 @@ import java.lang.invoke.MethodHandle;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
-/// The few ways in which native functions are called, each for many functions.
+/// The generic call signatures that all native functions share.
 ///
-/// Java compiles each shape of call to bytecode when a process first asks for it, which takes
-/// milliseconds. With the exact types of C there were forty-five. So a function is called as if
-/// each of its integers and pointers were a word of 64 bits, and as if it had as many as the shape
-/// has.
-/// The conventions of 64-bit Unix systems allow that: such an argument has a whole register, of
-/// which the function reads the part that it declares; it does not look at registers that it does
-/// not declare; numbers with a point have registers of their own. Arguments that lie on the stack,
-/// from the seventh on, must be pointers, which fill their place.
+/// The JVM generates bytecode for each distinct signature on first use, which takes milliseconds,
+/// and the exact C types would need 45 signatures. Each function is therefore called as if all its
+/// integers and pointers were 64-bit words, and as if it had as many parameters as the generic
+/// signature. The calling conventions of 64-bit Unix systems allow this: each such argument occupies
+/// a whole register, of which the function reads only the declared part; undeclared registers are
+/// ignored; and floating-point values use separate registers. Arguments passed on the stack (the
+/// seventh and later) must be pointers, which fill their slot.
 ///
-/// *Quick* calls are critical in the sense of [Linker.Option#critical].
+/// *Critical* signatures use [Linker.Option#critical].
 enum NativeSignature {
   /// Up to nine words.
   WORDS(
       FunctionDescriptor.of(
           JAVA_LONG, Collections.nCopies(9, JAVA_LONG).toArray(MemoryLayout[]::new))),
 
-  /// Two words, then up to seven as variable arguments. These have places of their own on Apple's
-  /// processors; elsewhere that is a call like others.
+  /// Two words, then up to seven variadic arguments. Apple processors pass variadic arguments
+  /// differently; elsewhere this is an ordinary call.
   VARIADIC(
       WORDS.descriptor,
       System.getProperty("os.name").startsWith("Mac")
@@ -38,34 +37,34 @@ enum NativeSignature {
           : new Linker.Option[0]),
 
   /// Up to three words.
-  QUICK_WORDS(
+  CRITICAL_WORDS(
       FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
       Linker.Option.critical(false)),
 
   /// A word, the bytes of a Java array, up to three words.
-  QUICK_BYTES_SECOND(
+  CRITICAL_BYTES_SECOND(
       FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_LONG),
       Linker.Option.critical(true)),
 
   /// Two words, the bytes of a Java array, up to three words.
-  QUICK_BYTES_THIRD(
+  CRITICAL_BYTES_THIRD(
       FunctionDescriptor.of(
           JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_LONG),
       Linker.Option.critical(true)),
 
   /// Up to two words and a `double`.
-  QUICK_DOUBLE(
+  CRITICAL_DOUBLE(
       FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_DOUBLE),
       Linker.Option.critical(false)),
 
-  /// Up to two words, for a `double`.
-  QUICK_TO_DOUBLE(
+  /// Up to two words, returning a `double`.
+  CRITICAL_TO_DOUBLE(
       FunctionDescriptor.of(JAVA_DOUBLE, JAVA_LONG, JAVA_LONG), Linker.Option.critical(false));
 
   private final FunctionDescriptor descriptor;
   private final Linker.Option[] options;
 
-  /// Of a function that is its first argument; null until it is prepared.
+  /// The downcall handle, whose first argument is the function address. Null until [#prepare] runs.
   private @Nullable MethodHandle call;
 
   NativeSignature(FunctionDescriptor descriptor, Linker.Option... options) {
@@ -73,14 +72,14 @@ enum NativeSignature {
     this.options = options;
   }
 
-  /// Has Java compile it now, for the method of [Calls] that has this shape.
+  /// Links the downcall handle for this signature, if necessary, and returns it.
   @SuppressWarnings("restricted")
   synchronized MethodHandle prepare() {
-    MethodHandle known = call;
-    if (known == null) {
-      known = Linker.nativeLinker().downcallHandle(descriptor, options);
-      call = known;
+    MethodHandle handle = call;
+    if (handle == null) {
+      handle = Linker.nativeLinker().downcallHandle(descriptor, options);
+      call = handle;
     }
-    return known;
+    return handle;
   }
 }

@@ -5,18 +5,18 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// Parameters of a statement that get a number for each run that finds them NULL.
+/// Binds a generated number, on each execution, to those of the given parameters that are NULL.
 final class NullParameters {
   private final List<Integer> parameters;
-  private final LongSupplier numbers;
-  private final BitSet given = new BitSet();
+  private final LongSupplier generator;
+  private final BitSet boundByCaller = new BitSet();
 
-  NullParameters(Collection<Integer> parameters, LongSupplier numbers) {
+  NullParameters(Collection<Integer> parameters, LongSupplier generator) {
     this.parameters = List.copyOf(parameters);
-    this.numbers = numbers;
+    this.generator = generator;
   }
 
-  /// Binds a number where nothing else is bound.
+  /// Binds a generated number to one parameter.
   @FunctionalInterface
   interface Binding {
     void bind(int parameter, long number);
@@ -24,17 +24,17 @@ final class NullParameters {
 
   void fill(Binding binding) {
     for (int parameter : parameters) {
-      if (!given.get(parameter)) {
-        binding.bind(parameter, numbers.getAsLong());
+      if (!boundByCaller.get(parameter)) {
+        binding.bind(parameter, generator.getAsLong());
       }
     }
   }
 
-  void bound(int parameter, boolean toNull) {
-    given.set(parameter, !toNull);
+  void recordBinding(int parameter, boolean toNull) {
+    boundByCaller.set(parameter, !toNull);
   }
 
   void clear() {
-    given.clear();
+    boundByCaller.clear();
   }
 }

@@ -2,11 +2,11 @@ package dev.verdigris.sqlite;
 
 /// How a database file is opened.
 public enum OpenMode {
-  /// Reads and writes; makes the file if there is none.
+  /// Read-write. Creates the file if it does not exist.
   READ_WRITE_CREATE(0x6),
-  /// Reads and writes a file that exists.
+  /// Read-write. The file must exist.
   READ_WRITE(0x2),
-  /// Only reads. In WAL mode the directory must still be writable, or the `-shm` file be there.
+  /// Read-only. In WAL mode, the directory must still be writable or the `-shm` file must exist.
   READ_ONLY(0x1);
 
   final int flags;

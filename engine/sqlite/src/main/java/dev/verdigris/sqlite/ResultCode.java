@@ -1,6 +1,6 @@
 package dev.verdigris.sqlite;
 
-/// The primary result codes of SQLite; an extended code is one of these in its low eight bits.
+/// SQLite's primary result codes. The low eight bits of an extended code are its primary code.
 ///
 /// Sources: sqlite.org/rescode.html.
 public final class ResultCode {

@@ -1,13 +1,13 @@
 package dev.verdigris.sqlite;
 
-/// A function of SQL written in Java.
+/// A scalar SQL function implemented in Java.
 @FunctionalInterface
 public interface ScalarFunction {
-  /// Computes one result; NULL unless `result` is told otherwise.
+  /// Computes one result, which is NULL unless a value is set on `result`.
   ///
-  /// Runs inside [Statement#step] on its thread. Both views are reused: they hold until the call
-  /// returns and must not be kept. Whatever is thrown fails the statement with the throwable's
-  /// message; the [SqliteException] then carries it as cause, and an `Error` is thrown on as it
-  /// is. The function may run other statements of the connection, but not close it.
+  /// Runs inside [Statement#step], on its thread. Both arguments are reused views that are valid
+  /// only until the call returns. If the function throws, the statement fails with the throwable's
+  /// message, and the [SqliteException] has the throwable as its cause. An `Error` is rethrown
+  /// unchanged. The function may run other statements on the connection, but must not close it.
   void call(Arguments arguments, FunctionResult result) throws Exception;
 }

@@ -2,11 +2,11 @@ package dev.verdigris.sqlite;
 
 import java.lang.foreign.MemorySegment;
 
-/// What SQLite calls for a [ScalarFunction]. Allocates nothing per call.
-final class ScalarUpcall implements Callee {
+/// The native callback for a [ScalarFunction]. It allocates nothing per call.
+final class ScalarUpcall implements UpcallTarget {
   private static final ScalarFunction NONE =
       (_, _) -> {
-        throw new IllegalStateException("a function of a closed connection");
+        throw new IllegalStateException("SQL function called after its connection was closed");
       };
   private static final Pool<ScalarUpcall> POOL = new Pool<>(ScalarUpcall::new);
 
@@ -30,30 +30,30 @@ final class ScalarUpcall implements Callee {
   public void release() {
     function = NONE;
     failures = new UpcallFailures();
-    POOL.giveBack(this);
+    POOL.release(this);
   }
 
   /// `void (sqlite3_context*, int, sqlite3_value**)`.
   ///
-  /// The function may run SQL that calls it again, so the views are put back on return.
+  /// The function may run SQL that calls it recursively, so the views are restored on return.
   private long call(long context, int count, long values) {
-    long outerContext = result.viewed();
-    int outerCount = arguments.viewedCount();
-    long outerValues = arguments.viewedValues();
+    long outerContext = result.currentContext();
+    int outerCount = arguments.currentCount();
+    long outerValues = arguments.currentValues();
     failures.enter();
     try {
-      result.view(context);
-      arguments.view(count, values);
+      result.pointAt(context);
+      arguments.pointAt(count, values);
       function.call(arguments, result);
     } catch (Throwable t) {
-      failures.note(t);
-      result.view(context);
+      failures.record(t);
+      result.pointAt(context);
       result.setFailure(t);
     } finally {
       failures.leave();
-      arguments.view(outerCount, outerValues);
-      result.view(outerContext);
+      arguments.pointAt(outerCount, outerValues);
+      result.pointAt(outerContext);
     }
-    return ResultCode.OK; // which SQLite does not look at
+    return ResultCode.OK; // ignored by SQLite
   }
 }

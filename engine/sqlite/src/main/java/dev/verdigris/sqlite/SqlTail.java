@@ -1,12 +1,12 @@
 package dev.verdigris.sqlite;
 
-/// Tells SQL from what SQLite skips: white space, comments and lone semicolons.
+/// Skips the text that SQLite ignores between statements: whitespace, comments and semicolons.
 final class SqlTail {
   private SqlTail() {}
 
-  /// The first index from `from` on at which a statement starts, or the length if none does.
+  /// Returns the index of the first statement at or after `from`, or the length if there is none.
   ///
-  /// Follows `tokenize.c`: an unfinished block comment reaches to the end.
+  /// As in `tokenize.c`, an unterminated block comment extends to the end of the text.
   static int nextStatement(byte[] sql, int from) {
     int at = from;
     while (at < sql.length) {

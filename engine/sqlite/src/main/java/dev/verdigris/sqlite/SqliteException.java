@@ -2,34 +2,36 @@ package dev.verdigris.sqlite;
 
 import org.jspecify.annotations.Nullable;
 
-/// SQLite refused or failed; the message is SQLite's own, and names a blank that is none.
+/// Thrown when SQLite reports an error. The message is SQLite's own, plus a hint if the SQL contains
+/// a Unicode space that SQLite does not treat as whitespace.
 ///
-/// What the failed statement had done is undone. The surrounding transaction stands unless SQLite
-/// had to end it, which [Connection#inTransaction] tells.
+/// The failed statement's changes are rolled back. The enclosing transaction stays open unless
+/// SQLite had to abort it; check [Connection#inTransaction].
 public final class SqliteException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /// The offset of an error that has no place in the SQL.
+  /// The offset of an error that has no position in the SQL.
   public static final int NO_OFFSET = -1;
 
   private final int extendedCode;
   private final int offset;
 
   SqliteException(int extendedCode, String message, int offset, @Nullable Throwable cause) {
-    super(message + strangeBlank(message), cause);
+    super(message + unicodeSpaceHint(message), cause);
     this.extendedCode = extendedCode;
     this.offset = offset;
   }
 
-  /// What [#isDenied] without SQLite having been asked.
+  /// Creates an exception for which [#isDenied] is true, for a denial that did not come from SQLite.
   ///
-  /// @param cause null if the reason says all
+  ///
+  /// @param cause the underlying failure, or null
   public static SqliteException denied(String reason, @Nullable Throwable cause) {
     return new SqliteException(ResultCode.AUTH, reason, NO_OFFSET, cause);
   }
 
-  /// SQLite's message may show SQL that looks right.
-  private static String strangeBlank(String message) {
+  /// Returns a hint if the message quotes SQL that looks correct but contains a Unicode space.
+  private static String unicodeSpaceHint(String message) {
     boolean showsSql =
         message.startsWith("near ")
             || message.startsWith("no such ")
@@ -38,61 +40,62 @@ public final class SqliteException extends RuntimeException {
     return advice.isEmpty() ? "" : ": " + advice;
   }
 
-  /// The primary code, one of [ResultCode].
+  /// Returns the primary result code, one of [ResultCode].
   public int code() {
     return extendedCode & 0xFF;
   }
 
-  /// The extended code: its low eight bits are [#code], the rest says more or is zero.
+  /// Returns the extended result code. Its low eight bits are [#code]; the others add detail or are
+  /// zero.
   public int extendedCode() {
     return extendedCode;
   }
 
-  /// Where in the SQL the error was found, in bytes of its UTF-8 form, or [#NO_OFFSET].
+  /// Returns the position of the error in the SQL, in UTF-8 bytes, or [#NO_OFFSET].
   public int offset() {
     return offset;
   }
 
-  /// The given message or [Throwable#getMessage], never null.
+  /// Returns [Throwable#getMessage] as a non-null string.
   public String message() {
     return String.valueOf(getMessage());
   }
 
-  /// A row broke a constraint of the schema, or a trigger raised an error.
+  /// Returns whether a row violated a constraint or a trigger raised an error.
   public boolean isConstraint() {
     return code() == ResultCode.CONSTRAINT;
   }
 
-  /// Another row has values that no two rows may have, outside the primary key.
+  /// Returns whether a `UNIQUE` constraint other than the primary key was violated.
   public boolean isOfUnique() {
     return extendedCode == ResultCode.CONSTRAINT_UNIQUE;
   }
 
-  /// A row broke a `CHECK`.
+  /// Returns whether a `CHECK` constraint was violated.
   public boolean isOfCheck() {
     return extendedCode == ResultCode.CONSTRAINT_CHECK;
   }
 
-  /// Another connection holds a lock that we waited for as long as [Connection#busyTimeout] says;
-  /// trying again later may work.
+  /// Returns whether another connection held a lock for longer than [Connection#busyTimeout]. A
+  /// later retry may succeed.
   public boolean isBusy() {
     return code() == ResultCode.BUSY || code() == ResultCode.LOCKED;
   }
 
-  /// [Connection#interrupt] or [Connection#stopWhen] ended the statement.
+  /// Returns whether [Connection#interrupt] or [Connection#stopWhen] aborted the statement.
   public boolean isInterrupted() {
     return code() == ResultCode.INTERRUPT;
   }
 
-  /// An authorizer refused the statement.
+  /// Returns whether an authorizer denied the statement.
   public boolean isDenied() {
     return code() == ResultCode.AUTH;
   }
 
-  /// The disk is full, is read-only or fails. Nothing was changed, and what was tried may succeed
-  /// once the disk is well again.
+  /// Returns whether the disk is full, read-only or failing. Nothing was changed, and a retry may
+  /// succeed once the disk has recovered.
   ///
-  /// A [failed sync][#isFailedSync] is not among these.
+  /// This excludes a [failed sync][#isFailedSync].
   public boolean isOfDisk() {
     return switch (code()) {
       case ResultCode.FULL, ResultCode.READONLY, ResultCode.CANTOPEN, ResultCode.PERM -> true;
@@ -101,14 +104,14 @@ public final class SqliteException extends RuntimeException {
     };
   }
 
-  /// The disk refused to make durable what it had taken. What it has lost of earlier commits is
-  /// unknown, and trying again would succeed without writing it.
+  /// Returns whether `fsync` failed. Earlier commits may have been lost, and a retry would report
+  /// success without writing them.
   public boolean isFailedSync() {
     return extendedCode == ResultCode.IOERR_FSYNC || extendedCode == ResultCode.IOERR_DIR_FSYNC;
   }
 
-  /// The database or what it is stored on is unfit: trying again will fail until someone acts.
-  /// Those that are [#isOfDisk] included.
+  /// Returns whether the database or its storage is unusable, so that retries fail until an operator
+  /// intervenes. This includes every [#isDiskError].
   public boolean isFatal() {
     return switch (code()) {
       case ResultCode.INTERNAL,

@@ -10,28 +10,29 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The native SQLite this process uses: found once, checked, kept until the process ends.
+/// The native SQLite library of this process. It is located and validated once and never unloaded.
 ///
-/// Looked for in this order:
+/// The search order is:
+///
 ///
 /// 1. the path or library name in the system property [#PROPERTY], or else in the environment
-///    variable [#VARIABLE]; if either is set nothing else is tried;
+/// variable [#VARIABLE]; if either is set, nothing else is tried;
 /// 2. the library inside `org.xerial:sqlite-jdbc`;
-/// 3. the system's, under the [names][#systemLibraries] it has there.
+/// 3. the system library, under its [usual names][#systemLibraries].
 ///
-/// Safe for any thread.
+/// Thread-safe.
 public final class SqliteLibrary {
-  /// System property naming the library to load, as a path or as `dlopen` takes it.
+  /// The system property that specifies the library to load, as a path or a `dlopen` name.
   public static final String PROPERTY = "verdigris.sqlite";
 
-  /// Environment variable with the same meaning; the property wins.
+  /// The equivalent environment variable. The property takes precedence.
   public static final String VARIABLE = "VERDIGRIS_SQLITE";
 
-  /// 3.40.0 as SQLite counts. Everything our SQL and this package call exists from there on.
+  /// Version 3.40.0 in SQLite's numbering: the oldest with every feature that Verdigris uses.
   public static final int MINIMUM_VERSION = 3_040_000;
 
-  /// What our SQL needs, and what takes functions away that [Native] links.
-  private static final List<String> INTOLERABLE_OPTIONS =
+  /// Compile-time options that remove features Verdigris needs or functions that [Native] links.
+  private static final List<String> UNSUPPORTED_OPTIONS =
       List.of(
           "OMIT_AUTHORIZATION",
           "OMIT_DECLTYPE",
@@ -49,10 +50,10 @@ public final class SqliteLibrary {
   private final String origin;
   private final String version;
 
-  /// Where function addresses come from.
+  /// Resolves function addresses.
   interface Source {
-    /// The address of `sqlite3_<name>`, which stands at `index` of `sqlite3_api_routines`; the
-    /// null segment if this build lacks it.
+    /// Returns the address of `sqlite3_<name>`, which is entry `index` of `sqlite3_api_routines`, or
+    /// the null segment if this build omits the function.
     MemorySegment function(String name, int index);
   }
 
@@ -63,18 +64,19 @@ public final class SqliteLibrary {
     checkFeatures(source);
   }
 
-  /// Does what takes most of the time of [#load] and logs nothing, for a process that begins with
-  /// it on another thread before it has a log.
+  /// Performs the slowest part of [#load] without logging, so that a process can start it on a
+  /// background thread before logging is configured.
   public static void prepare() {
     NativeSignature.WORDS.prepare();
-    NativeSignature.QUICK_WORDS.prepare();
+    NativeSignature.CRITICAL_WORDS.prepare();
     Upcalls.prepare();
     BundledSqlite.prepare();
   }
 
-  /// Finds and checks the library on the first call, returns the same one on all others.
+  /// Locates and validates the library on the first call, and returns the same instance afterwards.
   ///
-  /// @throws SqliteUnavailableException if there is none, or the one asked for does not do
+  ///
+  /// @throws SqliteUnavailableException if no library is found or the configured one is unusable
   public static synchronized SqliteLibrary load() {
     SqliteLibrary library = loaded;
     if (library == null) {
@@ -84,17 +86,17 @@ public final class SqliteLibrary {
     return library;
   }
 
-  /// The version as SQLite writes it, such as `3.54.1`.
+  /// Returns the version string, such as `3.54.1`.
   public String version() {
     return version;
   }
 
-  /// Where it came from, for people: a library name, or the artifact it was part of.
+  /// Returns a human-readable origin: the library name, or the artifact that contained it.
   public String origin() {
     return origin;
   }
 
-  /// The address of a function every supported build has.
+  /// Returns the address of a function that every supported build provides.
   MemorySegment function(String name, int index) {
     MemorySegment address = source.function(name, index);
     if (address.address() == 0) {
@@ -105,13 +107,13 @@ public final class SqliteLibrary {
   }
 
   private static SqliteLibrary find(@Nullable String property, @Nullable String variable) {
-    String named = property != null ? property : variable;
-    if (named != null && !named.isBlank()) {
+    String configured = property != null ? property : variable;
+    if (configured != null && !configured.isBlank()) {
       String setting = property != null ? PROPERTY : VARIABLE;
       try {
-        return new SqliteLibrary(exportedBy(named), named);
+        return new SqliteLibrary(exportedBy(configured), configured);
       } catch (SqliteUnavailableException e) {
-        String message = setting + "=" + named + ": " + e.getMessage();
+        String message = setting + "=" + configured + ": " + e.getMessage();
         throw new SqliteUnavailableException(message, e);
       }
     }
@@ -127,7 +129,7 @@ public final class SqliteLibrary {
         System.getLogger(SqliteLibrary.class.getName())
             .log(
                 Level.WARNING,
-                "using SQLite {0} of the system, because {1}",
+                "falling back to the system SQLite library version={0} reason={1}",
                 library.version,
                 problems.getFirst());
         return library;
@@ -140,7 +142,8 @@ public final class SqliteLibrary {
             .formatted(PROPERTY, VARIABLE, String.join("; ", problems)));
   }
 
-  /// What the system's own library may be called, best first. Homebrew's is newer than Apple's.
+  /// Returns the names of the system library in order of preference. Homebrew's is newer than
+  /// Apple's.
   static List<String> systemLibraries(String system) {
     return system.startsWith("Mac")
         ? List.of("/opt/homebrew/opt/sqlite/lib/libsqlite3.dylib", "/usr/lib/libsqlite3.dylib")
@@ -157,24 +160,24 @@ public final class SqliteLibrary {
     }
   }
 
-  /// Reads the version before anything else is looked up: an old library's table of functions
-  /// ends before the later ones.
+  /// Checks the version before any other lookup, because an old library's function table is too
+  /// short to contain the newer functions.
   private static String checkedVersion(Source source) {
     MemorySegment number = link(source, "libversion_number", 67);
-    int version = (int) Calls.words(number, 0);
+    int version = (int) Downcalls.words(number, 0);
     String text = versionText(version);
     if (version < MINIMUM_VERSION) {
       throw new SqliteUnavailableException(
-          "SQLite " + text + " is too old, needed is " + versionText(MINIMUM_VERSION));
+          "SQLite " + text + " is too old; the minimum version is " + versionText(MINIMUM_VERSION));
     }
     return text;
   }
 
   private static void checkFeatures(Source source) {
     if (hasOption(source, "THREADSAFE=0")) {
-      throw new SqliteUnavailableException("SQLite was built for a single thread only");
+      throw new SqliteUnavailableException("SQLite was built without thread safety (THREADSAFE=0)");
     }
-    for (String omitted : INTOLERABLE_OPTIONS) {
+    for (String omitted : UNSUPPORTED_OPTIONS) {
       if (hasOption(source, omitted)) {
         throw new SqliteUnavailableException("SQLite was built with " + omitted);
       }
@@ -188,7 +191,7 @@ public final class SqliteLibrary {
     MemorySegment used = link(source, "compileoption_used", 161);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment name = arena.allocateFrom(option, StandardCharsets.UTF_8);
-      return (int) Calls.words(used, name.address()) != 0;
+      return (int) Downcalls.words(used, name.address()) != 0;
     }
   }
 

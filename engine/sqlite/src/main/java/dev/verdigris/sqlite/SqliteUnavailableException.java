@@ -1,6 +1,7 @@
 package dev.verdigris.sqlite;
 
-/// No usable SQLite was found; the message lists each place that was tried and what was wrong.
+/// Thrown when no usable SQLite library is found. The message lists each location tried and why it
+/// failed.
 public final class SqliteUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -9,14 +9,14 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One compiled SQL statement: bind its parameters, step through its rows, reset, repeat.
+/// A compiled SQL statement: bind its parameters, step through its rows, reset it and repeat.
 ///
-/// Parameters count from 1, as in SQL (`?1`); columns count from 0. Text is UTF-8 and may hold NUL
-/// characters; a `String` with an unpaired surrogate is bound with `?` in its place, and text that
-/// is not UTF-8 reads with U+FFFD, so whoever must tell reads bytes.
+/// Parameters are numbered from 1, as in SQL (`?1`), and columns from 0. Text is UTF-8 and may
+/// contain NUL characters. An unpaired surrogate in a `String` is bound as `?`, and invalid UTF-8 is
+/// read as U+FFFD; read the bytes if the difference matters.
 ///
-/// Belongs to the thread of its [Connection]. A statement that is closed, or a column that is read
-/// when there is no row, is a mistake of the caller: `IllegalStateException`.
+/// A statement is confined to the thread of its [Connection]. Using a closed statement, or reading a
+/// column when there is no current row, is a programming error and throws `IllegalStateException`.
 public final class Statement implements AutoCloseable {
   private enum State {
     READY,
@@ -28,61 +28,64 @@ public final class Statement implements AutoCloseable {
   private final Connection connection;
   private String sql;
   private String tail;
-  private boolean kept;
-  private @Nullable NullParameters nulls;
+  private boolean cacheable;
+  private @Nullable NullParameters nullParameters;
   private final long compiled;
   private long handle;
   private State state = State.READY;
-  private long run;
-  private int columns;
+  private long executionId;
+  private int columnCount;
 
-  Statement(Connection connection, long handle, String sql, String tail, boolean kept) {
+  Statement(Connection connection, long handle, String sql, String tail, boolean cacheable) {
     this.connection = connection;
     this.compiled = handle;
     this.handle = handle;
     this.sql = sql;
     this.tail = tail;
-    this.kept = kept;
-    this.columns = Native.columnCount(handle);
+    this.cacheable = cacheable;
+    this.columnCount = Native.columnCount(handle);
   }
 
-  /// The text this was compiled from, without [#tail].
+  /// Returns the SQL that this statement was compiled from, without the [#tail].
   public String sql() {
     return sql;
   }
 
-  /// Makes it stand for another: whoever asks sees, and [Connection#cached] finds, the text of
-  /// that one.
-  void standFor(Statement other) {
+  /// Takes over the SQL text of `other`, so that [#sql] returns it and [Connection#cached] uses it
+  /// as the cache key.
+  void adoptSqlOf(Statement other) {
     sql = other.sql;
     tail = other.tail;
   }
 
-  boolean isKept() {
-    return kept;
+  boolean isCacheable() {
+    return cacheable;
   }
 
-  /// What followed the first statement, empty if that was only space, comments and semicolons.
+  /// Returns the text after the first statement; empty if that is only whitespace, comments and
+  /// semicolons.
   public String tail() {
     return tail;
   }
 
-  /// True if running this changes no database file by itself. `BEGIN` and `COMMIT` do not, `BEGIN
-  /// IMMEDIATE` does, and `EXPLAIN` is what it explains; functions called are not looked into.
+  /// Returns whether the statement does not directly modify a database file. `BEGIN` and `COMMIT`
+  /// are read-only, `BEGIN IMMEDIATE` is not, and `EXPLAIN` counts as the statement it explains.
+  /// Side effects of functions are not considered.
   public boolean isReadOnly() {
-    return Native.isReadOnly(open());
+    return Native.isReadOnly(requireOpen());
   }
 
-  /// True for `EXPLAIN` and `EXPLAIN QUERY PLAN`.
+  /// Returns whether this is an `EXPLAIN` or `EXPLAIN QUERY PLAN` statement.
   public boolean isExplain() {
-    return Native.isExplain(open());
+    return Native.isExplain(requireOpen());
   }
 
-  /// The SQL with the bound values in the place of the parameters.
+  /// Returns the SQL with each parameter replaced by its bound value.
   ///
-  /// @throws SqliteException if that is longer than SQLite's limit
+  ///
+  /// @throws SqliteException if the result exceeds SQLite's length limit
   public String expandedSql() {
-    String expanded = Native.expandedSql(open());
+    String expanded = Native.expandedSql(requireOpen());
     if (expanded == null) {
       throw connection.failure(ResultCode.TOOBIG);
     }
@@ -91,34 +94,34 @@ public final class Statement implements AutoCloseable {
 
   // Parameters.
 
-  /// The number of the highest parameter; with `?5` alone that is five.
+  /// Returns the highest parameter number, which is 5 for a statement with only `?5`.
   public int parameterCount() {
-    return Native.parameterCount(open());
+    return Native.parameterCount(requireOpen());
   }
 
-  /// The name with its prefix, as in `:id`, or null if the parameter has none.
+  /// Returns the parameter's name with its prefix, such as `:id`, or null if it has no name.
   public @Nullable String parameterName(int parameter) {
-    return Native.parameterName(open(), parameter);
+    return Native.parameterName(requireOpen(), parameter);
   }
 
-  /// The parameter with this name (prefix included), or 0.
+  /// Returns the number of the parameter with this name (including its prefix), or 0.
   public int parameterIndex(String name) {
     try (Arena arena = Arena.ofConfined()) {
-      return Native.parameterIndex(open(), arena.allocateFrom(name, StandardCharsets.UTF_8));
+      return Native.parameterIndex(requireOpen(), arena.allocateFrom(name, StandardCharsets.UTF_8));
     }
   }
 
   public Statement bindNull(int parameter) {
-    return bound(parameter, true, Native.bindNull(open(), parameter));
+    return checkBinding(parameter, true, Native.bindNull(requireOpen(), parameter));
   }
 
   public Statement bindLong(int parameter, long value) {
-    return bound(parameter, false, Native.bindLong(open(), parameter, value));
+    return checkBinding(parameter, false, Native.bindLong(requireOpen(), parameter, value));
   }
 
   /// Binds a number; SQLite stores NaN as NULL.
   public Statement bindDouble(int parameter, double value) {
-    return bound(parameter, Double.isNaN(value), Native.bindDouble(open(), parameter, value));
+    return checkBinding(parameter, Double.isNaN(value), Native.bindDouble(requireOpen(), parameter, value));
   }
 
   public Statement bindText(int parameter, @Nullable String value) {
@@ -127,14 +130,14 @@ public final class Statement implements AutoCloseable {
         : bindTextUtf8(parameter, value.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Binds text from its UTF-8 bytes, which are copied and not checked.
+  /// Binds text from UTF-8 bytes, which are copied but not validated.
   public Statement bindTextUtf8(int parameter, byte[] utf8) {
     return bindTextUtf8(parameter, utf8, 0, utf8.length);
   }
 
-  /// Binds text from a part of an array.
+  /// Binds text from a range of an array.
   public Statement bindTextUtf8(int parameter, byte[] utf8, int from, int length) {
-    return bound(parameter, false, Native.bindText(open(), parameter, utf8, from, length));
+    return checkBinding(parameter, false, Native.bindText(requireOpen(), parameter, utf8, from, length));
   }
 
   /// Binds bytes, which are copied; an empty array is an empty blob and not NULL.
@@ -142,49 +145,51 @@ public final class Statement implements AutoCloseable {
     return value == null ? bindNull(parameter) : bindBlob(parameter, value, 0, value.length);
   }
 
-  /// Binds a part of an array.
+  /// Binds a blob from a range of an array.
   public Statement bindBlob(int parameter, byte[] value, int from, int length) {
-    return bound(parameter, false, Native.bindBlob(open(), parameter, value, from, length));
+    return checkBinding(parameter, false, Native.bindBlob(requireOpen(), parameter, value, from, length));
   }
 
-  /// Makes all parameters NULL.
+  /// Sets all parameters to NULL.
   public Statement clearBindings() {
-    check(Native.clearBindings(open()));
-    if (nulls != null) {
-      nulls.clear();
+    check(Native.clearBindings(requireOpen()));
+    if (nullParameters != null) {
+      nullParameters.clear();
     }
     return this;
   }
 
-  /// From now on, those of `parameters` that are NULL when a run begins have a number in it that
-  /// `numbers` gives for this run alone.
-  public void fillNulls(Collection<Integer> parameters, LongSupplier numbers) {
-    nulls = new NullParameters(parameters, numbers);
+  /// Arranges that on every later execution, each of `parameters` that is NULL is bound to a new
+  /// number from `generator`, for that execution only.
+  public void fillNulls(Collection<Integer> parameters, LongSupplier generator) {
+    nullParameters = new NullParameters(parameters, generator);
   }
 
-  // Running.
+  // Execution.
 
-  /// Runs to the next row. False at the end; then [#reset] must come before the next step.
+  /// Advances to the next row. Returns false at the end, after which [#reset] is required before the
+  /// next step.
   ///
-  /// @throws SqliteException if the statement failed; it is reset then
+  ///
+  /// @throws SqliteException if the statement fails; it has then been reset
   public boolean step() {
-    long statement = open();
+    long statement = requireOpen();
     if (state == State.DONE || state == State.RUNNING) {
-      throw new IllegalStateException("step of a statement that is " + state + ": " + sql);
+      throw new IllegalStateException("cannot step a statement in state " + state + ": " + sql);
     }
     boolean first = state == State.READY;
     if (first) {
-      if (nulls != null) {
-        nulls.fill((parameter, value) -> check(Native.bindLong(statement, parameter, value)));
+      if (nullParameters != null) {
+        nullParameters.fill((parameter, value) -> check(Native.bindLong(statement, parameter, value)));
       }
-      run = connection.beginRun();
+      executionId = connection.beginExecution();
     }
     state = State.RUNNING; // a function called from here must not touch this statement
-    long outer = connection.enter(run);
+    long outer = connection.enterExecution(executionId);
     int result = Native.step(statement);
-    connection.enter(outer);
-    if (first && (result == ResultCode.ROW || columns > 0)) {
-      columns = Native.columnCount(statement); // a schema change may have recompiled it
+    connection.enterExecution(outer);
+    if (first && (result == ResultCode.ROW || columnCount > 0)) {
+      columnCount = Native.columnCount(statement); // a schema change may have recompiled it
     }
     if (result == ResultCode.ROW) {
       state = State.ROW;
@@ -194,94 +199,96 @@ public final class Statement implements AutoCloseable {
     if (result == ResultCode.DONE) {
       return false;
     }
-    connection.failed(run, !Native.isReadOnly(statement));
+    connection.failed(executionId, !Native.isReadOnly(statement));
     SqliteException failure = connection.failure(result);
     reset();
     throw failure;
   }
 
-  /// Whether it has rows that were not looked at yet, or is within [#step].
+  /// Returns whether the statement may have more rows to return or is inside [#step].
   public boolean isRunning() {
     return state == State.ROW || state == State.RUNNING;
   }
 
-  /// Runs to the end without looking at rows, and resets; what is bound stays bound.
+  /// Runs the statement to completion, discards its rows and resets it. Bindings are preserved.
   ///
-  /// @throws SqliteException if the statement failed; it is reset then
+  ///
+  /// @throws SqliteException if the statement fails; it has then been reset
   public void run() {
     while (step()) {
-      // rows of RETURNING or of a PRAGMA, which the caller does not want
+      // discard the rows of RETURNING or of a PRAGMA
     }
     reset();
   }
 
-  /// Ends a run, giving up its read snapshot, and makes the statement ready for the next.
+  /// Ends the current execution, releases its read snapshot and readies the statement for the next
+  /// one.
   public void reset() {
-    long statement = open();
+    long statement = requireOpen();
     requireNotRunning();
-    Native.reset(statement); // its result repeats the failure of the last step
+    Native.reset(statement); // the result code only repeats the error of the last step
     state = State.READY;
   }
 
   // Columns of the result, and values of the current row.
 
-  /// The number of columns; 0 for a statement that returns no rows.
+  /// Returns the number of columns, which is 0 for a statement that returns no rows.
   public int columnCount() {
-    open();
-    return columns;
+    requireOpen();
+    return columnCount;
   }
 
-  /// The name after `AS`, or what SQLite makes of the expression.
+  /// Returns the column's `AS` alias, or the name that SQLite derives from the expression.
   public String columnName(int column) {
-    String name = Native.columnName(open(), Objects.checkIndex(column, columns));
+    String name = Native.columnName(requireOpen(), Objects.checkIndex(column, columnCount));
     if (name == null) {
       throw connection.failure(ResultCode.NOMEM);
     }
     return name;
   }
 
-  /// The database that [#columnTable] is in, as `main`, or null for an expression.
+  /// Returns the database that contains [#columnTable], such as `main`, or null for an expression.
   public @Nullable String columnDatabase(int column) {
-    return Native.columnDatabase(open(), Objects.checkIndex(column, columns));
+    return Native.columnDatabase(requireOpen(), Objects.checkIndex(column, columnCount));
   }
 
-  /// The table this column comes from unchanged, also through views, or null for an expression.
+  /// Returns the column's source table, looking through views, or null for an expression.
   public @Nullable String columnTable(int column) {
-    return Native.columnTable(open(), Objects.checkIndex(column, columns));
+    return Native.columnTable(requireOpen(), Objects.checkIndex(column, columnCount));
   }
 
-  /// The column of [#columnTable] this column is, or null for an expression.
+  /// Returns the name of the source column in [#columnTable], or null for an expression.
   public @Nullable String columnOrigin(int column) {
-    return Native.columnOrigin(open(), Objects.checkIndex(column, columns));
+    return Native.columnOrigin(requireOpen(), Objects.checkIndex(column, columnCount));
   }
 
-  /// The type in the table's declaration, or null for an expression or an untyped column.
+  /// Returns the column's declared type, or null for an expression or an untyped column.
   public @Nullable String columnDeclaredType(int column) {
-    return Native.columnDeclaredType(open(), Objects.checkIndex(column, columns));
+    return Native.columnDeclaredType(requireOpen(), Objects.checkIndex(column, columnCount));
   }
 
-  /// The value's own type. To be asked before the value is read as another type.
+  /// Returns the value's storage class. Call this before reading the value as another type.
   public ValueType columnType(int column) {
-    return ValueType.of(Native.columnType(row(column), column));
+    return ValueType.of(Native.columnType(requireRow(column), column));
   }
 
   public boolean columnIsNull(int column) {
     return columnType(column) == ValueType.NULL;
   }
 
-  /// The value as an integer; NULL is 0.
+  /// Returns the value as an integer, or 0 for NULL.
   public long columnLong(int column) {
-    return Native.columnLong(row(column), column);
+    return Native.columnLong(requireRow(column), column);
   }
 
-  /// The value as a number; NULL is 0.
+  /// Returns the value as a double, or 0 for NULL.
   public double columnDouble(int column) {
-    return Native.columnDouble(row(column), column);
+    return Native.columnDouble(requireRow(column), column);
   }
 
-  /// The value as text; null for NULL.
+  /// Returns the value as text, or null for NULL.
   public @Nullable String columnText(int column) {
-    long statement = row(column);
+    long statement = requireRow(column);
     long text = Native.columnText(statement, column);
     if (text == 0) {
       requireNull(column);
@@ -291,9 +298,9 @@ public final class Statement implements AutoCloseable {
     return connection.text(text, length);
   }
 
-  /// The UTF-8 bytes of the value as text; null for NULL.
+  /// Returns the value as UTF-8 text, or null for NULL.
   public byte @Nullable [] columnTextUtf8(int column) {
-    long statement = row(column);
+    long statement = requireRow(column);
     long text = Native.columnText(statement, column);
     if (text == 0) {
       requireNull(column);
@@ -302,7 +309,7 @@ public final class Statement implements AutoCloseable {
     return Native.copy(text, Native.columnBytes(statement, column));
   }
 
-  /// The bytes of a blob, or of the value as text; null for NULL.
+  /// Returns the bytes of a blob or of the value's text form, or null for NULL.
   public byte @Nullable [] columnBlob(int column) {
     MemorySegment bytes = columnBytes(column);
     if (bytes.byteSize() == 0 && columnIsNull(column)) {
@@ -311,12 +318,12 @@ public final class Statement implements AutoCloseable {
     return bytes.toArray(ValueLayout.JAVA_BYTE);
   }
 
-  /// SQLite's own bytes of a blob, or of the value as UTF-8 text; none for NULL.
+  /// Returns SQLite's own memory for a blob or for the value's UTF-8 text; empty for NULL.
   ///
-  /// Nothing is copied: the memory is SQLite's and lasts until the next [#step], [#reset],
-  /// [#close] or read of this column as another type. Reading it later is not caught.
+  /// Nothing is copied. The segment is valid until the next [#step], [#reset] or [#close], or until
+  /// this column is read as another type. Later access is not detected.
   public MemorySegment columnBytes(int column) {
-    long statement = row(column);
+    long statement = requireRow(column);
     long bytes =
         columnType(column) == ValueType.BLOB
             ? Native.columnBlob(statement, column)
@@ -324,29 +331,28 @@ public final class Statement implements AutoCloseable {
     return Native.MEMORY.asSlice(bytes, Native.columnBytes(statement, column));
   }
 
-  /// Has [#close] free the statement even if it was borrowed, so that it is compiled each time,
-  /// and judged by the [Authorizer].
+  /// Makes [#close] free the statement instead of caching it, so that it is recompiled and checked
+  /// by the [Authorizer] on every use.
   public void keepNoLonger() {
-    kept = false;
+    cacheable = false;
   }
 
-  /// Frees the statement, or gives it back to the connection it was borrowed from with
-  /// [Connection#cached].
+  /// Frees the statement, or returns it to the cache if it came from [Connection#cached].
   @Override
   public void close() {
     if (handle == 0) {
       return;
     }
     requireNotRunning();
-    if (kept) {
+    if (cacheable) {
       reset();
       clearBindings();
       handle = 0;
-      connection.giveBack(this);
+      connection.returnToCache(this);
     } else {
       handle = 0;
       connection.release(this);
-      Native.finish(compiled);
+      Native.finalizeStatement(compiled);
     }
   }
 
@@ -355,31 +361,31 @@ public final class Statement implements AutoCloseable {
     return sql;
   }
 
-  /// Opens a kept statement again for the next borrower.
-  Statement lend() {
+  /// Reopens a cached statement for its next user.
+  Statement reopen() {
     handle = compiled;
     return this;
   }
 
-  /// Frees the statement even if it is kept.
+  /// Frees the statement even if it is cacheable.
   void discard() {
     handle = 0;
-    Native.finish(compiled);
+    Native.finalizeStatement(compiled);
   }
 
-  private long open() {
+  private long requireOpen() {
     if (handle == 0) {
       throw new IllegalStateException("the statement is closed: " + sql);
     }
     return handle;
   }
 
-  private long row(int column) {
-    long statement = open();
+  private long requireRow(int column) {
+    long statement = requireOpen();
     if (state != State.ROW) {
       throw new IllegalStateException("the statement has no row: " + sql);
     }
-    Objects.checkIndex(column, columns);
+    Objects.checkIndex(column, columnCount);
     return statement;
   }
 
@@ -389,17 +395,17 @@ public final class Statement implements AutoCloseable {
     }
   }
 
-  /// SQLite also answers with a null pointer when memory is short.
+  /// SQLite also returns a null pointer when it runs out of memory.
   private void requireNull(int column) {
     if (!columnIsNull(column)) {
       throw connection.failure(ResultCode.NOMEM);
     }
   }
 
-  private Statement bound(int parameter, boolean toNull, int result) {
+  private Statement checkBinding(int parameter, boolean toNull, int result) {
     check(result);
-    if (nulls != null) {
-      nulls.bound(parameter, toNull);
+    if (nullParameters != null) {
+      nullParameters.recordBinding(parameter, toNull);
     }
     return this;
   }

@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The statements of a connection that wait to be used again; the least recently used one goes
-/// first. A statement in use is not in here, so the same SQL may be in use twice.
+/// An LRU cache of a connection's idle statements. A statement is removed while in use, so the same
+/// SQL can be in use twice at once.
 final class StatementCache {
   private final int limit;
   private final LinkedHashMap<String, Statement> bySql = new LinkedHashMap<>();
@@ -18,17 +18,18 @@ final class StatementCache {
     return bySql.remove(sql);
   }
 
-  /// Lets go of all.
+  /// Removes and returns all statements.
   List<Statement> takeAll() {
     var all = List.copyOf(bySql.values());
     bySql.clear();
     return all;
   }
 
-  /// Keeps a statement. Returns the one to be freed for it, which may be the same, or null.
+  /// Caches a statement. Returns the statement that the caller must free, which may be the argument,
+  /// or null.
   @Nullable Statement put(Statement statement) {
-    Statement twin = bySql.putIfAbsent(statement.sql(), statement);
-    if (twin != null) {
+    Statement existing = bySql.putIfAbsent(statement.sql(), statement);
+    if (existing != null) {
       return statement;
     }
     return bySql.size() > limit ? bySql.pollFirstEntry().getValue() : null;

@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// What SQLite calls for a [TableFunction]: an eponymous-only virtual table.
+/// Implements a [TableFunction] as an eponymous-only virtual table module.
 ///
-/// SQLite wants two structs of ours, which it frees through us: the table (`sqlite3_vtab`, three
-/// words for SQLite) and the cursor (`sqlite3_vtab_cursor`, one word for SQLite and one for us: the
-/// index of the Java rows in `cursors`). Both come from `sqlite3_malloc64`.
+/// The module allocates two structs with `sqlite3_malloc64` and frees them when SQLite calls back:
+/// the table (`sqlite3_vtab`, three words used by SQLite) and the cursor (`sqlite3_vtab_cursor`, one
+/// word used by SQLite and one for the index into `cursors`).
 ///
 /// Sources: sqlite.org/vtab.html; the struct layouts in `sqlite3.h`.
-final class TableModule implements Callee {
+final class TableModule implements UpcallTarget {
   private static final int OK = ResultCode.OK;
 
   /// `struct sqlite3_module` up to version 4: `iVersion`, then 24 functions, zero if absent.
   private static final int MODULE_BYTES = 200;
 
-  // Words of `struct sqlite3_module`.
+  // Word offsets in `struct sqlite3_module`.
   private static final int CONNECT = 2;
   private static final int BEST_INDEX = 3;
   private static final int DISCONNECT = 4;
@@ -44,7 +44,7 @@ final class TableModule implements Callee {
   private static final int CURSOR_BYTES = 16;
   private static final int CURSOR_ROWS = 8;
 
-  // Offsets in `struct sqlite3_index_info`, and sizes of what it points to.
+  // Offsets in `struct sqlite3_index_info`, and the element sizes of the arrays it points to.
   private static final int INFO_CONSTRAINTS = 8;
   private static final int INFO_USAGES = 32;
   private static final int INFO_COST = 64;
@@ -68,7 +68,7 @@ final class TableModule implements Callee {
 
         @Override
         public Rows rows(Arguments arguments) {
-          throw new IllegalStateException("a function of a closed connection");
+          throw new IllegalStateException("table function called after its connection was closed");
         }
       };
   private static final Pool<TableModule> POOL = new Pool<>(TableModule::new);
@@ -117,7 +117,7 @@ final class TableModule implements Callee {
     failures = new UpcallFailures();
     cursors.clear();
     closedCursors.clear();
-    POOL.giveBack(this);
+    POOL.release(this);
   }
 
   private static String declaration(TableFunction function) {
@@ -140,7 +140,7 @@ final class TableModule implements Callee {
       }
       return result == OK ? allocate(TABLE_BYTES, outTable) : result;
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
       return ResultCode.ERROR;
     }
   }
@@ -150,8 +150,8 @@ final class TableModule implements Callee {
     return OK;
   }
 
-  /// Takes the equalities on parameters as arguments, in order and without holes. Any other plan
-  /// is refused, as the function would run without an argument that the query has for it.
+  /// Uses equality constraints on the parameters as arguments, in order and without gaps. Any other
+  /// plan is rejected, because the function would run without an argument that the query supplies.
   private int bestIndex(long info) {
     try {
       MemorySegment memory = Native.MEMORY;
@@ -172,19 +172,19 @@ final class TableModule implements Callee {
         } else if ((given & bit) == 0) {
           given |= bit;
           long usage = usages + (long) i * USAGE_BYTES;
-          memory.set(JAVA_INT, usage, parameter + 1); // place in the arguments
-          memory.set(JAVA_BYTE, usage + 4, (byte) 1); // SQLite need not test it
+          memory.set(JAVA_INT, usage, parameter + 1); // position in the argument list
+          memory.set(JAVA_BYTE, usage + 4, (byte) 1); // SQLite need not recheck the constraint
         }
       }
-      boolean hole = (given & (given + 1)) != 0;
-      if (hole || (unusable & ~given) != 0) {
+      boolean hasGap = (given & (given + 1)) != 0;
+      if (hasGap || (unusable & ~given) != 0) {
         return ResultCode.CONSTRAINT;
       }
       int missing = parameters - Integer.bitCount(given);
       memory.set(JAVA_DOUBLE, info + INFO_COST, 1_000.0 * Math.pow(1_000, missing));
       return OK;
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
       return ResultCode.ERROR;
     }
   }
@@ -202,7 +202,7 @@ final class TableModule implements Callee {
       }
       return result;
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
       return ResultCode.NOMEM;
     }
   }
@@ -215,7 +215,7 @@ final class TableModule implements Callee {
       Native.free(cursor);
       return OK;
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
       return ResultCode.ERROR;
     }
   }
@@ -223,11 +223,11 @@ final class TableModule implements Callee {
   private int filter(long cursor, int count, long values) {
     failures.enter();
     try {
-      arguments.view(count, values);
+      arguments.pointAt(count, values);
       cursor(cursor).start(function.rows(arguments));
       return OK;
     } catch (Throwable t) {
-      return failed(cursor, t);
+      return reportError(cursor, t);
     } finally {
       failures.leave();
     }
@@ -239,37 +239,37 @@ final class TableModule implements Callee {
       cursor(cursor).advance();
       return OK;
     } catch (Throwable t) {
-      return failed(cursor, t);
+      return reportError(cursor, t);
     } finally {
       failures.leave();
     }
   }
 
-  /// Cannot report a failure, so it only repeats what [#filter] and [#next] found.
+  /// This callback cannot report an error, so it returns the state cached by [#filter] and [#next].
   private int eof(long cursor) {
     try {
       return cursor(cursor).hasRow ? 0 : 1;
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
       return 1;
     }
   }
 
   private int column(long cursor, long context, int column) {
     failures.enter();
-    long outerContext = result.viewed();
+    long outerContext = result.currentContext();
     try {
-      result.view(context);
+      result.pointAt(context);
       cursor(cursor).rows().column(column, result);
     } catch (Throwable t) {
-      failures.note(t);
-      result.view(context);
+      failures.record(t);
+      result.pointAt(context);
       result.setFailure(t);
     } finally {
       failures.leave();
-      result.view(outerContext);
+      result.pointAt(outerContext);
     }
-    return OK; // a failure is in the context
+    return OK; // any error has been set on the context
   }
 
   private int rowid(long cursor, long outRowid) {
@@ -277,7 +277,7 @@ final class TableModule implements Callee {
       Native.MEMORY.set(JAVA_LONG, outRowid, cursor(cursor).rowid);
       return OK;
     } catch (Throwable t) {
-      failures.note(t);
+      failures.record(t);
       return ResultCode.ERROR;
     }
   }
@@ -286,9 +286,9 @@ final class TableModule implements Callee {
     return cursors.get((int) Native.readPointer(cursor + CURSOR_ROWS));
   }
 
-  /// Leaves the message with the table, which is the cursor's first word.
-  private int failed(long cursor, Throwable thrown) {
-    failures.note(thrown);
+  /// Stores the error message in the table struct, which the cursor's first word points to.
+  private int reportError(long cursor, Throwable thrown) {
+    failures.record(thrown);
     try {
       byte[] message = UpcallFailures.message(thrown).getBytes(StandardCharsets.UTF_8);
       long text = Native.malloc(message.length + 1L);
@@ -313,7 +313,7 @@ final class TableModule implements Callee {
     return OK;
   }
 
-  /// One scan.
+  /// The state of one scan.
   private static final class Cursor {
     private TableFunction.@Nullable Rows rows;
     private boolean hasRow;
@@ -334,7 +334,7 @@ final class TableModule implements Callee {
     TableFunction.Rows rows() {
       TableFunction.Rows started = rows;
       if (started == null) {
-        throw new IllegalStateException("a scan that has not begun");
+        throw new IllegalStateException("the scan has not been started");
       }
       return started;
     }

@@ -9,46 +9,46 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where native libraries can be unpacked and loaded from. Many hosts and containers mount their
-/// temporary folder so that nothing in it may run, or keep it small. Any thread.
+/// Selects a directory from which unpacked native libraries can be loaded. Many hosts and containers
+/// mount the temporary directory `noexec` or limit its size. Thread-safe.
 public final class UnpackFolder {
-  /// System property with the folder for the libraries of this process; without it the temporary
-  /// folder is tried, then the user's cache.
+  /// The system property that specifies the directory. If it is unset, the temporary directory is
+  /// tried first, then the user's cache directory.
   public static final String PROPERTY = "verdigris.unpack";
 
-  /// More than the largest library.
+  /// The free space required, which exceeds the size of the largest library.
   private static final long FREE_BYTES_MIN = 16 << 20;
 
   private UnpackFolder() {}
 
-  /// The temporary folder of this process.
+  /// Returns the temporary directory of this process.
   public static Path temporary() {
     return Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
   }
 
-  /// The first that will do. A folder that is missing is made.
+  /// Returns the first usable candidate, creating the directory if it is missing.
   ///
-  /// @throws IOException if none does; says what is wrong with each, and what to do
+  ///
+  /// @throws IOException if none is usable; the message gives each one's problem and the remedy
   public static Path find(List<Path> candidates) throws IOException {
     var problems = new ArrayList<String>();
-    for (Path folder : candidates) {
-      String problem = problem(folder);
+    for (Path directory : candidates) {
+      String problem = problem(directory);
       if (problem == null) {
-        return folder;
+        return directory;
       }
-      problems.add(folder + " " + problem);
+      problems.add(directory + " " + problem);
     }
     throw new IOException(
-        "there is no folder to load native libraries from: "
+        "no usable directory for native libraries: "
             + String.join("; ", problems)
-            + ". Name one that will do with"
-            + " VERDIGRIS_JAVA_OPTS=-Djava.io.tmpdir=FOLDER");
+            + ". Specify one with VERDIGRIS_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY");
   }
 
-  /// For [BundledSqlite].
+  /// Returns the directory for [BundledSqlite].
   static Path find() throws IOException {
-    String named = System.getProperty(PROPERTY);
-    return named != null ? Path.of(named) : find(List.of(temporary(), cache()));
+    String configured = System.getProperty(PROPERTY);
+    return configured != null ? Path.of(configured) : find(List.of(temporary(), cache()));
   }
 
   private static Path cache() {
@@ -60,14 +60,14 @@ public final class UnpackFolder {
     return parent.resolve("verdigris");
   }
 
-  private static @Nullable String problem(Path folder) {
+  private static @Nullable String problem(Path directory) {
     try {
-      Files.createDirectories(folder);
-      // Not by its file store: in a chroot Java finds none.
-      if (folder.toFile().getUsableSpace() < FREE_BYTES_MIN) {
-        return "has less than " + (FREE_BYTES_MIN >> 20) + " MiB left";
+      Files.createDirectories(directory);
+      // Avoid FileStore, which the JDK cannot determine inside a chroot.
+      if (directory.toFile().getUsableSpace() < FREE_BYTES_MIN) {
+        return "has less than " + (FREE_BYTES_MIN >> 20) + " MiB free";
       }
-      Path probe = Files.createTempFile(folder, "verdigris-", ".so", runnable(folder));
+      Path probe = Files.createTempFile(directory, "verdigris-", ".so", executablePermissions(directory));
       try {
         return Files.isExecutable(probe) ? null : "is mounted noexec";
       } finally {
@@ -78,8 +78,8 @@ public final class UnpackFolder {
     }
   }
 
-  private static FileAttribute<?>[] runnable(Path folder) {
-    return folder.getFileSystem().supportedFileAttributeViews().contains("posix")
+  private static FileAttribute<?>[] executablePermissions(Path directory) {
+    return directory.getFileSystem().supportedFileAttributeViews().contains("posix")
         ? new FileAttribute<?>[] {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
         }

@@ -2,8 +2,8 @@ package dev.verdigris.sqlite;
 
 import org.jspecify.annotations.Nullable;
 
-/// What Java code called by SQLite has thrown: C can only carry a code and a text, so the throwable
-/// waits here for the call that surrounds it. Also counts how deep in such calls a connection is.
+/// Stores the throwable of a failed callback until the enclosing call into SQLite returns, because C
+/// can only propagate a code and a message. Also tracks the connection's callback nesting depth.
 final class UpcallFailures {
   private @Nullable Throwable pending;
   private int depth;
@@ -16,12 +16,12 @@ final class UpcallFailures {
     depth--;
   }
 
-  /// True while SQLite is below us on the stack, when its objects must not be freed.
-  boolean inside() {
+  /// Returns whether a callback is running, in which case SQLite's objects must not be freed.
+  boolean isInCallback() {
     return depth > 0;
   }
 
-  void note(Throwable thrown) {
+  void record(Throwable thrown) {
     pending = thrown;
   }
 

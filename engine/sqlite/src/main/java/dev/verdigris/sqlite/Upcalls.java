@@ -12,12 +12,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.Collections;
 
-/// Makes Java methods callable by SQLite. Pointers are `long`, as in [Native].
+/// Creates native stubs through which SQLite calls Java. Pointers are `long` values, as in [Native].
 ///
-/// Java compiles each type of function to bytecode when it is first made callable, which takes
-/// milliseconds, and a node has a dozen types before it serves. So all of them have one, by the
-/// same conventions as in [NativeSignature]: of arguments that SQLite does not pass there is anything in the
-/// registers, and of a result it reads the part that it declares.
+/// The JVM generates bytecode for each distinct callback signature on first use, which takes
+/// milliseconds, and a node needs a dozen signatures at startup. All callbacks therefore share one
+/// signature, relying on the same calling conventions as [NativeSignature]: arguments that SQLite
+/// does not pass contain arbitrary register values, and SQLite reads only the declared part of the
+/// result.
 final class Upcalls {
   private static final int WORDS = 6;
   private static final FunctionDescriptor DESCRIPTOR =
@@ -27,27 +28,27 @@ final class Upcalls {
 
   private Upcalls() {}
 
-  /// What SQLite calls. Nothing may escape: a `Throwable` that leaves it ends the process.
+  /// A callback from SQLite. It must not throw: an escaping `Throwable` terminates the process.
   ///
-  /// Only as many arguments count as SQLite has for it, and of those that it declares as `int`
-  /// only the lower half: cast them.
+  /// Only the arguments that SQLite declares are valid, and for those declared as `int` only the
+  /// lower half is, so cast them.
   @FunctionalInterface
   interface Upcall {
     long call(long a, long b, long c, long d, long e, long f);
   }
 
-  /// Native code that calls `target`, for as long as the process lives.
+  /// Returns a stub that calls `target` and stays valid until the process exits.
   static MemorySegment stub(Upcall target) {
     return stub(target, Arena.global());
   }
 
-  /// Native code that calls `target` for as long as `arena` lives.
+  /// Returns a stub that calls `target` and stays valid until `arena` is closed.
   @SuppressWarnings("restricted")
   static MemorySegment stub(Upcall target, Arena arena) {
     return Linker.nativeLinker().upcallStub(CALL.bindTo(target), DESCRIPTOR, arena);
   }
 
-  /// Has Java compile what all stubs share.
+  /// Makes the JVM generate the code that all stubs share.
   static void prepare() {
     try (Arena arena = Arena.ofConfined()) {
       stub((_, _, _, _, _, _) -> 0, arena);
@@ -62,7 +63,7 @@ final class Upcalls {
               "call",
               MethodType.methodType(long.class, Collections.nCopies(WORDS, long.class)));
     } catch (NoSuchMethodException | IllegalAccessException e) {
-      throw new LinkageError("Upcall has no method like that", e);
+      throw new LinkageError("cannot look up Upcall.call", e);
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.verdigris.sqlite;
 
-/// The five storage classes of SQLite, by which every value is stored.
+/// SQLite's five storage classes.
 ///
 /// Sources: sqlite.org/datatype3.html.
 public enum ValueType {

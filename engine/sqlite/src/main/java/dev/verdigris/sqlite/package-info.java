@@ -1,10 +1,9 @@
-/// SQLite for Java through the foreign function interface: connections, statements, functions.
+/// A Java binding for SQLite built on the Foreign Function and Memory API: connections, statements
+/// and user-defined functions. Start with `Connection.open`, then `Statement`. `SqliteLibrary`
+/// describes how the native library is located.
 ///
-/// - Not here: SQL we write (`verdigris.crr`) or read (`verdigris.sql`); pools (`verdigris.store`).
-/// - Imports: nothing of ours. Imported by: every package that runs SQL.
-/// - Thread: a `Connection` belongs to one platform thread at a time; `interrupt` to any.
-/// - Start at: `Connection.open`, then `Statement`; `SqliteLibrary` for where SQLite is found.
-/// - Sources: sqlite.org/c3ref; sqlite.org/loadext.html; `docs/adr/0002-sqlite-through-ffm.md`.
+/// A `Connection` may be used by one platform thread at a time; only `interrupt` is thread-safe.
+/// Sources: sqlite.org/c3ref, sqlite.org/loadext.html and `docs/adr/0002-sqlite-through-ffm.md`.
 @NullMarked
 package dev.verdigris.sqlite;
 

@@ -41,13 +41,13 @@ class JsonBytesTest {
     "Infinity,9e999",
     "-Infinity,-9e999"
   })
-  void realsAreWrittenAsUpstreamAndSqliteWriteThem(double value, String text) {
+  void formatsRealsLikeCorrosionAndSqlite(double value, String text) {
     assertThat(RealText.of(value)).isEqualTo(text);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void everyRealComesBackAndStaysAReal(long seed) {
+  void realsRoundTripAndKeepRealSyntax(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 20_000; i++) {
       double value = Double.longBitsToDouble(random.nextLong());
@@ -68,7 +68,7 @@ class JsonBytesTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void everyIntegerIsWrittenInFull(long seed) {
+  void formatsIntegersExactly(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {
       long value = random.nextLong() >> random.nextInt(64);
@@ -79,7 +79,7 @@ class JsonBytesTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void bytesAreTextExactlyIfTheyAreUtf8(long seed) {
+  void acceptsStringOnlyIfValidUtf8(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 5_000; i++) {
       var bytes = new byte[random.nextInt(12)];
@@ -89,13 +89,13 @@ class JsonBytesTest {
           bytes[j] = (byte) (bytes[j] & 0x3f | (random.nextInt(3) == 0 ? 0xc0 : 0x80));
         }
       }
-      byte[] again = new String(bytes, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
-      if (Arrays.equals(again, bytes)) {
+      byte[] reencoded = new String(bytes, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
+      if (Arrays.equals(reencoded, bytes)) {
         assertThat(text(new JsonBytes().string(MemorySegment.ofArray(bytes)))).isNotEmpty();
       } else {
         assertThatThrownBy(() -> new JsonBytes().string(MemorySegment.ofArray(bytes)))
             .as("seed %d: %s", seed, Arrays.toString(bytes))
-            .isInstanceOf(JsonBytes.MalformedText.class);
+            .isInstanceOf(JsonBytes.MalformedTextException.class);
       }
     }
   }
@@ -105,11 +105,11 @@ class JsonBytesTest {
   }
 
   @Test
-  void aTimeIsWrittenAsItsSecondsWouldBe() {
+  void formatsDurationLikeEquivalentDouble() {
     var random = new SplittableRandom(1);
     for (long unit = 1; unit <= 10_000_000_000L; unit *= 10) {
-      for (long few = 0; few < 1_100; few++) {
-        for (long nanos : new long[] {few * unit, unit - few, random.nextLong(unit)}) {
+      for (long count = 0; count < 1_100; count++) {
+        for (long nanos : new long[] {count * unit, unit - count, random.nextLong(unit)}) {
           assertThat(new JsonBytes().seconds(nanos).toByteArray())
               .as("%d ns", nanos)
               .isEqualTo(new JsonBytes().number(nanos / 1e9).toByteArray());

@@ -38,15 +38,15 @@ class ConnectionTest {
     connection.close();
   }
 
-  // The content of another.
+  // Restoring from another database.
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aReplacementThatIsStoppedLeavesWhatWasThere(boolean isStopped) {
-    try (var full = Connection.open(directory.resolve("a"), OpenMode.READ_WRITE_CREATE);
-        var other = Connection.openMemory()) {
-      full.exec("PRAGMA journal_mode = WAL; CREATE TABLE t(a); INSERT INTO t VALUES ('old')");
-      other.exec(
+  void restoreReplacesContentsUnlessAborted(boolean isStopped) {
+    try (var target = Connection.open(directory.resolve("a"), OpenMode.READ_WRITE_CREATE);
+        var source = Connection.openMemory()) {
+      target.exec("PRAGMA journal_mode = WAL; CREATE TABLE t(a); INSERT INTO t VALUES ('old')");
+      source.exec(
           "CREATE TABLE t(a); INSERT INTO t VALUES ('new'); "
               + "CREATE TABLE large(a); INSERT INTO large VALUES (zeroblob(9000000))");
       var stop = new IllegalStateException("stop");
@@ -57,18 +57,18 @@ class ConnectionTest {
             }
           };
       if (isStopped) {
-        assertThatThrownBy(() -> full.replaceBy(other, pagesLeft)).isSameAs(stop);
+        assertThatThrownBy(() -> target.replaceBy(source, pagesLeft)).isSameAs(stop);
       } else {
-        full.replaceBy(other, pagesLeft);
+        target.replaceBy(source, pagesLeft);
       }
-      try (Statement row = full.prepare("SELECT a FROM t")) {
+      try (Statement row = target.prepare("SELECT a FROM t")) {
         row.step();
         assertThat(row.columnText(0)).isEqualTo(isStopped ? "old" : "new");
       }
     }
   }
 
-  // One statement, no statement, many.
+  // Zero, one or several statements.
 
   @ParameterizedTest
   @ValueSource(
@@ -81,7 +81,7 @@ class ConnectionTest {
         "-- first\n;; SELECT 1",
         "SELECT ';' || '--' || \"'\" FROM (SELECT 1 AS \"'\")",
       })
-  void spaceAndCommentsAroundAStatementAreFine(String sql) {
+  void acceptsWhitespaceAndCommentsAroundStatement(String sql) {
     try (var statement = connection.prepare(sql)) {
       assertThat(statement.step()).isTrue();
       assertThat(statement.tail()).isEmpty();
@@ -97,7 +97,7 @@ class ConnectionTest {
         "SELECT 1; nonsense | nonsense",
         "SELECT 1; - | -",
       })
-  void aSecondStatementIsRefusedAndShownAsTail(String sql, String tail) {
+  void secondStatementIsRejectedOrReturnedAsTail(String sql, String tail) {
     var failure = catchThrowableOfType(SqliteException.class, () -> connection.prepare(sql));
     assertThat(failure).hasMessage("Multiple statements provided");
     assertThat(failure.code()).isEqualTo(ResultCode.MISUSE);
@@ -109,21 +109,21 @@ class ConnectionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "  \n", ";", "-- only a comment", "/* and */ ; /* another"})
-  void sqlWithoutAStatementIsRefused(String sql) {
+  void rejectsSqlWithoutStatement(String sql) {
     assertThatThrownBy(() -> connection.prepare(sql)).hasMessage("No statement provided");
     assertThatThrownBy(() -> connection.cached(sql)).hasMessage("No statement provided");
     assertThat(connection.prepareFirst(sql)).isNull();
   }
 
   @Test
-  void nothingHidesBehindANulCharacter() {
+  void rejectsSqlContainingNul() {
     assertThatThrownBy(() -> connection.prepare("SELECT 1\0; DROP TABLE t"))
         .isInstanceOf(SqliteException.class);
     assertThatThrownBy(() -> connection.exec("SELECT 1;\0")).isInstanceOf(SqliteException.class);
   }
 
   @Test
-  void aBlankThatSqlTakesForALetterIsNamed() {
+  void errorIdentifiesUnicodeSpace() {
     assertThatThrownBy(() -> connection.prepare("SELECT\u00a01"))
         .hasMessageStartingWith("near \"SELECT\u00a01\": syntax error")
         .hasMessageContaining("U+00A0");
@@ -132,7 +132,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anErrorTellsWhereItIsInBytes() {
+  void errorOffsetIsInBytes() {
     var failure =
         catchThrowableOfType(
             SqliteException.class,
@@ -159,7 +159,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aScriptStopsAtItsFirstError() {
+  void scriptStopsAtFirstError() {
     assertThatThrownBy(() -> connection.exec("CREATE TABLE t (a); CREATE TABLE t (a); BEGIN"))
         .hasMessage("table t already exists");
     assertThat(connection.inTransaction()).isFalse();
@@ -168,23 +168,24 @@ class ConnectionTest {
   }
 
   @Test
-  void whoIsToldOfCommitsHearsHowLongTheLogIs() {
+  void commitListenerReceivesWalFrameCount() {
     try (var writer = Connection.open(directory.resolve("wal.db"), OpenMode.READ_WRITE_CREATE)) {
       writer.exec("PRAGMA journal_mode = WAL; CREATE TABLE t (a)");
-      var told = new ArrayList<Integer>();
-      writer.afterCommit(told::add);
+      var frameCounts = new ArrayList<Integer>();
+      writer.afterCommit(frameCounts::add);
       writer.exec("INSERT INTO t VALUES (1); INSERT INTO t VALUES (2)");
-      assertThat(told).hasSize(2).isSorted();
-      assertThat(writer.checkpoint(Checkpoint.Mode.PASSIVE).walFrames()).isEqualTo(told.getLast());
+      assertThat(frameCounts).hasSize(2).isSorted();
+      assertThat(writer.checkpoint(Checkpoint.Mode.PASSIVE).walFrames()).isEqualTo(frameCounts.getLast());
       writer.exec("INSERT INTO t VALUES (3)");
-      assertThat(told.getLast()).as("the log is begun anew").isEqualTo(1);
+      assertThat(frameCounts.getLast()).as("the WAL restarts after the checkpoint").isEqualTo(1);
     }
   }
 
-  /// The file's method is found by its place in a table; those beside it cut the file short, or
-  /// write through their argument. That the disk has the pages, no test can see.
+  /// `xSync` is located by its offset in the method table. The neighboring methods truncate the file
+  /// or write through their argument, so this test detects a wrong offset. Durability itself cannot
+  /// be tested.
   @Test
-  void aSyncLeavesTheFileAsItIs() throws IOException {
+  void syncDoesNotModifyFile() throws IOException {
     Path file = directory.resolve("wal.db");
     try (var writer = Connection.open(file, OpenMode.READ_WRITE_CREATE)) {
       writer.exec("PRAGMA journal_mode = WAL; CREATE TABLE t (a); INSERT INTO t VALUES (1)");
@@ -198,14 +199,14 @@ class ConnectionTest {
   }
 
   @Test
-  void aDatabaseWithoutAFileHasNothingToSync() {
+  void syncSucceedsOnInMemoryDatabase() {
     try (var memory = Connection.openMemory()) {
       assertThatNoException().isThrownBy(memory::sync);
     }
   }
 
   @Test
-  void aReaderKeepsItsSnapshotWhileTheWriterMovesOn() {
+  void readerKeepsSnapshotDuringWrites() {
     Path file = directory.resolve("wal.db");
     try (var writer = Connection.open(file, OpenMode.READ_WRITE_CREATE)) {
       writer.exec("PRAGMA journal_mode = WAL; CREATE TABLE t (a); INSERT INTO t VALUES (1)");
@@ -216,8 +217,8 @@ class ConnectionTest {
         writer.exec("INSERT INTO t VALUES (2)");
         assertThat(single(count)).isEqualTo(1);
 
-        Checkpoint held = writer.checkpoint(Checkpoint.Mode.TRUNCATE);
-        assertThat(held.complete()).isFalse();
+        Checkpoint blocked = writer.checkpoint(Checkpoint.Mode.TRUNCATE);
+        assertThat(blocked.complete()).isFalse();
         reader.exec("COMMIT");
         assertThat(single(count)).isEqualTo(2);
         Checkpoint done = writer.checkpoint(Checkpoint.Mode.TRUNCATE);
@@ -233,7 +234,7 @@ class ConnectionTest {
   }
 
   @Test
-  void twoWritersMeetAndOneIsBusy() {
+  void secondWriterFailsAsBusy() {
     Path file = directory.resolve("busy.db");
     try (var first = Connection.open(file, OpenMode.READ_WRITE_CREATE);
         var second = Connection.open(file, OpenMode.READ_WRITE)) {
@@ -248,7 +249,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aFileThatIsNoDatabaseOrNotThereIsAFatalError() throws Exception {
+  void missingOrInvalidDatabaseFileIsFatal() throws Exception {
     Path absent = directory.resolve("absent.db");
     var failure =
         catchThrowableOfType(
@@ -267,7 +268,7 @@ class ConnectionTest {
     }
   }
 
-  // Stopping.
+  // Interruption.
 
   @Test
   @Timeout(120)
@@ -296,24 +297,24 @@ class ConnectionTest {
 
   @Test
   @Timeout(120)
-  void aConditionStopsAQueryAndThoseAfterIt() {
-    var asked = new AtomicInteger();
-    connection.stopWhen(() -> asked.incrementAndGet() > 10);
+  void stopConditionInterruptsCurrentAndLaterQueries() {
+    var polls = new AtomicInteger();
+    connection.stopWhen(() -> polls.incrementAndGet() > 10);
     for (int i = 0; i < 2; i++) {
       var failure =
           catchThrowableOfType(SqliteException.class, () -> connection.prepare(ENDLESS).step());
       assertThat(failure.isInterrupted()).isTrue();
     }
-    assertThat(asked).hasValue(12);
+    assertThat(polls).hasValue(12);
     connection.stopWhen(null);
     assertThat(single(connection.prepare("SELECT 5"))).isEqualTo(5);
   }
 
   @Test
-  void aConditionThatThrowsStopsTheQueryAndIsItsCause() {
+  void stopConditionExceptionInterruptsQueryAndBecomesCause() {
     connection.stopWhen(
         () -> {
-          throw new IllegalArgumentException("no idea");
+          throw new IllegalArgumentException("condition failed");
         });
     var failure =
         catchThrowableOfType(SqliteException.class, () -> connection.prepare(ENDLESS).step());
@@ -323,7 +324,7 @@ class ConnectionTest {
 
   @Test
   @Timeout(120)
-  void interruptsMayComeWhileTheConnectionIsClosed() throws Exception {
+  void interruptIsSafeDuringClose() throws Exception {
     for (int round = 0; round < 50; round++) {
       var victim = Connection.openMemory();
       var running = new CountDownLatch(1);
@@ -344,19 +345,19 @@ class ConnectionTest {
   }
 
   @Test
-  void aVirtualThreadIsRefused() throws Exception {
+  void rejectsVirtualThreads() throws Exception {
     try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
-      var refused = executor.submit(() -> connection.prepare("SELECT 1"));
-      assertThatThrownBy(refused::get).hasRootCauseInstanceOf(IllegalStateException.class);
+      var rejected = executor.submit(() -> connection.prepare("SELECT 1"));
+      assertThatThrownBy(rejected::get).hasRootCauseInstanceOf(IllegalStateException.class);
       assertThatThrownBy(executor.submit(Connection::openMemory)::get)
           .hasRootCauseInstanceOf(IllegalStateException.class);
     }
   }
 
-  // Statements kept.
+  // Statement cache.
 
   @Test
-  void aBorrowedStatementComesBackClean() {
+  void cachedStatementIsResetBeforeReuse() {
     Statement first = connection.cached("SELECT ?");
     first.bindLong(1, 7).step();
     first.close();
@@ -369,7 +370,7 @@ class ConnectionTest {
   }
 
   @Test
-  void theSameSqlMayBeBorrowedTwiceAtOnce() {
+  void sameCachedSqlCanBeInUseTwice() {
     try (var one = connection.cached("SELECT ?");
         var two = connection.cached("SELECT ?")) {
       assertThat(single(one.bindLong(1, 1))).isEqualTo(1);
@@ -378,26 +379,26 @@ class ConnectionTest {
   }
 
   @Test
-  void theLeastRecentlyUsedStatementGoesFirst() {
+  void evictsLeastRecentlyUsedStatement() {
     Statement oldest = connection.cached("SELECT 0");
     oldest.close();
-    for (int i = 1; i < Connection.STATEMENTS_KEPT_MAX; i++) {
+    for (int i = 1; i < Connection.CACHED_STATEMENTS_MAX; i++) {
       connection.cached("SELECT " + i).close();
     }
-    Statement kept = connection.cached("SELECT 0");
-    assertThat(kept).isSameAs(oldest);
-    kept.close(); // now the most recently used one
+    Statement reused = connection.cached("SELECT 0");
+    assertThat(reused).isSameAs(oldest);
+    reused.close(); // now the most recently used one
     Statement next = connection.cached("SELECT 1");
     next.close();
-    connection.cached("SELECT 'new'").close(); // one too many: "SELECT 2" goes
-    assertThat(connection.cached("SELECT 0")).isSameAs(kept);
+    connection.cached("SELECT 'new'").close(); // exceeds the limit and evicts "SELECT 2"
+    assertThat(connection.cached("SELECT 0")).isSameAs(reused);
     assertThat(connection.cached("SELECT 1")).isSameAs(next);
   }
 
   // Authorizer, limits, settings.
 
   @Test
-  void anAuthorizerSeesAndRefuses() {
+  void authorizerCanDenyAndIgnoreActions() {
     connection.exec("CREATE TABLE t (a, secret); INSERT INTO t VALUES (1, 2)");
     connection.authorizer(
         (action, first, second, database, within) ->
@@ -422,10 +423,10 @@ class ConnectionTest {
   }
 
   @Test
-  void anAuthorizerThatThrowsRefusesAndIsTheCause() {
+  void authorizerExceptionDeniesStatementAndBecomesCause() {
     connection.authorizer(
         (_, _, _, _, _) -> {
-          throw new IllegalArgumentException("cannot judge");
+          throw new IllegalArgumentException("authorizer failed");
         });
     assertThatThrownBy(() -> connection.prepare("SELECT 1"))
         .isInstanceOf(SqliteException.class)
@@ -433,7 +434,7 @@ class ConnectionTest {
   }
 
   @Test
-  void limitsAndSettingsHold() {
+  void appliesLimitsAndSettings() {
     assertThat(connection.limit(Limit.PARAMETERS, 2)).isGreaterThan(1_000);
     assertThatThrownBy(() -> connection.prepare("SELECT ?, ?, ?")).hasMessageContaining("too many");
     connection.exec(
@@ -450,13 +451,13 @@ class ConnectionTest {
   // Images.
 
   @Test
-  void anImageRestoresTheDatabase() {
+  void deserializeRestoresSerializedDatabase() {
     connection.exec("CREATE TABLE t (a); INSERT INTO t VALUES (1), (x'00ff'), ('\u00e4')");
     byte[] image = connection.serialize();
     assertThat(new String(image, 0, 15, StandardCharsets.US_ASCII)).isEqualTo("SQLite format 3");
     try (var copy = Connection.openMemory()) {
       copy.deserialize(image);
-      copy.exec("INSERT INTO t SELECT randomblob(1000) FROM t, t, t"); // it may grow
+      copy.exec("INSERT INTO t SELECT randomblob(1000) FROM t, t, t"); // the database can grow
       assertThat(single(copy.prepare("SELECT count(*) FROM t"))).isEqualTo(30);
       copy.deserialize(image);
       assertThat(single(copy.prepare("SELECT count(*) FROM t"))).isEqualTo(3);
@@ -465,7 +466,7 @@ class ConnectionTest {
   }
 
   @Test
-  void theImageOfAnEmptyDatabaseIsUsable() {
+  void deserializesEmptyDatabase() {
     byte[] image = connection.serialize();
     try (var copy = Connection.openMemory()) {
       copy.exec("CREATE TABLE gone (a)");
@@ -476,7 +477,7 @@ class ConnectionTest {
   }
 
   @Test
-  void anImageThatIsNoDatabaseIsAnErrorOnUse() {
+  void invalidImageFailsOnFirstUse() {
     byte[] noise = new byte[4096];
     Arrays.fill(noise, (byte) 7);
     connection.deserialize(noise);
@@ -485,7 +486,7 @@ class ConnectionTest {
   }
 
   @Test
-  void knowsTheCollationOfAColumn() {
+  void reportsColumnCollation() {
     connection.exec("CREATE TABLE t (a, b TEXT COLLATE nocase)");
     assertThat(connection.collation("t", "a")).isEqualTo("BINARY");
     assertThat(connection.collation("t", "b")).isEqualToIgnoringCase("NOCASE");
@@ -493,7 +494,7 @@ class ConnectionTest {
   }
 
   @Test
-  void aClosedConnectionSaysSo() {
+  void closedConnectionRejectsUse() {
     connection.close();
     connection.close();
     connection.interrupt();

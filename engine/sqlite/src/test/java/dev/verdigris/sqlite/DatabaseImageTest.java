@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Databases in memory that several connections read.
+/// Tests in-memory database images that several connections share.
 class DatabaseImageTest {
   private final Connection first = Connection.openMemory();
   private final Connection second = Connection.openMemory();
@@ -18,13 +18,13 @@ class DatabaseImageTest {
   }
 
   private static DatabaseImage imageWith(int value) {
-    try (Connection maker = Connection.openMemory()) {
-      maker.exec(
+    try (Connection builder = Connection.openMemory()) {
+      builder.exec(
           "ATTACH ':memory:' AS other; CREATE TABLE other.t(a);"
               + " INSERT INTO other.t VALUES ("
               + value
               + ")");
-      return maker.image("other");
+      return builder.image("other");
     }
   }
 
@@ -36,7 +36,7 @@ class DatabaseImageTest {
   }
 
   @Test
-  void isReadByAnyNumberAndWrittenByNobody() {
+  void imageIsSharedAndReadOnly() {
     DatabaseImage image = imageWith(7);
     first.attach("shared", image);
     second.attach("shared", image);
@@ -47,7 +47,7 @@ class DatabaseImageTest {
   }
 
   @Test
-  void takesThePlaceOfTheFormerOneAlsoWithinATransaction() {
+  void attachReplacesPreviousImageInsideTransaction() {
     first.attach("shared", imageWith(1));
     assertThat(value(first)).isEqualTo(1);
     first.exec("BEGIN");
@@ -58,7 +58,7 @@ class DatabaseImageTest {
   }
 
   @Test
-  void aColumnTellsItsDatabase() {
+  void columnReportsItsDatabase() {
     first.attach("shared", imageWith(1));
     try (Statement query = first.prepare("SELECT a, 1 FROM t")) {
       assertThat(query.columnDatabase(0)).isEqualTo("shared");

@@ -36,7 +36,7 @@ class FunctionTest {
         "zeroblob(100000)",
         "hex(zeroblob(50000))",
       })
-  void everyValueGoesThroughAFunctionUnchanged(String value) {
+  void valuesRoundTripThroughFunction(String value) {
     function("by_type", FunctionTest::copyByType);
     function("by_value", (arguments, result) -> result.setArgument(arguments, 0));
     try (var select =
@@ -66,7 +66,7 @@ class FunctionTest {
   }
 
   @Test
-  void aFunctionLooksAtBytesWithoutCopying() {
+  void functionReadsArgumentBytesInPlace() {
     function(
         "first_byte",
         (arguments, result) -> {
@@ -77,18 +77,18 @@ class FunctionTest {
   }
 
   @Test
-  void aFunctionTakesAnyNumberOfArgumentsIfItSaysSo() {
+  void variadicFunctionAcceptsAnyArgumentCount() {
     connection.createFunction(
         "how_many", -1, Set.of(), (arguments, result) -> result.setLong(arguments.count()));
     assertThat(text("SELECT how_many() || how_many(1, 2) || how_many(NULL)")).isEqualTo("021");
   }
 
   @Test
-  void whatAFunctionThrowsFailsTheStatementAndIsTheCause() {
+  void functionExceptionFailsStatementAndBecomesCause() {
     function(
         "broken",
         (_, _) -> {
-          throw new IOException("the disk said no");
+          throw new IOException("disk failure");
         });
     function(
         "silent",
@@ -97,7 +97,7 @@ class FunctionTest {
         });
     assertThatThrownBy(() -> text("SELECT broken(1)"))
         .isInstanceOf(SqliteException.class)
-        .hasMessage("the disk said no")
+        .hasMessage("disk failure")
         .hasCauseInstanceOf(IOException.class);
     assertThatThrownBy(() -> text("SELECT silent(1)"))
         .hasMessage("java.lang.IllegalStateException");
@@ -105,7 +105,7 @@ class FunctionTest {
   }
 
   @Test
-  void anErrorIsThrownOnAsItIs() {
+  void rethrowsErrorUnchanged() {
     var bug = new AssertionError("an invariant is false");
     function(
         "bug",
@@ -117,26 +117,26 @@ class FunctionTest {
   }
 
   @Test
-  void aFunctionThatNeverEndsItsRecursionIsAnErrorAndNotACrash() {
-    function("deep", (arguments, result) -> deepen(arguments.longAt(0)));
+  void infiniteRecursionThrowsInsteadOfCrashing() {
+    function("deep", (arguments, result) -> recurse(arguments.longAt(0)));
     assertThatThrownBy(() -> text("SELECT deep(1)")).isInstanceOf(StackOverflowError.class);
     assertThat(text("SELECT 'fine'")).isEqualTo("fine");
   }
 
   @SuppressWarnings("InfiniteRecursion")
-  private static long deepen(long depth) {
-    return 1 + deepen(depth + 1);
+  private static long recurse(long depth) {
+    return 1 + recurse(depth + 1);
   }
 
   @Test
-  void aFunctionFailsTheStatementInItsOwnWords() {
-    function("refuse", (_, result) -> result.setError("no \u00e4, thanks"));
-    var failure = catchThrowableOfType(SqliteException.class, () -> text("SELECT refuse(1)"));
+  void setErrorFailsStatementWithMessage() {
+    function("reject", (_, result) -> result.setError("no \u00e4, thanks"));
+    var failure = catchThrowableOfType(SqliteException.class, () -> text("SELECT reject(1)"));
     assertThat(failure).hasMessage("no \u00e4, thanks").hasNoCause();
   }
 
   @Test
-  void aFunctionMayRunSqlThatCallsItAgain() {
+  void functionIsReentrant() {
     function(
         "factorial",
         (arguments, result) -> {
@@ -154,7 +154,7 @@ class FunctionTest {
   }
 
   @Test
-  void aFunctionMayNotPullTheGroundFromUnderItself() {
+  void functionCannotCloseItsConnectionOrStatement() {
     function("close_all", (_, _) -> connection.close());
     assertThatThrownBy(() -> text("SELECT close_all(1)"))
         .hasCauseInstanceOf(IllegalStateException.class);
@@ -166,7 +166,7 @@ class FunctionTest {
   }
 
   @Test
-  void aTriggerCallsAFunction() {
+  void triggerCanCallFunction() {
     var seen = new StringBuilder();
     function("note", (arguments, _) -> seen.append(arguments.textAt(0)).append(' '));
     connection.exec(
@@ -176,7 +176,7 @@ class FunctionTest {
   }
 
   @Test
-  void theSchemaMayOnlyCallWhatTheFlagsAllow() {
+  void flagsRestrictCallsFromSchema() {
     connection.createFunction("plain", 0, Set.of(), (_, result) -> result.setLong(1));
     connection.createFunction(
         "harmless", 0, Set.of(FunctionFlag.INNOCUOUS), (_, result) -> result.setLong(1));

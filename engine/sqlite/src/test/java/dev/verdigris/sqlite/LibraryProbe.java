@@ -2,11 +2,12 @@ package dev.verdigris.sqlite;
 
 import java.util.Set;
 
-/// A process of its own for [SqliteLibraryTest]: a process keeps the library it has first loaded.
+/// A subprocess for [SqliteLibraryTest], needed because a process loads the library only once.
 final class LibraryProbe {
   private LibraryProbe() {}
 
-  /// Prints the origin, the version and the result of a query with one of our functions in it.
+  /// Prints the library's origin and version, and the result of a query that calls Java-defined
+  /// functions.
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) {
     try (var connection = Connection.openMemory()) {

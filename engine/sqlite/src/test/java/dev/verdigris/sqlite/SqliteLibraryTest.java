@@ -21,16 +21,17 @@ class SqliteLibraryTest {
   @TempDir Path directory;
 
   @Test
-  void theLibraryInsideTheJdbcDriverIsUsedUnlessAnotherIsNamed() {
+  void usesBundledLibraryByDefault() {
     SqliteLibrary library = SqliteLibrary.load();
     assertThat(library.origin()).isEqualTo("org.xerial:sqlite-jdbc");
-    // The driver is versioned after the SQLite inside it: this fails if we reach another one.
+    // The driver's version starts with that of its bundled SQLite, so this fails if another library
+    // was loaded.
     assertThat(SQLiteJDBCLoader.getVersion()).startsWith(library.version() + ".");
     assertThat(SqliteLibrary.load()).isSameAs(library);
   }
 
   @Test
-  void theNativeFilesAreGoneOnceLoaded() throws Exception {
+  void deletesNativeFilesAfterLoading() throws Exception {
     assertThat(probe("-Djava.io.tmpdir=" + directory))
         .startsWith("org.xerial:sqlite-jdbc ")
         .endsWith(" 12");
@@ -38,7 +39,7 @@ class SqliteLibraryTest {
   }
 
   @Test
-  void theSystemsLibraryDoesAsWell() throws Exception {
+  void loadsSystemLibraryWhenConfigured() throws Exception {
     String output = probe("-Dverdigris.sqlite=" + SYSTEM);
     if (systemHasSqlite()) {
       assertThat(output).startsWith(SYSTEM + " 3.").endsWith(" 12");
@@ -48,8 +49,8 @@ class SqliteLibraryTest {
   }
 
   @Test
-  void theSystemsLibraryIsTheFallback() throws Exception {
-    // The driver cannot unpack its library where there is no directory.
+  void fallsBackToSystemLibrary() throws Exception {
+    // The driver's library cannot be unpacked into a missing directory.
     String output = probe("-Dverdigris.unpack=" + directory.resolve("absent"));
     if (systemHasSqlite()) {
       assertThat(output).contains(SYSTEM + " 3.").endsWith(" 12");
@@ -59,7 +60,7 @@ class SqliteLibraryTest {
   }
 
   @Test
-  void onAMacHomebrewsLibraryComesBeforeApples() {
+  void prefersHomebrewLibraryOnMacOs() {
     assertThat(SqliteLibrary.systemLibraries("Mac OS X"))
         .containsExactly(
             "/opt/homebrew/opt/sqlite/lib/libsqlite3.dylib", "/usr/lib/libsqlite3.dylib");
@@ -67,7 +68,7 @@ class SqliteLibraryTest {
   }
 
   @Test
-  void aLibraryAskedForIsUsedOrNoneIs() throws Exception {
+  void doesNotFallBackIfConfiguredLibraryIsUnusable() throws Exception {
     Path absent = directory.resolve("absent.so");
     assertThat(probe("-Dverdigris.sqlite=" + absent))
         .startsWith("verdigris.sqlite=" + absent + ": cannot be loaded");
@@ -77,7 +78,7 @@ class SqliteLibraryTest {
   }
 
   @Test
-  void theEntryPointIsAnElfFileForEachMachine() {
+  void generatesElfEntryPointForEachArchitecture() {
     long target = 0x1122_3344_5566_7788L;
     byte[] x86 = EntryPointFile.jumpingTo(target, EntryPointFile.Machine.X86_64);
     byte[] arm = EntryPointFile.jumpingTo(target, EntryPointFile.Machine.AARCH64);
@@ -100,7 +101,7 @@ class SqliteLibraryTest {
 
   /// Runs [LibraryProbe] and returns the last line it printed.
   private static String probe(String option) throws IOException, InterruptedException {
-    // Under the module system our classes and their tests are one module in two places.
+    // On the module path, the main and test classes form one module in two directories.
     String path =
         Stream.of("java.class.path", "jdk.module.path")
                 .map(property -> System.getProperty(property, ""))

@@ -27,7 +27,7 @@ class StatementTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1, -1, 1L << 53, (1L << 53) + 1, Long.MAX_VALUE, Long.MIN_VALUE})
-  void integersComeBackAsTheyWere(long value) {
+  void integersRoundTrip(long value) {
     try (var select = connection.prepare("SELECT ?1, typeof(?1)")) {
       select.bindLong(1, value).step();
       assertThat(select.columnLong(0)).isEqualTo(value);
@@ -38,7 +38,7 @@ class StatementTest {
 
   @ParameterizedTest
   @ValueSource(doubles = {0.0, -0.0, 1e308, Double.MIN_VALUE, Double.POSITIVE_INFINITY, 0.1})
-  void numbersComeBackAsTheyWere(double value) {
+  void doublesRoundTrip(double value) {
     try (var select = connection.prepare("SELECT ?")) {
       select.bindDouble(1, value).step();
       assertThat(select.columnDouble(0)).isEqualTo(value);
@@ -47,7 +47,7 @@ class StatementTest {
   }
 
   @Test
-  void parametersThatAreNullGetANumberForEachRunIfThatIsAskedFor() {
+  void fillNullsGeneratesNumberPerExecution() {
     var numbers = new AtomicLong(100);
     var rows = new ArrayList<String>();
     for (int time = 0; time < 2; time++) {
@@ -68,10 +68,10 @@ class StatementTest {
   }
 
   @Test
-  void aStatementThatStandsForAnotherIsKeptUnderTheTextOfThatOne() {
-    Statement sent = connection.cached("SELECT 'sent'");
-    try (Statement runs = connection.instead(sent, "SELECT 'runs'")) {
-      assertThat(runs.sql()).isEqualTo("SELECT 'sent'");
+  void replacementIsCachedUnderOriginalSql() {
+    Statement original = connection.cached("SELECT 'sent'");
+    try (Statement replacement = connection.instead(original, "SELECT 'runs'")) {
+      assertThat(replacement.sql()).isEqualTo("SELECT 'sent'");
     }
     try (Statement again = connection.cached("SELECT 'sent'")) {
       again.step();
@@ -80,7 +80,7 @@ class StatementTest {
   }
 
   @Test
-  void notANumberIsStoredAsNull() {
+  void nanIsStoredAsNull() {
     try (var select = connection.prepare("SELECT ?")) {
       select.bindDouble(1, Double.NaN).step();
       assertThat(select.columnIsNull(0)).isTrue();
@@ -89,7 +89,7 @@ class StatementTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "plain", "gr\u00fcn \ud83e\udd7a \u4e2d", "a\0b", "\0"})
-  void textComesBackAsItWas(String value) {
+  void textRoundTrips(String value) {
     try (var select = connection.prepare("SELECT ?1, length(CAST(?1 AS BLOB))")) {
       select.bindText(1, value).step();
       byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
@@ -103,7 +103,7 @@ class StatementTest {
 
   @ParameterizedTest
   @ValueSource(ints = {8 * 1024, 8 * 1024 + 1, 64 * 1024, 64 * 1024 + 1, 3_000_000})
-  void valuesOfEverySizeComeBackAsTheyWere(int length) {
+  void valuesRoundTripAroundBufferLimits(int length) {
     byte[] bytes = new byte[length];
     for (int i = 0; i < length; i++) {
       bytes[i] = (byte) ('a' + i % 26);
@@ -116,7 +116,7 @@ class StatementTest {
   }
 
   @Test
-  void anEmptyBlobIsNotNull() {
+  void emptyBlobIsNotNull() {
     try (var select = connection.prepare("SELECT ?, ?, ?")) {
       select.bindBlob(1, new byte[0]).bindBlob(2, null);
       select.bindBlob(3, new byte[] {0, 1, 0}).step();
@@ -133,7 +133,7 @@ class StatementTest {
   }
 
   @Test
-  void textThatIsNotUtf8IsReadableAsBytes() {
+  void invalidUtf8IsReadableAsBytes() {
     byte[] broken = HexFormat.of().parseHex("61ff62");
     try (var select = connection.prepare("SELECT ?, CAST(x'c328' AS TEXT)")) {
       select.bindTextUtf8(1, broken).step();
@@ -144,7 +144,7 @@ class StatementTest {
   }
 
   @Test
-  void partsOfAnArrayAreBound() {
+  void bindsArrayRanges() {
     byte[] bytes = "0123456789".getBytes(StandardCharsets.US_ASCII);
     try (var select = connection.prepare("SELECT ?, ?")) {
       select.bindTextUtf8(1, bytes, 2, 3).bindBlob(2, bytes, 9, 1).step();
@@ -180,7 +180,7 @@ class StatementTest {
   }
 
   @Test
-  void columnsTellWhereTheyComeFrom() {
+  void columnsReportTheirOrigin() {
     connection.exec("CREATE TABLE t (a INTEGER, b TEXT)");
     connection.exec("CREATE VIEW v AS SELECT b AS c FROM t");
     try (var select = connection.prepare("SELECT c, 1 + 1 AS two FROM v")) {
@@ -195,7 +195,7 @@ class StatementTest {
   }
 
   @Test
-  void aSchemaChangeUnderAPreparedStatementChangesItsColumns() {
+  void schemaChangeUpdatesColumnsOfPreparedStatement() {
     connection.exec("CREATE TABLE t (a); INSERT INTO t VALUES (1)");
     try (var select = connection.prepare("SELECT * FROM t")) {
       connection.exec("ALTER TABLE t ADD COLUMN b DEFAULT 2");
@@ -217,7 +217,7 @@ class StatementTest {
         "BEGIN IMMEDIATE | false | false",
         "WITH x AS (SELECT 1) DELETE FROM t | false | false",
       })
-  void aStatementTellsWhatItIs(String sql, boolean readOnly, boolean explain) {
+  void reportsReadOnlyAndExplain(String sql, boolean readOnly, boolean explain) {
     connection.exec("CREATE TABLE t (a)");
     try (var statement = connection.prepare(sql)) {
       assertThat(statement.isReadOnly()).isEqualTo(readOnly);
@@ -226,7 +226,7 @@ class StatementTest {
   }
 
   @Test
-  void expandedSqlHasTheValuesInIt() {
+  void expandedSqlContainsBoundValues() {
     try (var select = connection.prepare("SELECT ?, :b, ?")) {
       select.bindText(1, "it's").bindBlob(2, new byte[] {1});
       assertThat(select.expandedSql()).isEqualTo("SELECT 'it''s', x'01', NULL");
@@ -234,21 +234,21 @@ class StatementTest {
   }
 
   @Test
-  void rowsComeOneByOneAndThenNone() {
+  void stepReturnsRowsThenRequiresReset() {
     List<Long> seen = new ArrayList<>();
     try (var select = connection.prepare("VALUES (3), (1), (2)")) {
       while (select.step()) {
         seen.add(select.columnLong(0));
       }
       assertThat(seen).containsExactly(3L, 1L, 2L);
-      // Running on would silently start again, and an INSERT insert twice.
+      // Another step would silently restart the statement, so an INSERT would insert twice.
       assertThatThrownBy(select::step).isInstanceOf(IllegalStateException.class);
       assertThatThrownBy(() -> select.columnLong(0)).isInstanceOf(IllegalStateException.class);
     }
   }
 
   @Test
-  void aFailedStatementIsReadyForAnotherTry() {
+  void failedStatementCanRunAgain() {
     connection.exec("CREATE TABLE t (a PRIMARY KEY); INSERT INTO t VALUES (1)");
     try (var insert = connection.prepare("INSERT INTO t VALUES (?)")) {
       insert.bindLong(1, 1);
@@ -262,7 +262,7 @@ class StatementTest {
   }
 
   @Test
-  void misuseIsCaughtBeforeSqliteSeesIt() {
+  void detectsMisuseBeforeCallingSqlite() {
     var select = connection.prepare("SELECT 1");
     assertThatThrownBy(() -> select.columnLong(0)).isInstanceOf(IllegalStateException.class);
     select.step();
@@ -278,11 +278,11 @@ class StatementTest {
   }
 
   @Test
-  void afterItsFirstStepAQueryWithoutRowsHasTheColumnsOfNow() {
-    try (Connection own = Connection.openMemory()) {
-      own.exec("CREATE TABLE empty(a)");
-      try (Statement all = own.prepare("SELECT * FROM empty")) {
-        own.exec("ALTER TABLE empty ADD COLUMN b");
+  void emptyResultHasCurrentColumnsAfterFirstStep() {
+    try (Connection database = Connection.openMemory()) {
+      database.exec("CREATE TABLE empty(a)");
+      try (Statement all = database.prepare("SELECT * FROM empty")) {
+        database.exec("ALTER TABLE empty ADD COLUMN b");
 
         assertThat(all.step()).isFalse();
         assertThat(all.columnName(1)).isEqualTo("b");

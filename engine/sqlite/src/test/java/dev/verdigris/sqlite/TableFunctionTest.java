@@ -47,12 +47,12 @@ class TableFunctionTest {
         "SELECT value FROM generate_series(1, 2) WHERE start = 5 | ''",
         "SELECT count(*) FROM generate_series(1, 100000) | 100000",
       })
-  void aSeriesIsATable(String sql, String values) {
-    assertThat(all(sql)).isEqualTo(values);
+  void generateSeriesReturnsExpectedRows(String sql, String values) {
+    assertThat(queryValues(sql)).isEqualTo(values);
   }
 
   @Test
-  void aFailingColumnEndsTheRowsAfterThoseBefore() {
+  void returnsEarlierRowsBeforeColumnError() {
     try (var select =
         connection.prepare(
             "SELECT CASE WHEN value = 3 THEN abs(-9223372036854775807 - 1)"
@@ -65,33 +65,33 @@ class TableFunctionTest {
   }
 
   @Test
-  void aSeriesWithoutAStartIsAnError() {
-    assertThatThrownBy(() -> all("SELECT * FROM generate_series"))
+  void rejectsSeriesWithMissingArguments() {
+    assertThatThrownBy(() -> queryValues("SELECT * FROM generate_series"))
         .isInstanceOf(SqliteException.class)
         .hasMessageContaining("first argument");
-    assertThatThrownBy(() -> all("SELECT * FROM generate_series(1) WHERE step = 2"))
+    assertThatThrownBy(() -> queryValues("SELECT * FROM generate_series(1) WHERE step = 2"))
         .hasMessageContaining("no query solution");
   }
 
   @Test
-  void viewsMayUseItWhereTheSchemaIsNotTrusted() {
+  void viewCanUseTableFunctionWithUntrustedSchema() {
     connection.set(Setting.TRUSTED_SCHEMA, false);
     connection.exec("CREATE VIEW v AS SELECT value FROM generate_series(1, 2)");
-    assertThat(all("SELECT * FROM v")).isEqualTo("1 2");
+    assertThat(queryValues("SELECT * FROM v")).isEqualTo("1 2");
   }
 
   @ParameterizedTest
   @CsvSource({"rows", "hasRow", "advance", "column"})
-  void whatATableFunctionThrowsFailsTheStatement(String where) {
-    connection.createTableFunction("broken", new Broken(where));
-    assertThatThrownBy(() -> all("SELECT a FROM broken"))
+  void tableFunctionExceptionFailsStatement(String failingMethod) {
+    connection.createTableFunction("broken", new FailingFunction(failingMethod));
+    assertThatThrownBy(() -> queryValues("SELECT a FROM broken"))
         .isInstanceOf(SqliteException.class)
-        .hasMessage("broken in " + where)
+        .hasMessage("broken in " + failingMethod)
         .hasCauseInstanceOf(IOException.class);
-    assertThat(all("SELECT value FROM generate_series(1, 2)")).isEqualTo("1 2");
+    assertThat(queryValues("SELECT value FROM generate_series(1, 2)")).isEqualTo("1 2");
   }
 
-  private record Broken(String where) implements TableFunction, TableFunction.Rows {
+  private record FailingFunction(String failingMethod) implements TableFunction, TableFunction.Rows {
     @Override
     public List<String> columns() {
       return List.of("a");
@@ -124,14 +124,14 @@ class TableFunctionTest {
       failIn("column");
     }
 
-    private void failIn(String here) throws IOException {
-      if (where.equals(here)) {
-        throw new IOException("broken in " + here);
+    private void failIn(String method) throws IOException {
+      if (failingMethod.equals(method)) {
+        throw new IOException("broken in " + method);
       }
     }
   }
 
-  private String all(String sql) {
+  private String queryValues(String sql) {
     var values = new StringJoiner(" ");
     try (var select = connection.prepare(sql)) {
       while (select.step()) {

@@ -11,20 +11,20 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class UnpackFolderTest {
-  @TempDir private Path folder;
+class UnpackDirectoryTest {
+  @TempDir private Path directory;
 
   @Test
-  void theFirstFolderThatCanBeWrittenIsTakenAndMadeIfItIsMissing() throws Exception {
-    Path file = Files.createFile(folder.resolve("file"));
-    Path missing = folder.resolve("a/b");
-    assertThat(UnpackFolder.find(List.of(file, missing, folder))).isEqualTo(missing);
+  void selectsAndCreatesFirstWritableDirectory() throws Exception {
+    Path file = Files.createFile(directory.resolve("file"));
+    Path missing = directory.resolve("a/b");
+    assertThat(UnpackFolder.find(List.of(file, missing, directory))).isEqualTo(missing);
     assertThat(missing).isEmptyDirectory();
   }
 
   @Test
-  void ifNoneWillDoEachIsNamedWithItsTroubleAndTheWayOut() throws Exception {
-    Path file = Files.createFile(folder.resolve("file"));
+  void errorListsEachProblemAndRemedy() throws Exception {
+    Path file = Files.createFile(directory.resolve("file"));
     assertThatThrownBy(() -> UnpackFolder.find(List.of(file, file.resolve("x"))))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file + " cannot be written; " + file.resolve("x"))
@@ -32,14 +32,14 @@ class UnpackFolderTest {
   }
 
   @Test
-  void aFolderInWhichNothingMayRunIsLeftAlone() throws Exception {
-    Path shared = Path.of("/dev/shm"); // so mounted on many hosts
+  void skipsNoexecDirectory() throws Exception {
+    Path shared = Path.of("/dev/shm"); // mounted noexec on many hosts
     assumeTrue(
         Files.isWritable(shared)
             && Files.readString(Path.of("/proc/mounts"))
                 .lines()
                 .anyMatch(mount -> mount.contains(" /dev/shm ") && mount.contains("noexec")));
-    assertThat(UnpackFolder.find(List.of(shared, folder))).isEqualTo(folder);
+    assertThat(UnpackFolder.find(List.of(shared, directory))).isEqualTo(directory);
     assertThatThrownBy(() -> UnpackFolder.find(List.of(shared)))
         .hasMessageContaining("/dev/shm is mounted noexec");
   }

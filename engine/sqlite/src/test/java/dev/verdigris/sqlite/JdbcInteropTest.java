@@ -16,8 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The same file read and written by the JDBC driver, which shares no Java code with us.
-class JdbcSecondOpinionTest {
+/// Cross-checks this binding against the JDBC driver, which shares no Java code with it, on the same
+/// file.
+class JdbcInteropTest {
   private static final String TABLE = "CREATE TABLE t (i INTEGER, r REAL, t TEXT, b BLOB)";
 
   private static final String SELECT = "SELECT i, r, CAST(t AS BLOB), b FROM t ORDER BY rowid";
@@ -28,7 +29,7 @@ class JdbcSecondOpinionTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void whatOneWritesTheOtherReads(long seed) throws SQLException {
+  void bindingAndJdbcReadEachOthersRows(long seed) throws SQLException {
     var random = new SplittableRandom(seed);
     List<Row> rows = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
@@ -36,28 +37,28 @@ class JdbcSecondOpinionTest {
     }
     Path file = directory.resolve("both.db");
     String url = "jdbc:sqlite:" + file;
-    try (var ours = Connection.open(file, OpenMode.READ_WRITE_CREATE)) {
-      ours.exec("PRAGMA journal_mode = WAL; " + TABLE);
-      write(ours, rows.subList(0, 100));
-      try (var theirs = DriverManager.getConnection(url)) {
-        write(theirs, rows.subList(100, 200));
-        assertThat(read(theirs)).isEqualTo(rows);
+    try (var binding = Connection.open(file, OpenMode.READ_WRITE_CREATE)) {
+      binding.exec("PRAGMA journal_mode = WAL; " + TABLE);
+      write(binding, rows.subList(0, 100));
+      try (var jdbc = DriverManager.getConnection(url)) {
+        write(jdbc, rows.subList(100, 200));
+        assertThat(read(jdbc)).isEqualTo(rows);
       }
-      assertThat(read(ours)).isEqualTo(rows);
+      assertThat(read(binding)).isEqualTo(rows);
     }
   }
 
   @Test
-  void bothSeeOneAnothersLocks() throws SQLException {
+  void jdbcRespectsWriteLockOfBinding() throws SQLException {
     Path file = directory.resolve("locks.db");
-    try (var ours = Connection.open(file, OpenMode.READ_WRITE_CREATE);
-        var theirs = DriverManager.getConnection("jdbc:sqlite:" + file);
-        var statement = theirs.createStatement()) {
-      ours.exec(TABLE + "; BEGIN IMMEDIATE");
+    try (var binding = Connection.open(file, OpenMode.READ_WRITE_CREATE);
+        var jdbc = DriverManager.getConnection("jdbc:sqlite:" + file);
+        var statement = jdbc.createStatement()) {
+      binding.exec(TABLE + "; BEGIN IMMEDIATE");
       statement.execute("PRAGMA busy_timeout = 1");
       try {
         statement.execute("INSERT INTO t VALUES (1, 2, 3, 4)");
-        throw new AssertionError("written through our lock");
+        throw new AssertionError("JDBC wrote despite the write lock");
       } catch (SQLException e) {
         assertThat(e.getErrorCode()).isEqualTo(ResultCode.BUSY);
       }

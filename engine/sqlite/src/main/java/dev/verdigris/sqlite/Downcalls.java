@@ -3,21 +3,22 @@ package dev.verdigris.sqlite;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
-/// Calls a native function in its [NativeSignature]. What a function has no parameter for is zero.
+/// Calls native functions through a [NativeSignature]. Unused arguments are passed as zero.
 ///
-/// Results are words: of one that C declares as `int` only the lower half counts, so cast it before
-/// comparing it. A downcall throws nothing of its own, so a `Throwable` here is a mistake in the
-/// table of [Native].
+/// Results are 64-bit words. If C declares the result as `int`, only the lower half is valid, so
+/// cast it before comparing it. A downcall throws nothing itself, so a `Throwable` here indicates a
+/// mistake in the function table of [Native].
 ///
-/// The handle is a constant where it is invoked, and the function an argument: only then does
-/// Java's first compiler too emit the call itself, instead of a walk along a chain of handles.
-final class Calls {
+/// The method handle is a constant at each call site and the function address is an argument. Only
+/// in this form does the C1 JIT compiler also emit a direct call instead of traversing a chain of
+/// handles.
+final class Downcalls {
   private static final MethodHandle WORDS = NativeSignature.WORDS.prepare();
   private static final MethodHandle VARIADIC = NativeSignature.VARIADIC.prepare();
-  private static final MethodHandle QUICK = NativeSignature.QUICK_WORDS.prepare();
-  private static final MethodHandle BYTES = NativeSignature.QUICK_BYTES_THIRD.prepare();
+  private static final MethodHandle CRITICAL = NativeSignature.CRITICAL_WORDS.prepare();
+  private static final MethodHandle BYTES = NativeSignature.CRITICAL_BYTES_THIRD.prepare();
 
-  private Calls() {}
+  private Downcalls() {}
 
   static long words(MemorySegment f, long a) {
     return words(f, a, 0, 0, 0, 0, 0, 0, 0, 0);
@@ -49,7 +50,7 @@ final class Calls {
     try {
       return (long) WORDS.invokeExact(f, a, b, c, d, e, g, h, i, j);
     } catch (Throwable t) {
-      throw broken(t);
+      throw rethrow(t);
     }
   }
 
@@ -58,84 +59,86 @@ final class Calls {
     try {
       return (long) VARIADIC.invokeExact(f, a, b, c, d, 0L, 0L, 0L, 0L, 0L);
     } catch (Throwable t) {
-      throw broken(t);
+      throw rethrow(t);
     }
   }
 
-  /// For [NativeSignature#QUICK_WORDS].
-  static long quick(MemorySegment f, long a) {
-    return quick(f, a, 0);
+  /// For [NativeSignature#CRITICAL_WORDS].
+  static long critical(MemorySegment f, long a) {
+    return critical(f, a, 0);
   }
 
-  /// For [NativeSignature#QUICK_WORDS].
-  static long quick(MemorySegment f, long a, long b) {
-    return quick(f, a, b, 0);
+  /// For [NativeSignature#CRITICAL_WORDS].
+  static long critical(MemorySegment f, long a, long b) {
+    return critical(f, a, b, 0);
   }
 
-  /// For [NativeSignature#QUICK_WORDS].
-  static long quick(MemorySegment f, long a, long b, long c) {
+  /// For [NativeSignature#CRITICAL_WORDS].
+  static long critical(MemorySegment f, long a, long b, long c) {
     try {
-      return (long) QUICK.invokeExact(f, a, b, c);
+      return (long) CRITICAL.invokeExact(f, a, b, c);
     } catch (Throwable t) {
-      throw broken(t);
+      throw rethrow(t);
     }
   }
 
-  /// For [NativeSignature#QUICK_BYTES_SECOND].
+  /// For [NativeSignature#CRITICAL_BYTES_SECOND].
   static long bytes(MemorySegment f, long a, MemorySegment b, long c, long d, long e) {
     try {
       return (long) Results.CALL.invokeExact(f, a, b, c, d, e);
     } catch (Throwable t) {
-      throw broken(t);
+      throw rethrow(t);
     }
   }
 
-  /// For [NativeSignature#QUICK_BYTES_THIRD].
+  /// For [NativeSignature#CRITICAL_BYTES_THIRD].
   static long bytes(MemorySegment f, long a, long b, MemorySegment c, long d, long e, long g) {
     try {
       return (long) BYTES.invokeExact(f, a, b, c, d, e, g);
     } catch (Throwable t) {
-      throw broken(t);
+      throw rethrow(t);
     }
   }
 
-  /// For [NativeSignature#QUICK_DOUBLE].
+  /// For [NativeSignature#CRITICAL_DOUBLE].
   static long withDouble(MemorySegment f, long a, long b, double c) {
     try {
-      return (long) Doubles.GIVE.invokeExact(f, a, b, c);
+      return (long) Doubles.PASS_DOUBLE.invokeExact(f, a, b, c);
     } catch (Throwable t) {
-      throw broken(t);
+      throw rethrow(t);
     }
   }
 
-  /// For [NativeSignature#QUICK_TO_DOUBLE].
+  /// For [NativeSignature#CRITICAL_TO_DOUBLE].
   static double toDouble(MemorySegment f, long a, long b) {
     try {
-      return (double) Doubles.TAKE.invokeExact(f, a, b);
+      return (double) Doubles.RETURN_DOUBLE.invokeExact(f, a, b);
     } catch (Throwable t) {
-      throw broken(t);
+      throw rethrow(t);
     }
   }
 
-  /// Unchecked throwables pass as they are: a stack overflow near a downcall must stay one.
-  private static RuntimeException broken(Throwable t) {
+  /// Rethrows unchecked throwables unchanged, so that a stack overflow near a downcall is reported
+  /// as one.
+  private static RuntimeException rethrow(Throwable t) {
     if (t instanceof Error error) {
       throw error;
     }
     if (t instanceof RuntimeException exception) {
       throw exception;
     }
-    throw new AssertionError("the table of native functions is wrong", t);
+    throw new AssertionError("a native function was called with the wrong signature", t);
   }
 
-  /// Made when the first number with a point comes by: a node that starts has none.
+  /// Initialized when the first floating-point value is passed, which does not happen during
+  /// startup.
   private static final class Doubles {
-    static final MethodHandle GIVE = NativeSignature.QUICK_DOUBLE.prepare();
-    static final MethodHandle TAKE = NativeSignature.QUICK_TO_DOUBLE.prepare();
+    static final MethodHandle PASS_DOUBLE = NativeSignature.CRITICAL_DOUBLE.prepare();
+    static final MethodHandle RETURN_DOUBLE = NativeSignature.CRITICAL_TO_DOUBLE.prepare();
   }
 
-  /// Made when a function of ours first returns text, bytes or a mistake.
+  /// Initialized when a Java-defined SQL function first returns text, a blob or an error.
   private static final class Results {
-    static final MethodHandle CALL = NativeSignature.QUICK_BYTES_SECOND.prepare();
+    static final MethodHandle CALL = NativeSignature.CRITICAL_BYTES_SECOND.prepare();
   }
 }
