@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-sql</artifactId>
   <name>Verdigris sql</name>
-  <description>SQLite's SQL as a tree: parser, resolver, printer.</description>
+  <description>SQL parser, name resolver and printer, and a translator from PostgreSQL to SQLite.</description>
 
   <properties>
     <test.jvm.args>--enable-native-access=ALL-UNNAMED,dev.verdigris.sqlite,org.xerial.sqlitejdbc</test.jvm.args>

@@ -1,4 +1,5 @@
-/// SQL as a tree; depends on nothing but `java.base`.
+/// Parses, resolves, rewrites and prints SQL, and translates PostgreSQL's dialect to SQLite's.
+/// Depends only on `java.base`.
 module dev.verdigris.sql {
   requires static org.jspecify;
 

@@ -3,10 +3,11 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `ALTER TABLE`. SQLite makes one change at a time, and knows neither defaults, types, keys nor
-/// references of columns that are there: those only clients of PostgreSQL write.
+/// `ALTER TABLE`. SQLite allows one change per statement and cannot alter the default, type, primary
+/// key or foreign keys of an existing column; only PostgreSQL clients send those changes.
 ///
-/// @param ifExists whether it is no failure if there is no such table
+///
+/// @param ifExists whether a missing table is ignored
 public record AlterTable(
     boolean ifExists, @Nullable Name schema, Name table, List<Change> changes, Span span)
     implements Command {
@@ -19,7 +20,7 @@ public record AlterTable(
     return Children.of(changes);
   }
 
-  /// What becomes of the table.
+  /// One alteration of the table.
   public sealed interface Change extends Node {}
 
   public record RenameTo(Name name, Span span) implements Change {}
@@ -38,7 +39,8 @@ public record AlterTable(
 
   /// `ADD CONSTRAINT name CHECK (...)`
   ///
-  /// @param constraints one, and beside it what it is called and whether it is deferred
+  ///
+  /// @param constraints one constraint, plus the nodes for its name and its `DEFERRABLE` clause
   public record AddConstraint(List<Constraint> constraints, Span span) implements Change {
     public AddConstraint {
       constraints = List.copyOf(constraints);

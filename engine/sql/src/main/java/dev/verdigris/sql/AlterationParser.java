@@ -3,7 +3,7 @@ package dev.verdigris.sql;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads what `ALTER TABLE` does to a table: in SQLite one thing, in PostgreSQL several and more.
+/// Parses the changes in `ALTER TABLE`. SQLite allows one; PostgreSQL allows several, of more kinds.
 final class AlterationParser {
   private final Tokens tokens;
   private final SelectParser selects;
@@ -25,7 +25,7 @@ final class AlterationParser {
 
   List<AlterTable.Change> changes() {
     if (tokens.is(Kind.RENAME)) {
-      return List.of(rename(tokens.start())); // which PostgreSQL takes alone, too
+      return List.of(rename(tokens.start())); // PostgreSQL does not combine RENAME either
     }
     var changes = new ArrayList<AlterTable.Change>();
     do {
@@ -65,7 +65,7 @@ final class AlterationParser {
         || postgres && constraints.isOfTable()) {
       List<Constraint> added = constraints.added(postgres);
       if (postgres) {
-        tokens.accept("NOT", "VALID"); // what is there is looked at all the same
+        tokens.accept("NOT", "VALID"); // existing rows are validated anyway
       }
       return new AlterTable.AddConstraint(added, tokens.since(start));
     }
@@ -123,14 +123,18 @@ final class AlterationParser {
     return drops;
   }
 
-  /// `USING` with a mere cast says what is done anyway.
+  /// Accepts `USING` only with a plain cast of the column, which is what the type change does
+  /// anyway.
   private AlterTable.Change setType(Name column, int start) {
     String type = PostgresTypes.read(tokens, false);
     if (tokens.accept(Kind.USING)) {
       int using = tokens.start();
       Expression cast = selects.expressions().expression().operandOfCast();
       if (!(cast instanceof Expression.Column same && same.name().is(column))) {
-        tokens.refuse("USING can only cast the column: UPDATE it before or after", using);
+        tokens.refuse(
+            "USING supports only a cast of the column; convert the values with UPDATE before or"
+                + " after the type change",
+            using);
       }
     }
     return new AlterTable.SetType(column, type, tokens.since(start));

@@ -3,23 +3,26 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What names in a query can stand for. Whoever has a database answers from it.
+/// Looks up the tables and views that a query refers to. Implementations read a database's schema.
 public interface Catalog {
-  /// Finds a table or view, or a function that gives rows.
+  /// Finds a table, view or table-valued function.
   ///
-  /// @param schema `main`, `temp` or that of an attached database; null to look where SQLite does
+  ///
+  /// @param schema `main`, `temp` or the name of an attached database; null for SQLite's search
+  ///     order
   /// @return null if there is none
   @Nullable Relation relation(@Nullable String schema, String name);
 
-  /// What has rows.
+  /// A table or view.
   sealed interface Relation {}
 
-  /// What keeps or makes its rows itself.
+  /// A stored table, virtual table or table-valued function.
   ///
-  /// @param columns those that `*` stands for
-  /// @param hidden those that have to be named, as the arguments of a function
-  /// @param rowid the column that `rowid` is another name for; `rowid` if there is none; null if
-  ///     rows have no number
+  ///
+  /// @param columns the columns that `*` expands to
+  /// @param hidden the columns that must be named explicitly, such as a function's arguments
+  /// @param rowid the column that aliases the rowid; `rowid` if there is no alias; null if the table
+  ///     has no rowid
   record Table(
       String schema,
       String name,
@@ -34,18 +37,19 @@ public interface Catalog {
     }
   }
 
-  /// Where rows come from.
+  /// How a table's rows are produced.
   enum Kind {
-    /// From the database file.
+    /// Stored in the database file.
     STORED,
-    /// From a module: a virtual table, or a function.
+    /// Computed by a virtual table module or a function.
     COMPUTED
   }
 
-  /// A query with a name.
+  /// A view.
   ///
-  /// @param columns as SQLite names them
-  /// @param sql the whole `CREATE VIEW`
+  ///
+  /// @param columns the column names as SQLite reports them
+  /// @param sql the complete `CREATE VIEW` statement
   record View(String schema, String name, List<String> columns, String sql) implements Relation {
     public View {
       columns = List.copyOf(columns);

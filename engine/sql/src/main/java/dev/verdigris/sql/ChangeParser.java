@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads statements that change rows, and queries with a `WITH` in front.
+/// Parses `INSERT`, `UPDATE` and `DELETE`, and queries that start with `WITH`.
 final class ChangeParser {
   private final Tokens tokens;
   private final SelectParser selects;
@@ -48,7 +48,7 @@ final class ChangeParser {
       tokens.expect(Kind.VALUES);
     } else {
       rows = selects.select();
-      // Only the last one may go without columns.
+      // Only the last ON CONFLICT clause may omit its target.
       while (tokens.is(Kind.ON) && (upserts.isEmpty() || !upserts.getLast().target().isEmpty())) {
         upserts.add(upsert());
       }
@@ -57,12 +57,12 @@ final class ChangeParser {
         with, conflict, table, columns, rows, upserts, returning(), tokens.since(start));
   }
 
-  /// Reads `OR IGNORE` or nothing.
+  /// Parses an optional clause such as `OR IGNORE`.
   private @Nullable Conflict orConflict() {
     return tokens.accept(Kind.OR) ? resolution() : null;
   }
 
-  /// Reads `ON CONFLICT IGNORE` or nothing.
+  /// Parses an optional clause such as `ON CONFLICT IGNORE`.
   @Nullable Conflict onConflict() {
     if (!tokens.accept(Kind.ON)) {
       return null;

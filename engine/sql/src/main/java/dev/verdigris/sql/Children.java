@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the nodes below a node.
+/// Builds the list of a node's children, skipping nulls.
 final class Children {
   private final List<Node> nodes = new ArrayList<>();
 

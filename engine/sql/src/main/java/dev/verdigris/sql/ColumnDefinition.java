@@ -2,9 +2,10 @@ package dev.verdigris.sql;
 
 import java.util.List;
 
-/// A column of a table.
+/// A column definition.
 ///
-/// @param type as written; may be empty
+///
+/// @param type the declared type as written; may be empty
 public record ColumnDefinition(Name name, String type, List<Constraint> constraints, Span span)
     implements Node {
   public ColumnDefinition {

@@ -3,7 +3,7 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A whole statement.
+/// A complete SQL statement.
 public sealed interface Command extends Node
     permits AlterTable,
         Command.Analyze,
@@ -39,7 +39,7 @@ public sealed interface Command extends Node
   }
 
   record Begin(Mode mode, Span span) implements Command {
-    /// When locks are taken.
+    /// The transaction mode, which determines when locks are acquired.
     public enum Mode {
       DEFERRED,
       IMMEDIATE,
@@ -50,7 +50,7 @@ public sealed interface Command extends Node
   /// `COMMIT` or `END`
   record Commit(Span span) implements Command {}
 
-  /// @param savepoint where to go back to; null for the beginning
+  /// @param savepoint the savepoint to roll back to; null for the whole transaction
   record Rollback(@Nullable Name savepoint, Span span) implements Command {}
 
   record Savepoint(Name name, Span span) implements Command {}
@@ -77,7 +77,7 @@ public sealed interface Command extends Node
     }
   }
 
-  /// @param columns empty if the query names them
+  /// @param columns empty if the column names come from the query
   record CreateView(
       boolean temporary,
       boolean ifNotExists,
@@ -97,7 +97,7 @@ public sealed interface Command extends Node
     }
   }
 
-  /// @param arguments of the module, as written
+  /// @param arguments the module's arguments as written
   record CreateVirtualTable(
       boolean ifNotExists,
       @Nullable Name schema,
@@ -121,10 +121,12 @@ public sealed interface Command extends Node
     }
   }
 
-  /// `DROP TABLE a, b CASCADE`, as PostgreSQL's clients write it.
+  /// PostgreSQL's `DROP TABLE a, b CASCADE`.
+  ///
   ///
   /// @param drops one or more
-  /// @param cascade whether rows that refer to a table stay, and no longer refer to it
+  /// @param cascade whether foreign keys that reference the tables are dropped; the referencing rows
+  ///     are kept
   record DropTables(List<Drop> drops, boolean cascade, Span span) implements Command {
     public DropTables {
       drops = List.copyOf(drops);
@@ -136,11 +138,11 @@ public sealed interface Command extends Node
     }
   }
 
-  /// `ALTER INDEX index RENAME TO name`, as PostgreSQL's clients write it.
+  /// PostgreSQL's `ALTER INDEX index RENAME TO name`.
   record RenameIndex(boolean ifExists, @Nullable Name schema, Name index, Name name, Span span)
       implements Command {}
 
-  /// @param value as written; null to ask
+  /// @param value the value as written; null if the pragma is only queried
   record Pragma(@Nullable Name schema, Name name, @Nullable String value, Span span)
       implements Command {}
 
@@ -159,7 +161,7 @@ public sealed interface Command extends Node
     }
   }
 
-  /// @param into the file to write to; null to write the database anew
+  /// @param into the file to write to; null to rebuild the database in place
   record Vacuum(@Nullable Name schema, @Nullable Expression into, Span span) implements Command {
     @Override
     public List<Node> children() {

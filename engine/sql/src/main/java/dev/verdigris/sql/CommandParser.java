@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads whole statements.
+/// Parses complete statements.
 final class CommandParser {
   private final Tokens tokens;
   private final SelectParser selects;
@@ -19,19 +19,19 @@ final class CommandParser {
     this.definitions = new DefinitionParser(tokens, selects, changes);
   }
 
-  /// Reads a statement and the semicolon behind it, if one follows.
+  /// Parses a statement and its terminating semicolon, if any.
   Command command() {
     Command command = part();
     tokens.endStatement();
     return command;
   }
 
-  /// Reads a statement that may have more behind it.
+  /// Parses a statement that is embedded in another, so more tokens may follow.
   Command part() {
     return tokens.is(Kind.EXPLAIN) ? explain() : plain();
   }
 
-  /// Reads `(1, 'a')` as a query that gives this row.
+  /// Parses `(1, 'a')` as a query that returns this row.
   Select row() {
     int start = tokens.start();
     List<Expression> values = selects.expressions().arguments();
@@ -151,7 +151,7 @@ final class CommandParser {
     return new Command.Begin(mode, tokens.since(start));
   }
 
-  /// The word, and a name that SQLite ignores.
+  /// Skips the optional keyword `TRANSACTION` and the transaction name, which SQLite ignores.
   private void transaction() {
     if (tokens.accept(Kind.TRANSACTION) && tokens.kind().isName()) {
       tokens.take();

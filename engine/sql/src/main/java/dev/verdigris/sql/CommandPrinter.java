@@ -3,12 +3,12 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes statements other than queries.
+/// Prints statements other than queries.
 final class CommandPrinter {
   private final Printer printer;
   private final StringBuilder out;
 
-  /// @param out where the printer writes
+  /// @param out the output buffer of `printer`
   CommandPrinter(Printer printer, StringBuilder out) {
     this.printer = printer;
     this.out = out;
@@ -79,7 +79,7 @@ final class CommandPrinter {
     }
   }
 
-  /// The words, and the name if there is one.
+  /// Prints `words`, followed by the name if it is not null.
   private void named(String words, @Nullable Name schema, @Nullable Name name) {
     out.append(words);
     if (name != null) {
@@ -184,7 +184,8 @@ final class CommandPrinter {
     printer.list(create.columns());
     boolean separate = true;
     for (Constraint constraint : create.constraints()) {
-      // A comma would part a constraint from its name, and a reference from what it adds.
+      // A comma would separate a constraint from its name, or a foreign key from its DEFERRABLE
+      // clause.
       out.append(separate && !(constraint instanceof Constraint.Deferrable) ? ", " : " ");
       constraint(constraint);
       separate = !(constraint instanceof Constraint.Called);
@@ -260,7 +261,7 @@ final class CommandPrinter {
     return conflict == null ? "" : " ON CONFLICT " + conflict;
   }
 
-  /// Only constants and names do without parentheses.
+  /// Prints a default. Everything except constants and names needs parentheses.
   private void defaultValue(Expression value) {
     Expression unsigned =
         value instanceof Expression.Unary unary

@@ -1,6 +1,6 @@
 package dev.verdigris.sql;
 
-/// What happens to a change that breaks a constraint.
+/// The conflict resolution algorithm for a statement that violates a constraint.
 public enum Conflict {
   ROLLBACK,
   ABORT,

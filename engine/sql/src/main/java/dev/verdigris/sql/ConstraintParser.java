@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what definitions say of columns and tables.
+/// Parses column and table constraints.
 final class ConstraintParser {
   private final Tokens tokens;
   private final SelectParser selects;
@@ -16,7 +16,7 @@ final class ConstraintParser {
     this.changes = changes;
   }
 
-  /// Those behind a column's type.
+  /// Parses the constraints that follow a column's type.
   List<Constraint> ofColumn() {
     var constraints = new ArrayList<Constraint>();
     for (Constraint next = columnConstraint(); next != null; next = columnConstraint()) {
@@ -25,7 +25,7 @@ final class ConstraintParser {
     return constraints;
   }
 
-  /// Whether a constraint of the table begins here, not a column.
+  /// Returns whether the next token starts a table constraint rather than a column.
   boolean isOfTable() {
     return switch (tokens.kind()) {
       case CONSTRAINT, PRIMARY, UNIQUE, CHECK, FOREIGN -> true;
@@ -33,7 +33,7 @@ final class ConstraintParser {
     };
   }
 
-  /// Those behind the columns; the commas between them may be missing.
+  /// Parses the constraints that follow the columns. The commas between them are optional.
   List<Constraint> ofTable() {
     var constraints = new ArrayList<Constraint>();
     do {
@@ -45,9 +45,10 @@ final class ConstraintParser {
     return constraints;
   }
 
-  /// One that `ALTER TABLE` adds, with its name.
+  /// Parses the constraint that `ALTER TABLE` adds, including its name.
   ///
-  /// @param any whether it may be another one than a check
+  ///
+  /// @param anyKind whether constraints other than `CHECK` are allowed
   List<Constraint> added(boolean any) {
     var added = new ArrayList<Constraint>();
     if (tokens.is(Kind.CONSTRAINT)) {
@@ -104,7 +105,8 @@ final class ConstraintParser {
     return new Constraint.Called(tokens.name(), tokens.since(start));
   }
 
-  /// A constant with or without sign, a word, or an expression in parentheses.
+  /// Parses `DEFAULT` and its value: an optionally signed constant, a word, or a parenthesized
+  /// expression.
   Constraint.Default defaultValue() {
     int start = tokens.start();
     tokens.expect(Kind.DEFAULT);
@@ -123,7 +125,8 @@ final class ConstraintParser {
     return tokens.is(Kind.DEFERRABLE) || tokens.is(Kind.NOT) && tokens.kind(1) == Kind.DEFERRABLE;
   }
 
-  /// @param ofTable only there SQLite takes `ON CONFLICT`, and ignores it
+  /// @param ofTable whether this is a table constraint; only there does SQLite accept (and ignore)
+  ///     `ON CONFLICT`
   Constraint.Check check(boolean ofTable) {
     int start = tokens.start();
     tokens.expect(Kind.CHECK);
@@ -162,7 +165,8 @@ final class ConstraintParser {
     return new Constraint.Generated(value, stored, tokens.since(start));
   }
 
-  /// `GENERATED ALWAYS AS IDENTITY` of a column that is there, as the default that it is.
+  /// Parses `GENERATED ALWAYS AS IDENTITY` for an existing column and returns the equivalent
+  /// default.
   Constraint.Default identity() {
     int start = tokens.start();
     if (!(generated() instanceof Constraint.Identity)) {
@@ -171,7 +175,8 @@ final class ConstraintParser {
     return GeneratedDefault.next(tokens.since(start));
   }
 
-  /// `(START WITH 10 INCREMENT BY 1)`: keys are not counted.
+  /// Skips sequence options such as `(START WITH 10 INCREMENT BY 1)`. Generated keys are not
+  /// sequential.
   private void skipSequence() {
     if (tokens.accept(Kind.LEFT_PAREN)) {
       while (!tokens.accept(Kind.RIGHT_PAREN)) {

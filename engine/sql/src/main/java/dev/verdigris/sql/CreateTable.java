@@ -3,11 +3,12 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `CREATE TABLE`, with either definitions or a query.
+/// `CREATE TABLE`, with either column definitions or a query.
+///
 ///
 /// @param columns empty if there is a query
-/// @param constraints those that stand behind the columns
-/// @param select what to fill it with; null if there are definitions
+/// @param constraints the table constraints
+/// @param select the query of `CREATE TABLE ... AS`; null if there are column definitions
 public record CreateTable(
     boolean temporary,
     boolean ifNotExists,

@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /// `CREATE TRIGGER ... BEGIN ... END`
 ///
-/// @param columns of `UPDATE OF`; empty for all
-/// @param tableSchema SQLite takes one, but only that of the trigger
-/// @param steps queries, inserts, updates and deletes
+///
+/// @param columns the columns of `UPDATE OF`; empty for all columns
+/// @param tableSchema the table's schema, which SQLite requires to be that of the trigger
+/// @param steps the queries, inserts, updates and deletes of the body
 public record CreateTrigger(
     boolean temporary,
     boolean ifNotExists,
@@ -22,7 +23,7 @@ public record CreateTrigger(
     List<Command> steps,
     Span span)
     implements Command {
-  /// When it fires. BEFORE is what holds if nothing is said.
+  /// When the trigger fires. The default is BEFORE.
   public enum Time {
     BEFORE("BEFORE"),
     AFTER("AFTER"),
@@ -35,7 +36,7 @@ public record CreateTrigger(
     }
   }
 
-  /// What it fires for.
+  /// The operation that fires the trigger.
   public enum Event {
     INSERT,
     UPDATE,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads `CREATE` and `ALTER TABLE`.
+/// Parses `CREATE` and `ALTER TABLE`.
 final class DefinitionParser {
   private final Tokens tokens;
   private final SelectParser selects;
@@ -40,7 +40,7 @@ final class DefinitionParser {
     };
   }
 
-  /// What stands behind `CREATE` and the kind of thing.
+  /// The part of a `CREATE` statement that follows the object type.
   private record Head(boolean ifNotExists, @Nullable Name schema, Name name) {}
 
   private Head head() {
@@ -63,7 +63,7 @@ final class DefinitionParser {
       throw tokens.unexpected();
     }
     if (tokens.isPostgres() && tokens.is(1, "CONCURRENTLY")) {
-      tokens.take(); // no write waits for an index in any case
+      tokens.take(); // ignored: no write waits for an index either way
       tokens.noteForeign();
     }
     Head head = head();
@@ -87,14 +87,14 @@ final class DefinitionParser {
         tokens.since(start));
   }
 
-  /// The table of `public.t USING btree`.
+  /// Parses the rest of `public.t USING btree` and returns the table name.
   private Name indexed(Name first) {
     Name table = tokens.accept(Kind.DOT) ? tokens.name() : first;
     boolean isForeign = table != first;
     if (tokens.accept(Kind.USING)) {
       int method = tokens.start();
       if (!tokens.name().is("btree")) {
-        tokens.refuse("indexes are of the kind btree", method);
+        tokens.refuse("only btree indexes are supported", method);
       }
       isForeign = true;
     }
@@ -131,7 +131,7 @@ final class DefinitionParser {
         head.ifNotExists, head.schema, head.name, module, arguments, tokens.since(start));
   }
 
-  /// Anything up to the next comma or parenthesis of its own level.
+  /// Parses everything up to the next comma or closing parenthesis at the same nesting level.
   private String moduleArgument() {
     int start = tokens.start();
     int depth = 0;
@@ -183,7 +183,7 @@ final class DefinitionParser {
         tokens.since(start));
   }
 
-  /// Reads `WITHOUT ROWID, STRICT` or less.
+  /// Parses the optional table options `WITHOUT ROWID` and `STRICT`.
   private Set<String> options() {
     var options = new HashSet<String>();
     boolean first = !tokens.is(Kind.SEMICOLON) && !tokens.is(Kind.EOF);

@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// `DELETE FROM table WHERE ... RETURNING ...`
 ///
-/// @param returning empty if there is none
-/// @param orderBy which rows come first, if there is a limit
+///
+/// @param returning empty if there is no `RETURNING` clause
+/// @param orderBy the order in which a `LIMIT` selects rows
 public record Delete(
     @Nullable With with,
     Source.Table table,

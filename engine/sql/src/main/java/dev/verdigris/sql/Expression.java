@@ -3,20 +3,20 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What has a value, or is a row of values. Parentheses are not kept: the tree has the order, and
-/// the printer writes those that are needed.
+/// A scalar or row-valued expression. Parentheses are not stored: the tree encodes the grouping, and
+/// the printer adds the parentheses that are needed.
 public sealed interface Expression extends Node {
-  /// Both are true; an absent one is left out.
+  /// Returns `left AND right`, or just `right` if `left` is null.
   static Expression and(@Nullable Expression left, Expression right) {
     return left == null ? right : new Binary(left, BinaryOperator.AND, right);
   }
 
-  /// Whether it is the word `NULL`.
+  /// Returns whether this is the literal `NULL`.
   default boolean isNull() {
     return this instanceof Literal literal && literal.kind() == Literal.Kind.NULL;
   }
 
-  /// `x` of `CAST(x AS type)` and of PostgreSQL's `x::type`; null if this is neither.
+  /// Returns `x` for `CAST(x AS type)` and for PostgreSQL's `x::type`, and null for anything else.
   default @Nullable Expression operandOfCast() {
     return switch (this) {
       case Cast cast -> cast.operand();
@@ -32,7 +32,8 @@ public sealed interface Expression extends Node {
 
   /// A constant.
   ///
-  /// @param text as SQL: `'it''s'`, `0x1F`, `NULL`
+  ///
+  /// @param text its SQL form, such as `'it''s'`, `0x1F` or `NULL`
   record Literal(Kind kind, String text, Span span) implements Expression {
     public enum Kind {
       NULL,
@@ -62,17 +63,20 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// A place for a value that is bound later.
+  /// A bind parameter.
   ///
-  /// @param number as SQLite counts them, from 1; it stays when the tree is edited
-  /// @param name with its first letter, as `:name`, `@name`, `$name`; null for `?` and `?1`
+  ///
+  /// @param number the 1-based number that SQLite assigns; editing the tree does not change it
+  /// @param name the name with its prefix, such as `:name`, `@name` or `$name`; null for `?` and
+  ///     `?1`
   record Parameter(int number, @Nullable String name, Span span) implements Expression {
     public Parameter(int number) {
       this(number, null, Span.MADE);
     }
   }
 
-  /// A column, or what SQLite takes for one: `true`, `"text"`, `rowid`, a result's alias.
+  /// A column reference, or something that SQLite parses as one: `true`, `"text"`, `rowid` or a
+  /// result alias.
   record Column(@Nullable Name schema, @Nullable Name table, Name name, Span span)
       implements Expression {
     public Column(@Nullable Name schema, @Nullable Name table, Name name) {
@@ -104,21 +108,22 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// Begins with an operand: `x + 1`, `x IN (1)`, `x COLLATE nocase`. Chains of these lean to the
-  /// left, and may be a thousand long.
+  /// An expression that starts with its left operand: `x + 1`, `x IN (1)`, `x COLLATE nocase`.
+  /// Chains of these are left-deep and can be a thousand levels long.
   sealed interface Infix extends Expression {
     Expression left();
   }
 
-  /// Two operands. `x ISNULL` and `x IS NULL` are both an `IS` with [Literal#NULL].
+  /// A binary operation. Both `x ISNULL` and `x IS NULL` are represented as `IS` with
+  /// [Literal#NULL].
   record Binary(Expression left, BinaryOperator operator, Expression right, Span span)
       implements Infix {
     public Binary(Expression left, BinaryOperator operator, Expression right) {
       this(left, operator, right, Span.MADE);
     }
 
-    // As a record has them, but with a tenth of the stack: conditions of a thousand terms are
-    // real.
+    // Equivalent to the generated record method but uses a tenth of the stack, because conditions
+    // with a thousand terms occur in practice.
 
     @Override
     public boolean equals(@Nullable Object other) {
@@ -139,7 +144,7 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// In the order of how strongly they bind, the weakest first.
+  /// Binary operators, from lowest to highest precedence.
   enum BinaryOperator {
     OR("OR", Precedence.OR),
     AND("AND", Precedence.AND),
@@ -163,9 +168,9 @@ public sealed interface Expression extends Node {
     DIVIDE("/", Precedence.PRODUCT),
     REMAINDER("%", Precedence.PRODUCT),
     CONCAT("||", Precedence.CONCAT),
-    /// A part of a JSON text, as JSON.
+    /// Extracts part of a JSON document as JSON.
     JSON("->", Precedence.CONCAT),
-    /// A part of a JSON text, as a value.
+    /// Extracts part of a JSON document as a SQL value.
     JSON_VALUE("->>", Precedence.CONCAT);
 
     final String sql;
@@ -267,7 +272,7 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// The first row of a `SELECT` as a value.
+  /// A scalar subquery, which evaluates to the first row of its `SELECT`.
   record Subquery(Select select, Span span) implements Expression {
     public Subquery(Select select) {
       this(select, Span.MADE);
@@ -279,7 +284,7 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// `(1, 'a')`, two values or more.
+  /// A row value with two or more elements, such as `(1, 'a')`.
   record Row(List<Expression> values, Span span) implements Expression {
     public Row {
       values = List.copyOf(values);
@@ -309,7 +314,7 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// @param condition or the value to compare with
+  /// @param condition the condition, or the value to compare with the `CASE` operand
   record When(Expression condition, Expression result, Span span) implements Node {
     @Override
     public List<Node> children() {
@@ -317,7 +322,7 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// @param type as written, with single spaces; may be empty
+  /// @param type the type as written, with single spaces; may be empty
   record Cast(Expression operand, String type, Span span) implements Expression {
     @Override
     public List<Node> children() {
@@ -332,10 +337,11 @@ public sealed interface Expression extends Node {
     }
   }
 
-  /// A function: scalar, aggregate or, with `OVER`, of a window.
+  /// A call of a scalar, aggregate or (with `OVER`) window function.
   ///
-  /// @param star `count(*)`: no arguments
-  /// @param orderBy of an aggregate, in its parentheses
+  ///
+  /// @param star whether the argument list is `*`, as in `count(*)`
+  /// @param orderBy the `ORDER BY` inside an aggregate's parentheses
   record Call(
       Name function,
       boolean star,

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads expressions: an operand, then operators as long as they bind strongly enough.
+/// Parses expressions by precedence climbing.
 final class ExpressionParser {
-  /// A `_` that is not between digits.
+  /// Matches a number with a `_` that is not between two digits.
   private static final Pattern LOOSE_SEPARATOR =
       Pattern.compile(
           "(?i)0x.*(?:_(?![0-9a-f])|(?<![0-9a-f])_).*|(?!0x).*(?:_(?!\\d)|(?<!\\d)_).*");
@@ -31,7 +31,7 @@ final class ExpressionParser {
     return expression(Precedence.OR);
   }
 
-  /// One expression or more, with commas between them.
+  /// Parses one or more comma-separated expressions.
   List<Expression> list() {
     int outer = tokens.enter();
     var list = new ArrayList<Expression>();
@@ -42,7 +42,7 @@ final class ExpressionParser {
     return list;
   }
 
-  /// Reads `(...)` with expressions or nothing in it.
+  /// Parses a parenthesized, possibly empty list of expressions.
   List<Expression> arguments() {
     tokens.expect(Kind.LEFT_PAREN);
     List<Expression> list = tokens.is(Kind.RIGHT_PAREN) ? List.of() : list();
@@ -50,7 +50,7 @@ final class ExpressionParser {
     return list;
   }
 
-  /// @param weakest the [Precedence] an operator needs to belong to this expression
+  /// @param minPrecedence the lowest [Precedence] of an operator that is part of this expression
   Expression expression(int weakest) {
     int outer = tokens.enter();
     int start = tokens.start();
@@ -69,7 +69,8 @@ final class ExpressionParser {
     }
   }
 
-  /// What an operator and the rest of its operands make of `left`; null if none follows.
+  /// Parses an operator and its remaining operands after `left`. Returns null if no operator
+  /// follows.
   private @Nullable Expression extended(Expression left, int start, int weakest) {
     BinaryOperator operator = binaryOperator(tokens.kind());
     if (operator != null) {
@@ -119,7 +120,7 @@ final class ExpressionParser {
     };
   }
 
-  /// The operators of equal strength that are words.
+  /// Parses the keyword operators that have the precedence of `=`, such as `IS`, `LIKE` and `IN`.
   private @Nullable Expression test(Expression left, int start) {
     if (tokens.accept(Kind.IS)) {
       boolean not = tokens.accept(Kind.NOT);
@@ -170,7 +171,8 @@ final class ExpressionParser {
     tokens.take();
     Expression low = expression(Precedence.NOT);
     if (tokens.accept(Kind.OR)) {
-      expression(); // takes any AND that follows, so that the statement fails where it ends
+      // consumes any following AND, so that the error is reported where SQLite reports it
+      expression();
     }
     tokens.expect(Kind.AND);
     Expression high = expression(Precedence.ORDER);
@@ -297,7 +299,7 @@ final class ExpressionParser {
         : new Expression.Column(first, second, third, span);
   }
 
-  /// A query, a row, or an expression that needs no node for its parentheses.
+  /// Parses a subquery, a row value or a parenthesized expression. The parentheses get no node.
   private Expression parenthesised() {
     int start = tokens.start();
     if (tokens.isSelect(1)) {
@@ -355,9 +357,10 @@ final class ExpressionParser {
     return new Expression.Cast(operand, type, tokens.since(start));
   }
 
-  /// Words, then one or two numbers in parentheses; or nothing.
+  /// Parses an optional type name: words, optionally followed by one or two numbers in parentheses.
   ///
-  /// @return as written: SQLite tells types so
+  ///
+  /// @return the type as written, which is how SQLite reports it
   String typeName() {
     int start = tokens.start();
     String type = "";
@@ -368,7 +371,7 @@ final class ExpressionParser {
       boolean generated =
           tokens.is(Kind.GENERATED) && tokens.kind(1) == Kind.ALWAYS && !tokens.kind(2).isAlias();
       tokens.take();
-      if (generated) { // to SQLite's grammar part of the type, but taken away later
+      if (generated) { // SQLite parses these words as part of the type and strips them later
         tokens.take();
         return type;
       }
@@ -383,13 +386,14 @@ final class ExpressionParser {
       type = tokens.since(start).text();
       if (tokens.isPostgres()
           && (tokens.accept("WITH", "TIME", "ZONE") || tokens.accept("WITHOUT", "TIME", "ZONE"))) {
-        tokens.noteForeign(); // SQLite has the length at the end
+        tokens.noteForeign(); // SQLite allows a length only at the end of a type
         type =
             type.replaceFirst("\\s*\\(.*", "")
                 + tokens.since(start).text().replaceFirst("(?s).*\\)", "");
       }
     }
-    while (tokens.accept(Kind.LEFT_BRACKET)) { // of PostgreSQL's arrays, a name to SQLite
+    // a PostgreSQL array type; SQLite sees a quoted name
+    while (tokens.accept(Kind.LEFT_BRACKET)) {
       tokens.accept(Kind.INTEGER);
       tokens.expect(Kind.RIGHT_BRACKET);
       type = tokens.since(start).text();
@@ -397,14 +401,14 @@ final class ExpressionParser {
     return type;
   }
 
-  /// What may stand behind `DEFAULT`: a constant with or without sign, a name, or an expression
-  /// in parentheses.
+  /// Parses the value after `DEFAULT`: an optionally signed constant, a name, or a parenthesized
+  /// expression.
   Expression defaultValue() {
     int start = tokens.start();
     if (tokens.isPostgres() && !tokens.is(Kind.LEFT_PAREN)) {
       Expression value = expression(Precedence.SIGN);
       if (value instanceof Expression.Call || value instanceof Expression.Cast) {
-        tokens.noteForeign(); // SQLite wants parentheses
+        tokens.noteForeign(); // SQLite requires parentheses here
       }
       return value;
     }

@@ -3,7 +3,7 @@ package dev.verdigris.sql;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a query reads. Joins work from left to right.
+/// A `FROM` clause. Joins apply from left to right.
 public record From(Source first, List<Join> joins, Span span) implements Node {
   public From {
     joins = List.copyOf(joins);
@@ -13,7 +13,7 @@ public record From(Source first, List<Join> joins, Span span) implements Node {
     this(first, List.of(), Span.MADE);
   }
 
-  /// The first source and those of the joins.
+  /// Returns the first source, followed by the source of each join.
   public List<Source> sources() {
     var sources = new ArrayList<Source>();
     sources.add(first);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what stands behind `FROM`.
+/// Parses `FROM` clauses.
 final class FromParser {
   private final Tokens tokens;
   private final SelectParser selects;
@@ -66,7 +66,8 @@ final class FromParser {
     return join(kind, words.contains(Kind.NATURAL), start);
   }
 
-  /// SQLite takes the words in any order, and leaves out what others imply.
+  /// Returns null for an invalid combination. SQLite accepts the keywords in any order, and implied
+  /// ones may be omitted.
   private static Join.@Nullable Kind joinKind(Set<Kind> words) {
     boolean left = words.contains(Kind.LEFT) || words.contains(Kind.FULL);
     boolean right = words.contains(Kind.RIGHT) || words.contains(Kind.FULL);

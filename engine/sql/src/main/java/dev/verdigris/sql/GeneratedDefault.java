@@ -5,16 +5,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// The default of a column for which the database finds a value that no other row has: `SERIAL`,
-/// `IDENTITY` and `nextval('…')` of PostgreSQL. Nodes do not count, they pick, and all know the
-/// function that does. A key that is one `INTEGER` needs no such default.
+/// The default of a column whose unique values the database generates: PostgreSQL's `SERIAL`,
+/// `IDENTITY` and `nextval('…')`. Nodes share no counter; each generates values with a SQL function
+/// that all nodes provide. A single-column `INTEGER` primary key needs no such default.
 public final class GeneratedDefault {
   /// `vg_key('table')`
   public static final String FUNCTION = "vg_key";
 
   private static final String NEXT = "nextval";
 
-  /// The name at the end of a key's definition, which SQLite does not heed.
+  /// A constraint name appended to a key column's definition to mark it as 32-bit. SQLite ignores
+  /// it.
   private static final String SMALL = "__vg_32_bits";
 
   private static final Set<String> SMALL_TYPES =
@@ -37,16 +38,17 @@ public final class GeneratedDefault {
         Span.MADE);
   }
 
-  /// As PostgreSQL's clients write it.
+  /// Returns the default in PostgreSQL's form, `nextval()`.
   static Constraint.Default next(Span span) {
     return new Constraint.Default(new Expression.Call(Name.of(NEXT), List.of()), span);
   }
 
-  /// A column that is the only one of its table's key, and of which nodes pick the values that
-  /// are left out: they do so where it is an `INTEGER`.
+  /// Returns the definition of a single-column primary key whose omitted values are generated. The
+  /// type becomes `INTEGER`, because nodes generate keys for that type.
   ///
-  /// @param column with the type that its client gave it
-  /// @param constraints it has then
+  ///
+  /// @param column the column with the type that the client declared
+  /// @param constraints the constraints of the resulting column
   public static ColumnDefinition key(ColumnDefinition column, List<Constraint> constraints) {
     var all = new ArrayList<>(constraints);
     if (SMALL_TYPES.contains(column.type().toLowerCase(Locale.ROOT))) {
@@ -55,14 +57,14 @@ public final class GeneratedDefault {
     return new ColumnDefinition(column.name(), "INTEGER", all, column.span());
   }
 
-  /// Whether it is such a key, of whose values clients expect that they fit into 32 bits.
+  /// Returns whether the column is a generated key whose values clients expect to fit in 32 bits.
   public static boolean isSmall(ColumnDefinition column) {
     return !column.constraints().isEmpty()
         && column.constraints().getLast() instanceof Constraint.Called called
         && called.name().is(SMALL);
   }
 
-  /// Whether it is one, of PostgreSQL or of ours.
+  /// Returns whether the constraint is a generated default, in PostgreSQL's form or in Verdigris's.
   public static boolean is(Constraint constraint) {
     return constraint instanceof Constraint.Default(Expression.Call call, var _)
         && (call.function().is(NEXT) || call.function().is(FUNCTION));

@@ -5,10 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /// `INSERT INTO` or `REPLACE INTO`.
 ///
-/// @param conflict null if nothing is said
-/// @param columns empty if none are named
+///
+/// @param conflict null if there is no conflict clause
+/// @param columns empty if there is no column list
 /// @param rows null for `DEFAULT VALUES`
-/// @param returning empty if there is none
+/// @param returning empty if there is no `RETURNING` clause
 public record Insert(
     @Nullable With with,
     @Nullable Conflict conflict,
@@ -32,7 +33,8 @@ public record Insert(
 
   /// `ON CONFLICT (target) WHERE ... DO ...`
   ///
-  /// @param target the columns of a unique index; empty for any
+  ///
+  /// @param target the columns of a unique index; empty to match any index
   /// @param assignments empty for `DO NOTHING`
   public record Upsert(
       List<OrderTerm> target,

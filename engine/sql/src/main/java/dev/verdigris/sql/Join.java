@@ -3,9 +3,10 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A source joined to all that stand left of it. A comma is an inner join.
+/// Joins a source to all sources on its left. A comma is an inner join.
 ///
-/// @param condition null if there is none, or if it is natural
+///
+/// @param condition null if there is no condition or the join is natural
 public record Join(
     Kind kind, boolean natural, Source source, @Nullable Condition condition, Span span)
     implements Node {
@@ -30,10 +31,10 @@ public record Join(
     return Children.of(source, condition);
   }
 
-  /// Which rows without a partner stay.
+  /// The join type.
   public enum Kind {
     INNER("JOIN"),
-    /// An inner join whose order SQLite keeps.
+    /// An inner join that SQLite's planner does not reorder.
     CROSS("CROSS JOIN"),
     LEFT("LEFT JOIN"),
     RIGHT("RIGHT JOIN"),
@@ -46,7 +47,7 @@ public record Join(
     }
   }
 
-  /// Which rows are partners.
+  /// The join condition.
   public sealed interface Condition extends Node {}
 
   public record On(Expression expression, Span span) implements Condition {
@@ -60,7 +61,7 @@ public record Join(
     }
   }
 
-  /// Equal in all these columns, which the result of `*` has once.
+  /// `USING`: the listed columns must be equal, and `*` returns each of them once.
   public record Using(List<Name> columns, Span span) implements Condition {
     public Using {
       columns = List.copyOf(columns);

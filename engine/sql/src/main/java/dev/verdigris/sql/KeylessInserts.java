@@ -9,21 +9,25 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the rows whose key an `INSERT` leaves to SQLite, and has a function of SQL pick it.
+/// Rewrites an `INSERT` that would let SQLite assign a row's key, so that a SQL function generates
+/// the key instead.
 ///
-/// Reads tokens and builds no tree: it looks at every `INSERT` into such a table that is compiled,
-/// of which few leave a key out, and at statements longer than [Sql] reads. They must be ones that
-/// SQLite could compile. What gives all keys stays as it is, to the letter.
+/// It scans tokens without building a tree, for two reasons: it runs on every compiled `INSERT` into
+/// such a table, although few omit a key, and it must handle statements longer than the parser's
+/// limit. The input must be valid SQLite. A statement that supplies all its keys is returned
+/// unchanged.
 public final class KeylessInserts {
-  /// What stands for the rows of a query whose keys may be NULL. No client's table is called so.
+  /// The name of the CTE that wraps a query whose keys may be NULL. Clients cannot use this name for
+  /// a table.
   private static final String ROWS = "__vg_rows";
 
-  /// A table whose keys are to be picked.
+  /// A table whose keys are generated.
   ///
-  /// @param names the key column, and by what else SQL may call it
-  /// @param position its place among the columns that can be written, from 0
-  /// @param columns how many those are
-  /// @param pick what gives a key, in SQL
+  ///
+  /// @param names the name of the key column, followed by its aliases
+  /// @param position the 0-based position of the key among the writable columns
+  /// @param columns the number of writable columns
+  /// @param generator the SQL expression that generates a key
   public record Target(List<String> names, int position, int columns, String pick) {
     public Target {
       names = List.copyOf(names);
@@ -33,8 +37,8 @@ public final class KeylessInserts {
       return Name.of(names.getFirst()).sql();
     }
 
-    /// Where the key is among the columns that are named; -1 if it is not. SQLite takes the
-    /// last of several names for it.
+    /// Returns the key's position in a column list, or -1 if it is absent. If several aliases of the
+    /// key are listed, SQLite uses the last.
     private int positionIn(List<Name> columns) {
       for (int i = columns.size() - 1; i >= 0; i--) {
         if (names.stream().anyMatch(columns.get(i)::is)) {
@@ -45,11 +49,12 @@ public final class KeylessInserts {
     }
   }
 
-  /// A statement that leaves no key to SQLite.
+  /// A statement that no longer lets SQLite assign a key.
   ///
-  /// @param sql the text that was given if there was nothing to change
-  /// @param parameters by number, those that are a key and nothing else: whoever runs the
-  ///     statement picks one for each that is NULL
+  ///
+  /// @param sql the original text if no change was needed
+  /// @param parameters the numbers of the parameters that are used only as a key; the caller must
+  ///     generate a key for each one that is NULL at execution
   public record Completed(String sql, List<Integer> parameters) {
     public Completed {
       parameters = List.copyOf(parameters);
@@ -70,10 +75,10 @@ public final class KeylessInserts {
   private int highestParameter;
   private Kind kind = Kind.EOF;
 
-  /// The number of the parameter that was read last.
+  /// The number of the most recently scanned parameter.
   private int parameter;
 
-  /// Where the token before this one ends.
+  /// The end offset of the previous token.
   private int endBefore;
 
   private KeylessInserts(String sql, Function<String, @Nullable Target> targets) {
@@ -82,11 +87,12 @@ public final class KeylessInserts {
     this.lexer = new Lexer(sql);
   }
 
-  /// Completes an `INSERT` or `REPLACE`, or those in a `CREATE TRIGGER`. One that is complete
-  /// stays as it is.
+  /// Adds key generation to an `INSERT` or `REPLACE`, or to those inside a `CREATE TRIGGER`. The
+  /// rewrite is idempotent.
   ///
-  /// @param targets by the name of a table, as it is written there but without quotes; null for
-  ///     tables whose keys SQLite may pick
+  ///
+  /// @param targets looks up a table by its unquoted name as written; returns null if SQLite may
+  ///     assign the table's keys
   public static Completed complete(String sql, Function<String, @Nullable Target> targets) {
     return new KeylessInserts(sql, targets).complete();
   }
@@ -96,7 +102,8 @@ public final class KeylessInserts {
     while (kind != Kind.EOF) {
       Kind before = kind;
       advance();
-      // The event of a trigger is followed by ON, the function replace() by a bracket.
+      // Require INTO or OR, which excludes a trigger's event (INSERT ON) and the replace()
+      // function.
       if (before == Kind.INSERT && kind == Kind.OR) {
         advance();
         advance();
@@ -105,7 +112,9 @@ public final class KeylessInserts {
         insert();
       }
     }
-    // Parameters get their keys before all others, and the rows are to have theirs in order.
+    // Keys for parameters are generated before execution. If the SQL generates any key, generate
+    // all
+    // of them there, so that they are in row order.
     if (edits.isEmpty()
         && keyParameters.stream().allMatch(key -> uses.getOrDefault(key.number, 0) == 1)) {
       return new Completed(sql, keyParameters.stream().map(KeyParameter::number).toList());
@@ -125,7 +134,7 @@ public final class KeylessInserts {
     return text.append(sql, copied, sql.length()).toString();
   }
 
-  /// Reads on from `INTO` to the end of the rows.
+  /// Scans from `INTO` to the end of the inserted rows.
   private void insert() {
     advance();
     Name table = name();
@@ -168,7 +177,7 @@ public final class KeylessInserts {
     if (position >= 0
         && edits.size() > editsBefore
         && sql.substring(rows, endBefore).contains(target.pick)) {
-      edits.subList(editsBefore, edits.size()).clear(); // a trigger that is complete already
+      edits.subList(editsBefore, edits.size()).clear(); // the trigger has already been rewritten
     }
   }
 
@@ -197,7 +206,7 @@ public final class KeylessInserts {
     }
   }
 
-  /// Reads on from a bracket to behind the one that closes it.
+  /// Scans from an opening parenthesis past its matching closing one.
   private void tuple(String pick, int position) {
     if (position < 0) {
       insertAt(lexer.end(), pick + ", ");
@@ -214,7 +223,8 @@ public final class KeylessInserts {
     advance();
   }
 
-  /// Reads on to the comma or bracket behind a value, from so many brackets deep in it.
+  /// Scans to the comma or parenthesis that ends a value, starting `opened` parentheses deep inside
+  /// it.
   private void skipValue(int opened) {
     for (int depth = opened; kind != Kind.EOF; advance()) {
       if (depth == 0 && (kind == Kind.COMMA || kind == Kind.RIGHT_PAREN)) {
@@ -243,14 +253,15 @@ public final class KeylessInserts {
     }
   }
 
-  /// For the value that began there and was read to its end.
+  /// Returns an edit that wraps the value just scanned, which began at `start`, in `coalesce(value,
+  /// generator)`.
   private Edit orPicked(int start, String pick) {
     return new Edit(
         start, endBefore, "coalesce(" + sql.substring(start, endBefore) + ", " + pick + ")");
   }
 
-  /// Puts the query that begins at `start` into another one, so that keys are picked in the order
-  /// of its rows. Whoever inserts from a query mostly has NULL in no key, but only rows can tell.
+  /// Wraps the query that begins at `start` in an outer query that generates keys in row order. Such
+  /// a query rarely returns a NULL key, but that is known only at execution.
   private void select(int start, String pick, int position, int columns) {
     int end = endOfQuery();
     if (position < 0) {
@@ -273,7 +284,7 @@ public final class KeylessInserts {
             + " WHERE true");
   }
 
-  /// Reads on to what stands behind a query.
+  /// Scans to the end of a query and returns its end offset.
   private int endOfQuery() {
     int depth = 0;
     while (kind != Kind.EOF) {
@@ -286,7 +297,8 @@ public final class KeylessInserts {
       advance();
       if (depth == 0 && word == Kind.ON && kind == Kind.CONFLICT) {
         advance();
-        if (kind == Kind.DO || kind == Kind.LEFT_PAREN) { // else a column of a join
+        // otherwise "conflict" is a column in a join condition
+        if (kind == Kind.DO || kind == Kind.LEFT_PAREN) {
           return end;
         }
       }
@@ -317,7 +329,8 @@ public final class KeylessInserts {
     }
   }
 
-  /// As SQLite numbers them: `?` is one more than the highest before, and so is a new name.
+  /// Numbers a parameter as SQLite does: `?` and each new name get the highest number so far plus
+  /// one.
   private int numberOf(String text) {
     int number;
     if (text.equals("?")) {

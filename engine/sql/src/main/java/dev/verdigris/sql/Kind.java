@@ -6,20 +6,20 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// What a [Token] is. Words that SQLite knows have a kind of their own.
+/// The kind of a [Token]. Each SQLite keyword has its own kind.
 ///
-/// Sources: the keywords of `sqlite.org/lang_keywords.html`; `%fallback` in `parse.y` for which of
-/// them are names where the grammar wants none of them.
+/// Sources: `sqlite.org/lang_keywords.html` for the keywords, and `%fallback` in `parse.y` for those
+/// that act as identifiers where the grammar does not expect the keyword.
 enum Kind {
-  /// Behind the last token.
+  /// The end of the input.
   EOF,
-  /// What no token begins with, or one that does not end.
+  /// An invalid character or an unterminated token.
   UNKNOWN,
-  /// A word that is no keyword.
+  /// An unquoted identifier that is not a keyword.
   WORD(Use.NAME),
-  /// A name in `"x"`, `` `x` `` or `[x]`.
+  /// A quoted identifier: `"x"`, `` `x` `` or `[x]`.
   QUOTED(Use.NAME),
-  /// `'x'`: a text, and a name where only names may stand.
+  /// A string literal, `'x'`. It acts as an identifier where only an identifier is allowed.
   TEXT,
   INTEGER,
   REAL,
@@ -51,12 +51,12 @@ enum Kind {
   ARROW,
   LONG_ARROW,
 
-  /// `::`, only of PostgreSQL, as what follows.
+  /// `::`. This kind and the next three occur only in the PostgreSQL dialect.
   DOUBLE_COLON,
-  /// Where it is no quote, as in `a[1]`.
+  /// A `[` that does not start a quoted identifier, as in `a[1]`.
   LEFT_BRACKET,
   RIGHT_BRACKET,
-  /// An operator that SQLite has no sign for, as `!~` and `@>`.
+  /// An operator that SQLite lacks, such as `!~` or `@>`.
   OPERATOR,
 
   ADD(Use.RESERVED),
@@ -210,13 +210,13 @@ enum Kind {
   WITHOUT(Use.NAME);
 
   private enum Use {
-    /// Is no word.
+    /// Not a word.
     NONE,
-    /// Never a name without quotes.
+    /// Must be quoted to be an identifier.
     RESERVED,
-    /// A name, but not an alias without `AS`.
+    /// Allowed as an identifier, but not as an alias without `AS`.
     JOIN,
-    /// A name wherever the grammar does not want the word itself.
+    /// An identifier wherever the grammar does not expect the keyword.
     NAME
   }
 
@@ -237,7 +237,7 @@ enum Kind {
     this.use = use;
   }
 
-  /// The kind of a word without quotes.
+  /// Returns the kind of an unquoted word.
   static Kind ofWord(String word) {
     if (word.length() > WORD_CHARS_MAX) {
       return WORD;
@@ -246,7 +246,7 @@ enum Kind {
     return keyword == null ? WORD : keyword;
   }
 
-  /// Whether it can stand for itself in any place, without quotes.
+  /// Returns whether `name` is a valid unquoted identifier in every position.
   static boolean isPlainName(String name) {
     return !name.isEmpty()
         && name.chars().allMatch(c -> Lexer.isWordPart((char) c) && c != '$' && c < 0x80)
@@ -254,22 +254,22 @@ enum Kind {
         && ofWord(name) == WORD;
   }
 
-  /// Whether it is a word that SQLite knows.
+  /// Returns whether this is a SQLite keyword.
   boolean isKeyword() {
     return WORDS.get(name()) == this;
   }
 
-  /// Whether it can be a name where an expression may stand.
+  /// Returns whether this can be an identifier inside an expression.
   boolean isWord() {
     return use == Use.NAME || use == Use.JOIN;
   }
 
-  /// Whether it can be a name where nothing else may stand.
+  /// Returns whether this can be an identifier where only an identifier is allowed.
   boolean isName() {
     return isWord() || this == TEXT;
   }
 
-  /// Whether it can be an alias without `AS`.
+  /// Returns whether this can be an alias without `AS`.
   boolean isAlias() {
     return use == Use.NAME || this == TEXT;
   }

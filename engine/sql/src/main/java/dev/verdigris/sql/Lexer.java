@@ -3,7 +3,7 @@ package dev.verdigris.sql;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Cuts SQL into tokens as SQLite does; spaces and comments are none.
+/// Splits SQL into tokens as SQLite does, skipping whitespace and comments.
 ///
 /// Sources: SQLite's `tokenize.c`.
 class Lexer {
@@ -11,30 +11,31 @@ class Lexer {
   private int start;
   int at;
 
-  /// To be read token by token with [#read], which keeps none: for texts of any length.
+  /// Creates a lexer. [#read] streams tokens without storing them, so it works on input of any
+  /// length.
   Lexer(String sql) {
     this.sql = sql;
   }
 
-  /// The next token; [Kind#EOF] for ever behind the last. `WINDOW`, `OVER` and `FILTER` are
-  /// keywords here wherever they stand.
+  /// Reads the next token, or returns [Kind#EOF] at and after the end. This method reports `WINDOW`,
+  /// `OVER` and `FILTER` as keywords regardless of context.
   Kind read() {
     skipSpace();
     start = at;
     return at < sql.length() ? next() : Kind.EOF;
   }
 
-  /// Where the token that was read last begins.
+  /// Returns the start offset of the last token read.
   int start() {
     return start;
   }
 
-  /// The index behind its last char.
+  /// Returns the exclusive end offset of the last token read.
   int end() {
     return at;
   }
 
-  /// All tokens, then one [Kind#EOF]. What no token begins with is [Kind#UNKNOWN].
+  /// Returns all tokens, followed by one [Kind#EOF]. Invalid input becomes [Kind#UNKNOWN].
   List<Token> tokens() {
     var tokens = new ArrayList<Token>();
     skipSpace();
@@ -49,7 +50,7 @@ class Lexer {
     return tokens;
   }
 
-  /// `WINDOW`, `OVER` and `FILTER` are keywords only where what stands around them says so.
+  /// Turns `WINDOW`, `OVER` and `FILTER` into identifiers unless their context makes them keywords.
   private static void nameWindowWords(List<Token> tokens) {
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
@@ -92,7 +93,7 @@ class Lexer {
     }
   }
 
-  /// Reads the token that begins here.
+  /// Reads the token that starts at the current position.
   Kind next() {
     char c = sql.charAt(at);
     return switch (c) {
@@ -141,12 +142,12 @@ class Lexer {
     return kind;
   }
 
-  /// The char so many places on, or 0 behind the end.
+  /// Returns the character `chars` positions ahead, or 0 past the end.
   final char peek(int chars) {
     return at + chars < sql.length() ? sql.charAt(at + chars) : 0;
   }
 
-  /// A doubled quote stands for one.
+  /// Reads a quoted token, in which a doubled quote is an escaped quote.
   final Kind quoted(char quote, Kind kind) {
     at++;
     while (at < sql.length()) {
@@ -174,7 +175,7 @@ class Lexer {
     return Kind.PARAMETER;
   }
 
-  /// `:name`, `@name`, `$name`, and `$name::more(anything)`.
+  /// Reads `:name`, `@name`, `$name` or the Tcl form `$name::more(anything)`.
   private Kind namedParameter() {
     int letters = 0;
     at++;
@@ -225,7 +226,7 @@ class Lexer {
     return kind;
   }
 
-  /// Digits, and any `_` among them: whether these are in place, the parser asks.
+  /// Skips digits and `_` separators. The parser validates the separators' positions.
   private void digits(boolean hex) {
     while (isDigit(peek(0)) || hex && isHexDigit(peek(0)) || peek(0) == '_') {
       at++;
@@ -270,7 +271,7 @@ class Lexer {
     return isDigit(c) || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F';
   }
 
-  /// Letters of other scripts are parts of words without exception.
+  /// Returns whether `c` can be part of an identifier. Every non-ASCII character can.
   static boolean isWordPart(char c) {
     return c >= 'a' && c <= 'z'
         || c >= 'A' && c <= 'Z'

@@ -1,16 +1,16 @@
 package dev.verdigris.sql;
 
-/// SQL that cannot be read. The message is SQLite's own where SQLite has one.
+/// Thrown when SQL cannot be parsed. The message matches SQLite's where SQLite has one.
 public final class MalformedSql extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /// What is wrong.
+  /// The category of the error.
   public enum Code {
-    /// Not in the grammar.
+    /// The input does not match the grammar.
     SYNTAX,
-    /// It ends too early.
+    /// The input ends in the middle of a statement.
     INCOMPLETE,
-    /// Longer or deeper than [Sql] allows.
+    /// The input exceeds a limit on length or nesting depth.
     TOO_LARGE
   }
 
@@ -23,7 +23,7 @@ public final class MalformedSql extends RuntimeException {
     this.offset = offset;
   }
 
-  /// The given message or [Throwable#getMessage], never null.
+  /// Returns [Throwable#getMessage] as a non-null string.
   public String message() {
     return String.valueOf(getMessage());
   }
@@ -32,7 +32,7 @@ public final class MalformedSql extends RuntimeException {
     return code;
   }
 
-  /// Where in the text it was found, in chars.
+  /// Returns the position of the error in the input, in chars.
   public int offset() {
     return offset;
   }

@@ -3,12 +3,13 @@ package dev.verdigris.sql;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A name in SQL, with the quotes it has there: SQLite reads `"x"` as text where no column is
-/// called so, but never `[x]`.
+/// A SQL identifier and its quoting style. The style matters: SQLite treats `"x"` as a string if no
+/// such column exists, but never `[x]`.
 ///
-/// @param text without quotes
+///
+/// @param text the identifier without quotes
 public record Name(String text, Quotes quotes, Span span) {
-  /// What stands around a name.
+  /// The quoting style.
   public enum Quotes {
     NONE,
     DOUBLE,
@@ -17,17 +18,18 @@ public record Name(String text, Quotes quotes, Span span) {
     SINGLE
   }
 
-  /// A name that was made: with quotes if it needs them.
+  /// Creates a synthetic name that is quoted only if necessary.
   public static Name of(String text) {
     return new Name(text, Kind.isPlainName(text) ? Quotes.NONE : Quotes.DOUBLE, Span.MADE);
   }
 
-  /// A name with quotes, whether it needs them or not, as SQLite puts a new one into definitions.
+  /// Creates a name that is always quoted, as SQLite does when it writes a new name into a
+  /// definition.
   public static Name inQuotes(String text) {
     return new Name(text, Quotes.DOUBLE, Span.MADE);
   }
 
-  /// A name as it is written, quotes and all.
+  /// Parses an identifier token, including its quotes.
   static Name read(String text, Span span) {
     return switch (text.charAt(0)) {
       case '"' -> unquoted(text, "\"", Quotes.DOUBLE, span);
@@ -43,22 +45,22 @@ public record Name(String text, Quotes quotes, Span span) {
     return new Name(inner, quotes, span);
   }
 
-  /// SQLite's rule: letters of ASCII differ in nothing by their case.
+  /// Compares names as SQLite does: case-insensitively for ASCII letters only.
   public boolean is(@Nullable String other) {
     return other != null && folded(text).equals(folded(other));
   }
 
-  /// SQLite's rule, as [#is].
+  /// Compares names like [#is(String)].
   public boolean is(@Nullable Name other) {
     return other != null && is(other.text);
   }
 
-  /// A form that equal names have in common.
+  /// Returns the case-folded form, which is the same for names that compare equal.
   public String folded() {
     return folded(text);
   }
 
-  /// As [#folded()].
+  /// Case-folds `name` like [#folded()].
   static String folded(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
@@ -80,7 +82,7 @@ public record Name(String text, Quotes quotes, Span span) {
     return folded.toString();
   }
 
-  /// The name as SQL.
+  /// Returns the name as SQL, with its quotes.
   public String sql() {
     return switch (quotes) {
       case NONE -> text;

@@ -3,11 +3,11 @@ package dev.verdigris.sql;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// A part of a statement. Nothing in it can change; to edit is to make another one, with the
-/// `with...` methods or a [Rewriter].
+/// A node of the syntax tree. Nodes are immutable; create modified copies with the `with...` methods
+/// or a [Rewriter].
 ///
-/// Nodes are equal if they say the same. To compare what strangers sent, compare [#sql], or have a
-/// stack of [Sql#STACK_BYTES].
+/// Equality is structural and recursive. To compare trees from untrusted input, compare their
+/// [#sql], or use a thread with the stack size `Sql.STACK_BYTES`.
 public sealed interface Node
     permits AlterTable.Change,
         ColumnDefinition,
@@ -33,24 +33,25 @@ public sealed interface Node
         Update.Assignment,
         With,
         With.Table {
-  /// Where it was read.
+  /// Returns the node's position in the source text.
   Span span();
 
-  /// The nodes directly below, in the order of their text. Names are no nodes.
+  /// Returns the direct children in source order. Names are not nodes.
   default List<Node> children() {
     return List.of();
   }
 
-  /// Visits this node and what is below it, in the order of the text.
+  /// Visits this node and its descendants in source order.
   ///
-  /// @param visitor says whether to go below the node it is given
+  ///
+  /// @param visitor returns whether to descend into the node that it receives
   default void walk(Predicate<? super Node> visitor) {
     if (visitor.test(this)) {
       children().forEach(child -> child.walk(visitor));
     }
   }
 
-  /// The node as SQL that reads as an equal node.
+  /// Returns SQL that parses to an equal node.
   default String sql() {
     return Printer.print(this);
   }

@@ -6,19 +6,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A part of a statement that has another value at another time or place, whatever the rows are.
+/// An expression whose value can differ between executions or nodes even if the data is the same.
 ///
-/// @param text what it is called in SQL, as `random()`
+///
+/// @param text its SQL form, such as `random()`
 public record NonDeterministicTerm(Cause cause, String text) {
   /// What the value depends on.
   public enum Cause {
     CHANCE,
     TIME,
-    /// What the connection did last.
+    /// The connection's most recent statements.
     CONNECTION,
-    /// What the node has written last.
+    /// The node's most recent write.
     WRITES,
-    /// Which node it is: always the same on one.
+    /// The node's identity, so the value is constant on any one node.
     NODE
   }
 
@@ -43,7 +44,7 @@ public record NonDeterministicTerm(Cause cause, String text) {
   private static final List<String> OF_TIME =
       List.of("date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff");
 
-  /// All in `node` and below it, in the order of the text.
+  /// Returns all such terms in `node` and its descendants, in source order.
   public static List<NonDeterministicTerm> in(Node node) {
     var found = new ArrayList<NonDeterministicTerm>();
     node.walk(

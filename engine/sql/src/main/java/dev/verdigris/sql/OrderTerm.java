@@ -5,7 +5,7 @@ import java.util.List;
 /// A term of `ORDER BY`.
 public record OrderTerm(Expression expression, boolean descending, Nulls nulls, Span span)
     implements Node {
-  /// Where NULL stands; by default it is the least value.
+  /// Where NULLs sort. By default, NULL is the smallest value.
   public enum Nulls {
     DEFAULT,
     FIRST,

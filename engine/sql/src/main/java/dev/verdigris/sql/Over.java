@@ -3,14 +3,15 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which rows a window function sees.
+/// The `OVER` clause of a window function.
 public sealed interface Over extends Node {
   /// `OVER name`
   record Named(Name window, Span span) implements Over {}
 
   /// `(base PARTITION BY ... ORDER BY ... ROWS ...)`
   ///
-  /// @param base a window of the `WINDOW` clause that this one refines
+  ///
+  /// @param base a window from the `WINDOW` clause that this one extends
   record Window(
       @Nullable Name base,
       List<Expression> partitionBy,
@@ -31,7 +32,8 @@ public sealed interface Over extends Node {
 
   /// `ROWS BETWEEN start AND end EXCLUDE ...`
   ///
-  /// @param end null for the current row, left out
+  ///
+  /// @param end null if omitted, which means the current row
   record Frame(Unit unit, Bound start, @Nullable Bound end, Exclude exclude, Span span)
       implements Node {
     public enum Unit {
@@ -40,8 +42,8 @@ public sealed interface Over extends Node {
       GROUPS
     }
 
-    /// What the frame leaves out. `NO OTHERS` says what holds anyway, but SQLite computes it in
-    /// another way.
+    /// The `EXCLUDE` clause. `NO OTHERS` means the same as the default, but SQLite compiles it
+    /// differently.
     public enum Exclude {
       DEFAULT(""),
       NO_OTHERS("NO OTHERS"),
@@ -62,7 +64,7 @@ public sealed interface Over extends Node {
     }
   }
 
-  /// @param distance for `PRECEDING` and `FOLLOWING`; null for the others
+  /// @param distance the offset of `PRECEDING` and `FOLLOWING`; null for the other kinds
   record Bound(Kind kind, @Nullable Expression distance, Span span) implements Node {
     public enum Kind {
       UNBOUNDED_PRECEDING("UNBOUNDED PRECEDING"),

@@ -7,19 +7,20 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Reads expressions that PostgreSQL has beyond SQLite's.
+/// Parses the PostgreSQL expressions that SQLite lacks.
 ///
-/// As PostgreSQL's own grammar does, it makes calls of them: `x ~ y` is one of `~`, `ARRAY[1, 2]`
-/// one of `array[]`, `x = ANY (y)` one of `= any`, `a[1]` one of `[]`, `x::int` one of `::` with
-/// the type as a text. Such names nobody writes, so whoever has the tree knows what it was.
+/// Like PostgreSQL's own grammar, it represents them as function calls: `x ~ y` calls `~`, `ARRAY[1,
+/// 2]` calls `array[]`, `x = ANY (y)` calls `= any`, `a[1]` calls `[]`, and `x::int` calls `::` with
+/// the type as a string. These are not ordinary function names, so later passes can recognize the
+/// original syntax.
 ///
-/// Sources: `gram.y` of PostgreSQL.
+/// Sources: PostgreSQL's `gram.y`.
 final class PostgresExpressions {
-  /// How strongly operators bind that SQLite does not have: less than `+`, more than `<`.
+  /// The precedence of operators that SQLite lacks: lower than `+`, higher than `<`.
   private static final int OTHER = Precedence.BITS;
 
-  /// What a call counts for where others have an operator: it takes as much more of the stack of
-  /// those who walk the tree, and nobody has hundreds of `::` in a row.
+  /// The number of tree levels charged for an operator that is represented as a call. Walking a call
+  /// uses that many times more stack, and real queries do not chain hundreds of `::`.
   private static final int LEVELS_OF_CALL = 4;
 
   private final Tokens tokens;
@@ -49,7 +50,7 @@ final class PostgresExpressions {
 
   // Operands.
 
-  /// @return null for what SQLite has as well
+  /// @return null if the operand is also valid in SQLite
   @Nullable Expression operand() {
     Expression operand = own();
     if (operand != null) {
@@ -69,7 +70,7 @@ final class PostgresExpressions {
     }
     int start = tokens.start();
     if (tokens.kind(1) == Kind.DOT && tokens.kind(3) == Kind.LEFT_PAREN) {
-      tokens.take(); // Functions have no schemas here.
+      tokens.take(); // Skip the schema qualifier, because functions have no schema here.
       tokens.take();
       Expression special = special(start);
       return special == null ? expressions.call() : special;
@@ -104,7 +105,7 @@ final class PostgresExpressions {
     return call("array()", start, new Expression.Subquery(select, tokens.since(start)));
   }
 
-  /// `[1, 2]`, also within another one.
+  /// Parses `[1, 2]`, which may be nested.
   private Expression array(int start) {
     int outer = tokens.enter();
     tokens.expect(Kind.LEFT_BRACKET);
@@ -179,7 +180,7 @@ final class PostgresExpressions {
     return close("overlay", start, text, placed, from, length);
   }
 
-  /// `trim(BOTH x FROM y)`; any of the three but `y` may be left out.
+  /// Parses `trim(BOTH x FROM y)`, in which everything but `y` is optional.
   private @Nullable Expression trim(int start) {
     boolean words = tokens.is(2, "both") || tokens.is(2, "leading") || tokens.is(2, "trailing");
     open();
@@ -218,7 +219,7 @@ final class PostgresExpressions {
     return call(name, start, arguments);
   }
 
-  /// `INTERVAL '1 day'`: a type in front of a text.
+  /// Parses a typed literal such as `INTERVAL '1 day'`.
   private @Nullable Expression typed(int start) {
     int words = PostgresTypes.wordsBeforeText(tokens);
     if (words == 0) {
@@ -233,10 +234,10 @@ final class PostgresExpressions {
     return call("::", start, text, Literal.text(type));
   }
 
-  // What follows an operand.
+  // Infix and postfix operators.
 
-  /// @param weakest the [Precedence] an operator needs to belong to this expression
-  /// @return null if nothing follows, or what SQLite has as well
+  /// @param minPrecedence the lowest [Precedence] of an operator that is part of this expression
+  /// @return null if no operator follows, or if the operator is also valid in SQLite
   @Nullable Expression extended(Expression left, int start, int weakest) {
     Expression longer = longer(left, start, weakest);
     if (longer != null) {
@@ -286,7 +287,7 @@ final class PostgresExpressions {
     return call("^", start, left, expressions.expression(Precedence.CONCAT + 1));
   }
 
-  /// @param operator one or more tokens
+  /// @param operator the operator's text, which may span several tokens
   private @Nullable Expression operator(String operator, Expression left, int start, int weakest) {
     if (weakest > OTHER) {
       return null;
@@ -308,7 +309,7 @@ final class PostgresExpressions {
     return call("[]", start, array, first);
   }
 
-  /// Takes `COLLATE "default"`, which says nothing.
+  /// Skips `COLLATE "default"`, which has no effect.
   private @Nullable Expression collation(Expression left, int weakest) {
     int name = tokens.kind(2) == Kind.DOT ? 3 : 1;
     if (weakest > Precedence.COLLATE) {
@@ -338,7 +339,7 @@ final class PostgresExpressions {
     return quantified(operator.equals("!=") ? "<>" : operator, left, start);
   }
 
-  /// Reads `ANY (array)` or `ALL (SELECT ...)`.
+  /// Parses `ANY (array)` or `ALL (SELECT ...)`.
   private Expression quantified(String operator, Expression left, int start) {
     boolean all = tokens.is(Kind.ALL);
     tokens.take();
@@ -357,7 +358,7 @@ final class PostgresExpressions {
     return call(operator + (all ? " all" : " any"), start, left, array);
   }
 
-  /// Operators that are words.
+  /// Parses keyword operators such as `AT TIME ZONE` and `ILIKE`.
   private @Nullable Expression worded(Expression left, int start, int weakest) {
     if (tokens.is(0, "at")
         && tokens.is(1, "time")

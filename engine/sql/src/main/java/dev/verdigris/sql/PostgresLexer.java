@@ -3,7 +3,8 @@ package dev.verdigris.sql;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Cuts what clients of PostgreSQL write. Where that is SQL of SQLite too, the tokens are the same.
+/// Tokenizes SQL from PostgreSQL clients. Input that is also valid SQLite produces the same tokens
+/// as [Lexer].
 ///
 /// Sources: postgresql.org/docs/current/sql-syntax-lexical.html.
 final class PostgresLexer extends Lexer {
@@ -26,7 +27,7 @@ final class PostgresLexer extends Lexer {
     if (++count > PostgresScript.TOKENS_MAX) {
       throw new MalformedSql(
           MalformedSql.Code.TOO_LARGE,
-          "SQL has too many words and values" + " (maximum " + PostgresScript.TOKENS_MAX + ")",
+          "SQL has too many tokens" + " (maximum " + PostgresScript.TOKENS_MAX + ")",
           start);
     }
     Kind kind = own(sql.charAt(at));
@@ -39,7 +40,7 @@ final class PostgresLexer extends Lexer {
     return kind;
   }
 
-  /// @return [Kind#EOF] for what SQLite reads as well
+  /// @return [Kind#EOF] if the token is not specific to PostgreSQL
   private Kind own(char c) {
     return switch (c) {
       case '$' -> dollar();
@@ -69,8 +70,8 @@ final class PostgresLexer extends Lexer {
     };
   }
 
-  /// Whether a `[` is no quote: it follows at once on what has elements, or on `ARRAY`, or stands
-  /// in another one.
+  /// Returns whether a `[` opens an array or subscript rather than a quoted identifier: it directly
+  /// follows a subscriptable value, follows `ARRAY`, or is nested in another bracket.
   private boolean opensArray() {
     if (before == Kind.LEFT_BRACKET || brackets > 0 && before == Kind.COMMA) {
       return true;
@@ -86,7 +87,7 @@ final class PostgresLexer extends Lexer {
         };
   }
 
-  /// `$1`, `$$text$$`, `$tag$text$tag$`, or a parameter with a name.
+  /// Reads `$1`, `$$text$$`, `$tag$text$tag$` or a named parameter.
   private Kind dollar() {
     if (isDigit(peek(1))) {
       at++;

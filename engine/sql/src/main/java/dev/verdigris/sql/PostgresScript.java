@@ -2,13 +2,14 @@ package dev.verdigris.sql;
 
 import java.util.Locale;
 
-/// The statements of a text that a client of PostgreSQL wrote. Those that change or read rows have
-/// the tree of SQLite's; of all others the words can be taken one by one.
+/// Parses a sequence of statements from a PostgreSQL client. Statements that have a SQLite
+/// equivalent are parsed into the SQLite syntax tree. The caller reads all others token by token.
 public final class PostgresScript {
-  /// Characters of a text that is read: it may hold long values.
+  /// The maximum input length in characters. It is large because the input may contain long
+  /// literals.
   public static final int CHARS_MAX = 64 << 20;
 
-  /// Words, signs and values of a text that is read.
+  /// The maximum number of tokens in the input.
   public static final int TOKENS_MAX = 500_000;
 
   private final String sql;
@@ -28,14 +29,15 @@ public final class PostgresScript {
     return !tokens.is(Kind.EOF);
   }
 
-  /// Where the next word begins, in chars.
+  /// Returns the offset of the next token, in chars.
   public int offset() {
     return tokens.start();
   }
 
-  /// Reads the next statement as a tree.
+  /// Parses the next statement into a tree.
   ///
-  /// @throws MalformedSql if it cannot be read; then the rest cannot be either
+  ///
+  /// @throws MalformedSql if it is invalid; the remaining statements cannot then be parsed
   public Command command() {
     tokens.beginStatement();
     Command command = parser.command();
@@ -43,30 +45,32 @@ public final class PostgresScript {
     return command;
   }
 
-  /// Reads a statement within another one, behind which more may follow.
+  /// Parses a statement that is embedded in another, so more tokens may follow.
   ///
-  /// @throws MalformedSql if it cannot be read
+  ///
+  /// @throws MalformedSql if it is invalid
   public Command part() {
     tokens.beginStatement();
     return parser.part();
   }
 
-  /// Reads `(1, 'a')` as a query that gives this row.
+  /// Parses `(1, 'a')` as a query that returns this row.
   ///
-  /// @throws MalformedSql if it cannot be read
+  ///
+  /// @throws MalformedSql if it is invalid
   public Select row() {
     tokens.beginStatement();
     return parser.row();
   }
 
-  /// Whether the tree that was read last says in SQLite's words what SQLite cannot read, or would
-  /// read as something else.
+  /// Returns whether the last statement parsed used syntax that SQLite rejects or interprets
+  /// differently, so that its tree must be printed instead of running the original text.
   public boolean wasForeign() {
     return tokens.isForeign();
   }
 
-  /// Takes what is left of the statement as it is written, but for `?1` in the place of `$1`.
-  /// Then [#end] is next.
+  /// Consumes the rest of the statement and returns it verbatim, except that `$1` becomes `?1`. Call
+  /// [#end] next.
   public String rest() {
     tokens.beginStatement();
     var text = new StringBuilder();
@@ -83,24 +87,27 @@ public final class PostgresScript {
     return text.append(sql, end, tokens.since(start).end()).toString();
   }
 
-  // Words.
+  // Token-level access.
 
-  /// A word in capital letters; empty if it is a sign or a constant.
+  /// Returns an upcoming word in uppercase, or an empty string if the token is a symbol or a
+  /// literal.
   ///
-  /// @param ahead how many tokens are in front of it
+  ///
+  /// @param ahead the number of tokens to look past
   public String word(int ahead) {
     Kind kind = tokens.kind(ahead);
     return kind.isKeyword() || kind == Kind.WORD ? tokens.text(ahead).toUpperCase(Locale.ROOT) : "";
   }
 
-  /// Whether these words or signs are the next.
+  /// Returns whether the next tokens are these words or symbols.
   public boolean is(String... words) {
     return is(0, words);
   }
 
-  /// Whether these words or signs stand there.
+  /// Returns whether these words or symbols appear further ahead.
   ///
-  /// @param ahead how many tokens are in front of them
+  ///
+  /// @param ahead the number of tokens to look past
   public boolean is(int ahead, String... words) {
     for (int i = 0; i < words.length; i++) {
       if (!tokens.is(ahead + i, words[i])) {
@@ -110,35 +117,37 @@ public final class PostgresScript {
     return true;
   }
 
-  /// Takes so many words or signs, which [#word] or [#is] have seen.
+  /// Consumes `count` tokens that the caller has inspected with [#word] or [#is].
   public void skip(int count) {
     for (int i = 0; i < count; i++) {
       tokens.take();
     }
   }
 
-  /// Takes these words if they are the next.
+  /// Consumes these words if they are next.
   public boolean accept(String... words) {
     return tokens.accept(words);
   }
 
-  /// @throws MalformedSql if another one is next
+  /// @throws MalformedSql if the next token is not `word`
   public void expect(String word) {
     tokens.expect(word);
   }
 
-  /// Takes a name: in small letters if it has no quotes.
+  /// Consumes an identifier and returns it, in lowercase unless it is quoted.
   ///
-  /// @throws MalformedSql if it is none
+  ///
+  /// @throws MalformedSql if the next token is not an identifier
   public String name() {
     boolean quoted = tokens.is(Kind.QUOTED) || tokens.is(Kind.TEXT);
     Name name = tokens.label();
     return quoted ? name.text() : name.folded();
   }
 
-  /// Takes a word, a number with or without a sign, or a text without its quotes.
+  /// Consumes a word, an optionally signed number or a string, which is returned without quotes.
   ///
-  /// @throws MalformedSql if it is none of these
+  ///
+  /// @throws MalformedSql if the next token is none of these
   public String value() {
     return switch (tokens.kind()) {
       case INTEGER, REAL, PLUS, MINUS -> tokens.signedNumber();
@@ -147,14 +156,15 @@ public final class PostgresScript {
     };
   }
 
-  /// Takes a type, with `[]` behind it if it is an array.
+  /// Consumes a type name. Array types end with `[]`.
   ///
-  /// @throws MalformedSql if it is none
+  ///
+  /// @throws MalformedSql if no type follows
   public String type() {
     return PostgresTypes.read(tokens, false);
   }
 
-  /// Whether a number is next.
+  /// Returns whether a number is next.
   public boolean isNumber() {
     return switch (tokens.kind()) {
       case INTEGER, REAL, PLUS, MINUS -> true;
@@ -166,9 +176,10 @@ public final class PostgresScript {
     return tokens.is(Kind.SEMICOLON) || tokens.is(Kind.EOF);
   }
 
-  /// Goes on to the next statement.
+  /// Advances to the next statement.
   ///
-  /// @throws MalformedSql if this one has more words
+  ///
+  /// @throws MalformedSql if the current statement has unconsumed tokens
   public void end() {
     tokens.endStatement();
     tokens.skipSemicolons();

@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads clauses of queries that PostgreSQL has beyond SQLite's.
+/// Parses the PostgreSQL query clauses that SQLite lacks.
 ///
-/// What the tree has no place for is a call again, by a name nobody can write: `DISTINCT ON (a)` is
-/// a first result column `distinct on`, and a function behind `FROM` has `as(x, y)` and
-/// `with ordinality()` among its arguments. `LATERAL (SELECT ...)` is the function `lateral` of a
-/// subquery.
+/// Constructs without a node type are represented as calls with reserved names. `DISTINCT ON (a)`
+/// becomes a leading result column `distinct on`. A function in `FROM` gets `as(x, y)` and `with
+/// ordinality()` as extra arguments. `LATERAL (SELECT ...)` becomes the function `lateral` applied
+/// to a subquery.
 ///
-/// Sources: `gram.y` of PostgreSQL.
+/// Sources: PostgreSQL's `gram.y`.
 final class PostgresSources {
   private final Tokens tokens;
   private final SelectParser selects;
@@ -29,7 +29,7 @@ final class PostgresSources {
         Name.of(name), false, false, arguments, List.of(), null, null, tokens.since(start));
   }
 
-  /// Reads `ON (a, b)` behind `DISTINCT`, or nothing.
+  /// Parses an optional `ON (a, b)` after `DISTINCT`.
   @Nullable ResultColumn distinctOn() {
     int start = tokens.start();
     if (!tokens.accept(Kind.ON)) {
@@ -39,7 +39,7 @@ final class PostgresSources {
     return new ResultColumn.Single(call("distinct on", start, terms), null);
   }
 
-  /// Reads `(SELECT ...)` or `TABLE name` where a `SELECT` without parentheses may stand.
+  /// Parses `(SELECT ...)` or `TABLE name` where SQLite expects an unparenthesized `SELECT`.
   Select.@Nullable Core core() {
     int start = tokens.start();
     Source source;
@@ -75,8 +75,8 @@ final class PostgresSources {
         tokens.since(start));
   }
 
-  /// Reads `LIMIT`, `OFFSET` and `FETCH` in any order, then `FOR UPDATE` and its like, which say
-  /// nothing here.
+  /// Parses `LIMIT`, `OFFSET` and `FETCH` in any order, then locking clauses such as `FOR UPDATE`,
+  /// which are ignored.
   Select.@Nullable Limit limit() {
     int start = tokens.start();
     Expression count = null;
@@ -114,7 +114,7 @@ final class PostgresSources {
     return selects.expressions().expression();
   }
 
-  /// Reads `FIRST 5 ROWS ONLY`.
+  /// Parses `FIRST 5 ROWS ONLY`.
   private Expression fetched() {
     if (!tokens.accept("next")) {
       tokens.expect("first");
@@ -150,7 +150,7 @@ final class PostgresSources {
             || tokens.is(1, "key"));
   }
 
-  /// Whether the next word begins a clause, though SQLite could take it for an alias.
+  /// Returns whether the next word starts a clause, although SQLite could parse it as an alias.
   boolean isClause() {
     return isLock()
         || tokens.is(0, "fetch") && (tokens.is(1, "first") || tokens.is(1, "next"))
@@ -161,9 +161,9 @@ final class PostgresSources {
         || tokens.is(Kind.WITH);
   }
 
-  // Changes.
+  // INSERT, UPDATE and DELETE.
 
-  /// Whether `ON CONFLICT` follows, and not the condition of a join.
+  /// Returns whether `ON CONFLICT` follows, rather than a join condition.
   boolean isUpsert() {
     return tokens.is(Kind.ON)
         && tokens.kind(1) == Kind.CONFLICT
@@ -173,7 +173,7 @@ final class PostgresSources {
         };
   }
 
-  /// Reads `ON CONSTRAINT name` behind `ON CONFLICT`, or nothing.
+  /// Parses an optional `ON CONSTRAINT name` after `ON CONFLICT`.
   List<OrderTerm> constraint() {
     int start = tokens.start();
     if (!tokens.accept(Kind.ON)) {
@@ -184,7 +184,7 @@ final class PostgresSources {
     return List.of(new OrderTerm(call("on constraint", start, List.of(name))));
   }
 
-  /// Reads `USING a, b WHERE ...` of a `DELETE`: for SQLite, that there is such a row.
+  /// Parses `USING a, b WHERE ...` in a `DELETE` and returns the equivalent `EXISTS` condition.
   @Nullable Expression using() {
     int start = tokens.start();
     if (!tokens.accept(Kind.USING)) {
@@ -201,7 +201,7 @@ final class PostgresSources {
         tokens.since(start));
   }
 
-  /// Reads `alias` without `AS` behind the table of `UPDATE` and `DELETE`, or nothing.
+  /// Parses an optional alias without `AS` after the table of an `UPDATE` or `DELETE`.
   @Nullable Name targetAlias() {
     if (!tokens.kind().isAlias()) {
       return null;
@@ -268,7 +268,8 @@ final class PostgresSources {
     return new Source.Function(null, Name.of("lateral"), arguments, alias, tokens.since(start));
   }
 
-  /// `(SELECT ...) AS t (a, b)`, for which SQLite needs a `WITH`.
+  /// Represents `(SELECT ...) AS t (a, b)` with a `WITH` clause, because SQLite has no column
+  /// aliases in `FROM`.
   private Source renamed(Select select, @Nullable Name alias, List<Name> columns, int start) {
     tokens.noteForeign();
     Name name = alias == null ? Name.of("t") : alias;
@@ -302,7 +303,7 @@ final class PostgresSources {
         called.schema(), called.name(), arguments, alias, tokens.since(start));
   }
 
-  /// Reads `(a, b)` or `(a int, b text)`.
+  /// Parses `(a, b)` or `(a int, b text)`.
   private Expression columns() {
     int start = tokens.start();
     tokens.expect(Kind.LEFT_PAREN);

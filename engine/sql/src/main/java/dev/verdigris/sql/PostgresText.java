@@ -1,6 +1,6 @@
 package dev.verdigris.sql;
 
-/// The texts of PostgreSQL in quotes that SQLite does not know.
+/// Decodes PostgreSQL string literals, including the quoting styles that SQLite lacks.
 ///
 /// Sources: postgresql.org/docs/current/sql-syntax-lexical.html.
 final class PostgresText {
@@ -12,7 +12,7 @@ final class PostgresText {
     this.token = token;
   }
 
-  /// What stands in `'x'`, `E'x'`, `U&'x'`, `N'x'` or `$$x$$`.
+  /// Returns the value of `'x'`, `E'x'`, `U&'x'`, `N'x'` or `$$x$$`.
   static String of(String token) {
     int quote = token.indexOf('\'');
     return switch (token.charAt(0)) {
@@ -80,7 +80,7 @@ final class PostgresText {
     return out.toString();
   }
 
-  /// A char by its number; the letter itself if no digit follows.
+  /// Appends the character for a numeric escape, or `letter` itself if no digit follows.
   private void code(int digitsMax, int radix, char letter) {
     int start = at;
     int code = 0;

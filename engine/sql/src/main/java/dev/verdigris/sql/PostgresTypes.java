@@ -3,9 +3,9 @@ package dev.verdigris.sql;
 import java.util.Locale;
 import java.util.Set;
 
-/// Reads names of types as PostgreSQL writes them.
+/// Parses PostgreSQL type names.
 final class PostgresTypes {
-  /// Those that may stand in front of a text, as in `DATE '2024-01-01'`.
+  /// The types that can prefix a string literal, as in `DATE '2024-01-01'`.
   private static final Set<String> BEFORE_TEXT =
       Set.of(
           "interval",
@@ -40,7 +40,8 @@ final class PostgresTypes {
 
   private PostgresTypes() {}
 
-  /// How many tokens a type takes that has a text behind it; 0 if none does.
+  /// Returns the number of tokens in a type name that is followed by a string literal, or 0 if there
+  /// is none.
   static int wordsBeforeText(Tokens tokens) {
     if (tokens.is(Kind.QUOTED) || !BEFORE_TEXT.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
       return 0;
@@ -55,7 +56,7 @@ final class PostgresTypes {
     return tokens.kind(words) == Kind.TEXT ? words : 0;
   }
 
-  /// Takes `HOUR TO MINUTE`, which says what the text has to be.
+  /// Skips an interval's field restriction, such as `HOUR TO MINUTE`.
   static void skipIntervalFields(Tokens tokens) {
     if (INTERVAL_FIELDS.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
       tokens.take();
@@ -66,10 +67,11 @@ final class PostgresTypes {
     }
   }
 
-  /// Reads a type, with single spaces, without its schema, and with `[]` at the end if it is an
-  /// array.
+  /// Parses a type and returns it with single spaces, without its schema, and with `[]` appended if
+  /// it is an array.
   ///
-  /// @param greedy whether all words belong to it, as in `CAST(x AS any words)`
+  ///
+  /// @param greedy whether all following words belong to the type, as in `CAST(x AS any words)`
   static String read(Tokens tokens, boolean greedy) {
     if (tokens.kind(1) == Kind.DOT) {
       tokens.noteForeign();

@@ -1,6 +1,6 @@
 package dev.verdigris.sql;
 
-/// How strongly operators bind; of two, the greater takes its operand.
+/// Operator precedence levels. A higher level binds more tightly.
 ///
 /// Sources: the `%left` and `%right` lines of SQLite's `parse.y`.
 final class Precedence {
@@ -18,10 +18,10 @@ final class Precedence {
   static final int CONCAT = 10;
   static final int COLLATE = 11;
 
-  /// `-`, `+` and `~` in front.
+  /// Unary `-`, `+` and `~`.
   static final int SIGN = 12;
 
-  /// What needs no parentheses anywhere.
+  /// Primary expressions, which never need parentheses.
   static final int WHOLE = 13;
 
   private Precedence() {}

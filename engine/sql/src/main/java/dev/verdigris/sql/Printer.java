@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Writes trees as SQL that reads as an equal tree, with no more parentheses than that needs.
+/// Prints a tree as SQL that parses to an equal tree, using only the necessary parentheses.
 final class Printer {
   private final StringBuilder out = new StringBuilder();
   private final CommandPrinter commands = new CommandPrinter(this, out);
@@ -91,7 +91,7 @@ final class Printer {
     }
   }
 
-  /// The words and the node, if there is one.
+  /// Prints `words` and the node, unless the node is null.
   void clause(String words, @Nullable Node node) {
     if (node != null) {
       out.append(words);
@@ -152,7 +152,7 @@ final class Printer {
     }
   }
 
-  /// @param start where its expression was written
+  /// @param start the output offset at which the column's expression was printed
   private void alias(ResultColumn.Single single, int start) {
     String called = single.span().text();
     if (single.alias() != null) {
@@ -289,7 +289,7 @@ final class Printer {
     out.append(bound.kind().sql);
   }
 
-  /// With parentheses if its operator is weaker than what is around it.
+  /// Prints an operand, in parentheses if its precedence is lower than `precedence`.
   private void operand(Expression expression, int strength) {
     if (strengthOf(expression) < strength) {
       inParentheses(expression);
@@ -325,7 +325,7 @@ final class Printer {
     };
   }
 
-  /// Not the stack but a loop goes down to the first operand of a chain.
+  /// Prints an expression. Left-deep chains are traversed with a loop to save stack.
   private void expression(Expression expression) {
     var chain = new ArrayDeque<Expression.Infix>();
     Expression at = expression;
@@ -355,8 +355,8 @@ final class Printer {
     }
   }
 
-  /// Only tells kinds apart: it stands on the stack once for each level of the tree, and compiled
-  /// code takes more of the stack the more a method does.
+  /// Only dispatches on the node type. This method has one frame per tree level, and a compiled
+  /// frame grows with the amount of work in the method.
   private void whole(Expression expression) {
     switch (expression) {
       case Expression.Infix infix -> expression(infix);
@@ -441,11 +441,11 @@ final class Printer {
     int start = out.length();
     operand(unary.operand(), strengthOf(unary));
     if (unary.operator() == UnaryOperator.MINUS && out.charAt(start) == '-') {
-      out.insert(start, ' '); // two would begin a comment
+      out.insert(start, ' '); // "--" would start a comment
     }
   }
 
-  /// The word for a test.
+  /// Prints a predicate's keyword, preceded by NOT if it is negated.
   private void tested(boolean not, String word) {
     out.append(not ? " NOT " : " ").append(word);
   }

@@ -5,15 +5,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What the names in a query stand for. Nodes are told apart by identity, so ask with those of the
-/// very tree that was resolved.
+/// The result of resolving the names in a query. Lookups use node identity, so pass nodes of the
+/// same tree instance that was resolved.
 public final class Resolution {
-  /// A place where rows of a table are read.
+  /// One occurrence of a table in a query.
   ///
-  /// @param place a [Source.Table], [Source.Function] or [Expression.InTable]
-  /// @param query the query with `place` behind its `FROM`; null for an `IN`
-  /// @param view the outermost view through which it is read; null if it is named in the query
-  /// @param columns those that are read, as the table calls them; `rowid` if it has no other name
+  ///
+  /// @param place the [Source.Table], [Source.Function] or [Expression.InTable] that references it
+  /// @param query the query whose `FROM` clause contains `place`; null for an `IN`
+  /// @param view the outermost view through which the table is read; null if the query references it
+  ///     directly
+  /// @param columns the columns read, by their declared names; `rowid` if the rowid has no alias
   public record TableUse(
       Catalog.Table table,
       Node place,
@@ -25,19 +27,20 @@ public final class Resolution {
     }
   }
 
-  /// What a column is read from.
+  /// The origin of a column reference.
   ///
-  /// @param sources one; several if `USING` or `NATURAL` made one column of theirs. Its value is
-  ///     that of the first, behind a `RIGHT JOIN` that of the last, and behind a `FULL JOIN` that
-  ///     of the first that is not NULL
-  /// @param name as the source calls it
-  /// @param correlated whether it belongs to a query around the one it is written in
+  ///
+  /// @param sources usually one; several if `USING` or `NATURAL` merged their columns. The value
+  ///     then comes from the first source, after a `RIGHT JOIN` from the last, and after a `FULL
+  ///     JOIN` from the first that is not NULL
+  /// @param name the column's name in the source
+  /// @param correlated whether the source belongs to an enclosing query
   public record ColumnUse(List<Source> sources, String name, boolean correlated) {
     public ColumnUse {
       sources = List.copyOf(sources);
     }
 
-    /// The first source, and for most columns the only one.
+    /// Returns the first source, which for most columns is the only one.
     public Source source() {
       return sources.getFirst();
     }
@@ -59,26 +62,25 @@ public final class Resolution {
     this.stars = stars;
   }
 
-  /// Every place where the rows of a table are read. Of each query, those behind `FROM` come
-  /// first, in their order; those of a view stand where it is used, those of a query of `WITH`
-  /// where it is used first.
+  /// Returns every occurrence of a table. For each query, the tables in `FROM` come first, in order.
+  /// A view's tables appear where the view is used, and a CTE's tables where it is first used.
   public List<TableUse> tables() {
     return tables;
   }
 
-  /// The functions that are called, in small letters; operators that are functions to SQLite
-  /// included, as `like` and `->`.
+  /// Returns the lowercase names of the functions called, including operators that SQLite implements
+  /// as functions, such as `like` and `->`.
   public Set<String> functions() {
     return functions;
   }
 
-  /// @return null if it is no column of a source: a text in double quotes, `true`, or the alias
-  ///     of a result column
+  /// @return null if the name is not a source column but a double-quoted string, `true` or a result
+  ///     alias
   public @Nullable ColumnUse column(Expression.Column column) {
     return columns.get(column);
   }
 
-  /// The columns that a `*` or `table.*` stands for; the column itself if it is neither.
+  /// Returns the columns that `*` or `table.*` expands to, or the column itself if it is neither.
   public List<ResultColumn.Single> expanded(ResultColumn column) {
     return column instanceof ResultColumn.Single single
         ? List.of(single)

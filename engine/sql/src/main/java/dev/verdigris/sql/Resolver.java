@@ -16,15 +16,16 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out what the names in a query stand for, by SQLite's rules.
+/// Resolves the table and column names in a query by SQLite's rules.
 ///
-/// Sources: `resolve.c` and `select.c` of SQLite.
+/// Sources: SQLite's `resolve.c` and `select.c`.
 public final class Resolver {
-  /// Places where tables and views are read, with those in views: a view may use views, each of
-  /// them twice.
+  /// The maximum number of table and view references, including those inside views. The count can
+  /// grow exponentially, because each view may use another view twice.
   public static final int TABLES_MAX = 10_000;
 
-  /// Columns of a result: a query may double those of another one with `*`. As in SQLite.
+  /// The maximum number of result columns, as in SQLite. With `*`, each query can double the columns
+  /// of another.
   public static final int COLUMNS_MAX = 32_767;
 
   private final Catalog catalog;
@@ -40,8 +41,9 @@ public final class Resolver {
     this.catalog = catalog;
   }
 
-  /// @throws UnknownName if there is no such table or column, or more than one
-  /// @throws MalformedSql if a view cannot be read, or if with its views the query is too large
+  /// @throws UnknownName if a table or column is missing or ambiguous
+  /// @throws MalformedSql if a view cannot be parsed, or the query is too large once its views are
+  ///     expanded
   public static Resolution resolve(Select select, Catalog catalog) {
     var resolver = new Resolver(catalog);
     resolver.select(select, new Context(null, null, null, null), null);
@@ -52,12 +54,13 @@ public final class Resolver {
         resolver.stars);
   }
 
-  /// Where a node stands.
+  /// The context in which a node is resolved.
   ///
-  /// @param scope the columns it can name
-  /// @param commonTables the queries of `WITH` it can name
-  /// @param view the outermost view it is in
-  /// @param schema of that view: its names stand for nothing outside
+  ///
+  /// @param scope the visible columns
+  /// @param commonTables the visible CTEs
+  /// @param view the outermost enclosing view
+  /// @param schema the enclosing view's schema, to which its names are restricted
   private record Context(
       @Nullable Scope scope,
       @Nullable CommonTables commonTables,
@@ -72,14 +75,14 @@ public final class Resolver {
     }
   }
 
-  /// The queries of one `WITH`, by folded name.
+  /// The CTEs of one `WITH` clause, by folded name.
   private record CommonTables(Map<String, CommonTable> tables, @Nullable CommonTables outer) {}
 
   private static final class CommonTable {
     final With.Table table;
     boolean begun;
 
-    /// Known when the first core has been resolved: a recursive one needs them then.
+    /// Set once the first core has been resolved, which is when a recursive CTE needs them.
     @Nullable List<String> columns;
 
     CommonTable(With.Table table) {
@@ -89,7 +92,7 @@ public final class Resolver {
     }
   }
 
-  /// A table that is read; `columns` are still being collected.
+  /// A table occurrence whose `columns` are still being collected.
   private record Use(
       Catalog.Table table,
       Node place,
@@ -110,8 +113,8 @@ public final class Resolver {
     }
   }
 
-  /// @param common the query of `WITH` that it is
-  /// @return the names of its columns
+  /// @param common the CTE that this query defines, or null
+  /// @return the names of the result columns
   private List<String> select(Select select, Context around, @Nullable CommonTable common) {
     enter(select);
     Context context =
@@ -124,7 +127,8 @@ public final class Resolver {
     for (Select.Arm arm : select.arms()) {
       core(arm.core(), context, new Scope(context.scope));
     }
-    // With several cores, terms are the numbers, aliases or texts of columns resolved above.
+    // In a compound query, ORDER BY terms refer to the result columns resolved above, by number,
+    // alias or text.
     if (select.arms().isEmpty()) {
       for (OrderTerm term : select.orderBy()) {
         if (!scope.hasAlias(term.expression())) {
@@ -181,7 +185,7 @@ public final class Resolver {
     return unique(names);
   }
 
-  /// To SQLite the names of what `*` stands for are aliases too.
+  /// Registers a column's aliases. SQLite also treats the names that `*` expands to as aliases.
   private void showAliases(ResultColumn column, Scope scope) {
     if (column instanceof ResultColumn.Single single) {
       if (single.alias() != null) {
@@ -194,7 +198,7 @@ public final class Resolver {
     }
   }
 
-  /// Of names that are equal, SQLite makes the later ones `name:1`, `name:2`.
+  /// Renames duplicates to `name:1`, `name:2` and so on, as SQLite does.
   private static List<String> unique(List<String> names) {
     var nextNumbers = new HashMap<String, Integer>();
     var unique = new ArrayList<String>();
@@ -225,12 +229,12 @@ public final class Resolver {
     }
   }
 
-  /// Parentheses around the first sources say nothing, unless they have an alias.
+  /// Parentheses around the leading sources have no effect unless they have an alias.
   private static boolean isPartOfList(Source first) {
     return first instanceof Source.Group group && group.alias() == null;
   }
 
-  /// Makes one column of those that `USING` or `NATURAL` sets equal.
+  /// Merges the columns that `USING` or `NATURAL` equates.
   private static void merge(Join join, List<Visible> left, List<Visible> right) {
     for (String column : shared(join, left, right)) {
       List<Visible> partners = having(column, left);
@@ -267,7 +271,7 @@ public final class Resolver {
     return sources.stream().filter(visible -> visible.column(column) != null).toList();
   }
 
-  /// Resolves what can name any of the sources.
+  /// Resolves join conditions and function arguments, which can reference any of the sources.
   private void conditions(From from, Context context) {
     if (isPartOfList(from.first())) {
       conditions(((Source.Group) from.first()).from(), context);
@@ -303,8 +307,8 @@ public final class Resolver {
     }
   }
 
-  /// What is in parentheses can only name what is there too. From outside, each source goes by
-  /// its own name and by that of the group.
+  /// Resolves a parenthesized join, whose conditions see only its own sources. From outside, each
+  /// source is visible under its own name and under the group's alias.
   private void group(Source.Group group, Select.Plain query, Context around, Scope scope) {
     var inner = new Scope(around.scope);
     from(group.from(), query, around, inner);
@@ -315,7 +319,7 @@ public final class Resolver {
     scope.sources().addAll(inner.sources());
   }
 
-  /// The innermost `WITH` that has a query of that name.
+  /// Returns the innermost `WITH` clause that defines `name`.
   private static @Nullable CommonTables tablesWith(Name name, @Nullable CommonTables innermost) {
     CommonTables tables = innermost;
     while (tables != null && !tables.tables.containsKey(name.folded())) {
@@ -324,7 +328,8 @@ public final class Resolver {
     return tables;
   }
 
-  /// Resolves a query of `WITH` where it is used first: SQLite does not look at others.
+  /// Resolves a CTE at its first use, because SQLite ignores unused ones.
+  ///
   ///
   /// @return the names of its columns
   private List<String> commonTable(Name name, CommonTables tables, Context around) {
@@ -339,7 +344,7 @@ public final class Resolver {
     return common.columns;
   }
 
-  /// Adds a query to what can be named.
+  /// Adds the result of a subquery, view or CTE to the scope.
   private static void see(
       Source source, @Nullable Name calledAs, List<String> columns, Scope scope) {
     scope
@@ -410,9 +415,9 @@ public final class Resolver {
 
   private void view(Catalog.View view, Context around) {
     if (!(Sql.parse(view.sql()) instanceof Command.CreateView create)) {
-      throw new IllegalArgumentException("no view: " + view.sql());
+      throw new IllegalArgumentException("not a CREATE VIEW statement: " + view.sql());
     }
-    // What a view of a file names is in that file; one of temp may name anything.
+    // A view in a database file can reference only that file; a temporary view can reference any.
     String schema = view.schema().equals("temp") ? null : view.schema();
     select(
         create.select(),
@@ -431,7 +436,8 @@ public final class Resolver {
     }
   }
 
-  /// What a query around this one calls the column; it is the name as written, even for `rowid`.
+  /// Returns the column's name as an enclosing query sees it. It is the name as written, even for
+  /// `rowid`.
   private static String nameOf(ResultColumn.Single single) {
     if (single.alias() != null) {
       return single.alias().text();
@@ -475,8 +481,8 @@ public final class Resolver {
     stars.put(star, expanded);
   }
 
-  /// What has to stand in front of a column of `*`. One that `USING` made of several goes
-  /// without: only so it is the first that is not NULL.
+  /// Returns the qualifier for a column expanded from `*`. A column merged by `USING` stays
+  /// unqualified, because only then does it evaluate to the first non-NULL value.
   private static @Nullable Name qualifier(
       Visible visible, String column, @Nullable Name table, Scope scope) {
     boolean merged =
@@ -493,7 +499,7 @@ public final class Resolver {
     };
   }
 
-  /// Resolves an expression, or what holds expressions.
+  /// Resolves an expression, or a node that contains expressions.
   private void node(Node node, Context context) {
     enter(node);
     String function = functionOf(node);
@@ -536,7 +542,7 @@ public final class Resolver {
     }
   }
 
-  /// The function that a node calls, as SQLite names it.
+  /// Returns SQLite's name for the function that a node calls, or null.
   private static @Nullable String functionOf(Node node) {
     if (node instanceof Expression.Call call) {
       return call.function().folded();

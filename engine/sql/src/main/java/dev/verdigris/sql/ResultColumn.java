@@ -3,7 +3,7 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What stands between `SELECT` and `FROM`, or behind `RETURNING`.
+/// An item of a select list or `RETURNING` clause.
 public sealed interface ResultColumn extends Node {
   /// `*`
   record All(Span span) implements ResultColumn {}
@@ -11,14 +11,14 @@ public sealed interface ResultColumn extends Node {
   /// `table.*`
   record AllOf(Name table, Span span) implements ResultColumn {}
 
-  /// One column. SQLite calls a column without alias by the text of its expression; the printer
-  /// keeps that name with an alias if it writes the expression differently from [#span].
+  /// A single column. SQLite names an unaliased column after the text of its expression. If the
+  /// printed expression differs from [#span], the printer adds an alias to preserve that name.
   record Single(Expression expression, @Nullable Name alias, Span span) implements ResultColumn {
     public Single(Expression expression, @Nullable Name alias) {
       this(expression, alias, Span.MADE);
     }
 
-    /// Another value under the same name.
+    /// Returns a column with the same name and a different expression.
     public Single withExpression(Expression changed) {
       return new Single(changed, alias, span);
     }

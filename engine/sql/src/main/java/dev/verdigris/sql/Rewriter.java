@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Makes another tree of a tree, from the top down and in the order of the text.
+/// Transforms a syntax tree, top-down and in source order.
 ///
-/// As it stands it copies. Override the method for what is to change, and call it on `super` to go
-/// on below:
+/// The base class copies the tree. Override the method for a node type, and call `super` to
+/// descend into the children:
 ///
 /// ```java
 /// var rewriter = new Rewriter() {
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// };
 /// ```
 ///
-/// Result columns keep the names they have, whatever becomes of their expressions.
+/// Result columns keep their names even if their expressions change.
 public class Rewriter {
-  /// Copies as it stands.
+  /// Creates a rewriter that copies the tree unchanged.
   public Rewriter() {}
 
   public Select select(Select select) {
@@ -255,7 +255,7 @@ public class Rewriter {
   }
 
   private static <T> List<T> all(List<T> nodes, UnaryOperator<T> change) {
-    // Streams would take much more of the stack.
+    // Streams would use much more stack.
     var changed = new ArrayList<T>(nodes.size());
     for (T node : nodes) {
       changed.add(change.apply(node));

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The columns that expressions of one query can name.
+/// The columns that are visible to the expressions of one query.
 ///
 /// Sources: `lookupName` in SQLite's `resolve.c`.
 final class Scope {
@@ -21,20 +21,21 @@ final class Scope {
   private final List<Visible> sources = new ArrayList<>();
   private final Set<String> aliases = new HashSet<>();
 
-  /// @param outer the scope around a subquery
+  /// @param outer the scope of the enclosing query, or null
   Scope(@Nullable Scope outer) {
     this.outer = outer;
   }
 
-  /// A source as its columns are looked up.
+  /// A source, prepared for column lookup.
   ///
-  /// @param name what it is called here, folded; null if it has no name
-  /// @param groups folded aliases of the parentheses around it
-  /// @param schema null for a query
-  /// @param columns those that `*` stands for, by folded name
-  /// @param hidden those that have to be named, by folded name
-  /// @param merged folded names of the columns that `USING` made one with columns left of them
-  /// @param read receives the columns that are named
+  ///
+  /// @param name its folded name or alias in this query; null if it has none
+  /// @param groups the folded aliases of the parenthesized joins that contain it
+  /// @param schema null for a subquery
+  /// @param columns the columns that `*` expands to, by folded name
+  /// @param hidden the columns that must be named explicitly, by folded name
+  /// @param merged the folded names of the columns that `USING` merged with columns to their left
+  /// @param read collects the columns that are referenced
   record Visible(
       Source source,
       @Nullable String name,
@@ -45,15 +46,16 @@ final class Scope {
       @Nullable String rowid,
       Set<String> merged,
       Set<String> read) {
-    /// What the source calls the column; null if it has none of that name.
+    /// Returns the column's declared name, or null if the source has no such column.
     @Nullable String column(String folded) {
       String column = columns.get(folded);
       return column == null ? hidden.get(folded) : column;
     }
 
-    /// Notes that a column is read.
+    /// Records that a column is read.
     ///
-    /// @return what the source calls it
+    ///
+    /// @return its declared name
     String use(String folded) {
       String column = Objects.requireNonNull(column(folded), folded);
       read.add(column);
@@ -71,11 +73,12 @@ final class Scope {
     return sources;
   }
 
-  /// The sources that a name in front of a column stands for. That of parentheses counts if no
-  /// source in them has it.
+  /// Returns the sources that a column qualifier refers to. The alias of a parenthesized join
+  /// applies only if no source has that name itself.
   ///
-  /// @param table null for all
-  /// @param having which of them count at all
+  ///
+  /// @param table the qualifier, or null for all sources
+  /// @param filter selects the candidate sources
   List<Visible> called(@Nullable Name table, Predicate<Visible> having) {
     List<Visible> all = sources.stream().filter(having).toList();
     if (table == null) {
@@ -88,7 +91,7 @@ final class Scope {
         : all.stream().filter(visible -> visible.groups.contains(folded)).toList();
   }
 
-  /// Of columns that parentheses have several times, the first goes by their name.
+  /// If a parenthesized join has several columns of one name, its alias refers to the first.
   private List<Visible> called(Expression.Column column, Predicate<Visible> having) {
     Name table = column.table();
     Name schema = column.schema();
@@ -101,7 +104,7 @@ final class Scope {
     return ofGroup ? called.subList(0, 1) : called;
   }
 
-  /// Lets expressions name results: all but the results themselves may.
+  /// Makes a result alias visible to every expression outside the select list.
   void show(Name alias) {
     aliases.add(alias.folded());
   }
@@ -112,8 +115,8 @@ final class Scope {
         && aliases.contains(column.name().folded());
   }
 
-  /// @return null if it is no column of a source
-  /// @throws UnknownName if it is not even a text, or could be several columns
+  /// @return null if the name is a result alias or a constant
+  /// @throws UnknownName if the name is ambiguous, or is unknown and cannot be a constant
   @Nullable ColumnUse find(Expression.Column column) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       ColumnUse found = scope.findHere(column, scope != this);
@@ -158,7 +161,7 @@ final class Scope {
     return new ColumnUse(List.of(visible.source), name, correlated);
   }
 
-  /// Whether SQLite takes a name that is no column for a constant.
+  /// Returns whether SQLite treats this name as a constant when it is not a column.
   private static boolean isConstant(Expression.Column column) {
     Name name = column.name();
     return column.table() == null

@@ -1,7 +1,7 @@
 package dev.verdigris.sql;
 
-/// The statements of a text, read one by one: what is broken further on does not hide what comes
-/// before it.
+/// Parses a sequence of statements one at a time, so that a syntax error does not affect the
+/// statements before it.
 public final class Script {
   private final Tokens tokens;
   private final CommandParser parser;
@@ -21,19 +21,20 @@ public final class Script {
     return !tokens.is(Kind.EOF);
   }
 
-  /// Where the next statement begins, in chars.
+  /// Returns the offset of the next statement, in chars.
   public int offset() {
     return tokens.start();
   }
 
-  /// The text of the next statement up to its first semicolon, whether or not it can be read.
+  /// Returns the text of the next statement up to its first semicolon, even if it is invalid.
   public String statement() {
     return tokens.untilSemicolon().text();
   }
 
-  /// Reads the next statement.
+  /// Parses the next statement.
   ///
-  /// @throws MalformedSql if it cannot be read; then the rest cannot be either
+  ///
+  /// @throws MalformedSql if it is invalid; the remaining statements cannot then be parsed
   public Command next() {
     Command command = parser.command();
     tokens.skipSemicolons();

@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A query: one core, or several joined by `UNION` and its like, which work from left to right.
+/// A query: one core, or several combined from left to right by set operators such as `UNION`.
 ///
-/// @param arms what follows the first core; empty for most queries
+///
+/// @param arms the cores after the first; empty unless the query is compound
 public record Select(
     @Nullable With with,
     Core core,
@@ -49,14 +50,15 @@ public record Select(
     return new Children().and(with).and(core).and(arms).and(orderBy).and(limit).list();
   }
 
-  /// What stands between `UNION` and its like.
+  /// One operand of a compound query: a plain `SELECT` or `VALUES`.
   public sealed interface Core extends Node {}
 
   /// `SELECT ... FROM ... WHERE ...`
   ///
-  /// @param distinct without doubles
-  /// @param from null if it reads no table
-  /// @param groupBy empty if there is none
+  ///
+  /// @param distinct whether duplicate rows are removed
+  /// @param from null if there is no `FROM` clause
+  /// @param groupBy empty if there is no `GROUP BY` clause
   public record Plain(
       boolean distinct,
       List<ResultColumn> columns,
@@ -85,7 +87,7 @@ public record Select(
       return new Plain(distinct, changed, from, where, groupBy, having, windows, span);
     }
 
-    /// With more columns in front of those that are there.
+    /// Returns a copy with `added` inserted before the existing columns.
     public Plain withFirstColumns(List<ResultColumn> added) {
       var all = new ArrayList<ResultColumn>(added);
       all.addAll(columns);
@@ -100,7 +102,7 @@ public record Select(
       return new Plain(distinct, columns, from, changed, groupBy, having, windows, span);
     }
 
-    /// Only those rows for which `condition` is true as well.
+    /// Returns a copy with `condition` added to the `WHERE` clause by `AND`.
     public Plain andWhere(Expression condition) {
       return withWhere(Expression.and(where, condition));
     }
@@ -150,7 +152,7 @@ public record Select(
     }
   }
 
-  /// `UNION` and the core behind it.
+  /// A set operator and the core that follows it.
   public record Arm(Combination combination, Core core, Span span) implements Node {
     @Override
     public List<Node> children() {
@@ -158,7 +160,7 @@ public record Select(
     }
   }
 
-  /// How the rows of two cores become one result.
+  /// The set operator that combines the rows of two cores.
   public enum Combination {
     UNION("UNION"),
     UNION_ALL("UNION ALL"),
@@ -180,7 +182,8 @@ public record Select(
     }
   }
 
-  /// @param offsetFirst written as `LIMIT offset, count`, which the numbers of `?` depend on
+  /// @param offsetFirst whether it was written as `LIMIT offset, count`, which affects the numbering
+  ///     of `?` parameters
   public record Limit(Expression count, @Nullable Expression offset, boolean offsetFirst, Span span)
       implements Node {
     public Limit(Expression count, @Nullable Expression offset) {

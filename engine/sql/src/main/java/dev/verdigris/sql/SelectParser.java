@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads queries.
+/// Parses queries.
 final class SelectParser {
   private final Tokens tokens;
   private final ExpressionParser expressions;
@@ -22,7 +22,7 @@ final class SelectParser {
     this.postgres = tokens.isPostgres() ? new PostgresSources(tokens, this) : null;
   }
 
-  /// What else there is to read if clients of PostgreSQL wrote it; null if not.
+  /// Returns the parser for PostgreSQL-only clauses, or null in the SQLite dialect.
   @Nullable PostgresSources postgres() {
     return postgres;
   }
@@ -39,7 +39,7 @@ final class SelectParser {
     return sources;
   }
 
-  /// Reads `(SELECT ...)`.
+  /// Parses `(SELECT ...)`.
   Select inParentheses() {
     tokens.expect(Kind.LEFT_PAREN);
     Select select = select();
@@ -51,7 +51,7 @@ final class SelectParser {
     return select(tokens.is(Kind.WITH) ? with() : null);
   }
 
-  /// @param with what was read in front of it
+  /// @param with the already parsed `WITH` clause, or null
   Select select(@Nullable With with) {
     int outer = tokens.enter();
     int start = with == null ? tokens.start() : with.span().start();
@@ -130,7 +130,7 @@ final class SelectParser {
     return new With.Table(name, columns, materialized, select, tokens.since(start));
   }
 
-  /// Reads `(a, b)`.
+  /// Parses `(a, b)`.
   List<Name> names() {
     tokens.expect(Kind.LEFT_PAREN);
     var names = new ArrayList<Name>();
@@ -221,7 +221,7 @@ final class SelectParser {
     return new ResultColumn.Single(expression, alias(), text);
   }
 
-  /// Reads `AS name`, `name` or nothing.
+  /// Parses an optional alias, with or without `AS`.
   @Nullable Name alias() {
     if (tokens.accept(Kind.AS)) {
       return tokens.part();
@@ -230,7 +230,7 @@ final class SelectParser {
     return !clause && tokens.kind().isAlias() ? tokens.name() : null;
   }
 
-  /// Reads `ORDER BY ...` or nothing.
+  /// Parses an optional `ORDER BY` clause.
   List<OrderTerm> orderBy() {
     if (!tokens.accept(Kind.ORDER)) {
       return List.of();
@@ -245,7 +245,7 @@ final class SelectParser {
       int start = tokens.start();
       Expression expression = expressions.expression();
       if (tokens.isPostgres() && tokens.text(0).endsWith("_ops")) {
-        tokens.take(); // by which operators an index is to be of use
+        tokens.take(); // skip the index's operator class
         tokens.noteForeign();
       }
       boolean descending = tokens.accept(Kind.DESC);
@@ -268,7 +268,7 @@ final class SelectParser {
     return Nulls.LAST;
   }
 
-  /// Reads `LIMIT ...` or nothing.
+  /// Parses an optional `LIMIT` clause.
   Select.@Nullable Limit limit() {
     if (postgres != null) {
       return postgres.limit();

@@ -3,19 +3,19 @@ package dev.verdigris.sql;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What rows come from.
+/// A row source in a `FROM` clause.
 public sealed interface Source extends Node {
-  /// The name that columns of this source are qualified with, if they are.
+  /// Returns the alias that qualifies this source's columns, or null.
   @Nullable Name alias();
 
-  /// A table, a view, or a query of `WITH`.
+  /// A table, view or CTE.
   record Table(@Nullable Name schema, Name name, @Nullable Name alias, Indexing indexing, Span span)
       implements Source {
     public Table(@Nullable Name schema, Name name, @Nullable Name alias) {
       this(schema, name, alias, Indexing.ANY, Span.MADE);
     }
 
-    /// The alias, or the name of the table.
+    /// Returns the alias, or the table's name if there is no alias.
     public Name calledAs() {
       return alias == null ? name : alias;
     }
@@ -25,15 +25,16 @@ public sealed interface Source extends Node {
     }
   }
 
-  /// `INDEXED BY index`, `NOT INDEXED`, or nothing.
+  /// An optional `INDEXED BY index` or `NOT INDEXED` clause.
   ///
-  /// @param index the one that must be used; null if none is named
-  /// @param forbidden no index may be used
+  ///
+  /// @param index the index that must be used; null if none is specified
+  /// @param forbidden whether the use of any index is forbidden
   record Indexing(@Nullable Name index, boolean forbidden) {
     public static final Indexing ANY = new Indexing(null, false);
   }
 
-  /// A function that gives rows, as `json_each(x)`.
+  /// A table-valued function, such as `json_each(x)`.
   record Function(
       @Nullable Name schema, Name name, List<Expression> arguments, @Nullable Name alias, Span span)
       implements Source {

@@ -2,20 +2,21 @@ package dev.verdigris.sql;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where a piece of SQL stands in the text it was read from; [#MADE] if it was made, not read.
+/// The position of a node in the text that it was parsed from, or [#MADE] for a node that was
+/// created by code.
 ///
-/// All spans are equal: two trees are equal if they say the same, wherever that was written.
+/// All spans are equal, so that the equality of trees does not depend on source positions.
 public final class Span {
-  /// The place of what no text contains.
+  /// The span of a node that has no source text.
   public static final Span MADE = new Span("", 0, 0);
 
   private final String source;
   private final int start;
   private final int end;
 
-  /// @param source the whole text
-  /// @param start the first index
-  /// @param end the index behind the last
+  /// @param source the complete input
+  /// @param start the start offset, inclusive
+  /// @param end the end offset, exclusive
   Span(String source, int start, int end) {
     this.source = source;
     this.start = start;
@@ -26,17 +27,17 @@ public final class Span {
     return end == 0;
   }
 
-  /// An index into the text that was read, in chars.
+  /// Returns the start offset in the input, in chars.
   public int start() {
     return start;
   }
 
-  /// The index behind the last char.
+  /// Returns the exclusive end offset in the input.
   public int end() {
     return end;
   }
 
-  /// The SQL as it was written; empty if it was made.
+  /// Returns the SQL as written, or an empty string for a synthetic node.
   public String text() {
     return source.substring(start, end);
   }

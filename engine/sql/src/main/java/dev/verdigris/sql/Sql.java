@@ -1,29 +1,30 @@
 package dev.verdigris.sql;
 
-/// Reads SQL as SQLite does. For texts of several statements see [Script].
+/// Parses SQL as SQLite does. For input with several statements, see [Script].
 public final class Sql {
-  /// Characters of a text that is read.
+  /// The maximum input length in characters.
   public static final int CHARS_MAX = 1_000_000;
 
-  /// Levels of a tree; SQLite's own default.
+  /// The maximum depth of a tree, which is SQLite's default.
   public static final int DEPTH_MAX = 1000;
 
-  /// How deep brackets, signs and subqueries may be in each other. SQLite stopped at 100 for most
-  /// of its life.
+  /// The maximum nesting of parentheses, unary operators and subqueries. Most SQLite releases stop
+  /// at 100.
   public static final int NESTING_MAX = 300;
 
-  /// The highest number of a parameter, as in the SQLite we ship.
+  /// The highest parameter number, as in the bundled SQLite.
   public static final int PARAMETERS_MAX = 250_000;
 
-  /// The stack of a thread that compares trees strangers sent: `equals` takes some kilobytes for
-  /// each level. To read, walk, print and resolve them, the usual one is enough.
+  /// The stack size for a thread that compares trees from untrusted input, because `equals` uses a
+  /// few kilobytes per level. The default stack is enough to parse, walk, print and resolve them.
   public static final long STACK_BYTES = 16 << 20;
 
   private Sql() {}
 
-  /// Reads one statement.
+  /// Parses one statement.
   ///
-  /// @throws MalformedSql if it is not one
+  ///
+  /// @throws MalformedSql if the input is not exactly one valid statement
   public static Command parse(String sql) {
     var script = new Script(sql);
     Command command = script.next();
@@ -31,9 +32,10 @@ public final class Sql {
     return command;
   }
 
-  /// Reads one query.
+  /// Parses one query.
   ///
-  /// @throws MalformedSql if it is something else
+  ///
+  /// @throws MalformedSql if the input is not exactly one valid query
   public static Select parseSelect(String sql) {
     var tokens = new Tokens(sql);
     tokens.skipSemicolons();
@@ -44,9 +46,10 @@ public final class Sql {
     return select;
   }
 
-  /// Reads one expression.
+  /// Parses one expression.
   ///
-  /// @throws MalformedSql if it is something else
+  ///
+  /// @throws MalformedSql if the input is not exactly one valid expression
   public static Expression parseExpression(String sql) {
     var tokens = new Tokens(sql);
     Expression expression = new SelectParser(tokens).expressions().expression();

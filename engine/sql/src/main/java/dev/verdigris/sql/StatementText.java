@@ -3,22 +3,25 @@ package dev.verdigris.sql;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One statement of a longer text, as it was written. It need not make sense: only what separates
-/// statements is looked at, as SQLite's shell does.
-///
-/// @param text without the semicolon at its end and what stands around it
-/// @param verb the keyword that says what it does, such as `SELECT`, also behind `WITH`; empty if
-///     it begins with none
-/// @param parameters `?`, `?7`, `:name`, in the order and as often as they are written
-/// @param isClosed whether a semicolon ends it
+/// The verbatim text of one statement in a script. It need not be valid: like the SQLite shell, this
+/// class only looks for statement boundaries.
 ///
 /// Sources: `sqlite3_complete` in SQLite's `complete.c`.
+///
+///
+/// @param text the statement without its terminating semicolon and surrounding whitespace or
+///     comments
+/// @param verb the main keyword, such as `SELECT`, skipping any `WITH` clause; empty if the
+///     statement does not start with a keyword
+/// @param parameters every occurrence of a parameter, such as `?`, `?7` or `:name`, in source order
+/// @param isClosed whether a semicolon terminates the statement
 public record StatementText(String text, String verb, List<String> parameters, boolean isClosed) {
   public StatementText {
     parameters = List.copyOf(parameters);
   }
 
-  /// The statements of a text of any length; none if there are but spaces and comments.
+  /// Splits input of any length into statements. Returns none if it has only whitespace and
+  /// comments.
   public static List<StatementText> split(String sql) {
     var found = new ArrayList<StatementText>();
     var lexer = new Lexer(sql);
@@ -50,7 +53,7 @@ public record StatementText(String text, String verb, List<String> parameters, b
         sql.substring(start, end), verb.name(), parameters, kind == Kind.SEMICOLON);
   }
 
-  /// Finds the keyword that says what a statement does.
+  /// Finds a statement's main keyword.
   private static final class Verb {
     private Kind before = Kind.EOF;
     private Kind found = Kind.EOF;
@@ -75,7 +78,7 @@ public record StatementText(String text, String verb, List<String> parameters, b
     }
   }
 
-  /// Knows the semicolons inside a trigger, which ends with `; END`.
+  /// Tracks whether a semicolon is inside a trigger body, which ends with `; END`.
   private static final class Trigger {
     private enum Place {
       START,

@@ -1,7 +1,8 @@
 package dev.verdigris.sql;
 
-/// A word or sign of SQL.
+/// A SQL token.
 ///
-/// @param start its first index
-/// @param end the index behind its last char
+///
+/// @param start the start offset, inclusive
+/// @param end the end offset, exclusive
 record Token(Kind kind, int start, int end) {}

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens of a text on the way from first to last, and what has to be counted on that way.
+/// The parser's cursor over the tokens, together with per-statement state such as parameter numbers.
 ///
-/// A tree as deep as its text says would overflow the stack of all who walk it. So what is read is
-/// measured: [#enter] where one part of the grammar is read inside another, [#grow] where a node is
-/// put above what was read since.
+/// An arbitrarily deep tree would overflow the stack of any code that walks it, so depth is limited
+/// during parsing. Parsers call [#enter] when one grammar rule nests in another, and [#grow] when
+/// they add a parent above the nodes parsed since.
 final class Tokens {
   private final String sql;
   private final List<Token> tokens;
@@ -28,7 +28,7 @@ final class Tokens {
     this(sql, false);
   }
 
-  /// @param postgres whether clients of PostgreSQL have written it
+  /// @param postgres whether the input is in the PostgreSQL dialect
   Tokens(String sql, boolean postgres) {
     int charsMax = postgres ? PostgresScript.CHARS_MAX : Sql.CHARS_MAX;
     if (sql.length() > charsMax) {
@@ -50,7 +50,7 @@ final class Tokens {
     return tokens.get(at).kind();
   }
 
-  /// The kind of the token so many places on.
+  /// Returns the kind of the token `ahead` positions further on.
   Kind kind(int ahead) {
     return tokens.get(Math.min(at + ahead, tokens.size() - 1)).kind();
   }
@@ -59,7 +59,7 @@ final class Tokens {
     return kind() == kind;
   }
 
-  /// Whether a query begins here.
+  /// Returns whether a query starts `ahead` positions further on.
   boolean isSelect(int ahead) {
     Kind kind = kind(ahead);
     return kind == Kind.SELECT
@@ -68,7 +68,7 @@ final class Tokens {
         || postgres && kind == Kind.LEFT_PAREN && isCombined(ahead);
   }
 
-  /// Whether it is `(SELECT ...) UNION`, where SQLite wants no parentheses.
+  /// Returns whether `(SELECT ...) UNION` follows, where SQLite does not allow the parentheses.
   private boolean isCombined(int ahead) {
     int first = at + ahead;
     while (kindAt(first) == Kind.LEFT_PAREN) {
@@ -89,12 +89,12 @@ final class Tokens {
     };
   }
 
-  /// A name behind a point or `AS`.
+  /// Consumes the name that follows a dot or `AS`.
   Name part() {
     return postgres ? label() : name();
   }
 
-  /// Takes the token if it is of that kind.
+  /// Consumes the next token if it has this kind.
   boolean accept(Kind kind) {
     if (kind() != kind) {
       return false;
@@ -109,7 +109,8 @@ final class Tokens {
     }
   }
 
-  /// Takes a token, whatever it is.
+  /// Consumes the next token, of any valid kind.
+  ///
   ///
   /// @return its text
   String take() {
@@ -121,7 +122,7 @@ final class Tokens {
     return text(token);
   }
 
-  /// A name where nothing but a name may stand.
+  /// Consumes a name in a position where only a name is allowed.
   Name name() {
     if (!kind().isName()) {
       throw unexpected();
@@ -131,7 +132,7 @@ final class Tokens {
     return Name.read(text, since(start));
   }
 
-  /// A name where any word may stand: PostgreSQL wants no quotes behind `AS` and a point.
+  /// Consumes a name that may be any keyword. PostgreSQL needs no quotes after `AS` or a dot.
   Name label() {
     if (!kind().isName() && !kind().isKeyword()) {
       throw unexpected();
@@ -145,27 +146,27 @@ final class Tokens {
     return new Name(name.text(), Name.Quotes.DOUBLE, name.span());
   }
 
-  /// Takes a token even if it is none of SQL's.
+  /// Skips the next token, even an invalid one.
   void pass() {
     at++;
   }
 
-  /// The text of the token so many places on.
+  /// Returns the text of the token `ahead` positions further on.
   String text(int ahead) {
     return text(tokens.get(Math.min(at + ahead, tokens.size() - 1)));
   }
 
-  /// Where the next token begins.
+  /// Returns the offset of the next token.
   int start() {
     return tokens.get(at).start();
   }
 
-  /// From there to the end of the last token that was taken.
+  /// Returns the span from `start` to the end of the last consumed token.
   Span since(int start) {
     return new Span(sql, start, Math.max(start, at == 0 ? 0 : tokens.get(at - 1).end()));
   }
 
-  /// From there to the next token, without the spaces in front of that.
+  /// Returns the span from `start` to the next token, without trailing whitespace.
   Span untilNext(int start) {
     int end = start();
     while (end > start && Lexer.isSpace(sql.charAt(end - 1))) {
@@ -174,7 +175,7 @@ final class Tokens {
     return new Span(sql, start, end);
   }
 
-  /// A number with or without a sign, and without `_`.
+  /// Consumes an optionally signed number that has no `_` separators.
   String signedNumber() {
     String sign = is(Kind.MINUS) || is(Kind.PLUS) ? take() : "";
     boolean plain = (is(Kind.INTEGER) || is(Kind.REAL)) && !text(tokens.get(at)).contains("_");
@@ -184,7 +185,7 @@ final class Tokens {
     return sign + take();
   }
 
-  /// From the next token to the last one in front of a semicolon.
+  /// Returns the span from the next token to the last one before a semicolon.
   Span untilSemicolon() {
     int last = at;
     while (last + 1 < tokens.size()
@@ -195,18 +196,18 @@ final class Tokens {
     return new Span(sql, start(), tokens.get(last).end());
   }
 
-  /// Notes that something was read for which SQLite has no grammar, or another meaning.
+  /// Records that the statement uses syntax that SQLite rejects or interprets differently.
   void noteForeign() {
     foreign = true;
   }
 
-  /// Whether the statement has anything that [#noteForeign] was told of.
+  /// Returns whether [#noteForeign] was called for this statement.
   boolean isForeign() {
     return foreign;
   }
 
-  /// Begins a statement of PostgreSQL's clients. It counts its parameters as PostgreSQL does if
-  /// each of them is `$1` or higher; otherwise SQLite counts, to which these are names.
+  /// Starts a statement from a PostgreSQL client. If every parameter is `$1` or higher, they are
+  /// numbered as in PostgreSQL. Otherwise SQLite's rules apply, which treat `$1` as a name.
   void beginStatement() {
     foreign = false;
     numbered = postgres;
@@ -226,14 +227,15 @@ final class Tokens {
         && parameter.charAt(1) <= '9';
   }
 
-  /// Whether the parameters of this statement are numbers and no names.
+  /// Returns whether this statement's `$n` parameters are positional rather than named.
   boolean hasNumbers() {
     return numbered;
   }
 
-  /// The number SQLite gives to a parameter.
+  /// Returns the number that SQLite assigns to a parameter.
   ///
-  /// @param text `?`, `?7`, `:name`
+  ///
+  /// @param text the parameter token, such as `?`, `?7` or `:name`
   int parameterNumber(String text, int start) {
     int number = parameterCount + 1;
     if (text.length() > 1 && (text.charAt(0) == '?' || numbered)) {
@@ -252,9 +254,10 @@ final class Tokens {
     return number;
   }
 
-  /// Begins to read a part inside another one.
+  /// Enters a nested grammar rule.
   ///
-  /// @return what [#leave] wants
+  ///
+  /// @return the value to pass to [#leave]
   int enter() {
     if (++nesting > Sql.NESTING_MAX) {
       throw tooDeep("brackets are", Sql.NESTING_MAX);
@@ -269,7 +272,7 @@ final class Tokens {
     height = Math.max(outer, height);
   }
 
-  /// A node comes above all that was read since [#enter].
+  /// Records a new parent node above everything parsed since [#enter].
   void grow() {
     if (++height > Sql.DEPTH_MAX) {
       throw tooDeep("expression is", Sql.DEPTH_MAX);
@@ -280,7 +283,7 @@ final class Tokens {
     return new MalformedSql(Code.TOO_LARGE, what + " too deep (maximum " + max + ")", start());
   }
 
-  /// That the grammar has no place for the next token.
+  /// Creates the syntax error for an unexpected next token.
   MalformedSql unexpected() {
     Token token = tokens.get(at);
     return switch (token.kind()) {
@@ -294,15 +297,15 @@ final class Tokens {
     return new MalformedSql(Code.SYNTAX, message, offset);
   }
 
-  /// Notes what is wrong though the grammar has a place for it. If there is something in the
-  /// statement for which it has none, that is told instead, as SQLite does.
+  /// Records an error in grammatically valid input, to be thrown at the end of the statement. As in
+  /// SQLite, a later syntax error in the same statement takes precedence.
   void refuse(String message, int offset) {
     if (refusal == null) {
       refusal = malformed(message, offset);
     }
   }
 
-  /// A statement ends here, and with it the count of its parameters.
+  /// Ends the statement, throws any deferred error and resets the parameter numbering.
   void endStatement() {
     if (!is(Kind.EOF)) {
       expect(Kind.SEMICOLON);
@@ -316,18 +319,19 @@ final class Tokens {
 
   void skipSemicolons() {
     while (accept(Kind.SEMICOLON)) {
-      // Between two there is nothing.
+      // Skip empty statements.
     }
   }
 
-  /// Whether the token so many places on is this word or sign, whatever SQLite takes it for.
+  /// Returns whether the token `ahead` positions further on has this text, ignoring case and token
+  /// kind.
   boolean is(int ahead, String word) {
     Token token = tokens.get(Math.min(at + ahead, tokens.size() - 1));
     return token.end() - token.start() == word.length()
         && sql.regionMatches(true, token.start(), word, 0, word.length());
   }
 
-  /// Takes these words if they are the next ones.
+  /// Consumes these words if they are next.
   boolean accept(String... words) {
     for (int i = 0; i < words.length; i++) {
       if (!is(i, words[i])) {

@@ -1,6 +1,6 @@
 package dev.verdigris.sql;
 
-/// A name in a query that stands for nothing, or for more than one thing. The message is SQLite's.
+/// Thrown when a name in a query is unknown or ambiguous. The message matches SQLite's.
 public final class UnknownName extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ public final class UnknownName extends RuntimeException {
     this.span = span;
   }
 
-  /// Where it is written.
+  /// Returns the position of the name.
   public Span span() {
     return span;
   }

@@ -5,9 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /// `UPDATE table SET ... FROM ... WHERE ... RETURNING ...`
 ///
-/// @param conflict null if nothing is said
-/// @param returning empty if there is none
-/// @param orderBy which rows come first, if there is a limit
+///
+/// @param conflict null if there is no conflict clause
+/// @param returning empty if there is no `RETURNING` clause
+/// @param orderBy the order in which a `LIMIT` selects rows
 public record Update(
     @Nullable With with,
     @Nullable Conflict conflict,

@@ -5,7 +5,7 @@ import dev.verdigris.sql.Over.Frame;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads which rows window functions see.
+/// Parses window definitions.
 final class WindowParser {
   private final Tokens tokens;
   private final SelectParser selects;
@@ -15,7 +15,7 @@ final class WindowParser {
     this.selects = selects;
   }
 
-  /// Reads `OVER ...`.
+  /// Parses `OVER ...`.
   Over over() {
     int start = tokens.start();
     tokens.expect(Kind.OVER);
@@ -25,7 +25,7 @@ final class WindowParser {
     return new Over.Named(tokens.name(), tokens.since(start));
   }
 
-  /// Reads `WINDOW name AS (...), ...`.
+  /// Parses `WINDOW name AS (...), ...`.
   List<Select.NamedWindow> clause() {
     tokens.expect(Kind.WINDOW);
     var windows = new ArrayList<Select.NamedWindow>();
@@ -87,7 +87,7 @@ final class WindowParser {
     return new Frame(unit, first, last, exclude(), tokens.since(start));
   }
 
-  /// @param unbounded on which side of the frame it is: only there it can be unbounded
+  /// @param unbounded the only direction in which this end of the frame may be unbounded
   private Bound bound(Kind unbounded) {
     int start = tokens.start();
     if (tokens.accept(Kind.CURRENT)) {

@@ -2,9 +2,10 @@ package dev.verdigris.sql;
 
 import java.util.List;
 
-/// Queries with names, for the statement behind it.
+/// A `WITH` clause, which defines common table expressions (CTEs).
 ///
-/// @param recursive whether the word stands there; SQLite lets queries name themselves without it
+///
+/// @param recursive whether `RECURSIVE` is present; SQLite allows recursive CTEs without it
 public record With(boolean recursive, List<Table> tables, Span span) implements Node {
   public With {
     tables = List.copyOf(tables);
@@ -17,7 +18,8 @@ public record With(boolean recursive, List<Table> tables, Span span) implements 
 
   /// `name(columns) AS (SELECT ...)`
   ///
-  /// @param columns empty if the query names them
+  ///
+  /// @param columns empty if the column names come from the query
   public record Table(
       Name name, List<Name> columns, Materialized materialized, Select select, Span span)
       implements Node {
@@ -31,7 +33,7 @@ public record With(boolean recursive, List<Table> tables, Span span) implements 
     }
   }
 
-  /// Whether the rows are to be computed once and kept.
+  /// The `MATERIALIZED` hint: whether the rows are computed once and stored.
   public enum Materialized {
     DEFAULT(""),
     YES("MATERIALIZED "),

@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// What SQLite makes of a statement: two that give the same program mean the same.
+/// Compiles statements to SQLite bytecode. Statements with the same bytecode are equivalent.
 final class Bytecode {
   private Bytecode() {}
 
-  /// A database with the tables that the statements under `sql/` speak of.
+  /// Opens a database with the tables that the statements in the `sql/` resources use.
   static Connection openWithTables() {
     Connection connection = Connection.openMemory();
     connection.createTableFunction("generate_series", new GenerateSeries());
@@ -23,7 +23,7 @@ final class Bytecode {
     return connection;
   }
 
-  /// The statements of a file, one a line.
+  /// Returns the statements of a resource file, one per line.
   static List<String> statements(String file) {
     return text(file).lines().filter(line -> !line.startsWith("-- ")).toList();
   }
@@ -36,7 +36,7 @@ final class Bytecode {
     }
   }
 
-  /// The names of the result's columns, then one line for each instruction.
+  /// Returns the result column names, followed by one line per instruction.
   static List<String> of(Connection connection, String sql) {
     var program = new ArrayList<String>();
     try (Statement statement = connection.prepare(sql)) {
@@ -53,7 +53,7 @@ final class Bytecode {
         program.add(
             line.toString()
                 .replaceAll("vtab:\\w+", "vtab")
-                .replaceAll("(?s) Trace .*", " Trace")); // tells the text of a trigger
+                .replaceAll("(?s) Trace .*", " Trace")); // Trace contains the trigger's text
       }
     }
     return program;

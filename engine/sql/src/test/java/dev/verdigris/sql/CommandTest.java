@@ -40,8 +40,8 @@ class CommandTest {
     assertThat(Sql.parse(written).sql()).isEqualTo(written);
   }
 
-  /// All that SQLite's pragmas tell, and the programs that write to each table: these have its
-  /// checks, defaults, generated columns and triggers.
+  /// Describes the schema by its pragmas and by the bytecode of writes to each table. The bytecode
+  /// covers checks, defaults, generated columns and triggers.
   private static List<String> schemaAfter(String sql) {
     try (Connection connection = Bytecode.openWithTables()) {
       connection.exec(sql);
@@ -84,7 +84,8 @@ class CommandTest {
     }
   }
 
-  /// Defaults as we write them: SQLite keeps their text.
+  /// Describes the columns. Defaults are normalized by the printer, because SQLite stores their
+  /// original text.
   private static List<String> columns(Connection connection, String table) {
     var lines = new ArrayList<String>();
     try (Statement rows =
@@ -136,7 +137,7 @@ class CommandTest {
     return lines;
   }
 
-  /// The statements up to the first that cannot be read, each with the place where it begins.
+  /// Returns each statement with its offset, up to and including the first error.
   private static List<String> read(String script) {
     var statements = new ArrayList<String>();
     var rest = new Script(script);

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The tables, views and functions that a connection sees. Asks SQLite each time.
+/// A catalog of the tables, views and functions of a connection. It queries SQLite on every lookup.
 final class DatabaseCatalog implements Catalog {
   private final Connection connection;
 
@@ -43,7 +43,8 @@ final class DatabaseCatalog implements Catalog {
     }
   }
 
-  /// Functions that give rows are in no list, nor are older names of the schema's own table.
+  /// Looks up table-valued functions and the legacy names of the schema table, which
+  /// `pragma_table_list` omits.
   private @Nullable Relation computed(@Nullable String schema, String name) {
     boolean stored = name.toLowerCase(Locale.ROOT).startsWith("sqlite_");
     Table table =
@@ -81,7 +82,7 @@ final class DatabaseCatalog implements Catalog {
     return new Table(schema, name, kind, columns, hidden, rowid);
   }
 
-  /// The column that is the row's number, if the table has one.
+  /// Returns the column that aliases the rowid, or `rowid` if there is none.
   private String rowid(String schema, String name) {
     try (Statement statement =
         connection.prepare("SELECT rowid FROM " + quoted(schema) + "." + quoted(name))) {

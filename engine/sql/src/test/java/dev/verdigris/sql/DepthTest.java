@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DepthTest {
   private static final int STACK_BYTES = 1 << 20;
 
-  /// @param before what is repeated in front of `1`, and `after` behind it
+  /// A nesting pattern: `before` is repeated in front of `1`, and `after` is repeated after it.
   record Nest(String before, String after) {
     String deep(int times) {
       return "SELECT " + before.repeat(times) + "1" + after.repeat(times);
@@ -89,7 +89,7 @@ class DepthTest {
     }
   }
 
-  /// That of Java's threads is no smaller.
+  /// Runs `work` with a stack no larger than the JVM's default.
   private static void inSmallStack(Runnable work) throws InterruptedException {
     inStack(STACK_BYTES, work);
   }

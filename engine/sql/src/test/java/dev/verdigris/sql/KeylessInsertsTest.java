@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Of `guest(id, name, seat)`, where SQLite would pick the `id`.
+/// Uses the table `guest(id, name, seat)`, for which SQLite would assign the `id`.
 class KeylessInsertsTest {
   private static final Target GUEST =
       new Target(List.of("id", "rowid", "_rowid_", "oid"), 0, 3, "key()");

@@ -50,7 +50,8 @@ class MalformedSqlTest {
           "1",
           "e");
 
-  /// What SQLite says of a text as a single statement; null if it has no syntax error.
+  /// Returns SQLite's syntax error for a statement, an empty string for any other error, or null if
+  /// it compiles.
   private static @Nullable String refusal(Connection connection, String sql) {
     try {
       connection.prepare(sql).close();
@@ -59,7 +60,7 @@ class MalformedSqlTest {
       if (e.message().equals("incomplete input")) {
         return e.message();
       }
-      // What has no place was found behind the grammar, as a "_" in a number.
+      // An error without an offset was detected after parsing, such as a misplaced "_" in a number.
       return SYNTAX.matcher(e.message()).matches() && e.offset() != SqliteException.NO_OFFSET
           ? e.message() + " at " + e.offset()
           : "";
@@ -105,12 +106,13 @@ class MalformedSqlTest {
         String expected = refusal(connection, sql);
         String actual = ours(sql);
         refusals += expected != null && !expected.isEmpty() ? 1 : 0;
-        // An empty one is an error of another kind: the grammar may or may not be kept.
+        // An empty string means a non-syntax error, in which case the syntax may or may not be
+        // valid.
         if (expected == null
             ? actual != null
             : !expected.isEmpty() && !(actual + " at ").startsWith(expected + " at ")) {
           differences.add(
-              "seed " + seed + ": " + sql + "\n  SQLite " + expected + "\n  we     " + actual);
+              "seed " + seed + ": " + sql + "\n  SQLite " + expected + "\n  parser " + actual);
         }
       }
     }

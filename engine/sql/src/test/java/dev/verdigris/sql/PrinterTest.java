@@ -17,7 +17,7 @@ class PrinterTest {
     }
   }
 
-  /// With parentheses around every operand no rule of precedence is left to differ about.
+  /// Compares with a fully parenthesized form, which does not depend on any precedence rule.
   @Test
   void sqliteNeedsNoMoreParenthesesThanAreWritten() {
     int compared = 0;

@@ -7,7 +7,7 @@ import dev.verdigris.sql.Expression.UnaryOperator;
 import java.util.List;
 import java.util.Random;
 
-/// Makes expressions of operators that mean something to SQLite, whatever the operands.
+/// Generates expressions from operators that SQLite accepts with any operands.
 final class RandomOperators {
   private static final List<String> COLUMNS = List.of("id", "name", "age");
 

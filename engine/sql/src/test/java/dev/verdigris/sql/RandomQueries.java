@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/// Makes queries of which SQLite can make sense as long as their names stand for something: the
-/// same few names are tables, aliases and columns everywhere.
+/// Generates queries that are valid in SQLite if their names resolve. The same few names serve as
+/// tables, aliases and columns.
 final class RandomQueries {
   private static final List<String> TABLES =
       List.of("users", "orgs", "ids", "kv", "checked", "adults", "a", "b", "json_each");
@@ -56,7 +56,7 @@ final class RandomQueries {
     return new With(chance(2), tables, Span.MADE);
   }
 
-  /// @param width of the result; 0 for any
+  /// @param width the number of result columns; 0 for any
   private Select.Plain plain(int depth, int width) {
     var columns = new ArrayList<ResultColumn>();
     for (int i = width == 0 ? 1 + random.nextInt(2) : width; i > 0; i--) {

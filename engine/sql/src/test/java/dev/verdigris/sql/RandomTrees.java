@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes queries of everything the tree has, whether or not they mean something.
+/// Generates queries that use every kind of query node, whether or not they are semantically valid.
 final class RandomTrees {
   private static final List<String> NAMES =
       List.of(
@@ -226,7 +226,7 @@ final class RandomTrees {
     return random.nextInt(oneOf) == 0;
   }
 
-  /// Nothing most of the time, else one or two.
+  /// Returns up to two generated items, usually none.
   private <T> List<T> some(int depth, int oneOf, Supplier<T> maker) {
     var list = new ArrayList<T>();
     while (depth > 0 && list.size() < 2 && chance(oneOf)) {

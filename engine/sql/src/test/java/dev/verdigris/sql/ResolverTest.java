@@ -30,9 +30,10 @@ class ResolverTest {
     CONNECTION.close();
   }
 
-  /// What SQLite's authorizer is asked for while it compiles.
+  /// The accesses that SQLite reports to its authorizer during compilation.
   ///
-  /// @param reads `table.column`, and `table.`
+  ///
+  /// @param reads entries of the form `table.column` or `table.`
   private record Asked(Set<String> reads, Set<String> functions) {
     static Asked of(String sql) {
       var asked = new Asked(new TreeSet<>(), new TreeSet<>());
@@ -68,8 +69,8 @@ class ResolverTest {
     return Bytecode.statements("selects.txt");
   }
 
-  /// SQLite asks for the columns of a view as for those of a table, and does not ask for columns
-  /// that are compared because of their names.
+  /// SQLite reports a view's columns like a table's, and does not report columns compared by `USING`
+  /// or `NATURAL`.
   @ParameterizedTest
   @MethodSource("selects")
   void findsTheTablesColumnsAndFunctionsThatSqliteReads(String sql) {
@@ -81,8 +82,7 @@ class ResolverTest {
     Resolution resolution = Resolver.resolve(select, CATALOG);
     Set<String> reads = reads(resolution);
     Asked asked = Asked.of(sql);
-    // What SQLite also asks for: views, queries of WITH, and the function that makes one column
-    // of several in outer joins.
+    // SQLite also reports views, CTEs and the function that merges columns in outer joins.
     var others = new TreeSet<>(Set.of("adults"));
     select.walk(
         node -> {
@@ -96,7 +96,7 @@ class ResolverTest {
     asked
         .reads()
         .addAll(asked.reads().stream().map(read -> read.replaceFirst("\\..*", ".")).toList());
-    if (hasGroup(select)) { // of which SQLite reads all columns, needed or not
+    if (hasGroup(select)) { // SQLite reads all columns of a parenthesized join
       asked.reads().removeIf(read -> !read.endsWith("."));
     }
     assertThat(resolution.functions()).isEqualTo(asked.functions());
@@ -135,8 +135,8 @@ class ResolverTest {
     return Resolver.resolve(Sql.parseSelect(sql), CATALOG);
   }
 
-  /// Where each column of a query is read from, in the order of the text: `alias.column`, with
-  /// `^` if it belongs to a query around it.
+  /// Returns the origin of each column reference in source order, as `alias.column`, prefixed with
+  /// `^` if it is correlated.
   private static List<String> columns(String sql) {
     Select select = Sql.parseSelect(sql);
     Resolution resolution = Resolver.resolve(select, CATALOG);

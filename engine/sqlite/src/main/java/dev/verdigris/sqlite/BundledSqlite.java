@@ -86,7 +86,8 @@ final class BundledSqlite {
       }
     }
     if (routines == 0) {
-      throw new SqliteUnavailableException("SQLite did not call the entry point of the loader extension");
+      throw new SqliteUnavailableException(
+          "SQLite did not call the entry point of the loader extension");
     }
     long table = routines;
     return (_, index) -> entry(table, index);

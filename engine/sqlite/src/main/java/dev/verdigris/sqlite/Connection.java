@@ -145,10 +145,13 @@ public final class Connection implements AutoCloseable {
 
   /// Like [#prepare], but [Statement#close] returns the compiled statement to a cache, unless the
   /// SQL is long. Use it for recurring SQL, not for SQL with inlined values.
-  public Statement cached(String sql) { requireOpen();
+  public Statement cached(String sql) {
+    requireOpen();
     requirePlatformThread();
     Statement cachedStatement = cache.take(sql);
-    return cachedStatement != null ? cachedStatement.reopen() : prepareOne(sql, sql.length() <= CACHED_SQL_CHARS_MAX);
+    return cachedStatement != null
+        ? cachedStatement.reopen()
+        : prepareOne(sql, sql.length() <= CACHED_SQL_CHARS_MAX);
   }
 
   /// Compiles `sql` as a replacement for `original`, which must not have run and is freed. The
@@ -239,10 +242,15 @@ public final class Connection implements AutoCloseable {
   public void requireReferences() {
     try (Arena memory = Arena.ofConfined()) {
       MemorySegment violations = memory.allocate(JAVA_INT);
-      check(Native.status(requireOpen(), DBSTATUS_DEFERRED_FKS, violations, memory.allocate(JAVA_INT)));
+      check(
+          Native.status(
+              requireOpen(), DBSTATUS_DEFERRED_FKS, violations, memory.allocate(JAVA_INT)));
       if (violations.get(JAVA_INT, 0) != 0) {
         throw new SqliteException(
-            CONSTRAINT_FOREIGNKEY, "FOREIGN KEY constraint failed", SqliteException.NO_OFFSET, null);
+            CONSTRAINT_FOREIGNKEY,
+            "FOREIGN KEY constraint failed",
+            SqliteException.NO_OFFSET,
+            null);
       }
     }
   }
@@ -289,7 +297,8 @@ public final class Connection implements AutoCloseable {
   /// condition. The condition must not use the connection. For a deadline, pass `() ->
   /// System.nanoTime() - deadlineNanos > 0`.
   public void stopWhen(@Nullable BooleanSupplier condition) {
-    Native.progressHandler(requireOpen(), INSTRUCTIONS_PER_STOP_CHECK, upcalls().stopWhen(condition));
+    Native.progressHandler(
+        requireOpen(), INSTRUCTIONS_PER_STOP_CHECK, upcalls().stopWhen(condition));
   }
 
   /// Runs a statement with the [#stopWhen] condition disabled. SQLite counts a prepared statement's
@@ -527,7 +536,8 @@ public final class Connection implements AutoCloseable {
   @Override
   public void close() {
     if (upcallFailures.isInCallback()) {
-      throw new IllegalStateException("cannot close the connection from within a function called by SQLite");
+      throw new IllegalStateException(
+          "cannot close the connection from within a function called by SQLite");
     }
     long db;
     synchronized (handleLock) {
@@ -542,7 +552,8 @@ public final class Connection implements AutoCloseable {
     }
     statements.clear();
     Native.close(db);
-    upcallTargets.forEach(UpcallTarget::release); // only after closing: SQLite held pointers to their stubs
+    upcallTargets.forEach(
+        UpcallTarget::release); // only after closing: SQLite held pointers to their stubs
     images.clear();
   }
 
@@ -583,7 +594,8 @@ public final class Connection implements AutoCloseable {
       return new SqliteException(
           ResultCode.READONLY, "the disk has become read-only", SqliteException.NO_OFFSET, thrown);
     }
-    boolean hasDetailedMessage = (result & 0xFF) != ResultCode.MISUSE && (result & 0xFF) != ResultCode.NOMEM;
+    boolean hasDetailedMessage =
+        (result & 0xFF) != ResultCode.MISUSE && (result & 0xFF) != ResultCode.NOMEM;
     String message = hasDetailedMessage ? Native.errorMessage(db) : Native.errorText(result);
     return new SqliteException(result, message, Native.errorOffset(db), thrown);
   }
@@ -664,7 +676,8 @@ public final class Connection implements AutoCloseable {
 
   private static void requirePlatformThread() {
     if (Thread.currentThread().isVirtual()) {
-      throw new IllegalStateException("SQLite must be called from a platform thread; a virtual thread would pin its carrier");
+      throw new IllegalStateException(
+          "SQLite must be called from a platform thread; a virtual thread would pin its carrier");
     }
   }
 

@@ -32,7 +32,8 @@ final class Native {
 
   private static final byte UTF8 = 1;
 
-  // From sqlite.org/c3ref/io_methods.html: the file control opcode that returns the file object, the
+  // From sqlite.org/c3ref/io_methods.html: the file control opcode that returns the file object,
+  // the
   // offset of `xSync` in its method table, and the normal sync flag.
   private static final int FILE_POINTER = 7;
   private static final int SYNC_OFFSET = 5 * Long.BYTES;
@@ -362,7 +363,8 @@ final class Native {
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment copy = arena.allocate(length).copyFrom(bytes);
-      return (int) Downcalls.words(BIND_BLOB, statement, parameter, copy.address(), length, TRANSIENT);
+      return (int)
+          Downcalls.words(BIND_BLOB, statement, parameter, copy.address(), length, TRANSIENT);
     }
   }
 

@@ -121,7 +121,8 @@ public final class Statement implements AutoCloseable {
 
   /// Binds a number; SQLite stores NaN as NULL.
   public Statement bindDouble(int parameter, double value) {
-    return checkBinding(parameter, Double.isNaN(value), Native.bindDouble(requireOpen(), parameter, value));
+    return checkBinding(
+        parameter, Double.isNaN(value), Native.bindDouble(requireOpen(), parameter, value));
   }
 
   public Statement bindText(int parameter, @Nullable String value) {
@@ -137,7 +138,8 @@ public final class Statement implements AutoCloseable {
 
   /// Binds text from a range of an array.
   public Statement bindTextUtf8(int parameter, byte[] utf8, int from, int length) {
-    return checkBinding(parameter, false, Native.bindText(requireOpen(), parameter, utf8, from, length));
+    return checkBinding(
+        parameter, false, Native.bindText(requireOpen(), parameter, utf8, from, length));
   }
 
   /// Binds bytes, which are copied; an empty array is an empty blob and not NULL.
@@ -147,7 +149,8 @@ public final class Statement implements AutoCloseable {
 
   /// Binds a blob from a range of an array.
   public Statement bindBlob(int parameter, byte[] value, int from, int length) {
-    return checkBinding(parameter, false, Native.bindBlob(requireOpen(), parameter, value, from, length));
+    return checkBinding(
+        parameter, false, Native.bindBlob(requireOpen(), parameter, value, from, length));
   }
 
   /// Sets all parameters to NULL.
@@ -180,7 +183,8 @@ public final class Statement implements AutoCloseable {
     boolean first = state == State.READY;
     if (first) {
       if (nullParameters != null) {
-        nullParameters.fill((parameter, value) -> check(Native.bindLong(statement, parameter, value)));
+        nullParameters.fill(
+            (parameter, value) -> check(Native.bindLong(statement, parameter, value)));
       }
       executionId = connection.beginExecution();
     }

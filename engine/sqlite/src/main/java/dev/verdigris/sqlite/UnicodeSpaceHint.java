@@ -16,7 +16,8 @@ public final class UnicodeSpaceHint {
             c ->
                 c > 0x7F
                     && (Character.isSpaceChar(c) || c == ZERO_WIDTH_SPACE || c == BYTE_ORDER_MARK))
-        .mapToObj(c -> "U+%04X is not whitespace in SQL; replace it with an ordinary space".formatted(c))
+        .mapToObj(
+            c -> "U+%04X is not whitespace in SQL; replace it with an ordinary space".formatted(c))
         .findFirst()
         .orElse("");
   }

@@ -67,7 +67,8 @@ public final class UnpackFolder {
       if (directory.toFile().getUsableSpace() < FREE_BYTES_MIN) {
         return "has less than " + (FREE_BYTES_MIN >> 20) + " MiB free";
       }
-      Path probe = Files.createTempFile(directory, "verdigris-", ".so", executablePermissions(directory));
+      Path probe =
+          Files.createTempFile(directory, "verdigris-", ".so", executablePermissions(directory));
       try {
         return Files.isExecutable(probe) ? null : "is mounted noexec";
       } finally {

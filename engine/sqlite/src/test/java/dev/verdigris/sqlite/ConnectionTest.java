@@ -175,7 +175,8 @@ class ConnectionTest {
       writer.afterCommit(frameCounts::add);
       writer.exec("INSERT INTO t VALUES (1); INSERT INTO t VALUES (2)");
       assertThat(frameCounts).hasSize(2).isSorted();
-      assertThat(writer.checkpoint(Checkpoint.Mode.PASSIVE).walFrames()).isEqualTo(frameCounts.getLast());
+      assertThat(writer.checkpoint(Checkpoint.Mode.PASSIVE).walFrames())
+          .isEqualTo(frameCounts.getLast());
       writer.exec("INSERT INTO t VALUES (3)");
       assertThat(frameCounts.getLast()).as("the WAL restarts after the checkpoint").isEqualTo(1);
     }

@@ -91,7 +91,8 @@ class TableFunctionTest {
     assertThat(queryValues("SELECT value FROM generate_series(1, 2)")).isEqualTo("1 2");
   }
 
-  private record FailingFunction(String failingMethod) implements TableFunction, TableFunction.Rows {
+  private record FailingFunction(String failingMethod)
+      implements TableFunction, TableFunction.Rows {
     @Override
     public List<String> columns() {
       return List.of("a");

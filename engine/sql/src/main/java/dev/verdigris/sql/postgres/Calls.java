@@ -8,7 +8,7 @@ import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls of functions that SQLite has under other names, or not at all.
+/// Translates calls of functions that SQLite lacks or names differently.
 final class Calls {
   private final Translator translator;
   private final Types types;
@@ -18,8 +18,8 @@ final class Calls {
     this.types = translator.types;
   }
 
-  /// @param name in small letters
-  /// @param call with arguments as SQLite has them
+  /// @param name the lowercase function name
+  /// @param call the call, with its arguments already translated
   Expression call(String name, Expression.Call call) {
     Expression special = special(name, call);
     if (special != null) {
@@ -86,7 +86,7 @@ final class Calls {
     };
   }
 
-  /// What takes more than another name; null if nothing does.
+  /// Translates calls that need more than a rename. Returns null for all others.
   private @Nullable Expression special(String name, Expression.Call call) {
     List<Expression> arguments = call.arguments();
     int count = arguments.size();
@@ -158,12 +158,14 @@ final class Calls {
     };
   }
 
-  /// SQLite's `format` is that of C.
+  /// Returns whether a format string uses PostgreSQL's specifiers. SQLite's `format` uses those of
+  /// C.
   private static boolean isOfPostgres(String format) {
     return format.contains("%I") || format.contains("%L") || format.contains("$s");
   }
 
-  /// `x AT TIME ZONE zone`: from UTC to the zone, but from there to UTC if `x` has none.
+  /// Translates `x AT TIME ZONE zone`, which converts from UTC to the zone, or from the zone to UTC
+  /// if `x` has no time zone.
   private Expression zoned(Expression zone, Expression time) {
     types.expect(zone, Types.TEXT);
     boolean fromZone = types.name(types.of(time)).equals("timestamp");

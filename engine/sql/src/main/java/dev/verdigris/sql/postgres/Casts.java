@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Casts as PostgreSQL means them: to SQLite, `CAST('a' AS JSON)` is the number 0.
+/// Translates casts to preserve PostgreSQL's semantics. In SQLite, `CAST('a' AS JSON)` is the number
+/// 0.
 final class Casts {
   private static final Set<String> TEXTS =
       Set.of("text", "varchar", "bpchar", "name", "\"char\"", "citext", "xml");
@@ -32,13 +33,14 @@ final class Casts {
           "cidr",
           "macaddr");
 
-  /// Types that SQLite knows by their names as well as PostgreSQL does.
+  /// Types whose names mean the same in SQLite as in PostgreSQL.
   private static final Set<String> OF_SQLITE =
       Set.of(
           "int2", "int4", "int8", "text", "varchar", "bpchar", "float4", "float8", "numeric",
           "blob");
 
-  /// Numbers that name something of the catalogs, with the function that gives that name.
+  /// Object identifier types. Each has an `in` and an `out` function that convert between name and
+  /// OID.
   private static final Set<String> CATALOGS =
       Set.of("regclass", "regtype", "regproc", "regnamespace", "regrole");
 
@@ -53,7 +55,7 @@ final class Casts {
     this.types = translator.types;
   }
 
-  /// Whether `CAST(x AS type)` means to SQLite what it says.
+  /// Returns whether SQLite can run `CAST(x AS type)` without translation.
   static boolean isOfSqlite(String written) {
     String name = Types.name(written);
     return OF_SQLITE.contains(name)
@@ -66,8 +68,8 @@ final class Casts {
             && !name.equals("jsonb");
   }
 
-  /// @param operand as SQLite has it
-  /// @param written the type as the client names it
+  /// @param operand the translated operand
+  /// @param written the type as the client wrote it
   Expression cast(Expression operand, String written) {
     String name = Types.name(written);
     TypeHint type = Types.named(written);
@@ -78,7 +80,7 @@ final class Casts {
     }
     types.expect(operand, type);
     if (name.endsWith("]")) {
-      // Some have a type of their own, and count from 0; they keep it.
+      // Catalog vectors have their own type and are indexed from 0, so they are left unchanged.
       return types.isVector(operand) || operand instanceof Expression.Parameter
           ? operand
           : types.note(
@@ -97,7 +99,7 @@ final class Casts {
       return types.note(call("json", operand), type);
     }
     if (!CHECKED.contains(name)) {
-      return operand; // a type that someone has made: an enumeration, a domain
+      return operand; // a user-defined type, such as an enum or domain
     }
     Expression made = call("pg_cast", operand, Literal.text(name));
     Matcher lengths = LENGTHS.matcher(written);
@@ -120,7 +122,7 @@ final class Casts {
     boolean integer = !narrower && (types.isInteger(from) || CATALOGS.contains(types.name(from)));
     boolean decimal =
         operand instanceof Literal literal && literal.kind() == Literal.Kind.REAL
-            || from.equals(Types.NUMERIC); // others are rounded to the next even number
+            || from.equals(Types.NUMERIC); // floats are instead rounded half to even
     if (decimal) {
       return call("pg_cast", call("round", operand), Literal.text(name));
     }
@@ -154,7 +156,7 @@ final class Casts {
             "substr", text, Literal.integer(1), Literal.integer(Long.parseLong(length.group(1))));
   }
 
-  /// The number that `'name'::regclass` stands for.
+  /// Returns the OID that a cast such as `'name'::regclass` evaluates to.
   private Expression number(Expression operand, String name) {
     String from = types.name(types.of(operand));
     boolean text = operand instanceof Expression.Parameter || TEXTS.contains(from);
@@ -167,7 +169,8 @@ final class Casts {
     return text ? call(name + "in", operand) : operand;
   }
 
-  /// What clients see of a number that names something of the catalogs; others stay as they are.
+  /// Converts an object identifier to the name that clients see. Other values are returned
+  /// unchanged.
   Expression named(Expression value) {
     String name = types.name(types.of(value));
     if (!CATALOGS.contains(name)) {

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Translates whole statements.
+/// Translates `INSERT`, `UPDATE` and `DELETE` statements.
 final class Changes {
   private final Translator translator;
   private final Types types;
@@ -35,12 +35,13 @@ final class Changes {
     this.literals = new Literals(translator);
   }
 
-  /// What `RETURNING` gives; empty if there is none.
+  /// Returns the columns of the `RETURNING` clause; empty if there is none.
   List<Output> outputs() {
     return outputs;
   }
 
-  /// Queries are left to the [Translator]; what defines something stays as it is.
+  /// Translates a statement. Queries are delegated to the [Translator], and DDL is returned
+  /// unchanged.
   Command command(Command command) {
     return switch (command) {
       case Select select -> translator.select(select);
@@ -69,7 +70,8 @@ final class Changes {
                   if (column instanceof ResultColumn.AllOf all
                       && all.table().is(table.calledAs())) {
                     translator.noteChange();
-                    return new ResultColumn.All(all.span()); // SQLite has them of this table only
+                    // SQLite allows only an unqualified * here
+                    return new ResultColumn.All(all.span());
                   }
                   return translator.resultColumn(column);
                 })
@@ -107,7 +109,7 @@ final class Changes {
         insert.span());
   }
 
-  /// Without the columns for which all rows say `DEFAULT`.
+  /// Removes the columns whose value is `DEFAULT` in every row.
   private Insert withoutDefaults(Insert insert) {
     if (insert.rows() == null
         || !(insert.rows().core() instanceof Select.Values values)
@@ -147,7 +149,8 @@ final class Changes {
                         values.span()));
     if (rows == null && values.tuples().size() > 1 || columns.size() < kept.size()) {
       throw new UnsupportedSql(
-          "DEFAULT needs the names of the columns, and one row if all" + " columns are left to it");
+          "DEFAULT in VALUES requires a column list, and only one row is allowed if every column is"
+              + " DEFAULT");
     }
     translator.noteChange();
     return new Insert(
@@ -165,7 +168,7 @@ final class Changes {
     return value instanceof Expression.Call call && call.function().is("default");
   }
 
-  /// The columns that get values; empty if they are not known.
+  /// Returns the target columns, or an empty list if they are unknown.
   private List<String> targets(Insert insert) {
     if (!insert.columns().isEmpty()) {
       return insert.columns().stream().map(Name::text).toList();
@@ -186,7 +189,7 @@ final class Changes {
         values.span());
   }
 
-  /// The values as they fit into these columns. Tells what parameters are.
+  /// Coerces the values to the types of their target columns, and infers the types of parameters.
   private List<Expression> fitted(List<Expression> row, Source.Table table, List<String> targets) {
     var fitted = new ArrayList<>(row);
     for (int i = 0; i < Math.min(row.size(), targets.size()); i++) {
@@ -201,7 +204,8 @@ final class Changes {
     return new TypeHint.Like(table.name().text(), column);
   }
 
-  /// SQLite takes `ON` behind a query for the condition of a join, unless there is a `WHERE`.
+  /// Adds a `WHERE` clause if needed. Without one, SQLite parses the `ON` of `ON CONFLICT` as a join
+  /// condition.
   private Select distinguished(Select rows) {
     if (!rows.arms().isEmpty()
         || !(rows.core() instanceof Select.Plain plain)

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Reads `COPY`.
+/// Parses `COPY`.
 ///
 /// Sources: postgresql.org/docs/current/sql-copy.html.
 final class CopyStatements {
@@ -63,8 +63,7 @@ final class CopyStatements {
   private void requireClient(String word) {
     if (!script.accept(word)) {
       throw new UnsupportedSql(
-          "COPY goes through the client, with STDIN or STDOUT; psql has"
-              + " \\copy for its own files");
+          "COPY supports only STDIN and STDOUT; in psql, use" + " \\copy for local files");
     }
   }
 
@@ -99,7 +98,7 @@ final class CopyStatements {
         new Select.Plain(all, new From(new Source.Table(null, Name.of(table), null)), null));
   }
 
-  // Options, in brackets or as PostgreSQL 8 had them.
+  // Parses options in either the parenthesized syntax or the legacy syntax of PostgreSQL 8.
 
   private Map<String, String> options() {
     var options = new LinkedHashMap<String, String>();

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the statements about prepared statements and cursors.
+/// Parses the commands for prepared statements and cursors.
 ///
 /// Sources: postgresql.org/docs/current/sql-commands.html.
 final class CursorReader {
@@ -26,7 +26,7 @@ final class CursorReader {
     this.schema = schema;
   }
 
-  /// @return null if the next statement is another one; then no word of it was taken
+  /// @return null, without consuming any token, if the next statement is of another kind
   @Nullable PostgresCommand command() {
     return switch (script.word(0)) {
       case "PREPARE" -> prepare();
@@ -39,7 +39,7 @@ final class CursorReader {
     };
   }
 
-  /// What runs a statement that is written within another one.
+  /// Parses and translates a statement that is embedded in another.
   private Run part() {
     return PostgresSql.run(script.part(), script.wasForeign(), schema);
   }
@@ -80,7 +80,7 @@ final class CursorReader {
   private PostgresCommand fetch(boolean move) {
     script.skip(1);
     if (BACKWARDS.contains(script.word(0))) {
-      throw new UnsupportedSql("cursors go forwards only, with NEXT, FORWARD or a number");
+      throw new UnsupportedSql("cursors are forward-only; use NEXT, FORWARD or a row count");
     }
     script.accept("FORWARD");
     long count = 1;
@@ -95,7 +95,8 @@ final class CursorReader {
 
   private static long count(String number) {
     if (!number.matches("\\d{1,18}")) {
-      throw new UnsupportedSql("cursors go forwards only, by a whole number of rows");
+      throw new UnsupportedSql(
+          "cursors are forward-only; the row count must be a non-negative integer");
     }
     return Long.parseLong(number);
   }

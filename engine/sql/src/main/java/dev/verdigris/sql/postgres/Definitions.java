@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Statements that define the schema, in the words of SQLite: all clients use what they make.
+/// Translates DDL into plain SQLite, because the resulting schema objects are shared by all clients.
 final class Definitions {
   private static final Pattern SERIAL = Pattern.compile("(?:big|small)?serial[248]?");
   private static final Set<String> NOW =
@@ -35,7 +35,7 @@ final class Definitions {
           "localtimestamp");
   private static final Set<String> RANDOM_UUID = Set.of("gen_random_uuid", "uuid_generate_v4");
 
-  /// With milliseconds, as `CURRENT_TIMESTAMP` has only seconds.
+  /// The current time with milliseconds. `CURRENT_TIMESTAMP` has only seconds.
   private static final Expression TIME_NOW =
       Sql.parseExpression("strftime('%Y-%m-%d %H:%M:%f', 'now')");
 
@@ -53,18 +53,17 @@ final class Definitions {
     this.translator = translator;
   }
 
-  /// @param foreign whether SQLite cannot read its text
-  /// @return the same if SQLite can
-  /// @throws UnsupportedSql if it has no like in SQLite
+  /// @param postgresOnly whether SQLite cannot parse the original text
+  /// @return an equal statement if no translation is needed
+  /// @throws UnsupportedSql if the statement has no SQLite equivalent
   static Command inSqlite(Command command, boolean foreign, Translator translator) {
     translator.enter(new Scope(translator.scope()));
     var definitions = new Definitions(translator);
     return switch (command) {
       case CreateTable table when table.temporary() ->
           throw new UnsupportedSql(
-              "there are no"
-                  + " temporary tables, as all clients write by one connection: make a plain one,"
-                  + " and drop it in the same transaction");
+              "temporary tables are not supported because all clients share one write connection;"
+                  + " create a regular table and drop it in the same transaction");
       case CreateTable table when table.select() == null -> definitions.table(table);
       case AlterTable alter ->
           new AlterTable(
@@ -105,8 +104,8 @@ final class Definitions {
 
   private static UnsupportedSql notOfSqlite() {
     return new UnsupportedSql(
-        "other clients use what is defined, too; define it in the dialect"
-            + " of SQLite, without ::, ARRAY and their like");
+        "schema definitions must use SQLite syntax because other clients also use them; remove"
+            + " PostgreSQL-only syntax such as :: and ARRAY");
   }
 
   private CreateTable table(CreateTable table) {
@@ -163,8 +162,8 @@ final class Definitions {
         view.span());
   }
 
-  /// Without the casts that PostgreSQL adds to each `varchar`: queries have none, and would not
-  /// find the index.
+  /// Translates an index expression without the casts that PostgreSQL adds to `varchar` columns.
+  /// Queries lack those casts and would not match the index.
   private Expression indexed(Expression written, Name table) {
     return expression(
         new Rewriter() {
@@ -202,10 +201,11 @@ final class Definitions {
     };
   }
 
-  /// Nodes pick the keys of rows that have none, if the key is SQLite's own: an `INTEGER`. In all
-  /// other columns they do so by a default.
+  /// Translates a column. A generated single-column primary key becomes an `INTEGER` key, for which
+  /// nodes generate omitted values. Any other generated column gets a default.
   ///
-  /// @param keys of the table, if they stand behind its columns
+  ///
+  /// @param keys the primary key columns, if they are declared in a table constraint
   private ColumnDefinition column(ColumnDefinition column, Name table, List<Name> keys) {
     var constraints =
         new ArrayList<>(
@@ -256,7 +256,7 @@ final class Definitions {
     return forAll(translator.expression(new Plainly().expression(written)));
   }
 
-  /// Says without PostgreSQL's functions what SQLite has words for.
+  /// Replaces PostgreSQL functions and constant casts with plain SQLite where an equivalent exists.
   private final class Plainly extends Rewriter {
     @Override
     public Expression expression(Expression part) {
@@ -271,7 +271,8 @@ final class Definitions {
     }
   }
 
-  /// @throws UnsupportedSql if it has a function that only PostgreSQL's clients have
+  /// @throws UnsupportedSql if the tree calls a function that is available only to PostgreSQL
+  ///     clients
   private static <T extends Node> T forAll(T made) {
     made.walk(
         part -> {
@@ -283,7 +284,8 @@ final class Definitions {
     return made;
   }
 
-  /// The column makes of a text what the cast would.
+  /// Folds a cast of a constant, or else drops it, because the column's affinity converts the value
+  /// in the same way.
   private Expression constant(Expression cast, Expression operand) {
     Expression made = translator.expression(cast);
     return isConstant(made) ? made : operand;
@@ -294,7 +296,7 @@ final class Definitions {
         || value instanceof Expression.Unary signed && isConstant(signed.operand());
   }
 
-  /// The same without `public`, where all tables are.
+  /// Removes the qualifier `public`, the schema that contains all tables.
   static Command withoutSchema(Command command) {
     Name schema = schema(command);
     return schema == null || !schema.is("public")
@@ -337,7 +339,7 @@ final class Definitions {
         };
   }
 
-  /// The schema that a statement names; null if it names none.
+  /// Returns the schema that qualifies the statement's object, or null.
   static @Nullable Name schema(Command command) {
     return switch (command) {
       case CreateTable table -> table.schema();

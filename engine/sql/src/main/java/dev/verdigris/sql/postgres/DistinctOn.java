@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// `SELECT DISTINCT ON (a) b ... ORDER BY a, c`: of the rows with equal `a`, the first.
+/// Translates `SELECT DISTINCT ON (a) b ... ORDER BY a, c`, which returns the first row for each
+/// value of `a`.
 ///
-/// To SQLite it is three queries in each other: the innermost computes the columns and all terms,
-/// the next one numbers the rows of each `a`, and the outermost takes those with the number 1.
+/// It becomes three nested queries: the innermost computes the result columns and all terms, the
+/// middle one numbers the rows of each `a`, and the outermost keeps the rows numbered 1.
 final class DistinctOn {
   private static final Name RANK = Name.of("pg_rank");
 
@@ -34,7 +35,7 @@ final class DistinctOn {
     this.rest = rest;
   }
 
-  /// @return null if a query has none
+  /// @return null if the query has no `DISTINCT ON`
   static @Nullable DistinctOn of(Select.Core core) {
     if (core instanceof Select.Plain plain
         && !plain.columns().isEmpty()
@@ -48,20 +49,21 @@ final class DistinctOn {
     return null;
   }
 
-  /// The query without it.
+  /// Returns the query without its `DISTINCT ON`.
   Select.Plain rest() {
     return rest;
   }
 
-  /// @param select the rest, translated
-  /// @param outputs its columns
-  /// @param translated for the terms
+  /// @param select the translation of [#rest]
+  /// @param outputs its result columns
+  /// @param translate translates a `DISTINCT ON` term
   Select apply(Select select, List<Output> outputs, UnaryOperator<Expression> translated) {
     var plain = (Select.Plain) select.core();
     var shown = new ArrayList<ResultColumn>();
     for (ResultColumn column : plain.columns()) {
       if (!(column instanceof ResultColumn.Single single)) {
-        throw new UnsupportedSql("DISTINCT ON with * is not supported; name the columns");
+        throw new UnsupportedSql(
+            "DISTINCT ON with * is not supported; list the columns explicitly");
       }
       String name = String.valueOf(outputs.get(shown.size()).name());
       shown.add(new ResultColumn.Single(column(single.expression()), Name.of(name)));
@@ -108,16 +110,17 @@ final class DistinctOn {
     return new Select(new Select.Plain(columns, new From(source), where));
   }
 
-  /// Has the innermost query compute it.
+  /// Adds an expression to the innermost query.
   ///
-  /// @return its name outside
+  ///
+  /// @return the column by which the outer queries reference it
   private Column column(Expression expression) {
     Column column = RowSets.column(null, computed.size());
     computed.add(new ResultColumn.Single(expression, column.name()));
     return column;
   }
 
-  /// The column that a term means by its number, its alias, or its name.
+  /// Returns the result column that a term references by position, alias or name, or null.
   private @Nullable Column ofResult(Expression term) {
     List<ResultColumn> columns = rest.columns();
     for (int i = 0; i < columns.size(); i++) {

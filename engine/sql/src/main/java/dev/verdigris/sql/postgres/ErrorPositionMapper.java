@@ -4,11 +4,12 @@ import dev.verdigris.sql.Span;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds what SQLite complains of in the text that its SQL was made of: by the word, since the
-/// first of its kind is the one that SQLite stumbles over.
+/// Maps the position of a SQLite error in translated SQL back to the client's text. It searches for
+/// the first occurrence of the offending word, because that is the one SQLite reports.
 ///
-/// @param sql for SQLite
-/// @param written the statement of the client
+///
+/// @param sql the translated SQL
+/// @param written the client's statement
 record ErrorPositionMapper(String sql, Span written) implements PostgresCommand.Offsets {
   private static final Pattern WORD = Pattern.compile("\"[^\"]+\"|[\\p{L}\\p{N}_$]+");
 

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Translates expressions, and finds their types.
+/// Translates expressions and infers their types.
 final class Expressions {
   /// Functions that PostgreSQL calls without parentheses.
   private static final Set<String> BARE_FUNCTIONS =
@@ -30,7 +30,7 @@ final class Expressions {
           "user",
           "localtimestamp");
 
-  /// What PostgreSQL calls SQLite's `BINARY`.
+  /// PostgreSQL's names for the collation that SQLite calls `BINARY`.
   private static final Set<String> BYTEWISE = Set.of("c", "posix", "ucs_basic");
 
   private final Translator translator;
@@ -49,7 +49,7 @@ final class Expressions {
     this.literals = new Literals(translator);
   }
 
-  /// As clients see it in a result.
+  /// Converts a value to the form that clients see in a result.
   Expression shown(Expression value) {
     Expression shown = casts.named(value);
     if (shown != value) {
@@ -108,8 +108,8 @@ final class Expressions {
     }
     if (name.equals("default")) {
       throw new UnsupportedSql(
-          "DEFAULT can stand in VALUES only, for a column that all rows"
-              + " leave to its default; leave the column out");
+          "DEFAULT is supported only in VALUES, for a column that is DEFAULT in every row; omit the"
+              + " column instead");
     }
     var made = (Expression.Call) translator.below(call);
     if (translator.sets() != null && call.over() == null) {
@@ -126,7 +126,7 @@ final class Expressions {
     return calls.call(name, made);
   }
 
-  /// A call of a function whose arguments are translated.
+  /// Translates a call whose arguments are already translated.
   Expression called(Expression.Call call) {
     return calls.call(call.function().folded(), call);
   }
@@ -248,7 +248,7 @@ final class Expressions {
     };
   }
 
-  /// What is compared is of one type; rows are so column by column.
+  /// Unifies the types of two compared values. Row values are unified column by column.
   private void compare(Expression left, Expression right) {
     if (left instanceof Expression.Row one && right instanceof Expression.Row other) {
       for (int i = 0; i < Math.min(one.values().size(), other.values().size()); i++) {
@@ -304,7 +304,7 @@ final class Expressions {
     };
   }
 
-  /// In what clients ask of the catalogs, a `\` takes its meaning from the char behind it.
+  /// Translates `LIKE`. In catalog queries, `\` is the default escape character, as in PostgreSQL.
   private Expression like(Expression.Like like) {
     types.expect(like.left(), Types.TEXT);
     types.expect(like.pattern(), Types.TEXT);

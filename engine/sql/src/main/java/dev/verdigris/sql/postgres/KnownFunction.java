@@ -5,15 +5,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A function that clients call.
+/// The signature of a function that clients call.
 ///
-/// @param sql what SQLite calls it; null if it is the same
-/// @param result its type, or one of the letters of [#TABLE]
-/// @param arguments their types, or one of the letters; the last counts for all further ones
-/// @param ofCatalogs whether it tells of the database or the session
+///
+/// @param sql its name in SQLite; null if the name is the same
+/// @param result the result type, or one of the symbols of [#TABLE]
+/// @param arguments the argument types or symbols; the last one applies to all further arguments
+/// @param usesCatalogs whether it returns information about the database or the session
 record KnownFunction(
     @Nullable String sql, String result, List<String> arguments, boolean ofCatalogs) {
-  /// `=` is the type that the arguments have in common, `-` is not known.
+  /// Each line has the PostgreSQL name, the SQLite name (`.` if it is the same), the result type and
+  /// the argument types. `=` is the common type of the arguments, `1` and `2` are the type of that
+  /// argument, and `-` is unknown.
   private static final String TABLE =
       """
       lower                   .                   text       text
@@ -166,7 +169,7 @@ record KnownFunction(
       sqlite_version          .                   text       -
       """;
 
-  /// Functions about the database and the session, which keep their names.
+  /// Database and session information functions, which keep their names, with their result types.
   private static final String CATALOGS =
       """
       version text            current_setting text      set_config text
@@ -211,8 +214,9 @@ record KnownFunction(
     return functions;
   }
 
-  /// @param name in small letters
-  /// @return null if it is one of SQLite, or of whoever has the database
+  /// @param name the lowercase function name
+  /// @return null for any other function, which is assumed to be built into SQLite or registered by
+  ///     the caller
   static @Nullable KnownFunction of(String name) {
     KnownFunction known = BY_NAME.get(name);
     if (known != null) {
@@ -225,7 +229,7 @@ record KnownFunction(
     return name.startsWith("pg_") ? new KnownFunction(null, "text", List.of("-"), true) : null;
   }
 
-  /// The type of the argument so many places behind the first.
+  /// Returns the type of the argument at the 0-based `index`.
   String argument(int index) {
     return arguments.get(Math.min(index, arguments.size() - 1));
   }

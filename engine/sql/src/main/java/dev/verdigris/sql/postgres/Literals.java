@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Texts in quotes, which to PostgreSQL are values of whatever type is wanted at their place: what
-/// is none is refused, and what can be written in several ways is stored in one.
+/// Coerces string literals, which PostgreSQL interprets as whatever type their context requires.
+/// Invalid values are rejected, and values with several spellings are stored in one canonical form.
 final class Literals {
   private static final Set<String> TRUE = Set.of("t", "true", "y", "yes", "on", "1");
   private static final Set<String> FALSE = Set.of("f", "false", "n", "no", "off", "0");
@@ -31,7 +31,8 @@ final class Literals {
     this.translator = translator;
   }
 
-  /// The value as SQLite would store it in a column of that type; the same if it is no text.
+  /// Converts a string literal to the form stored in a column of this type. Other expressions are
+  /// returned unchanged.
   Expression fitted(Expression value, TypeHint type) {
     if (!(value instanceof Literal literal) || literal.kind() != Literal.Kind.TEXT) {
       return value;

@@ -17,7 +17,7 @@ import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Operators that SQLite does not have, and those that mean more to PostgreSQL.
+/// Translates operators that SQLite lacks or that have additional meanings in PostgreSQL.
 final class Operators {
   private final Types types;
   private final Casts casts;
@@ -27,7 +27,8 @@ final class Operators {
     this.casts = casts;
   }
 
-  /// Whether a call is what was made of an operator: no name of a function has such signs.
+  /// Returns whether a call represents an operator. Real function names do not contain these
+  /// characters.
   static boolean isOperator(String name) {
     char first = name.charAt(0);
     return !Character.isLetter(first) && first != '_'
@@ -36,7 +37,7 @@ final class Operators {
         || name.endsWith(")");
   }
 
-  /// @param arguments as SQLite has them
+  /// @param arguments the translated operands
   Expression of(String operator, List<Expression> arguments) {
     if (operator.equals("array[]")) {
       return array(arguments);
@@ -98,7 +99,7 @@ final class Operators {
             Span.MADE));
   }
 
-  /// SQLite's `LIKE` knows no case either, but only of ASCII's letters.
+  /// SQLite's `LIKE` is also case-insensitive, but only for ASCII letters.
   private Expression ilike(List<Expression> arguments) {
     types.expect(arguments.getFirst(), Types.TEXT);
     types.expect(arguments.get(1), Types.TEXT);
@@ -130,7 +131,8 @@ final class Operators {
         Types.shownElement(types.of(array)));
   }
 
-  /// PostgreSQL counts from 1; to SQLite, -1 would be the last element.
+  /// Converts PostgreSQL's 1-based index to a 0-based one. Index 0 becomes NULL, because -1 would
+  /// select the last element in SQLite.
   private static Expression before(Expression index) {
     if (index instanceof Literal literal && literal.text().matches("[1-9]\\d{0,8}")) {
       return Literal.integer(Integer.parseInt(literal.text()) - 1);
@@ -141,7 +143,7 @@ final class Operators {
         Literal.integer(-1));
   }
 
-  /// `x = ANY (array)` and its like.
+  /// Translates quantified comparisons such as `x = ANY (array)`.
   private Expression quantified(String operator, Expression left, Expression array) {
     boolean any = operator.endsWith(" any");
     if (!any && !operator.endsWith(" all")) {
@@ -168,9 +170,9 @@ final class Operators {
             List.of(new ResultColumn.Single(RowSets.column(null, 0), null)), new From(rows), null));
   }
 
-  // Operators of SQLite that mean more.
+  // SQLite operators with additional meanings in PostgreSQL.
 
-  /// @return null if it means to SQLite what it should
+  /// @return null if the operator already has the right meaning in SQLite
   @Nullable Expression binary(Expression.Binary binary) {
     Expression left = binary.left();
     Expression right = binary.right();
@@ -203,7 +205,7 @@ final class Operators {
     };
   }
 
-  /// Of what was made a number with a fraction, though SQLite may hold it without.
+  /// Forces real division for `numeric` operands, which SQLite may store as integers.
   private Expression quotient(Expression left, Expression right) {
     return types.note(
         new Expression.Binary(
@@ -232,7 +234,7 @@ final class Operators {
     return types.note(call("pg_subtract", left, right), type);
   }
 
-  /// What a date or time becomes by an interval or a number of days.
+  /// Returns the type of a date or time after adding an interval or a number of days.
   private TypeHint moved(Expression left, Expression right) {
     TypeHint leftType = types.of(left);
     TypeHint rightType = types.of(right);

@@ -10,9 +10,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Statements that have no meaning here, and those that are refused in a sentence.
+/// Parses `TRUNCATE`, the statements that are accepted as no-ops, and those that are rejected with
+/// an explanation.
 final class OtherStatements {
-  /// What SQLite can create, alter and drop, and the words that may stand in front of it.
+  /// The object types that SQLite can create, alter and drop, and the modifiers that may precede
+  /// them.
   private static final Set<String> OF_SQLITE =
       Set.of("TABLE", "INDEX", "VIEW", "TRIGGER", "TEMP", "TEMPORARY", "UNIQUE", "VIRTUAL");
 
@@ -40,24 +42,23 @@ final class OtherStatements {
     this.script = script;
   }
 
-  /// @return null if the next statement is another one; then no word of it was taken
+  /// @return null, without consuming any token, if the next statement is of another kind
   @Nullable PostgresCommand command() {
     return switch (script.word(0)) {
       case "UNLISTEN", "CHECKPOINT" -> nothing(script.word(0));
-      case "COMMENT" -> nothing("COMMENT", "comments are not kept");
+      case "COMMENT" -> nothing("COMMENT", "comments are not stored");
       case "LOCK" -> nothing("LOCK TABLE");
       case "TRUNCATE" -> truncate();
       case "LISTEN", "NOTIFY" ->
           unsupported(
-              "LISTEN and NOTIFY are not supported; to hear of"
-                  + " changed rows, subscribe to a query with POST /v1/subscriptions");
+              "LISTEN and NOTIFY are not supported; to be notified of changed rows, subscribe to a"
+                  + " query with POST /v1/subscriptions");
       case "DO", "CALL" ->
-          unsupported("there is no language for procedures; send the" + " statements themselves");
+          unsupported("procedural languages are not supported; send the statements directly");
       case "GRANT", "REVOKE" ->
           unsupported(
               script.word(0)
-                  + " is not supported; who may do"
-                  + " what stands in the configuration of the nodes");
+                  + " is not supported; permissions are defined in the node configuration");
       case "CREATE" -> create();
       case "ALTER" -> alter();
       case "DROP" ->
@@ -66,7 +67,8 @@ final class OtherStatements {
     };
   }
 
-  /// What says who owns something, or how PostgreSQL is to store it, says nothing of what it is.
+  /// Treats changes of ownership and storage parameters as no-ops, because they do not alter the
+  /// object's definition.
   private @Nullable PostgresCommand alter() {
     if (isSequence()) {
       return sequence();
@@ -76,12 +78,12 @@ final class OtherStatements {
     int change = name + (script.is(name + 1, ".") ? 3 : 1);
     String tag = "ALTER " + script.word(1);
     if (script.is(change, "OWNER", "TO")) {
-      return nothing(tag, "who may do what stands in the configuration of the nodes");
+      return nothing(tag, "permissions are defined in the node configuration");
     }
     int ofColumn = change + (script.is(change, "ALTER", "COLUMN") ? 3 : 2);
     int words = script.is(change, "ALTER") ? ofColumn : change;
     if (OF_STORAGE.stream().anyMatch(known -> script.is(words, known))) {
-      return nothing(tag, "SQLite stores all tables in one way");
+      return nothing(tag, "storage parameters do not apply to SQLite tables");
     }
     return OF_SQLITE.contains(script.word(1)) ? null : noSuch();
   }
@@ -93,9 +95,8 @@ final class OtherStatements {
   private PostgresCommand sequence() {
     return nothing(
         script.word(0) + " SEQUENCE",
-        "there are no sequences: nodes pick a value"
-            + " for each row that has none in a SERIAL or IDENTITY column, or in one whose"
-            + " DEFAULT is nextval()");
+        "sequences are not supported; nodes generate the omitted values of SERIAL and IDENTITY"
+            + " columns and of columns whose DEFAULT is nextval()");
   }
 
   private PostgresCommand nothing(String tag) {
@@ -117,14 +118,15 @@ final class OtherStatements {
         script.word(0)
             + " "
             + script.word(1)
-            + " is not supported; there are"
-            + " tables, indexes, views and triggers, in the dialect of SQLite");
+            + " is not supported; only tables, indexes, views and triggers in SQLite syntax are"
+            + " supported");
   }
 
   private @Nullable PostgresCommand create() {
     String what = script.word(1);
     if (what.equals("EXTENSION")) {
-      return nothing("CREATE EXTENSION"); // its functions are there, or are missed by name
+      // its functions are either built in or reported as unknown when called
+      return nothing("CREATE EXTENSION");
     }
     if (isSequence()) {
       return sequence();
@@ -150,7 +152,7 @@ final class OtherStatements {
     boolean _ = script.accept("RESTART", "IDENTITY") || script.accept("CONTINUE", "IDENTITY");
     boolean _ = script.accept("CASCADE") || script.accept("RESTRICT");
     if (!script.atEnd()) {
-      throw new UnsupportedSql("TRUNCATE takes one table at a time");
+      throw new UnsupportedSql("TRUNCATE supports only one table per statement");
     }
     String sql = "DELETE FROM \"" + table.replace("\"", "\"\"") + '"';
     return new Run("TRUNCATE TABLE", sql, List.<TypeHint>of(), List.of(), false, _ -> -1);

@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One statement of a client of PostgreSQL, as whoever runs it has to see it.
+/// A parsed statement from a PostgreSQL client, in the form that the server executes.
 public sealed interface PostgresCommand {
-  /// What SQLite runs.
+  /// A statement that SQLite executes.
   ///
-  /// @param tag the words of PostgreSQL's answer, without its count: `SELECT`, `INSERT`,
-  ///     `CREATE TABLE`
-  /// @param sql for SQLite, with `?7` for `$7`
-  /// @param parameters what is known of each, by number from 1 on
-  /// @param outputs of a query, or of `RETURNING`; empty if it gives no rows
+  ///
+  /// @param tag PostgreSQL's command tag without the row count, such as `SELECT` or `CREATE TABLE`
+  /// @param sql the SQL for SQLite, with `?7` in place of `$7`
+  /// @param parameters the inferred type of each parameter, starting with parameter 1
+  /// @param outputs the columns of a query or `RETURNING` clause; empty if no rows are returned
   /// @param usesCatalogs whether it needs `pg_catalog`, `information_schema` or their functions
-  /// @param offsets where pieces of `sql` stand in what the client wrote
+  /// @param offsets maps positions in `sql` to positions in the client's text
   record Run(
       String tag,
       String sql,
@@ -31,14 +31,15 @@ public sealed interface PostgresCommand {
 
   /// `BEGIN` and `START TRANSACTION`.
   ///
-  /// @param readOnly null if it does not say
-  /// @param isolation its level in small letters; null if it does not say
+  ///
+  /// @param readOnly null if unspecified
+  /// @param isolation the isolation level in lowercase; null if unspecified
   record Begin(@Nullable Boolean readOnly, @Nullable String isolation) implements PostgresCommand {}
 
-  /// @param chain whether the next transaction begins at once
+  /// @param chain whether a new transaction starts immediately
   record Commit(boolean chain) implements PostgresCommand {}
 
-  /// @param chain whether the next transaction begins at once
+  /// @param chain whether a new transaction starts immediately
   record Rollback(boolean chain) implements PostgresCommand {}
 
   record Savepoint(String name) implements PostgresCommand {}
@@ -47,28 +48,29 @@ public sealed interface PostgresCommand {
 
   record Release(String name) implements PostgresCommand {}
 
-  /// @param name in small letters, `timezone` also for `SET TIME ZONE`
-  /// @param value several with `, ` between them; null for `DEFAULT`
-  /// @param local until the end of the transaction
+  /// @param name the setting in lowercase; `timezone` for `SET TIME ZONE`
+  /// @param value the values joined with `, `; null for `DEFAULT`
+  /// @param local whether the setting lasts only until the end of the transaction
   record Set(String name, @Nullable String value, boolean local) implements PostgresCommand {}
 
   /// `SET TRANSACTION` and `SET SESSION CHARACTERISTICS`.
   ///
-  /// @param readOnly null if it does not say
-  /// @param isolation its level in small letters; null if it does not say
+  ///
+  /// @param readOnly null if unspecified
+  /// @param isolation the isolation level in lowercase; null if unspecified
   record SetTransaction(boolean session, @Nullable Boolean readOnly, @Nullable String isolation)
       implements PostgresCommand {}
 
-  /// @param name in small letters; `all` for all
+  /// @param name the setting in lowercase; `all` for `SHOW ALL`
   record Show(String name) implements PostgresCommand {}
 
-  /// @param name null for all
+  /// @param name null for `ALL`
   record Reset(@Nullable String name) implements PostgresCommand {}
 
   /// `DISCARD ALL`, `PLANS`, `SEQUENCES` or `TEMP`.
   record Discard(String what) implements PostgresCommand {}
 
-  /// @param types of its parameters as they are written; empty if it does not say
+  /// @param types the parameter types as written; empty if unspecified
   record Prepare(String name, List<String> types, PostgresCommand statement)
       implements PostgresCommand {
     public Prepare {
@@ -78,31 +80,35 @@ public sealed interface PostgresCommand {
 
   /// `EXECUTE name (1, 'a')`
   ///
-  /// @param arguments a query that gives them in one row; null if there are none
+  ///
+  /// @param arguments a query that returns the arguments as one row; null if there are none
   record Execute(String name, @Nullable Run arguments) implements PostgresCommand {}
 
-  /// @param name null for all
+  /// @param name null for `ALL`
   record Deallocate(@Nullable String name) implements PostgresCommand {}
 
   /// `DECLARE name CURSOR FOR query`
   ///
-  /// @param hold whether it outlives its transaction
+  ///
+  /// @param hold whether the cursor outlives its transaction
   record Declare(String name, boolean hold, Run query) implements PostgresCommand {}
 
-  /// `FETCH` and `MOVE`, forwards.
+  /// A forward `FETCH` or `MOVE`.
   ///
-  /// @param count [Long#MAX_VALUE] for all
-  /// @param move whether the rows are only passed over
+  ///
+  /// @param count [Long#MAX_VALUE] for `ALL`
+  /// @param move whether the rows are skipped instead of returned
   record Fetch(String name, long count, boolean move) implements PostgresCommand {}
 
-  /// @param name null for all
+  /// @param name null for `ALL`
   record CloseCursor(@Nullable String name) implements PostgresCommand {}
 
   /// `COPY table (a, b) FROM STDIN`
   ///
-  /// @param insert the table with its columns, as `INSERT INTO` wants them
-  /// @param columns as they are named; empty for all
-  /// @param options names in small letters, with their values
+  ///
+  /// @param insert the table and column list, formatted for `INSERT INTO`
+  /// @param columns the listed columns; empty for all columns
+  /// @param options the option values by lowercase name
   record CopyIn(String table, List<String> columns, String insert, Map<String, String> options)
       implements PostgresCommand {
     public CopyIn {
@@ -113,59 +119,64 @@ public sealed interface PostgresCommand {
 
   /// `COPY table TO STDOUT` and `COPY (query) TO STDOUT`
   ///
-  /// @param options names in small letters, with their values
+  ///
+  /// @param options the option values by lowercase name
   record CopyOut(Run query, Map<String, String> options) implements PostgresCommand {
     public CopyOut {
       options = Map.copyOf(options);
     }
   }
 
-  /// What has no meaning here and does no harm, as `LOCK TABLE`, `UNLISTEN` or `COMMENT ON`.
+  /// A statement that can safely be ignored, such as `LOCK TABLE`, `UNLISTEN` or `COMMENT ON`.
   ///
-  /// @param tag as PostgreSQL answers it
-  /// @param remark why it does nothing; null if nobody would expect more
+  ///
+  /// @param tag PostgreSQL's command tag
+  /// @param remark explains why it has no effect; null if clients would not expect one
   record Nothing(String tag, @Nullable String remark) implements PostgresCommand {
     Nothing(String tag) {
       this(tag, null);
     }
   }
 
-  /// What is not supported, in a sentence that says what to write instead.
+  /// An unsupported statement. The message tells the user what to do instead.
   record Unsupported(String message) implements PostgresCommand {}
 
-  /// A column of a result.
+  /// A result column.
   ///
-  /// @param name as PostgreSQL names it; null for a `*`, which stands for any number of columns
-  /// @param type of an expression; of a plain column SQLite knows it
+  ///
+  /// @param name the name that PostgreSQL would give it; null for an unexpanded `*`, which
+  ///     represents any number of columns
+  /// @param type the inferred type of an expression; SQLite reports the type of a plain column
   record Output(@Nullable String name, TypeHint type) {}
 
-  /// What is known of the type of a value.
+  /// The inferred type of a value.
   sealed interface TypeHint {
     TypeHint UNKNOWN = new Unknown();
 
-    /// @param type of PostgreSQL as it is written, in small letters: `int4`, `text[]`,
-    ///     `timestamp without time zone`
+    /// @param type the PostgreSQL type name in lowercase, such as `int4`, `text[]` or `timestamp
+    ///     without time zone`
     record Named(String type) implements TypeHint {}
 
-    /// That of a column, which the value is compared with or written to.
+    /// The type of the column that the value is compared with or written to.
     record Like(String table, String column) implements TypeHint {}
 
-    /// An array, which travels as JSON text: `[1,null,3]`.
+    /// An array, represented as JSON text such as `[1,null,3]`.
     record ArrayOf(TypeHint element) implements TypeHint {}
 
-    /// That of a parameter, as the client announces it.
+    /// The type that the client declares for a parameter.
     ///
-    /// @param number from 1 on
+    ///
+    /// @param number the 1-based parameter number
     record OfParameter(int number) implements TypeHint {}
 
     record Unknown() implements TypeHint {}
   }
 
-  /// Where a place of SQLite's text stands in the client's.
+  /// Maps a position in the SQL for SQLite to a position in the client's text.
   @FunctionalInterface
   interface Offsets {
-    /// @param offset in chars of the text for SQLite
-    /// @return in chars of what the client sent, or -1 if it has no such place
+    /// @param offset a char offset in the SQL for SQLite
+    /// @return the char offset in the client's text, or -1 if there is no corresponding position
     int original(int offset);
   }
 }

@@ -19,16 +19,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what clients of PostgreSQL send.
+/// Parses SQL from PostgreSQL clients and translates it for SQLite.
 ///
-/// What SQLite can read stays as it is written, but for `?1` in the place of `$1`.
+/// A statement that needs no translation keeps its text, except that `$1` becomes `?1`.
 public final class PostgresSql {
   private PostgresSql() {}
 
-  /// Reads a text of any number of statements; none if there are but spaces and comments.
+  /// Parses any number of statements. Returns none if the input has only whitespace and comments.
   ///
-  /// @param schema null if there is none to ask: then less is known of types
-  /// @throws MalformedSql if one of them cannot be read
+  ///
+  /// @param schema the database schema, or null, in which case fewer types are inferred
+  /// @throws MalformedSql if a statement cannot be parsed
   public static List<PostgresCommand> read(String text, @Nullable Schema schema) {
     var script = new PostgresScript(text);
     var commands = new ArrayList<PostgresCommand>();
@@ -39,7 +40,7 @@ public final class PostgresSql {
     return commands;
   }
 
-  /// @return null if the next statement is one for SQLite; then no word of it was taken
+  /// @return null, without consuming any token, if the next statement is one that SQLite executes
   private static @Nullable PostgresCommand withoutTree(
       PostgresScript script, @Nullable Schema schema) {
     PostgresCommand command;
@@ -69,8 +70,8 @@ public final class PostgresSql {
     }
   }
 
-  /// @param foreign whether SQLite cannot read its text
-  /// @throws UnsupportedSql if it has no like in SQLite
+  /// @param postgresOnly whether SQLite cannot parse the original text
+  /// @throws UnsupportedSql if the statement has no SQLite equivalent
   static Run run(Command command, boolean foreign, @Nullable Schema schema) {
     boolean ofRows =
         switch (command) {
@@ -107,7 +108,7 @@ public final class PostgresSql {
     return names;
   }
 
-  /// The text as it is written, with `?1` for `$1`, and `t` for `public.t` where it is defined.
+  /// Returns the original text, with `?1` for `$1` and, in DDL, `t` for `public.t`.
   private static String written(Command command) {
     int offset = command.span().start();
     String text = command.span().text();

@@ -6,7 +6,7 @@ import dev.verdigris.sql.ResultColumn;
 import dev.verdigris.sql.Select;
 import java.util.Locale;
 
-/// What PostgreSQL calls the columns of a result that have no alias.
+/// Derives the names that PostgreSQL gives to result columns without an alias.
 ///
 /// Sources: `FigureColname` in PostgreSQL's `parse_target.c`.
 final class ResultNames {
@@ -14,7 +14,7 @@ final class ResultNames {
 
   private ResultNames() {}
 
-  /// @param isWeak whether the type that it is cast to names it better
+  /// @param isWeak whether the type name of an enclosing cast overrides this name
   private record Found(String name, boolean isWeak) {
     static final Found NOTHING = new Found(NONE, true);
 

@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Functions that give rows, as `unnest`.
+/// Translates set-returning functions such as `unnest`.
 ///
-/// Each of them is an array to SQLite, and one table makes rows of any number of arrays, as many as
-/// the longest has elements: `pg_rows(a, b)` with the columns `pg_0` and `pg_1`, and `pg_n` that
-/// counts from 1.
+/// Each becomes an array-valued expression in SQLite. One table-valued function then expands any
+/// number of arrays into as many rows as the longest has elements: `pg_rows(a, b)` has the columns
+/// `pg_0` and `pg_1`, and the 1-based row number `pg_n`.
 ///
-/// Of one select list, in which they may stand too, this collects them.
+/// An instance collects the set-returning functions of one select list.
 final class RowSets {
   static final String FUNCTION = "pg_rows";
 
@@ -34,9 +34,10 @@ final class RowSets {
     this.types = types;
   }
 
-  /// The array that holds what a function gives row by row; null if it gives no rows.
+  /// Returns an array of the rows that a function returns, or null if it is not set-returning.
   ///
-  /// @param arguments as SQLite has them
+  ///
+  /// @param arguments the translated arguments
   static @Nullable Expression array(String function, List<Expression> arguments, Types types) {
     if (arguments.isEmpty()) {
       return null;
@@ -66,7 +67,7 @@ final class RowSets {
           types.note(call("pg_regexp_matches", all), arrayOf(arrayOf(Types.TEXT)));
       case "json_object_keys", "jsonb_object_keys" ->
           types.note(call("pg_json_keys", first), arrayOf(Types.TEXT));
-      // There are no partitions.
+      // Partitioned tables are not supported, so the result is always empty.
       case "pg_partition_ancestors" -> types.note(Literal.text("[]"), arrayOf(Types.TEXT));
       default -> null;
     };
@@ -76,9 +77,10 @@ final class RowSets {
     return new TypeHint.ArrayOf(element);
   }
 
-  /// Adds one.
+  /// Adds an array to expand.
   ///
-  /// @return what stands for its row in the select list
+  ///
+  /// @return the column that replaces the function call in the select list
   Expression add(Expression array) {
     arrays.add(array);
     return types.note(column(ALIAS, arrays.size() - 1), Types.shownElement(types.of(array)));
@@ -92,7 +94,7 @@ final class RowSets {
     return new Column(null, table, Name.of("pg_" + index));
   }
 
-  /// What a query has to read to have the rows of all that were added.
+  /// Returns the `FROM` clause joined with the rows of all added arrays.
   From joined(@Nullable From from) {
     Source rows = new Source.Function(null, Name.of(FUNCTION), arrays, ALIAS, Span.MADE);
     if (from == null) {

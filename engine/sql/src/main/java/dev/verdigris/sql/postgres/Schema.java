@@ -3,19 +3,21 @@ package dev.verdigris.sql.postgres;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a reader wants to know of the database, to tell what columns and parameters are.
+/// The schema information that the translator needs to infer the types of columns and parameters.
 public interface Schema {
-  /// The columns of a table or view in their order; null if there is none of that name.
+  /// Returns the columns of a table or view in order, or null if it does not exist.
   ///
-  /// @param table in any letters
+  ///
+  /// @param table the case-insensitive name
   @Nullable List<Column> columns(String table);
 
-  /// The columns that a constraint or unique index keeps apart; empty if there is none of that
-  /// name.
+  /// Returns the columns of a unique constraint or unique index, or an empty list if it does not
+  /// exist.
   ///
-  /// @param table in any letters
+  ///
+  /// @param table the case-insensitive name
   List<String> unique(String table, String constraint);
 
-  /// @param type as it is declared; empty if it is not
+  /// @param type the declared type; empty if there is none
   record Column(String name, String type) {}
 }

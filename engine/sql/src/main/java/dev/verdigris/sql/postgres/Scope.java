@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What can be named at one place of a statement. Unlike a resolver it takes what it does not know
-/// for right: SQLite will tell.
+/// The names that are visible at one point in a statement. Unlike the resolver, it accepts unknown
+/// names and leaves it to SQLite to report them.
 final class Scope {
-  /// Any number of columns.
+  /// Represents an unknown number of columns.
   private static final Output ANY = new Output(null, TypeHint.UNKNOWN);
 
   private final @Nullable Scope outer;
@@ -27,9 +27,10 @@ final class Scope {
     this.outer = outer;
   }
 
-  /// The columns of a query; null if they are not known.
+  /// Returns the columns of a query, or null if they are unknown.
   ///
-  /// @param names what they are called instead; empty if they keep their names
+  ///
+  /// @param names the column aliases; empty to keep the original names
   static @Nullable List<Known> columns(List<Output> outputs, List<Name> names) {
     var columns = new ArrayList<Known>();
     for (Output output : outputs) {
@@ -43,11 +44,12 @@ final class Scope {
     return columns;
   }
 
-  /// What has rows, as it is called here.
+  /// A row source under its name in this scope.
   ///
-  /// @param name null if it has none
-  /// @param table in the database; null if it is a query or a function
-  /// @param columns null if they are not known
+  ///
+  /// @param name null if it has no name
+  /// @param table the database table; null for a query or function
+  /// @param columns null if they are unknown
   record Relation(@Nullable Name name, @Nullable String table, @Nullable List<Known> columns) {
     @Nullable Known column(Name column) {
       if (columns != null) {
@@ -63,14 +65,15 @@ final class Scope {
 
   /// A column.
   ///
-  /// @param instead what stands for it in SQLite; null for its name
+  ///
+  /// @param replacement the expression to use for it in SQLite; null to use its name
   record Known(String name, TypeHint type, @Nullable Expression instead) {
     Known(String name, TypeHint type) {
       this(name, type, null);
     }
   }
 
-  /// What can be named where this is not yet seen.
+  /// Returns the enclosing scope, or this scope if it is the outermost.
   Scope around() {
     return outer == null ? this : outer;
   }
@@ -83,14 +86,15 @@ final class Scope {
     relations.add(relation);
   }
 
-  /// Lets a query of `WITH` be named.
+  /// Makes a CTE visible.
   ///
-  /// @param columns null if they are not known
+  ///
+  /// @param columns null if they are unknown
   void name(Name query, @Nullable List<Known> columns) {
     queries.put(query.folded(), new Relation(query, null, columns));
   }
 
-  /// A query of `WITH`; null if none is called so.
+  /// Returns the CTE with this name, or null.
   @Nullable Relation query(Name name) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       Relation found = scope.queries.get(name.folded());
@@ -101,7 +105,7 @@ final class Scope {
     return null;
   }
 
-  /// What a `*` stands for; one without a name if that is not known.
+  /// Returns the columns that `*` expands to, or a single unnamed column if they are unknown.
   List<Output> all(ResultColumn star) {
     var all = new ArrayList<Output>();
     for (Relation relation : relations) {
@@ -116,18 +120,18 @@ final class Scope {
     return merged || all.isEmpty() ? List.of(ANY) : all;
   }
 
-  /// Notes a join that makes one column of two with the same name.
+  /// Records a `USING` or `NATURAL` join, which merges columns of the same name.
   void merge() {
     merged = true;
   }
 
-  /// Whether something here has a column of that name, or is not known well enough.
+  /// Returns whether a relation in this scope has the column or has unknown columns.
   boolean mayHave(Name column) {
     return relations.stream()
         .anyMatch(relation -> relation.columns == null || relation.column(column) != null);
   }
 
-  /// Whether there is a column of that name for certain.
+  /// Returns whether the column is known to exist in this scope or an enclosing one.
   boolean has(Name column) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       for (Relation relation : scope.relations) {
@@ -139,12 +143,12 @@ final class Scope {
     return false;
   }
 
-  /// How often a column of this very scope was named.
+  /// Returns the number of column references that resolved to this scope itself.
   int uses() {
     return uses;
   }
 
-  /// @return null if nothing is known of it
+  /// @return null if the column is unknown
   @Nullable Known find(Expression.Column column) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       Known found =
@@ -157,7 +161,7 @@ final class Scope {
     return column.table() == null ? whole(column.name()) : null;
   }
 
-  /// The value of a source that has a single column, by the name of the source.
+  /// Resolves the name of a single-column source to that column.
   private @Nullable Known whole(Name source) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       for (Relation relation : scope.relations) {

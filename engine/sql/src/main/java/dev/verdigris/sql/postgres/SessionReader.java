@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the statements about transactions and settings.
+/// Parses the commands for transactions and session settings.
 ///
 /// Sources: postgresql.org/docs/current/sql-commands.html.
 final class SessionReader {
-  /// The first words of what a transaction may be.
+  /// The words that can start a transaction mode.
   private static final Set<String> MODES = Set.of("ISOLATION", "READ", "NOT", "DEFERRABLE");
 
   private final PostgresScript script;
@@ -29,7 +29,7 @@ final class SessionReader {
     this.script = script;
   }
 
-  /// @return null if the next statement is another one; then no word of it was taken
+  /// @return null, without consuming any token, if the next statement is of another kind
   @Nullable PostgresCommand command() {
     return switch (script.word(0)) {
       case "BEGIN", "START" -> begin();
@@ -56,18 +56,19 @@ final class SessionReader {
     boolean _ =
         script.accept("DEFERRED")
             || script.accept("IMMEDIATE")
-            || script.accept("EXCLUSIVE"); // when SQLite locks is not the client's to say
+            // ignored: the server decides when SQLite acquires locks
+            || script.accept("EXCLUSIVE");
     boolean named =
         script.accept("TRANSACTION") && !script.atEnd() && !MODES.contains(script.word(0));
     if (named) {
-      script.name(); // which SQLite allows, and ignores
+      script.name(); // SQLite allows a transaction name and ignores it
     }
     script.accept("WORK");
     Modes modes = modes();
     return new Begin(modes.readOnly(), modes.isolation());
   }
 
-  /// What a transaction is to be like; null where that is not said.
+  /// The modes of a transaction. Each is null if unspecified.
   private record Modes(@Nullable Boolean readOnly, @Nullable String isolation) {}
 
   private Modes modes() {
@@ -102,7 +103,7 @@ final class SessionReader {
     return new Commit(chain());
   }
 
-  /// Reads `WORK AND CHAIN`, all of which may be left out.
+  /// Parses `WORK AND CHAIN`, in which every part is optional.
   private boolean chain() {
     boolean _ = script.accept("TRANSACTION") || script.accept("WORK");
     boolean _ = script.accept("AND", "NO", "CHAIN");
@@ -141,7 +142,7 @@ final class SessionReader {
     return new SetTransaction(ofSession, modes.readOnly(), modes.isolation());
   }
 
-  /// Reads the name of a setting; some have names of their own here.
+  /// Parses the name of a setting, including special forms such as `TIME ZONE`.
   private String setting() {
     if (script.accept("TIME", "ZONE")) {
       return "timezone";

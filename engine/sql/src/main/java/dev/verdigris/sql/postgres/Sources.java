@@ -22,17 +22,18 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Translates what queries read: tables, subqueries, and functions that give rows.
+/// Translates the sources in `FROM`: tables, subqueries and set-returning functions.
 ///
-/// A function or `LATERAL` query that names tables left of it has to stand behind `FROM` itself,
-/// since SQLite lets no subquery there look at its neighbours. Then its columns are expressions.
+/// A function or `LATERAL` query that references tables to its left must appear directly in `FROM`,
+/// because SQLite does not let a subquery there reference its siblings. Its columns are then
+/// replaced by expressions.
 final class Sources {
   private static final Set<String> CATALOGS = Set.of("pg_catalog", "information_schema");
 
   private static final Set<String> RECORDS =
       Set.of("json_to_record", "jsonb_to_record", "json_to_recordset", "jsonb_to_recordset");
 
-  /// PostgreSQL's `json_each`; that of SQLite has the same columns, and more.
+  /// Variants of PostgreSQL's `json_each`. SQLite's `json_each` has a superset of their columns.
   private static final Set<String> PAIRS =
       Set.of("jsonb_each", "json_each_text", "jsonb_each_text");
 
@@ -72,7 +73,7 @@ final class Sources {
     return new Source.Table(null, table.name(), table.alias(), table.indexing(), table.span());
   }
 
-  /// It cannot name what stands beside it.
+  /// Translates a subquery, which cannot reference its sibling sources.
   private Source subselect(Source.Subselect written) {
     Scope here = translator.scope();
     translator.enter(here.around());
@@ -85,7 +86,7 @@ final class Sources {
 
   // Functions.
 
-  /// What stands behind a function: `WITH ORDINALITY AS t (a, b int)`.
+  /// A function call in `FROM` with its trailing clauses: `WITH ORDINALITY AS t (a, b int)`.
   private record Called(
       String name,
       List<Expression> arguments,
@@ -177,7 +178,8 @@ final class Sources {
         .allMatch(type -> type == TypeHint.UNKNOWN || types.isInteger(type));
   }
 
-  /// `generate_series(1, 3) AS i`, which SQLite has with another name of the column.
+  /// Translates `generate_series(1, 3) AS i`. SQLite has the function but names the column
+  /// differently.
   private Source series(@Nullable Name alias, Called called, List<Expression> arguments) {
     translator.noteChange();
     Name name = !called.columns.isEmpty() ? called.columns.getFirst() : called(alias, called);
@@ -199,7 +201,7 @@ final class Sources {
     return array == null ? null : List.of(array);
   }
 
-  /// A function with one value is a table with one row.
+  /// Translates a scalar function in `FROM` to a one-row table.
   private Source value(Source.Function function, Called called, List<Expression> arguments) {
     Expression value = translator.called(new Expression.Call(function.name(), arguments));
     Name name =
@@ -313,7 +315,8 @@ final class Sources {
     return alias == null ? Name.of(called.name) : alias;
   }
 
-  /// Lets the columns be named, though they are expressions.
+  /// Adds a correlated source to the scope, so that references to its columns are replaced by
+  /// expressions.
   private Source beside(Name alias, List<ResultColumn> columns, Source source) {
     var known = new ArrayList<Known>();
     for (ResultColumn column : columns) {
@@ -343,7 +346,7 @@ final class Sources {
       return new Source.Subselect(select, alias);
     }
     if (columns == null) {
-      throw new UnsupportedSql("LATERAL with * is not supported; name the columns");
+      throw new UnsupportedSql("LATERAL with * is not supported; list the columns explicitly");
     }
     var results = new ArrayList<ResultColumn>();
     for (Known column : columns) {
@@ -368,7 +371,7 @@ final class Sources {
             Span.MADE));
   }
 
-  /// Each row of a query becomes an array, and all of them one.
+  /// Aggregates a query into one array that contains an array per row.
   private static Expression asArray(Select select, int columns) {
     Name name = Name.of("pg_lateral");
     var names = new ArrayList<Name>();
@@ -389,9 +392,9 @@ final class Sources {
             .withWith(new With(false, List.of(table), Span.MADE)));
   }
 
-  // What `*` stands for.
+  // Expansion of `*`.
 
-  /// Writes out each `*` that stands for columns which are expressions.
+  /// Expands each `*` that covers columns which are replaced by expressions.
   List<ResultColumn> expanded(List<ResultColumn> columns) {
     boolean plain = translator.scope().relations().stream().noneMatch(Sources::isMade);
     if (plain || columns.stream().allMatch(ResultColumn.Single.class::isInstance)) {
@@ -406,7 +409,8 @@ final class Sources {
       for (Relation relation : translator.scope().relations()) {
         Name name = relation.name();
         if (name == null) {
-          throw new UnsupportedSql("for *, each subquery behind FROM needs an alias");
+          throw new UnsupportedSql(
+              "cannot expand * because a subquery in FROM has no alias; add one");
         }
         if (!(column instanceof ResultColumn.AllOf of && !of.table().is(name))) {
           expanded.addAll(all(relation, name));

@@ -9,7 +9,7 @@ import dev.verdigris.sql.Insert;
 import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Update;
 
-/// What PostgreSQL answers to a statement that was done.
+/// Derives the command tag that PostgreSQL sends when a statement completes.
 ///
 /// Sources: postgresql.org/docs/current/protocol-message-formats.html, `CommandComplete`.
 final class Tags {
@@ -17,7 +17,7 @@ final class Tags {
 
   static String of(Command command) {
     return switch (command) {
-      // Clients want rows of nothing but a SELECT.
+      // Clients expect rows only from a SELECT.
       case Select _, Command.Explain _, Command.Pragma _ -> "SELECT";
       case Insert _ -> "INSERT";
       case Update _ -> "UPDATE";

@@ -22,10 +22,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes of queries as PostgreSQL means them those that SQLite runs, and finds out on the way what
-/// is known of types.
+/// Translates PostgreSQL queries into equivalent SQLite queries and infers types along the way.
 ///
-/// Nothing is [changed][#hasChanged] in what both mean alike.
+/// A query that means the same in both dialects is not [changed][#hasChanged].
 final class Translator extends Rewriter {
   final Types types;
 
@@ -42,7 +41,7 @@ final class Translator extends Rewriter {
   private boolean changed;
   private boolean usesCatalogs;
 
-  /// @param naming finds the folded names of all columns that the statement names
+  /// @param columnNameFinder returns the folded names of all columns that the statement references
   Translator(@Nullable Schema schema, Supplier<Set<String>> naming) {
     this.schema = schema;
     this.naming = naming;
@@ -51,7 +50,7 @@ final class Translator extends Rewriter {
     this.sources = new Sources(this);
   }
 
-  /// Whether the tree says something else than the text.
+  /// Returns whether the translated tree differs in meaning from the original text.
   boolean hasChanged() {
     return changed;
   }
@@ -68,7 +67,7 @@ final class Translator extends Rewriter {
     usesCatalogs = true;
   }
 
-  /// Whether a column of that name is named anywhere in the statement.
+  /// Returns whether the statement references a column of this name anywhere.
   boolean names(String folded) {
     if (named == null) {
       named = naming.get();
@@ -80,26 +79,28 @@ final class Translator extends Rewriter {
     return scope;
   }
 
-  /// Goes to another place.
+  /// Switches to another scope.
   ///
-  /// @return where it was
+  ///
+  /// @return the previous scope
   Scope enter(Scope other) {
     Scope before = scope;
     scope = other;
     return before;
   }
 
-  /// Where functions of rows go that stand in the select list; null elsewhere.
+  /// Returns the collector for set-returning functions while a select list is translated; otherwise
+  /// null.
   @Nullable RowSets sets() {
     return sets;
   }
 
-  /// What a query gives that was translated.
+  /// Returns the result columns of a translated query.
   List<Output> outputs(Select select) {
     return outputs.getOrDefault(select, List.of());
   }
 
-  /// The columns of a table; null if there is nobody to ask, or no such table.
+  /// Returns a table's columns, or null if no schema is available or the table does not exist.
   @Nullable List<Known> columns(String table) {
     List<Schema.Column> columns = schema == null ? null : schema.columns(table);
     return columns == null
@@ -149,7 +150,7 @@ final class Translator extends Rewriter {
     return made;
   }
 
-  /// A term that is a column by the name PostgreSQL gives it: to SQLite, its number.
+  /// Replaces a term that uses PostgreSQL's name for a result column with the column's position.
   private OrderTerm numbered(OrderTerm term, List<Output> columns) {
     if (!(term.expression() instanceof Column column)
         || column.table() != null
@@ -165,14 +166,14 @@ final class Translator extends Rewriter {
     return term;
   }
 
-  /// Parameters in one core are what stands at their place in another.
+  /// Unifies the types of corresponding values in two rows, which infers the types of parameters.
   private void alike(List<Expression> left, List<Expression> right) {
     for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
       types.alike(List.of(left.get(i), right.get(i)));
     }
   }
 
-  /// The expressions of a row, up to the first `*`.
+  /// Returns the expressions of the first row, up to the first `*`.
   static List<Expression> values(Select.Core core) {
     if (core instanceof Select.Values values) {
       return values.tuples().getFirst().values();
@@ -197,7 +198,7 @@ final class Translator extends Rewriter {
               ? null
               : table.columns().stream()
                   .map(name -> new Known(name.text(), TypeHint.UNKNOWN))
-                  .toList()); // for itself
+                  .toList()); // for recursive references
       Select select = select(table.select());
       scope.name(table.name(), Scope.columns(outputs(select), table.columns()));
       tables.add(
@@ -207,7 +208,7 @@ final class Translator extends Rewriter {
     return new With(with.recursive(), tables, with.span());
   }
 
-  /// Leaves the scope in which its expressions stand, for `ORDER BY`.
+  /// Translates a core and leaves its scope current, because `ORDER BY` needs it.
   @Override
   public Select.Core core(Select.Core core) {
     return switch (core) {
@@ -246,7 +247,7 @@ final class Translator extends Rewriter {
     return rest.withColumns(columns).withFrom(from);
   }
 
-  /// Of columns behind `SELECT` or `RETURNING`.
+  /// Returns the result columns of a select list or `RETURNING` clause.
   List<Output> outputs(List<ResultColumn> written, List<ResultColumn> made) {
     var columns = new ArrayList<Output>();
     for (int i = 0; i < written.size(); i++) {
@@ -264,7 +265,7 @@ final class Translator extends Rewriter {
     return columns;
   }
 
-  /// Gives a column the name that PostgreSQL gives it, if it is asked for by that.
+  /// Adds PostgreSQL's column name as an alias if the statement references the column by that name.
   @Override
   public ResultColumn resultColumn(ResultColumn column) {
     if (!(column instanceof ResultColumn.Single single)) {
@@ -281,7 +282,7 @@ final class Translator extends Rewriter {
             ? made == single.expression() || made instanceof Column same && same.name().is(name)
             : depth == 1 || !names(name.folded()) || scope.has(name);
     if (isCalledSo) {
-      return new ResultColumn.Single(made, null); // clients are told the names apart from it
+      return new ResultColumn.Single(made, null); // clients receive the names separately
     }
     noteChange();
     return new ResultColumn.Single(made, name);
@@ -295,7 +296,7 @@ final class Translator extends Rewriter {
     return made;
   }
 
-  // What queries read.
+  // The FROM clause.
 
   @Override
   public Join join(Join join) {
@@ -317,12 +318,12 @@ final class Translator extends Rewriter {
     return expressions.translated(expression);
   }
 
-  /// A call whose arguments are translated.
+  /// Translates a call whose arguments are already translated.
   Expression called(Expression.Call call) {
     return expressions.called(call);
   }
 
-  /// With all below it translated, but itself as it was.
+  /// Translates the children of an expression but not the expression itself.
   Expression below(Expression expression) {
     return super.expression(expression);
   }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of the types in one statement.
+/// Type inference for one statement.
 final class Types {
   static final TypeHint BOOL = new TypeHint.Named("bool");
   static final TypeHint INT4 = new TypeHint.Named("int4");
@@ -40,7 +40,7 @@ final class Types {
           "proargtypes");
   private static final Set<String> INTEGERS = Set.of("int2", "int4", "int8", "oid");
 
-  /// Longer names of PostgreSQL's types, without what they have in parentheses.
+  /// Maps the long names of PostgreSQL's types, without type modifiers, to their short names.
   private static final Map<String, String> SHORT =
       Map.ofEntries(
           Map.entry("int", "int4"),
@@ -71,12 +71,13 @@ final class Types {
     this.schema = schema;
   }
 
-  /// Those of the parameters, by number from 1 on.
+  /// Returns the parameter types, starting with parameter 1.
   List<TypeHint> parameters() {
     return parameters;
   }
 
-  /// Notes the type of an expression.
+  /// Records the type of an expression.
+  ///
   ///
   /// @return the expression
   <E extends Expression> E note(E expression, TypeHint type) {
@@ -92,14 +93,15 @@ final class Types {
         : known.getOrDefault(expression, TypeHint.UNKNOWN);
   }
 
-  /// Makes room for a parameter.
+  /// Registers a parameter whose type is not yet known.
   void see(Expression.Parameter parameter) {
     while (parameters.size() < parameter.number()) {
       parameters.add(TypeHint.UNKNOWN);
     }
   }
 
-  /// A value stands where one of this type belongs. Tells what a parameter is.
+  /// Records that the context expects `value` to have this type, which infers the type of a
+  /// parameter.
   void expect(@Nullable Expression value, TypeHint type) {
     if (type == TypeHint.UNKNOWN) {
       return;
@@ -113,9 +115,10 @@ final class Types {
     }
   }
 
-  /// Values stand where all have one type.
+  /// Unifies values that must all have the same type.
   ///
-  /// @return that type
+  ///
+  /// @return the common type
   TypeHint alike(List<? extends @Nullable Expression> values) {
     TypeHint common = TypeHint.UNKNOWN;
     for (Expression value : values) {
@@ -127,7 +130,7 @@ final class Types {
     return common;
   }
 
-  /// The type that has room for values of both; a text in the SQL may be a value of any.
+  /// Returns a type that can represent values of both. A string literal can be a value of any type.
   private TypeHint common(TypeHint one, TypeHint other) {
     if (one == TypeHint.UNKNOWN || one.equals(TEXT) && other != TypeHint.UNKNOWN) {
       return other;
@@ -140,9 +143,9 @@ final class Types {
     return isInteger(type) || FRACTIONS.contains(name(type));
   }
 
-  // Names.
+  // Type names.
 
-  /// What a type is called for short: `int4`, `timestamptz`.
+  /// Returns a type's short name, such as `int4` or `timestamptz`.
   static String name(String written) {
     String name = written.toLowerCase(Locale.ROOT);
     int open = name.indexOf('(');
@@ -153,14 +156,14 @@ final class Types {
     return SHORT.getOrDefault(name, name);
   }
 
-  /// @param written as in a cast, with `[]` for an array
+  /// @param written the type as written in a cast, with `[]` for an array
   static TypeHint named(String written) {
     return written.endsWith("[]")
         ? new TypeHint.ArrayOf(named(written.substring(0, written.length() - 2)))
         : new TypeHint.Named(name(written));
   }
 
-  /// The name of a type as [#name] gives it; empty if it is not known.
+  /// Returns a type's short name, or an empty string if it is unknown.
   String name(TypeHint type) {
     return switch (type) {
       case TypeHint.Named named -> named.type();
@@ -171,7 +174,7 @@ final class Types {
     };
   }
 
-  /// The whole name of an array's type, as `int4[]`.
+  /// Returns the full name of an array type, such as `int4[]`.
   String arrayName(TypeHint type) {
     return type instanceof TypeHint.Like like
         ? declaration(like).toLowerCase(Locale.ROOT)
@@ -182,7 +185,7 @@ final class Types {
     return ofDeclared(declaration(like));
   }
 
-  /// As it is written; empty if it is not known.
+  /// Returns a column's declared type as written, or an empty string if it is unknown.
   private String declaration(TypeHint.Like like) {
     List<Schema.Column> columns = schema == null ? null : schema.columns(like.table());
     if (columns != null) {
@@ -195,7 +198,8 @@ final class Types {
     return "";
   }
 
-  /// By SQLite's rules where PostgreSQL has no such type.
+  /// Maps a declared type to a PostgreSQL type, using SQLite's affinity rules where there is no
+  /// direct match.
   private static String ofDeclared(String declaration) {
     String name = name(declaration);
     if (name.endsWith("]") || name.startsWith("_") || name.endsWith("vector")) {
@@ -229,25 +233,25 @@ final class Types {
     return name(type).equals("jsonb");
   }
 
-  /// Whether it is an array of the catalogs whose first element has the number 0.
+  /// Returns whether the expression is a catalog vector, an array that is indexed from 0.
   boolean isVector(Expression expression) {
     return of(expression) instanceof TypeHint.Like like
         && VECTORS.contains(like.column().toLowerCase(Locale.ROOT))
         && like.table().toLowerCase(Locale.ROOT).startsWith("pg_");
   }
 
-  /// That of an element as clients get it: a text if nothing is known.
+  /// Returns the element type to report to clients, which is text if it is unknown.
   static TypeHint shownElement(TypeHint array) {
     TypeHint element = element(array);
     return element == TypeHint.UNKNOWN ? TEXT : element;
   }
 
-  /// That of the elements of an array.
+  /// Returns the element type of an array.
   static TypeHint element(TypeHint array) {
     return array instanceof TypeHint.ArrayOf of ? of.element() : TypeHint.UNKNOWN;
   }
 
-  /// That of a sum or a product of numbers.
+  /// Returns the result type of an arithmetic operation.
   TypeHint ofNumbers(TypeHint left, TypeHint right) {
     if (isInteger(left) && isInteger(right)) {
       return left.equals(INT4) && right.equals(INT4) ? INT4 : INT8;

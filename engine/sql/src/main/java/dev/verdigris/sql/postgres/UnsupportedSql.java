@@ -1,10 +1,10 @@
 package dev.verdigris.sql.postgres;
 
-/// SQL of PostgreSQL that can be read, but not run here.
+/// Thrown for valid PostgreSQL syntax that cannot be translated to SQLite.
 final class UnsupportedSql extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /// @param message a sentence that says what to write instead
+  /// @param message tells the user what to do instead
   UnsupportedSql(String message) {
     super(message, null, false, false);
   }

@@ -1,10 +1,8 @@
-/// What PostgreSQL's clients write, read for SQLite.
+/// Translates SQL from PostgreSQL clients into SQLite's dialect and infers the types of parameters
+/// and result columns. Start with `PostgresSql.read`, then `PostgresCommand`. The wire protocol is
+/// in `dev.verdigris.postgres`.
 ///
-/// - Not here: the protocol and its types (`verdigris.postgres`).
-/// - Imports: sql. Imported by: postgres.
-/// - Thread: values and pure functions; any.
-/// - Start at: `PostgresSql.read`, then `PostgresCommand`.
-/// - Sources: postgresql.org/docs/current/sql.html.
+/// Calls share no state and can run on any thread. Sources: postgresql.org/docs/current/sql.html.
 @NullMarked
 package dev.verdigris.sql.postgres;
 

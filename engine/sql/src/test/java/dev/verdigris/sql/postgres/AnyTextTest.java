@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Clients may send any text: it is read, or refused.
+/// Checks that arbitrary client input is either parsed or rejected with a syntax error.
 class AnyTextTest {
   private static final int STACK_BYTES = 1 << 20;
   private static final int LONG_CHARS = 200_000;
@@ -146,7 +146,7 @@ class AnyTextTest {
     }
   }
 
-  /// @param before what is repeated in front of `1`, and `after` behind it
+  /// A nesting pattern: `before` is repeated in front of `1`, and `after` is repeated after it.
   record Nest(String before, String after) {
     String deep(int times) {
       return "SELECT " + before.repeat(times) + "1" + after.repeat(times);

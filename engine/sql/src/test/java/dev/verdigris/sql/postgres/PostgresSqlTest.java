@@ -44,8 +44,9 @@ class PostgresSqlTest {
   void aStatementThatDefinesSomethingKeepsItsText() {
     assertThat(sql("CREATE TABLE IF NOT EXISTS public.t (a text[], b  INT DEFAULT 1)"))
         .containsExactly("CREATE TABLE IF NOT EXISTS t (a text[], b  INT DEFAULT 1)");
-    assertThat(refusal("CREATE VIEW v AS SELECT now()::date")).contains("dialect of SQLite");
-    assertThat(refusal("CREATE TABLE t (a text CHECK (a ~ 'x'))")).contains("dialect of SQLi");
+    assertThat(refusal("CREATE VIEW v AS SELECT now()::date")).contains("must use SQLite syntax");
+    assertThat(refusal("CREATE TABLE t (a text CHECK (a ~ 'x'))"))
+        .contains("must use SQLite syntax");
   }
 
   @Test
@@ -76,9 +77,9 @@ class PostgresSqlTest {
     assertThat(refusal("LISTEN changes")).contains("POST /v1/subscriptions");
     assertThat(refusal("COPY users FROM '/etc/users'")).contains("STDIN");
     assertThat(refusal("CREATE TYPE mood AS ENUM ('sad')")).startsWith("CREATE TYPE is not");
-    assertThat(refusal("CREATE TEMP TABLE t (a int)")).contains("a plain one");
+    assertThat(refusal("CREATE TEMP TABLE t (a int)")).contains("create a regular table");
     assertThat(refusal("UPDATE users SET name = DEFAULT")).contains("DEFAULT");
-    assertThat(refusal("DO $$ BEGIN END $$")).contains("no language");
+    assertThat(refusal("DO $$ BEGIN END $$")).contains("procedural languages are not supported");
   }
 
   @Test

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A statement in `postgres.txt` and its like, and the line under it: what SQLite is to run for it.
+/// A test case from `postgres.txt` or a similar file: a statement, and the expected result on the
+/// next line.
 record Translations(String written, String translated) {
-  /// The tables that they speak of.
+  /// The tables that the test cases use.
   static final Schema SCHEMA =
       new Schema() {
         private static final Map<String, List<Column>> TABLES =

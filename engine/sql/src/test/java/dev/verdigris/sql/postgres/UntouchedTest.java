@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// All that the parser's tests have of SQLite's dialect.
+/// Checks that the translator leaves the SQLite statements of the parser tests unchanged.
 class UntouchedTest {
   private static final Schema SCHEMA =
       new Schema() {
@@ -48,7 +48,8 @@ class UntouchedTest {
             .forEach(statements::add);
       }
     }
-    statements.removeIf(sql -> sql.contains("$a::b(c)")); // a name in Tcl, here a cast
+    // a Tcl parameter name in SQLite, but a cast in PostgreSQL
+    statements.removeIf(sql -> sql.contains("$a::b(c)"));
     return statements;
   }
 
