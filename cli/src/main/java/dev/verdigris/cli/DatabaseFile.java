@@ -1,6 +1,6 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.config.FileProblem;
+import dev.verdigris.node.files.FileProblem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

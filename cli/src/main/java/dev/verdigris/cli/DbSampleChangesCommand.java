@@ -1,6 +1,6 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.agent.ChangeSamples;
+import dev.verdigris.node.storage.ChangeSamples;
 import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
 import java.io.PrintWriter;

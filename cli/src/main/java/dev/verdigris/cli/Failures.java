@@ -1,13 +1,13 @@
 package dev.verdigris.cli;
 
 import dev.verdigris.agent.AgentException;
-import dev.verdigris.backup.BackupRefused;
+import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.cli.devcluster.TopologyException;
 import dev.verdigris.cli.input.InputException;
 import dev.verdigris.cli.nodes.NodeFailed;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.ConfigException;
-import dev.verdigris.config.FileProblem;
+import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.net.tls.TlsException;
 import java.io.IOException;
 import java.io.PrintWriter;

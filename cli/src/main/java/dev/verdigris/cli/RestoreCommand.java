@@ -1,8 +1,8 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.agent.DatabaseLock;
-import dev.verdigris.backup.BackupProgress;
-import dev.verdigris.backup.BackupRefused;
+import dev.verdigris.node.storage.DatabaseLock;
+import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.backup.Restore;
 import dev.verdigris.backup.Restore.Identity;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.verdigris.cli;
 import dev.verdigris.cli.sql.SqlInputException;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.client.Statement;
-import dev.verdigris.config.TextFile;
+import dev.verdigris.node.files.TextFile;
 import dev.verdigris.sql.StatementText;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.verdigris.cli.input;
 
-import dev.verdigris.config.FileProblem;
-import dev.verdigris.config.TextFile;
-import dev.verdigris.config.TextFileException;
+import dev.verdigris.node.files.FileProblem;
+import dev.verdigris.node.files.TextFile;
+import dev.verdigris.node.files.TextFileException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;

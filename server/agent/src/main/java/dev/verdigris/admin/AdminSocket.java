@@ -1,6 +1,6 @@
 package dev.verdigris.admin;
 
-import dev.verdigris.config.FileProblem;
+import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.jsontree.JsonTree;
 import dev.verdigris.unix.SocketPath;
 import java.io.EOFException;

@@ -2,7 +2,7 @@ package dev.verdigris.agent;
 
 import dev.verdigris.access.Identities;
 import dev.verdigris.admin.AdminSocket;
-import dev.verdigris.backup.SnapshotStagingArea;
+import dev.verdigris.node.storage.SnapshotStagingArea;
 import dev.verdigris.config.AccessConfig;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.PostgresConfig;

@@ -1,12 +1,12 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.backup.BackupRefused;
+import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.backup.BackupTarget;
 import dev.verdigris.backup.SnapshotBucket;
 import dev.verdigris.backup.SnapshotFolder;
 import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.config.BackupConfig;
-import dev.verdigris.config.FileProblem;
+import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;

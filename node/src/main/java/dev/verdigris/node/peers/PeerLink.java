@@ -1,0 +1,129 @@
+package dev.verdigris.node.peers;
+
+import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.net.BiStream;
+import dev.verdigris.net.MalformedFrame;
+import dev.verdigris.net.QuicTransport;
+import dev.verdigris.net.TransportHandler;
+import dev.verdigris.net.Unreachable;
+import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.Message;
+import dev.verdigris.wire.Decoded;
+import dev.verdigris.wire.MessageCodec;
+import dev.verdigris.wire.WireFormat;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/// Turns what peers send into inputs for the loop.
+final class PeerLink implements TransportHandler {
+  private static final System.Logger LOG = System.getLogger(PeerLink.class.getName());
+
+  private final Inbox inbox;
+  private final PeerRestartDetector lives = new PeerRestartDetector();
+  private volatile @Nullable SyncSessions sessions;
+  private volatile @Nullable QuicTransport transport;
+
+  PeerLink(Inbox inbox) {
+    this.inbox = inbox;
+  }
+
+  /// Conversations are refused until this is called.
+  void attach(QuicTransport to, SyncSessions with) {
+    transport = to;
+    sessions = with;
+  }
+
+  @Override
+  public void datagram(InetSocketAddress from, long connection, byte[] payload)
+      throws MalformedFrame {
+    if (receive(payload, Message.SwimPacket.class) instanceof Message.SwimPacket packet) {
+      heardFrom(packet, connection);
+      inbox.offer(new Input.Received(packet));
+    }
+  }
+
+  @Override
+  public void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrame {
+    Message push = receive(frame, Message.Push.class);
+    if (push != null) {
+      inbox.offer(new Input.Received(push));
+    }
+  }
+
+  /// A message on the wrong lane is as malformed as one that cannot be read.
+  ///
+  /// @return null if it is of a later version
+  private static @Nullable Message receive(byte[] frame, Class<? extends Message> expected)
+      throws MalformedFrame {
+    try {
+      return switch (MessageCodec.decode(
+          FrameCompressor.unpack(frame, WireFormat.PUSH_BYTES_MAX))) {
+        case Decoded.Known<Message>(var message, _) -> {
+          if (!expected.isInstance(message)) {
+            throw new MalformedFrame("a message on the wrong lane");
+          }
+          yield message;
+        }
+        case Decoded.Unknown<Message>(var kind) -> {
+          LOG.log(Level.DEBUG, "message of a kind this version does not know kind={0}", kind);
+          yield null;
+        }
+      };
+    } catch (MalformedMessage malformed) {
+      throw new MalformedFrame(String.valueOf(malformed.getMessage()));
+    }
+  }
+
+  /// A peer that speaks is there: our next message to it need not wait for a dial's backoff to
+  /// end. One that has restarted is not where our old connection leads.
+  private void heardFrom(Message.SwimPacket packet, long connection) {
+    QuicTransport to = transport;
+    if (to == null) {
+      return;
+    }
+    InetSocketAddress address = Addresses.socket(packet.sender().address());
+    if (lives.hasRestarted(packet.sender(), connection)) {
+      to.renew(address);
+    } else {
+      to.retryNow(address);
+    }
+  }
+
+  @Override
+  public void biStream(InetSocketAddress from, BiStream stream)
+      throws MalformedFrame, IOException, InterruptedException {
+    SyncSessions serving = sessions;
+    if (serving != null) {
+      serving.accept(stream);
+    }
+  }
+
+  @Override
+  public void reachable(InetSocketAddress address) {
+    inbox.offer(new Input.Reached(Addresses.of(address)));
+  }
+
+  @Override
+  public void unreachable(InetSocketAddress address, Unreachable why) {
+    LOG.log(
+        Level.DEBUG,
+        "peer cannot be reached address={0} reason={1} detail={2}",
+        address,
+        why.reason(),
+        why.detail());
+    inbox.offer(new Input.NotReached(Addresses.of(address), words(why)));
+  }
+
+  private static String words(Unreachable why) {
+    return switch (why.reason()) {
+      case NO_ANSWER -> "nothing answers there. Is the node up, and does UDP get through?";
+      case BAD_CERTIFICATE ->
+          "we do not accept its certificate, see certificate-refused in this log";
+      case REFUSED -> why.detail();
+      case SILENT -> "it has stopped answering";
+      case LOCAL -> "we cannot send there, " + why.detail();
+    };
+  }
+}

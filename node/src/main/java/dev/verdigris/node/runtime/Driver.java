@@ -1,0 +1,228 @@
+package dev.verdigris.node.runtime;
+
+import dev.verdigris.crr.merge.ParkedVersion;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.net.QuicTransport;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Input;
+import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.store.RemoteResult;
+import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreException;
+import dev.verdigris.wire.MessageCodec;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Carries the node's effects out, timers excepted. Called on the loop's thread and never blocks
+/// it: what may take time goes to the writer's queue, to the transport, or to a virtual thread.
+final class Driver implements Consumer<Effect>, AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(Driver.class.getName());
+
+  private final QuicTransport transport;
+  private final SyncSessions sessions;
+  private final Store store;
+  private final LocalChangePublisher producer;
+  private final Bootstrap bootstrap;
+  private final Inbox inbox;
+  private final RecentLag lag;
+  private final RetiredDatabases former;
+  private final MergeListener listener;
+  private final Consumer<Throwable> failed;
+  private final DropLogAggregator announcer =
+      new DropLogAggregator(System::nanoTime, EventLogger::tell);
+
+  /// Made when the first peer that reads packed frames is there.
+  private @Nullable FrameCompressor packer;
+
+  /// @param lag is told how long changes of others took
+  /// @param failed told if the database can no longer be written
+  Driver(
+      QuicTransport transport,
+      SyncSessions sessions,
+      Store store,
+      LocalChangePublisher producer,
+      Bootstrap bootstrap,
+      Inbox inbox,
+      RecentLag lag,
+      RetiredDatabases former,
+      MergeListener listener,
+      Consumer<Throwable> failed) {
+    this.transport = transport;
+    this.sessions = sessions;
+    this.store = store;
+    this.producer = producer;
+    this.bootstrap = bootstrap;
+    this.inbox = inbox;
+    this.lag = lag;
+    this.former = former;
+    this.listener = listener;
+    this.failed = failed;
+  }
+
+  @Override
+  public void accept(Effect effect) {
+    switch (effect) {
+      case Effect.Send(var to, Message.SwimPacket packet) ->
+          transport.sendDatagram(Addresses.socket(to), MessageCodec.encode(packet));
+      case Effect.Send(var to, Message.Push push) -> push(to, push);
+      case Effect.Apply(var batch) -> apply(batch);
+      case Effect.OpenSync(var id, var to, var first) -> sessions.open(id, to, first);
+      case Effect.SendSync(var id, var message) -> sessions.send(id, message);
+      case Effect.Serve(var id, var needs) -> sessions.serve(id, needs);
+      case Effect.GiveSnapshot(var id) -> sessions.giveSnapshot(id);
+      case Effect.TakeSnapshot(var id, var bytes) -> sessions.takeSnapshot(id, bytes);
+      case Effect.GrantSync(var id, var bytes) -> sessions.grant(id, bytes);
+      case Effect.CloseSync(var id, var end) -> sessions.close(id, end);
+      case Effect.ProduceAgain(var own) -> producer.again(own);
+      case Effect.ResolveBootstrap _ ->
+          Thread.ofVirtual().name("bootstrap").start(() -> tell(bootstrap.resolve()));
+      case Effect.Remember(var members) ->
+          Thread.ofVirtual().name("remember").start(() -> remember(members));
+      case Effect.KeepStanding(var standing) ->
+          Thread.ofVirtual().name("standing").start(() -> keep(standing));
+      case Effect.Forget(var before) -> store.forget(before);
+      case Effect.BeginLives(var from) ->
+          Thread.ofVirtual().name("lives").start(() -> beginLives(from));
+      case Effect.Joined _ ->
+          Thread.ofPlatform().name("write-again").start(() -> former.writeAgain(store));
+      case Effect.Announce(var event) -> {
+        announcer.tell(event);
+        if (event instanceof Event.ClockBehind(var peer, var by)) {
+          lag.behind(peer, by);
+        } else if (event instanceof Event.MemberUp) {
+          producer.peerIsUp();
+        }
+      }
+      case Effect.StartTimer _, Effect.StopTimer _ ->
+          throw new IllegalArgumentException("timers are the loop's");
+    }
+  }
+
+  /// What we relay was within the limits as its sender wrote it; with another sender and its
+  /// names in another order it may be beyond them. Then it is for sync, which cuts it anew.
+  private void push(NodeAddress to, Message.Push push) {
+    byte[] frame;
+    try {
+      frame = MessageCodec.encode(push);
+    } catch (IllegalArgumentException tooLarge) {
+      LOG.log(
+          Level.WARNING,
+          "push not sent, sync will bring it to={0} reason={1}",
+          to,
+          tooLarge.getMessage());
+      return;
+    }
+    InetSocketAddress address = Addresses.socket(to);
+    transport.sendUni(address, transport.takesPacked(address) ? packed(frame) : frame);
+  }
+
+  private byte[] packed(byte[] frame) {
+    if (packer == null) {
+      packer = new FrameCompressor();
+    }
+    return packer.pack(frame);
+  }
+
+  /// Once the loop has ended.
+  @Override
+  public void close() {
+    if (packer != null) {
+      packer.close();
+    }
+  }
+
+  private void apply(List<Changeset> batch) {
+    long handed = System.nanoTime();
+    try {
+      store.apply(batch, result -> applied(batch, handed, result));
+    } catch (StoreException refused) {
+      LOG.log(Level.WARNING, "changes not applied reason={0}", refused.getMessage());
+      Throwable death = store.failure();
+      if (death != null) {
+        failed.accept(death);
+      }
+      // Not from here: the loop must not wait for room in its own inbox. Unanswered, the node
+      // would never apply anything again.
+      Thread.ofVirtual().name("refused").start(() -> tell(new Input.ApplyFailed()));
+    }
+  }
+
+  /// On the writer's thread.
+  ///
+  /// @param handed when the writer got the batch
+  private void applied(List<Changeset> batch, long handed, @Nullable RemoteResult result) {
+    if (result == null) {
+      tell(new Input.ApplyFailed());
+      return;
+    }
+    long took = System.nanoTime() - handed;
+    listener.merged(took);
+    long now = System.currentTimeMillis();
+    for (Changeset changeset : batch) {
+      if (changeset instanceof Changeset.Full full) {
+        listener.merged(
+            full,
+            lag.add(full.actor(), Duration.ofMillis(now - full.timestamp().unixMillis())),
+            took);
+      }
+    }
+    for (ParkedVersion parked : result.parked()) {
+      LOG.log(
+          Level.WARNING,
+          parked.held()
+              ? "version parked until the schema changes actor={0} version={1} reason={2}"
+              : "version not taken in, too many are parked actor={0} version={1} reason={2}",
+          parked.actor(),
+          parked.version(),
+          parked.reason());
+    }
+    try {
+      inbox.applied(new Input.Applied(result.books(), result.hasParked()));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void remember(List<RememberedMember> members) {
+    try {
+      store.remember(members);
+    } catch (StoreException failure) {
+      LOG.log(Level.WARNING, "members not written down reason={0}", failure.getMessage());
+    }
+  }
+
+  private void keep(TombstoneGcState standing) {
+    try {
+      store.keep(standing);
+    } catch (StoreException failure) {
+      LOG.log(
+          Level.WARNING,
+          "who has heard of deletions is not written down reason={0}",
+          failure.getMessage());
+    }
+  }
+
+  private void beginLives(long from) {
+    try {
+      tell(new Input.LivesBegin(store.beginLives(from)));
+    } catch (StoreException failure) { // the next sync asks for it again
+      LOG.log(Level.WARNING, "the node has not joined yet reason={0}", failure.getMessage());
+    }
+  }
+
+  private void tell(Input input) {
+    try {
+      inbox.put(new Inbox.Item.ForNode(input));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.verdigris.node.runtime;
+
+import dev.verdigris.protocol.Input;
+import dev.verdigris.store.Commit;
+import dev.verdigris.store.StoreListener;
+
+/// Hands on what the store tells.
+record StoreEvents(LocalChangePublisher producer, Inbox inbox, ActorResetHandler end)
+    implements StoreListener {
+  @Override
+  public void livesBegin(long from) {
+    try {
+      inbox.put(new Inbox.Item.ForNode(new Input.LivesBegin(from)));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void committed(Commit commit) {
+    producer.committed(commit);
+  }
+
+  @Override
+  public boolean wantsChanges() {
+    return true;
+  }
+
+  @Override
+  public void stopped(Throwable cause) {
+    end.storeStopped(cause);
+  }
+}

@@ -1,0 +1,151 @@
+package dev.verdigris.node.transport;
+
+import dev.verdigris.net.QuicTransport;
+import dev.verdigris.net.tls.CertificateValidator;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.net.tls.TlsFiles;
+import dev.verdigris.net.tls.TlsIdentity;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Takes up certificates that are renewed on disk or configured anew, and has it said once a day
+/// when one expires. Any thread.
+final class Certificates implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(Certificates.class.getName());
+
+  /// Between two looks at the files.
+  private static final Duration PAUSE = Duration.ofSeconds(10);
+
+  static final Duration REMINDER = Duration.ofDays(1);
+
+  private final Consumer<TlsIdentity> user;
+  private final InstantSource clock;
+  private final InetAddress dialled;
+  private @Nullable TlsFiles files; // guarded by this, as is what follows
+  private FileWatcher changes;
+  private TlsIdentity identity;
+  private Instant remindAt = Instant.MIN;
+  private @Nullable Thread thread;
+
+  /// @param files null if members do not check each other
+  /// @param identity what the files held at the start
+  /// @param dialled where peers reach us, which the certificate must name
+  /// @param user is given what they hold later
+  Certificates(
+      @Nullable TlsFiles files,
+      TlsIdentity identity,
+      InetAddress dialled,
+      Consumer<TlsIdentity> user,
+      InstantSource clock) {
+    this.files = files;
+    this.identity = identity;
+    this.user = user;
+    this.clock = clock;
+    this.dialled = dialled;
+    this.changes = changes(files);
+  }
+
+  /// Says what peers will have against them, and looks at the files until it is closed.
+  static Certificates watch(
+      @Nullable TlsFiles files, TlsIdentity identity, InetAddress dialled, QuicTransport user) {
+    return new Certificates(files, identity, dialled, user::use, InstantSource.system()).start();
+  }
+
+  static TlsIdentity read(@Nullable TlsFiles files) throws TlsException {
+    return files == null ? TlsIdentity.throwAway() : TlsIdentity.load(files);
+  }
+
+  private Certificates start() {
+    tellObjections();
+    thread =
+        Thread.ofVirtual()
+            .name("certificates")
+            .start(
+                () -> {
+                  try {
+                    while (true) {
+                      look();
+                      Thread.sleep(PAUSE);
+                    }
+                  } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt(); // closed
+                  }
+                });
+    return this;
+  }
+
+  synchronized void look() {
+    if (changes.haveCome()) {
+      try {
+        takeUp();
+      } catch (ReloadFailedException problem) {
+        LOG.log(Level.WARNING, "{0}", problem.getMessage());
+      }
+    }
+    remind();
+  }
+
+  /// Goes on with other files, or with none.
+  synchronized void use(@Nullable TlsFiles other) throws ReloadFailedException {
+    files = other;
+    changes = changes(other);
+    takeUp();
+  }
+
+  private void takeUp() throws ReloadFailedException {
+    try {
+      identity = read(files);
+      user.accept(identity);
+      remindAt = Instant.MIN;
+      LOG.log(
+          Level.INFO,
+          "certificates have changed, all new connections use" + " them valid_until={0}",
+          identity.server().certificate().getNotAfter().toInstant());
+      tellObjections();
+    } catch (TlsException | IllegalArgumentException problem) {
+      throw new ReloadFailedException(
+          "certificates have changed and cannot be used, the former stay in"
+              + " use: "
+              + problem.getMessage(),
+          problem);
+    }
+  }
+
+  private void tellObjections() {
+    if (!identity.authenticatesPeers()) {
+      LOG.log(
+          Level.WARNING,
+          "peers are not authenticated: anyone who reaches {0} can join;"
+              + " configure gossip.tls to change that",
+          dialled.getHostAddress());
+    }
+    for (String objection : CertificateValidator.ofPeers(identity, dialled)) {
+      LOG.log(Level.ERROR, "peers that have our gossip.tls.ca_file will refuse {0}", objection);
+    }
+  }
+
+  private void remind() {
+    Instant now = clock.instant();
+    if (files != null && now.isAfter(remindAt)) {
+      CertificateExpiryWarner.tell(identity, now);
+      remindAt = now.plus(REMINDER);
+    }
+  }
+
+  private static FileWatcher changes(@Nullable TlsFiles files) {
+    return new FileWatcher(files == null ? List.of() : files.all());
+  }
+
+  @Override
+  public void close() {
+    if (thread != null) {
+      thread.interrupt();
+    }
+  }
+}

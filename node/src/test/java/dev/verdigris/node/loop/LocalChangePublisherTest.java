@@ -1,0 +1,123 @@
+package dev.verdigris.node.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.verdigris.config.Config;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Seq;
+import dev.verdigris.model.SeqRange;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.Input;
+import dev.verdigris.store.Commit;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.ReaperConfig;
+import dev.verdigris.store.Store;
+import dev.verdigris.time.HybridClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class LocalChangePublisherTest {
+  @TempDir Path folder;
+  private final Inbox inbox = new Inbox();
+  private final BlockingQueue<Commit> commits = new ArrayBlockingQueue<>(8);
+
+  private Store open() throws IOException {
+    var config = new Config.Db(folder.resolve("db.sqlite"), List.of(), false, -2_000);
+    return Stores.open(
+        config, new Config.Perf(64), ReaperConfig.OFF, new HybridClock(() -> 1), commits::add);
+  }
+
+  @Test
+  void aVersionThatCannotBeReadIsSkippedAndTheNextIsBroadcast() throws Exception {
+    Store closed = open();
+    closed.close();
+    var store = new AtomicReference<@Nullable Store>(closed);
+    try (Store working = open()) {
+      working.applySchema(
+          Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
+      working.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
+      Commit commit = commits.take();
+      var producer = new LocalChangePublisher(store, inbox);
+      producer.start();
+      producer.peerIsUp();
+      producer.committed(commit);
+      await().atMost(Taken.SOON).until(() -> producer.skipped() == 1);
+      store.set(working);
+      producer.committed(commit);
+      assertThat(input()).isInstanceOf(Input.Committed.class);
+      assertThat(input()).isInstanceOf(Input.Produced.class);
+      producer.close();
+    }
+  }
+
+  @Test
+  void whatIsCommittedBeforeTheFirstPeerIsUpIsNotReadBack() throws Exception {
+    try (Store store = open()) {
+      store.applySchema(Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
+      store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (1)"));
+      store.transact(Deadline.NONE, session -> session.execute("INSERT INTO t VALUES (2)"));
+      var producer = new LocalChangePublisher(new AtomicReference<>(store), inbox);
+      producer.committed(commits.take());
+      producer.peerIsUp();
+      Commit second = commits.take();
+      producer.committed(second);
+      producer.start();
+
+      assertThat(input()).isInstanceOf(Input.Committed.class);
+      assertThat(((Input.Produced) input()).chunk().version()).isEqualTo(second.version());
+      producer.close();
+    }
+  }
+
+  @Test
+  void ofAVersionThatIsToldAgainOnlyTheEndIs() throws Exception {
+    try (Store store = open()) {
+      store.applySchema(Deadline.NONE, List.of("CREATE TABLE t (id INTEGER NOT NULL PRIMARY KEY)"));
+      store.transact(
+          Deadline.NONE,
+          session ->
+              session.execute(
+                  "WITH RECURSIVE n(i) AS "
+                      + "(SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 5000) "
+                      + "INSERT INTO t SELECT i FROM n"));
+      Commit commit = commits.take();
+      var producer = new LocalChangePublisher(new AtomicReference<>(store), inbox);
+      producer.start();
+      producer.again(commit.version());
+      Changeset.Full chunk = ((Input.Produced) input()).chunk();
+      assertThat(chunk.seqs().last()).isEqualTo(chunk.lastSeq());
+      assertThat(chunk.isWhole()).isFalse();
+      producer.close();
+    }
+  }
+
+  @Test
+  void aSmallVersionIsBroadcastWithoutBeingReadBack() throws Exception {
+    var producer = new LocalChangePublisher(new AtomicReference<>(), inbox); // nothing to read from
+    ActorId self = new ActorId(0, 1);
+    var seqs = SeqRange.upTo(new Seq(0));
+    var chunk =
+        new Changeset.Full(self, new DbVersion(1), List.of(), seqs, seqs.last(), new Timestamp(1));
+    producer.committed(
+        new Commit(
+            ActorVersions.EMPTY, chunk.version(), chunk.lastSeq(), chunk.timestamp(), chunk));
+    assertThat(input()).isEqualTo(new Input.Committed(ActorVersions.EMPTY, List.of(chunk)));
+  }
+
+  private Input input() throws InterruptedException {
+    return Taken.input(inbox);
+  }
+}

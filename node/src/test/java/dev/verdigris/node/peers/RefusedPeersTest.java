@@ -1,0 +1,103 @@
+package dev.verdigris.node.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import dev.verdigris.net.QuicTransport;
+import dev.verdigris.net.TransportConfig;
+import dev.verdigris.net.tls.CertificateAuthority;
+import dev.verdigris.net.tls.TlsIdentity;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.slf4j.LoggerFactory;
+
+/// What the log says where nodes do not accept each other's certificates.
+@Isolated // agents that start beside it set up the log anew, without our listener
+class RefusedPeersTest {
+  private final Logger logger = (Logger) LoggerFactory.getLogger("dev.verdigris.net");
+  private final Queue<String> lines = new ConcurrentLinkedQueue<>();
+  private final AppenderBase<ILoggingEvent> appender =
+      new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+          lines.add(event.getFormattedMessage());
+        }
+      };
+  private final Instant now = Instant.now();
+  private final CertificateAuthority authority = CertificateAuthority.create(now);
+
+  @BeforeEach
+  void listen() {
+    appender.start();
+    logger.addAppender(appender);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(appender);
+  }
+
+  private TlsIdentity identity(CertificateAuthority issuer, String address) throws Exception {
+    return new TlsIdentity(
+        issuer.issueServer(List.of(InetAddress.getByName(address)), List.of(), now),
+        List.of(issuer.credentials().certificate()),
+        issuer.issueClient(now));
+  }
+
+  private static QuicTransport start(TlsIdentity identity) throws Exception {
+    var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return QuicTransport.start(TransportConfig.at(anyPort), identity, new PeerLink(new Inbox()));
+  }
+
+  /// Has one node dial another, until the log has a line with each of these.
+  private void dialled(TlsIdentity from, TlsIdentity to, String... expected) throws Exception {
+    try (var dialled = start(to);
+        var dialling = start(from)) {
+      dialling.sendUni(dialled.localAddress(), new byte[1]);
+      await()
+          .atMost(Taken.SOON)
+          .untilAsserted(
+              () ->
+                  assertThat(expected)
+                      .allSatisfy(
+                          words -> assertThat(lines).anyMatch(line -> line.contains(words))));
+    }
+  }
+
+  @Test
+  void aCertificateForAnotherAddressIsNamedByBothSides() throws Exception {
+    dialled(
+        identity(authority, "127.0.0.1"),
+        identity(authority, "192.0.2.1"),
+        "No subject alternative names matching IP address 127.0.0.1",
+        "may not accept our certificate");
+  }
+
+  @Test
+  void aClientOfAnotherAuthorityIsNamedByBothSides() throws Exception {
+    var stranger = identity(CertificateAuthority.create(now), "127.0.0.1");
+    var own = identity(authority, "127.0.0.1");
+    dialled(
+        new TlsIdentity(stranger.server(), own.authorities(), stranger.client()),
+        own,
+        "of a peer that dialled us",
+        "does not accept our certificate");
+  }
+
+  @Test
+  void aPeerWithoutTheCertificateThatIsWantedIsToldSo() throws Exception {
+    dialled(
+        TlsIdentity.throwAway(), identity(authority, "127.0.0.1"), "gossip.tls.client names none");
+  }
+}

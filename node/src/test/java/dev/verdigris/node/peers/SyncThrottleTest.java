@@ -1,0 +1,40 @@
+package dev.verdigris.node.peers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class SyncThrottleTest {
+  private static final long WORK = 10_000_000;
+
+  /// How long 100 pieces of work take, pauses included, in units of one piece.
+  private static double duration(int processors, boolean clientsWrite) {
+    var pace = new SyncThrottle(processors);
+    long now = 0;
+    for (int i = 0; i < 100; i++) {
+      now += WORK;
+      now += pace.pauseAfter(WORK, clientsWrite ? i : 0, now);
+    }
+    return (double) now / WORK;
+  }
+
+  @Test
+  void whileClientsWriteASyncTakesItsShareOfTheProcessors() {
+    assertThat(duration(2, true)).isBetween(390.0, 400.0);
+    assertThat(duration(4, true)).isBetween(195.0, 200.0);
+    assertThat(duration(16, true)).isEqualTo(100);
+  }
+
+  @Test
+  void whileNobodyWritesItGoesAsFastAsItCan() {
+    assertThat(duration(2, false)).isEqualTo(100);
+  }
+
+  @Test
+  void smallAnswersAreNeverHeldBack() {
+    var pace = new SyncThrottle(1);
+    assertThat(pace.pauseAfter(1, 1, 1)).isZero();
+    assertThat(pace.pauseAfter(SyncThrottle.WORK_NANOS_MIN - 2, 2, 2)).isZero();
+    assertThat(pace.pauseAfter(1, 3, 3)).isPositive();
+  }
+}

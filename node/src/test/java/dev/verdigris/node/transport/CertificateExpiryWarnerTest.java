@@ -1,0 +1,45 @@
+package dev.verdigris.node.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.verdigris.net.tls.CertificateAuthority;
+import dev.verdigris.net.tls.TlsIdentity;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CertificateExpiryWarnerTest {
+  @Test
+  void certificatesAreToldOfAMonthBeforeTheyEndAndAfterwards() {
+    Instant made = Instant.parse("2026-01-01T00:00:00Z");
+    CertificateAuthority authority = CertificateAuthority.create(made);
+    var server = authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), made);
+    var client = authority.issueClient(made.plus(Duration.ofDays(100)));
+    var root = authority.credentials().certificate();
+    var identity = new TlsIdentity(server, List.of(root), client);
+
+    Instant end = made.plus(CertificateAuthority.CERTIFICATE_LIFETIME);
+    assertThat(CertificateExpiryWarner.ending(identity, end.minus(Duration.ofDays(31)))).isEmpty();
+    assertThat(CertificateExpiryWarner.ending(identity, end.minus(Duration.ofDays(29))))
+        .containsExactly(server.certificate());
+    assertThat(
+            CertificateExpiryWarner.ending(
+                identity, made.plus(CertificateAuthority.AUTHORITY_LIFETIME)))
+        .containsExactly(server.certificate(), client.certificate(), root);
+  }
+
+  @Test
+  void certificatesThatAreNotValidYetAreToldOfAtOnce() {
+    Instant made = Instant.parse("2026-01-01T00:00:00Z");
+    CertificateAuthority authority = CertificateAuthority.create(made);
+    var server =
+        authority.issueServer(
+            List.of(InetAddress.getLoopbackAddress()), List.of(), made.plus(Duration.ofDays(1)));
+    var identity = new TlsIdentity(server, List.of(authority.credentials().certificate()), null);
+
+    assertThat(CertificateExpiryWarner.early(identity, made)).containsExactly(server.certificate());
+    assertThat(CertificateExpiryWarner.early(identity, made.plus(Duration.ofDays(1)))).isEmpty();
+  }
+}
