@@ -28,6 +28,7 @@
     <module>server/http</module>
     <module>server/postgres</module>
     <module>engine/net</module>
+    <module>node</module>
     <module>server/metrics</module>
     <module>clients/java</module>
     <module>server/templates</module>
@@ -164,6 +165,11 @@
       <dependency>
         <groupId>dev.verdigris</groupId>
         <artifactId>verdigris-consul</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.verdigris</groupId>
+        <artifactId>verdigris-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

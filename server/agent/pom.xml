@@ -21,6 +21,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.verdigris</groupId>
+      <artifactId>verdigris-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.verdigris</groupId>
       <artifactId>verdigris-core</artifactId>
     </dependency>
     <dependency>
@@ -68,10 +72,6 @@
       <artifactId>verdigris-consul</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-resolver-dns</artifactId>
-    </dependency>
-    <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
@@ -90,10 +90,6 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

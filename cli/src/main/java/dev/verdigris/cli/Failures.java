@@ -1,14 +1,14 @@
 package dev.verdigris.cli;
 
 import dev.verdigris.agent.AgentException;
-import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.cli.devcluster.TopologyException;
 import dev.verdigris.cli.input.InputException;
 import dev.verdigris.cli.nodes.NodeFailed;
 import dev.verdigris.client.ClientException;
 import dev.verdigris.config.ConfigException;
-import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.files.FileProblem;
+import dev.verdigris.node.storage.BackupRefused;
 import java.io.IOException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.verdigris.cli;
 
-import dev.verdigris.node.storage.DatabaseLock;
-import dev.verdigris.node.storage.BackupProgress;
-import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.backup.Restore;
 import dev.verdigris.backup.Restore.Identity;
+import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.DatabaseLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

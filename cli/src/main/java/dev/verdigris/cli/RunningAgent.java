@@ -25,8 +25,8 @@ final class RunningAgent {
     this.manager = manager;
     Thread.setDefaultUncaughtExceptionHandler(agent::threadDied);
     Runtime.getRuntime().addShutdownHook(new Thread(this::closeAndHalt, "shutdown"));
-    agent.whenToldToStop(() -> System.exit(ExitCode.OK));
-    manager.ready(agent::condition);
+    agent.onShutdownRequest(() -> System.exit(ExitCode.OK));
+    manager.ready(agent::statusLine);
   }
 
   /// Returns why the node failed, when it has; the process is to end with an error then.

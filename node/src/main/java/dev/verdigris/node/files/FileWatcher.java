@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Files are looked at by their names, so that one which is replaced is seen, also if it is reached
 /// through links, as in Kubernetes. The system would tell of changes, but only of all in a folder,
 /// and a database in it changes thousands of times a second.
-final class FileWatcher {
+public final class FileWatcher {
   /// @param identity tells a file from another that took its place
   private record Stamp(FileTime modified, long bytes, @Nullable Object identity) {
     static final Stamp NONE = new Stamp(FileTime.fromMillis(0), 0, null);
@@ -25,14 +25,14 @@ final class FileWatcher {
   private List<Stamp> told;
 
   /// @param files that are known as they are now
-  FileWatcher(List<Path> files) {
+  public FileWatcher(List<Path> files) {
     this.files = List.copyOf(files);
     this.told = stamps();
     this.seen = told;
   }
 
   /// Has the next look tell of the files in any case, as they may have changed before this began.
-  FileWatcher asIfNew() {
+  public FileWatcher asIfNew() {
     told = List.of();
     return this;
   }
@@ -40,7 +40,7 @@ final class FileWatcher {
   /// Looks at the files. To be called at even intervals.
   ///
   /// @return whether they are others than when this was last true, and were so at the last look
-  boolean haveCome() {
+  public boolean haveCome() {
     List<Stamp> now = stamps();
     boolean come = !now.equals(told) && now.equals(seen);
     if (come) {

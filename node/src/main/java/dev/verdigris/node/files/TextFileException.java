@@ -7,7 +7,7 @@ public final class TextFileException extends IOException {
   private static final long serialVersionUID = 1;
 
   /// @param line from 1; 0 if it is not about one
-  TextFileException(String file, int line, String problem) {
+  public TextFileException(String file, int line, String problem) {
     super(file + (line == 0 ? "" : " line " + line) + " " + problem);
   }
 }

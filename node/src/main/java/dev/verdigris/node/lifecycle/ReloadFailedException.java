@@ -2,10 +2,10 @@ package dev.verdigris.node.lifecycle;
 
 /// A part of the node cannot go by what the configuration says now, and goes on as before. The
 /// message says which one, and why.
-final class ReloadFailedException extends Exception {
+public final class ReloadFailedException extends Exception {
   private static final long serialVersionUID = 1;
 
-  ReloadFailedException(String message, Throwable cause) {
+  public ReloadFailedException(String message, Throwable cause) {
     super(message, cause);
   }
 }

@@ -6,14 +6,14 @@ import java.util.Deque;
 
 /// What has been started, to be closed in reverse. A part that fails to close does not keep the
 /// others open.
-final class ShutdownStack implements AutoCloseable {
+public final class ShutdownStack implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ShutdownStack.class.getName());
 
   private record Part(String name, AutoCloseable what) {}
 
   private final Deque<Part> open = new ArrayDeque<>();
 
-  <T extends AutoCloseable> T add(String name, T what) {
+  public <T extends AutoCloseable> T add(String name, T what) {
     open.push(new Part(name, what));
     return what;
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Commits that wait are one input: what goes to a peer together costs little more than one alone.
 ///
 /// Any thread may put; only the loop takes.
-final class Inbox {
+public final class Inbox {
   static final int INPUTS_MAX = 4_096;
   static final int MESSAGES_MAX = 16_384;
 
@@ -36,7 +36,7 @@ final class Inbox {
   static final long PRODUCED_BYTES_MAX = 4 << 20;
 
   /// Something for the loop to do: an input for the node, or a question to it.
-  sealed interface Item {
+  public sealed interface Item {
     record ForNode(Input input) implements Item {}
 
     record Ask(Runnable question) implements Item {}
@@ -76,7 +76,7 @@ final class Inbox {
   /// Adds items that belong together, waiting while the queue is full.
   ///
   /// @return false if the inbox is closed; nothing of it is in it
-  boolean put(Item... items) throws InterruptedException {
+  public boolean put(Item... items) throws InterruptedException {
     return add(true, items);
   }
 
@@ -97,7 +97,7 @@ final class Inbox {
 
   /// Tells that a batch is applied, as [#put]. Unless something is missing or waits for that, the
   /// loop finds it when it is next woken.
-  void applied(Input.Applied applied) throws InterruptedException {
+  public void applied(Input.Applied applied) throws InterruptedException {
     boolean isUrgent = applied.parked();
     for (ActorVersions book : applied.books().values()) {
       isUrgent |= !book.isComplete();
@@ -167,7 +167,7 @@ final class Inbox {
 
   /// Adds a message from a peer, or what else may get lost, without waiting; at the limit the
   /// oldest makes room.
-  void offer(Input message) {
+  public void offer(Input message) {
     Runnable sleeper;
     lock.lock();
     try {
@@ -268,7 +268,7 @@ final class Inbox {
   }
 
   /// How many messages from peers were dropped at the limit.
-  long dropped() {
+  public long dropped() {
     lock.lock();
     try {
       return dropped;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// come with the commit; the others are read back, in their order, and may be overtaken. None is
 /// read back before the first peer is up, as when the first node of a cluster is filled: who comes
 /// later syncs.
-final class LocalChangePublisher {
+public final class LocalChangePublisher {
   /// Commits that may wait to be read back. Beyond it the oldest is not broadcast; sync brings
   /// it.
   static final int COMMITS_WAITING_MAX = 8_192;
@@ -33,24 +33,24 @@ final class LocalChangePublisher {
   private record Job(DbVersion version, boolean onlyEnd) {}
 
   /// @param store set before the first commit
-  LocalChangePublisher(AtomicReference<@Nullable Store> store, Inbox inbox) {
+  public LocalChangePublisher(AtomicReference<@Nullable Store> store, Inbox inbox) {
     this.store = store;
     this.inbox = inbox;
     this.thread = Thread.ofVirtual().name("producer").unstarted(this::run);
   }
 
-  void start() {
+  public void start() {
     thread.start();
   }
 
   /// There is somebody to tell.
-  void peerIsUp() {
+  public void peerIsUp() {
     hasHadPeer = true;
   }
 
   /// Takes a commit on the writer's thread, in the order of commits. Waits if the loop is far
   /// behind: then writers wait too.
-  void committed(Commit commit) {
+  public void committed(Commit commit) {
     Changeset.Full all = commit.changes();
     try {
       inbox.committed(commit.book(), all);
@@ -63,7 +63,7 @@ final class LocalChangePublisher {
   }
 
   /// Hands the last chunk of a version to the loop once more.
-  void again(DbVersion version) {
+  public void again(DbVersion version) {
     enqueue(new Job(version, true));
   }
 
@@ -120,11 +120,11 @@ final class LocalChangePublisher {
   }
 
   /// How many commits were not broadcast because too many waited or they could not be read.
-  long skipped() {
+  public long skipped() {
     return skipped.sum();
   }
 
-  void close() throws InterruptedException {
+  public void close() throws InterruptedException {
     thread.interrupt();
     thread.join();
   }

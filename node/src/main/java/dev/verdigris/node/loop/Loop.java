@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It has no thread of its own. It is a guest on an event loop of the transport, so that most of
 /// what peers send, and what is sent to them, is not handed from thread to thread.
-final class Loop {
+public final class Loop {
   /// Steps in a row before others on the thread have their turn.
   static final int STEPS_MAX = 64;
 
@@ -54,7 +54,7 @@ final class Loop {
   /// @param thread the only one that touches the node; it outlives the loop
   /// @param driver carries out everything but timers; must not block
   /// @param failed told once, on the loop's thread, if it ends by anything but [#close]
-  Loop(
+  public Loop(
       NodeStateMachine node,
       Inbox inbox,
       Supplier<Moment> clock,
@@ -70,7 +70,7 @@ final class Loop {
     this.gathering = new CommitBatchPolicy(clock.get());
   }
 
-  void start() {
+  public void start() {
     thread.execute(
         () -> {
           run(
@@ -197,12 +197,12 @@ final class Loop {
   /// Asks the node something on its own thread and waits for the answer.
   ///
   /// @return null if the loop has ended, or ends before it comes to the question
-  <T> @Nullable T ask(Function<NodeStateMachine, T> question) throws InterruptedException {
+  public <T> @Nullable T ask(Function<NodeStateMachine, T> question) throws InterruptedException {
     return askNow((asked, _) -> question.apply(asked));
   }
 
   /// [#ask] for what depends on the time at which it is answered.
-  <T> @Nullable T askNow(BiFunction<NodeStateMachine, Moment, T> question)
+  public <T> @Nullable T askNow(BiFunction<NodeStateMachine, Moment, T> question)
       throws InterruptedException {
     var answer = new CompletableFuture<T>();
     boolean asked =
@@ -227,7 +227,7 @@ final class Loop {
   }
 
   /// Lets the loop finish what is in its inbox, and ends it.
-  void close() throws InterruptedException {
+  public void close() throws InterruptedException {
     inbox.close();
     try {
       ended.get();

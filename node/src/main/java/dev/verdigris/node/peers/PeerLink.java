@@ -6,6 +6,9 @@ import dev.verdigris.net.MalformedFrame;
 import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportHandler;
 import dev.verdigris.net.Unreachable;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.transport.Addresses;
+import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.wire.Decoded;
@@ -17,7 +20,7 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /// Turns what peers send into inputs for the loop.
-final class PeerLink implements TransportHandler {
+public final class PeerLink implements TransportHandler {
   private static final System.Logger LOG = System.getLogger(PeerLink.class.getName());
 
   private final Inbox inbox;
@@ -25,12 +28,12 @@ final class PeerLink implements TransportHandler {
   private volatile @Nullable SyncSessions sessions;
   private volatile @Nullable QuicTransport transport;
 
-  PeerLink(Inbox inbox) {
+  public PeerLink(Inbox inbox) {
     this.inbox = inbox;
   }
 
   /// Conversations are refused until this is called.
-  void attach(QuicTransport to, SyncSessions with) {
+  public void attach(QuicTransport to, SyncSessions with) {
     transport = to;
     sessions = with;
   }

@@ -1,9 +1,14 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.node.storage.BackupRefused;
-import dev.verdigris.node.storage.SnapshotStagingArea;
-import dev.verdigris.config.Config;
 import dev.verdigris.model.MalformedMessage;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.DatabaseLock;
+import dev.verdigris.node.storage.RetiredDatabases;
+import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.node.storage.SnapshotStagingArea;
+import dev.verdigris.node.storage.Stores;
+import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.PeerSnapshot;
@@ -24,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Takes a snapshot of a peer's database for a node that lacks nearly all of it. Once it is here
 /// and fit for this node, the node begins anew [with it][#putInPlace]. Until then it serves what
 /// it has.
-final class SnapshotReceiver implements AutoCloseable {
+public final class SnapshotReceiver implements AutoCloseable {
   /// Who holds more than one in so many bytes of a snapshot does not begin anew: what it holds
   /// would have to be brought over while it stands still.
   private static final int HELD_PART_MAX = 4;
@@ -34,7 +39,7 @@ final class SnapshotReceiver implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(SnapshotReceiver.class.getName());
 
-  private final Config.Db config;
+  private final StorageSettings settings;
   private final SchemaReconciler schema;
   private final HybridClock clock;
   private final Runnable beginAnew;
@@ -44,13 +49,13 @@ final class SnapshotReceiver implements AutoCloseable {
 
   /// @param takes whether any is taken
   /// @param beginAnew called once a snapshot is ready
-  SnapshotReceiver(
-      Config.Db config,
+  public SnapshotReceiver(
+      StorageSettings settings,
       SchemaReconciler schema,
       HybridClock clock,
       boolean takes,
       Runnable beginAnew) {
-    this.config = config;
+    this.settings = settings;
     this.schema = schema;
     this.clock = clock;
     this.beginAnew = beginAnew;
@@ -63,7 +68,7 @@ final class SnapshotReceiver implements AutoCloseable {
     if (isInVain
         || ready != null
         || !FrameCompressor.isAvailable()
-        || config.path().toFile().length() > bytes / HELD_PART_MAX) {
+        || settings.database().toFile().length() > bytes / HELD_PART_MAX) {
       return false;
     }
     try {
@@ -79,7 +84,7 @@ final class SnapshotReceiver implements AutoCloseable {
   }
 
   private Optional<String> obstacle(long bytes) {
-    Path database = config.path();
+    Path database = settings.database();
     if (!SnapshotSender.isRoomFor(2 * bytes, database)) {
       return Optional.of("there is little room on its disk");
     }
@@ -118,7 +123,8 @@ final class SnapshotReceiver implements AutoCloseable {
         }
         try {
           passage =
-              SnapshotStagingArea.beside(config.path(), SnapshotStagingArea.Direction.FROM_PEER);
+              SnapshotStagingArea.beside(
+                  settings.database(), SnapshotStagingArea.Direction.FROM_PEER);
         } catch (BackupRefused another) {
           throw new IOException(another.getMessage(), another);
         } finally {
@@ -194,13 +200,13 @@ final class SnapshotReceiver implements AutoCloseable {
   /// node has got or written meanwhile. The node must be closed.
   ///
   /// @return whether that is done, or there was nothing to do
-  boolean putInPlace() {
+  public boolean putInPlace() {
     SnapshotStagingArea taken = ready;
     if (taken == null) {
       return true;
     }
     ready = null;
-    Path database = config.path();
+    Path database = settings.database();
     try (taken;
         DatabaseLock lock = DatabaseLock.takeToReplace(database)) {
       if (PeerSnapshot.hasLocal(database)) {
@@ -211,7 +217,7 @@ final class SnapshotReceiver implements AutoCloseable {
         PeerSnapshot.takeOver(replica, database);
       }
       taken.replaceDatabase();
-      lock.databaseReplaced(config.subscriptions());
+      lock.databaseReplaced(settings.liveQueryDirectory());
       return true;
     } catch (IOException | SqliteException | IllegalStateException | BackupRefused problem) {
       LOG.log(
@@ -223,7 +229,7 @@ final class SnapshotReceiver implements AutoCloseable {
   }
 
   /// Gives up a snapshot that was not put in place.
-  void discard() {
+  public void discard() {
     try (SnapshotStagingArea _ = ready) {
       ready = null;
     } catch (IOException problem) {

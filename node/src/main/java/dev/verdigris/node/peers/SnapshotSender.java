@@ -1,8 +1,9 @@
 package dev.verdigris.node.peers;
 
+import dev.verdigris.net.BiStream;
 import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.node.storage.SnapshotStagingArea;
-import dev.verdigris.net.BiStream;
+import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DiskSpace;
@@ -21,9 +22,9 @@ import java.util.concurrent.Semaphore;
 
 /// Gives snapshots of the database to peers that lack nearly all of it, one after the other, and
 /// no faster than clients can bear. Any thread.
-final class SnapshotSender implements AutoCloseable {
+public final class SnapshotSender implements AutoCloseable {
   /// What is smaller is there as soon change by change, and the peer need not begin anew.
-  static final long BYTES_MIN = 32L << 20;
+  public static final long BYTES_MIN = 32L << 20;
 
   /// Also packed, however badly, within what a message may have.
   private static final int PART_BYTES = WireFormat.SNAPSHOT_PART_BYTES_MAX / 2;
@@ -34,7 +35,7 @@ final class SnapshotSender implements AutoCloseable {
   private final Store store;
   private final Semaphore turn = new Semaphore(1);
 
-  SnapshotSender(Path database, Store store) {
+  public SnapshotSender(Path database, Store store) {
     this.database = database;
     this.store = store;
   }

@@ -7,6 +7,9 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.BiStream;
 import dev.verdigris.net.MalformedFrame;
 import dev.verdigris.net.QuicTransport;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.transport.Addresses;
+import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Need;
@@ -36,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The methods are called on the loop's thread and do not block; only [#accept] is called on a
 /// thread of the transport and returns when its session is over.
-final class SyncSessions implements AutoCloseable {
+public final class SyncSessions implements AutoCloseable {
   static final Duration OPEN_TIMEOUT = Duration.ofSeconds(5);
   static final Duration FIRST_FRAME_TIMEOUT = Duration.ofSeconds(5);
   static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
@@ -61,7 +64,7 @@ final class SyncSessions implements AutoCloseable {
   private final Map<SyncId, Session> sessions = new ConcurrentHashMap<>();
   private final AtomicLong accepted = new AtomicLong();
 
-  SyncSessions(
+  public SyncSessions(
       QuicTransport transport,
       Store store,
       Inbox inbox,
@@ -74,7 +77,7 @@ final class SyncSessions implements AutoCloseable {
     this.taker = taker;
   }
 
-  void open(SyncId id, NodeAddress to, SyncMessage.Start first) {
+  public void open(SyncId id, NodeAddress to, SyncMessage.Start first) {
     InetSocketAddress address = Addresses.socket(to);
     var session = new Session(id, address);
     sessions.put(id, session);
@@ -116,23 +119,23 @@ final class SyncSessions implements AutoCloseable {
     }
   }
 
-  void send(SyncId id, SyncMessage message) {
+  public void send(SyncId id, SyncMessage message) {
     job(id, new Job.Send(message));
   }
 
-  void serve(SyncId id, List<Need> needs) {
+  public void serve(SyncId id, List<Need> needs) {
     job(id, new Job.Serve(needs));
   }
 
-  void giveSnapshot(SyncId id) {
+  public void giveSnapshot(SyncId id) {
     job(id, new Job.GiveSnapshot());
   }
 
-  void takeSnapshot(SyncId id, long bytes) {
+  public void takeSnapshot(SyncId id, long bytes) {
     job(id, new Job.TakeSnapshot(bytes));
   }
 
-  void grant(SyncId id, int bytes) {
+  public void grant(SyncId id, int bytes) {
     Session session = sessions.get(id);
     if (session != null) {
       session.granted.release(bytes);
@@ -141,7 +144,7 @@ final class SyncSessions implements AutoCloseable {
 
   /// Ends the session in good order if it is done or refused, once what was asked before is
   /// written; breaks it off otherwise.
-  void close(SyncId id, SyncEnd end) {
+  public void close(SyncId id, SyncEnd end) {
     Session session = sessions.get(id);
     if (session == null) {
       return;

@@ -1,5 +1,7 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.storage.DatabaseLock;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.sqlite.SqliteException;
@@ -8,8 +10,8 @@ import java.lang.System.Logger.Level;
 
 /// Ends the node's actor, or the node, when going on would do harm, and sees to it that the next
 /// start knows.
-record ActorResetHandler(DatabaseLock lock, Failure failure) {
-  private static final System.Logger LOG = System.getLogger(Agent.class.getName());
+record ActorResetHandler(DatabaseLock lock, Termination termination) {
+  private static final System.Logger LOG = System.getLogger(NodeSupervisor.class.getName());
 
   /// Has an effect carried out, and ends the actor if that is what it announces.
   void after(Driver driver, Effect effect, long headFound) {
@@ -25,11 +27,11 @@ record ActorResetHandler(DatabaseLock lock, Failure failure) {
   void told(Event event, long headFound) {
     if (event instanceof Event.HistoryLost) {
       endActor(headFound);
-      failure.isOfActor();
+      termination.requestActorEnd();
     } else if (event instanceof Event.LeftBehind(_, _, var fence)) {
       try {
         lock.leaveBehind(fence);
-        failure.isOfActor();
+        termination.requestActorEnd();
       } catch (IOException unwritten) { // told again with the next sync
         LOG.log(
             Level.ERROR,
@@ -60,22 +62,22 @@ record ActorResetHandler(DatabaseLock lock, Failure failure) {
   void storeStopped(Throwable cause) {
     if (cause instanceof SqliteException failed && failed.isFailedSync()) {
       endActor(Long.MAX_VALUE);
-      failure.is(
-          new AgentException(
+      termination.fail(
+          new NodeException(
               "the disk has refused a sync and may have lost"
                   + " transactions: look after it. Started again, the node begins as a"
                   + " new actor",
               failed));
     } else if (cause instanceof SqliteException failed && failed.isFatal()) {
-      failure.is(
-          new AgentException(
+      termination.fail(
+          new NodeException(
               "the database can no longer be written: "
                   + failed.message()
                   + ". `verdigris db check` looks for damage; if there"
                   + " is any, give the node a backup or an empty file",
               failed));
     } else {
-      failure.is(cause);
+      termination.fail(cause);
     }
   }
 }

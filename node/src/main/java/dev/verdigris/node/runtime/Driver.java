@@ -1,22 +1,25 @@
 package dev.verdigris.node.runtime;
 
-import dev.verdigris.crr.merge.ParkedVersion;
-import dev.verdigris.model.Changeset;
 import dev.verdigris.model.NodeAddress;
 import dev.verdigris.net.QuicTransport;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.loop.LocalChangePublisher;
+import dev.verdigris.node.peers.SyncSessions;
+import dev.verdigris.node.storage.RetiredDatabases;
+import dev.verdigris.node.transport.Addresses;
+import dev.verdigris.node.transport.Bootstrap;
+import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
 import dev.verdigris.protocol.RememberedMember;
 import dev.verdigris.protocol.TombstoneGcState;
-import dev.verdigris.store.RemoteResult;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.wire.MessageCodec;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,39 +35,29 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   private final LocalChangePublisher producer;
   private final Bootstrap bootstrap;
   private final Inbox inbox;
-  private final RecentLag lag;
+  private final ChangeApplier applier;
   private final RetiredDatabases former;
-  private final MergeListener listener;
-  private final Consumer<Throwable> failed;
   private final DropLogAggregator announcer =
       new DropLogAggregator(System::nanoTime, EventLogger::tell);
 
   /// Made when the first peer that reads packed frames is there.
   private @Nullable FrameCompressor packer;
 
-  /// @param lag is told how long changes of others took
-  /// @param failed told if the database can no longer be written
-  Driver(
-      QuicTransport transport,
-      SyncSessions sessions,
-      Store store,
-      LocalChangePublisher producer,
-      Bootstrap bootstrap,
-      Inbox inbox,
-      RecentLag lag,
-      RetiredDatabases former,
-      MergeListener listener,
-      Consumer<Throwable> failed) {
-    this.transport = transport;
-    this.sessions = sessions;
-    this.store = store;
-    this.producer = producer;
-    this.bootstrap = bootstrap;
+  /// The targets of effects that involve peers.
+  record Network(QuicTransport transport, SyncSessions sessions, Bootstrap bootstrap) {}
+
+  /// The targets of effects that involve the database.
+  record Storage(Store store, LocalChangePublisher publisher, RetiredDatabases retired) {}
+
+  Driver(Network network, Storage storage, ChangeApplier applier, Inbox inbox) {
+    this.transport = network.transport();
+    this.sessions = network.sessions();
+    this.bootstrap = network.bootstrap();
+    this.store = storage.store();
+    this.producer = storage.publisher();
+    this.former = storage.retired();
+    this.applier = applier;
     this.inbox = inbox;
-    this.lag = lag;
-    this.former = former;
-    this.listener = listener;
-    this.failed = failed;
   }
 
   @Override
@@ -73,7 +66,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.Send(var to, Message.SwimPacket packet) ->
           transport.sendDatagram(Addresses.socket(to), MessageCodec.encode(packet));
       case Effect.Send(var to, Message.Push push) -> push(to, push);
-      case Effect.Apply(var batch) -> apply(batch);
+      case Effect.Apply(var batch) -> applier.apply(batch);
       case Effect.OpenSync(var id, var to, var first) -> sessions.open(id, to, first);
       case Effect.SendSync(var id, var message) -> sessions.send(id, message);
       case Effect.Serve(var id, var needs) -> sessions.serve(id, needs);
@@ -96,7 +89,7 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
       case Effect.Announce(var event) -> {
         announcer.tell(event);
         if (event instanceof Event.ClockBehind(var peer, var by)) {
-          lag.behind(peer, by);
+          applier.lag().behind(peer, by);
         } else if (event instanceof Event.MemberUp) {
           producer.peerIsUp();
         }
@@ -136,58 +129,6 @@ final class Driver implements Consumer<Effect>, AutoCloseable {
   public void close() {
     if (packer != null) {
       packer.close();
-    }
-  }
-
-  private void apply(List<Changeset> batch) {
-    long handed = System.nanoTime();
-    try {
-      store.apply(batch, result -> applied(batch, handed, result));
-    } catch (StoreException refused) {
-      LOG.log(Level.WARNING, "changes not applied reason={0}", refused.getMessage());
-      Throwable death = store.failure();
-      if (death != null) {
-        failed.accept(death);
-      }
-      // Not from here: the loop must not wait for room in its own inbox. Unanswered, the node
-      // would never apply anything again.
-      Thread.ofVirtual().name("refused").start(() -> tell(new Input.ApplyFailed()));
-    }
-  }
-
-  /// On the writer's thread.
-  ///
-  /// @param handed when the writer got the batch
-  private void applied(List<Changeset> batch, long handed, @Nullable RemoteResult result) {
-    if (result == null) {
-      tell(new Input.ApplyFailed());
-      return;
-    }
-    long took = System.nanoTime() - handed;
-    listener.merged(took);
-    long now = System.currentTimeMillis();
-    for (Changeset changeset : batch) {
-      if (changeset instanceof Changeset.Full full) {
-        listener.merged(
-            full,
-            lag.add(full.actor(), Duration.ofMillis(now - full.timestamp().unixMillis())),
-            took);
-      }
-    }
-    for (ParkedVersion parked : result.parked()) {
-      LOG.log(
-          Level.WARNING,
-          parked.held()
-              ? "version parked until the schema changes actor={0} version={1} reason={2}"
-              : "version not taken in, too many are parked actor={0} version={1} reason={2}",
-          parked.actor(),
-          parked.version(),
-          parked.reason());
-    }
-    try {
-      inbox.applied(new Input.Applied(result.books(), result.hasParked()));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
     }
   }
 

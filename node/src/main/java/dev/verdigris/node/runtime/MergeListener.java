@@ -4,7 +4,7 @@ import dev.verdigris.model.Changeset;
 import java.time.Duration;
 
 /// Told of changes of other nodes as they are written, on the writer's thread. Must be quick.
-interface MergeListener {
+public interface MergeListener {
   MergeListener NONE = new MergeListener() {};
 
   /// A batch is written.

@@ -8,4 +8,4 @@ import org.jspecify.annotations.Nullable;
 /// A member that is up, and how far it is behind us.
 ///
 /// @param behind null if it has not told yet what it holds
-record PeerBehind(ActorId actor, NodeAddress address, PeerLag.@Nullable Behind behind) {}
+public record PeerBehind(ActorId actor, NodeAddress address, PeerLag.@Nullable Behind behind) {}

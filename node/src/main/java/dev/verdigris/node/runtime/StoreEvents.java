@@ -1,5 +1,7 @@
 package dev.verdigris.node.runtime;
 
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.loop.LocalChangePublisher;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.StoreListener;

@@ -1,7 +1,7 @@
 package dev.verdigris.node.storage;
 
-import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.live.LiveQueries;
+import dev.verdigris.node.files.FileProblem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -61,24 +61,24 @@ public final class DatabaseLock implements AutoCloseable {
   /// Whether the node must begin as a new actor: the host went down while one ran on the
   /// database, or the last has [ended][#endActor]. The first is never noticed where the kernel
   /// does not name its boots, as only Linux does.
-  boolean actorEnded() {
+  public boolean actorEnded() {
     return actorEnded;
   }
 
   /// The fence behind which the last node has [found][#leaveBehind] the database; 0 if it has
   /// not.
-  long fence() {
+  public long fence() {
     return fence;
   }
 
   /// The last version of the actor that ended, if what follows in the database is not to be its;
   /// [Long#MAX_VALUE] if all is.
-  long lastOfEnded() {
+  public long lastOfEnded() {
     return lastOfEnded;
   }
 
   /// Notes that a node runs on the database from now on, until this is closed.
-  void nodeRuns() throws IOException {
+  public void nodeRuns() throws IOException {
     write(boot());
     endsInOrder = true;
   }
@@ -86,7 +86,7 @@ public final class DatabaseLock implements AutoCloseable {
   /// Has the next node on the database begin as a new actor. From any thread.
   ///
   /// @param last see [#lastOfEnded]
-  void endActor(long last) throws IOException {
+  public void endActor(long last) throws IOException {
     endsInOrder = false;
     write(ENDED + last + '.');
   }
@@ -94,7 +94,7 @@ public final class DatabaseLock implements AutoCloseable {
   /// Has the next node begin with an empty database. From any thread.
   ///
   /// @param peersFence see [dev.verdigris.protocol.GcWatermarks#fence]
-  void leaveBehind(long peersFence) throws IOException {
+  public void leaveBehind(long peersFence) throws IOException {
     endsInOrder = false;
     write(LEFT_BEHIND + peersFence + '.');
   }
@@ -128,7 +128,7 @@ public final class DatabaseLock implements AutoCloseable {
   }
 
   /// @throws IOException if another node has it, or the folder cannot be written
-  static DatabaseLock take(Path database) throws IOException {
+  public static DatabaseLock take(Path database) throws IOException {
     return take(database, "stop it, or give this one another db.path");
   }
 

@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Has the native libraries of QUIC, SQLite and zstd unpacked where they can be loaded: in the
 /// temporary folder, or else beside the database.
-final class NativeLibraries {
+public final class NativeLibraries {
   private static final System.Logger LOG = System.getLogger(NativeLibraries.class.getName());
 
   /// What each library asks for the folder, when it is loaded.
@@ -23,7 +23,7 @@ final class NativeLibraries {
   /// left beside it is removed.
   ///
   /// @throws IOException if there is no such folder; says what is wrong with those there are
-  static void prepare(Path database) throws IOException {
+  public static void prepare(Path database) throws IOException {
     Path beside = database.toAbsolutePath().resolveSibling(database.getFileName() + "-native");
     if (Files.isDirectory(beside)) {
       clear(beside);

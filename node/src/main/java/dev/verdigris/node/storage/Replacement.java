@@ -16,7 +16,7 @@ import java.util.List;
 /// Where there is one that SQLite can read, SQLite replaces its content in one transaction: so
 /// programs that have it open see the new one, and a crash leaves the former or the new. A file
 /// that SQLite cannot read is moved aside, since nobody can be using it.
-final class Replacement {
+public final class Replacement {
   /// How long to wait for another program that writes.
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(30);
 
@@ -24,7 +24,7 @@ final class Replacement {
   private final Path database;
   private final BackupProgress progress;
 
-  Replacement(StagingDirectory workplace, Path database, BackupProgress progress) {
+  public Replacement(StagingDirectory workplace, Path database, BackupProgress progress) {
     this.workplace = workplace;
     this.database = database;
     this.progress = progress;
@@ -32,7 +32,7 @@ final class Replacement {
 
   /// @param from only read, and by nobody else
   /// @param notes gets what the operator should know
-  void by(Path from, List<String> notes) throws IOException {
+  public void by(Path from, List<String> notes) throws IOException {
     if (!Files.exists(database) || Files.size(database) == 0) {
       place(from);
       return;
@@ -109,8 +109,8 @@ final class Replacement {
   private void place(Path from) throws IOException {
     Path made = workplace.file("placed.db");
     progress.at("copying", 0);
-    Snapshots.copy(from, made);
-    Snapshots.protect(from, made);
+    DatabaseFiles.copy(from, made);
+    DatabaseFiles.copyPermissions(from, made);
     for (String suffix : List.of("-wal", "-shm", "-journal")) {
       Files.deleteIfExists(sibling(suffix)); // of a database that is gone
     }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 ///
 /// One lies beside the node's as `DATABASE-behind-1`, or with the next number that is free, until
 /// what only it has is written again. Then it is `DATABASE-behind-1-done`, and nothing needs it.
-final class RetiredDatabases {
+public final class RetiredDatabases {
   private static final System.Logger LOG = System.getLogger(RetiredDatabases.class.getName());
   private static final String DONE = "-done";
   private static final int MAX = 1_000;
@@ -27,7 +27,7 @@ final class RetiredDatabases {
 
   private final Path database;
 
-  RetiredDatabases(Path database) {
+  public RetiredDatabases(Path database) {
     this.database = database.toAbsolutePath();
   }
 
@@ -36,7 +36,7 @@ final class RetiredDatabases {
   }
 
   /// Moves the database out of the way, if there is one. Nobody may have it open.
-  void setAside() throws IOException {
+  public void setAside() throws IOException {
     if (!Files.exists(database)) {
       return;
     }
@@ -74,19 +74,19 @@ final class RetiredDatabases {
   }
 
   /// Whether something is still to be written again.
-  boolean arePending() {
+  public boolean arePending() {
     return next().isPresent();
   }
 
   /// Goes on with [#writeAgain] if the node went down before it was done.
-  void goOn(Store store) {
+  public void goOn(Store store) {
     if (arePending() && store.standing().hasJoined()) {
       Thread.ofPlatform().name("write-again").start(() -> writeAgain(store));
     }
   }
 
   /// Writes again what only they have. On a platform thread, once the store holds what peers do.
-  void writeAgain(Store store) {
+  public void writeAgain(Store store) {
     try {
       for (Optional<Path> next = next(); next.isPresent(); next = next()) {
         Path aside = next.get();

@@ -1,6 +1,7 @@
 package dev.verdigris.node.storage;
 
-import dev.verdigris.config.Config;
+import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.settings.SchemaSettings;
 import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaRefused;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the database's schema as the files say, at the start and whenever it is asked to. Safe for
 /// any thread; the store does one schema after the other.
-final class SchemaReconciler {
+public final class SchemaReconciler {
   /// A schema may adopt tables that are full already, or make them anew.
   static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -32,57 +33,57 @@ final class SchemaReconciler {
   private final AtomicReference<@Nullable SchemaRefused> refusal = new AtomicReference<>();
   private volatile Map<String, SourceLocation> places = Map.of();
 
-  SchemaReconciler(Store store, Config.Db config) {
+  public SchemaReconciler(Store store, SchemaSettings settings) {
     this.store = store;
-    this.paths = config.schemaPaths();
-    this.ddl = config.ddl();
-    this.strict = config.schemaStrict();
+    this.paths = settings.paths();
+    this.ddl = settings.ddl();
+    this.strict = settings.strict();
   }
 
-  /// From now on the files are those that `config` names.
-  void use(Config.Db config) {
-    paths = config.schemaPaths();
-    ddl = config.ddl();
+  /// From now on the files are those that `settings` names.
+  public void use(SchemaSettings settings) {
+    paths = settings.paths();
+    ddl = settings.ddl();
   }
 
   /// What clients' statements do that change tables.
-  Ddl ddl() {
+  public Ddl ddl() {
     return ddl;
   }
 
   /// What became of the files.
   ///
   /// @param result null if there are no files
-  record Applied(@Nullable SchemaResult result, List<String> unreadable) {}
+  public record Applied(@Nullable SchemaResult result, List<String> unreadable) {}
 
-  List<Path> paths() {
+  public List<Path> paths() {
     return paths;
   }
 
   /// Where the files define tables, by their names.
-  Map<String, SourceLocation> places() {
+  public Map<String, SourceLocation> places() {
     return places;
   }
 
   /// Why the files were last refused, so that an older schema is in force; null if they were not.
-  @Nullable SchemaRefused refusal() {
+  public @Nullable SchemaRefused refusal() {
     return refusal.get();
   }
 
   /// Applies the files as the node starts. One that is refused leaves the schema that is stored.
   ///
-  /// @throws AgentException if it is refused and the node is not to start then
-  void start() throws AgentException {
+  /// @throws NodeException if it is refused and the node is not to start then
+  public void start() throws NodeException {
     try {
       Applied applied = apply(Permission.ADDITIVE);
       if (strict && !applied.unreadable().isEmpty()) {
-        throw new AgentException(
+        throw new NodeException(
             unreadable(applied.unreadable()).getMessage()
                 + "; db.schema_strict is set, so the node does not start");
       }
     } catch (SchemaRefused refused) {
       if (strict) {
-        throw new AgentException(
+        throw new NodeException(
             "schema refused: "
                 + refused.getMessage()
                 + "; db.schema_strict is set, so the node does not start",
@@ -94,7 +95,7 @@ final class SchemaReconciler {
   /// Reads the files again and applies them.
   ///
   /// @throws SchemaRefused if that is not possible; nothing was changed
-  Applied apply(Permission permission) {
+  public Applied apply(Permission permission) {
     SchemaFiles files = SchemaFiles.read(paths);
     try {
       files.unreadable().forEach(path -> LOG.log(Level.WARNING, "schema file left out: {0}", path));
@@ -127,7 +128,7 @@ final class SchemaReconciler {
   /// Makes a replica what the files say that is to take the place of the store's.
   ///
   /// @throws SchemaRefused if it cannot be, or if it has tables that this node would not have
-  void fit(Replica replica) {
+  public void fit(Replica replica) {
     SchemaFiles files = SchemaFiles.read(paths);
     if (!files.unreadable().isEmpty()) {
       throw unreadable(files.unreadable());

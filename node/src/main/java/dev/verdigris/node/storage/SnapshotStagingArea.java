@@ -66,7 +66,7 @@ public final class SnapshotStagingArea implements AutoCloseable {
     if (Files.exists(workplace.file("snapshot.db-wal"))) {
       throw new IOException("somebody has the snapshot open");
     }
-    Snapshots.protect(database, file());
+    DatabaseFiles.copyPermissions(database, file());
     try (Connection former = Connection.open(database, OpenMode.READ_WRITE)) {
       if (isAlone(former)) {
         former.exec("BEGIN EXCLUSIVE");

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// A folder beside a file in which the file is made, until it is whole and takes its name. Gone
 /// when this is closed. What a process leaves that was killed, the next one on the same file
 /// removes.
-final class StagingDirectory implements AutoCloseable {
+public final class StagingDirectory implements AutoCloseable {
   private final Path target;
   private final Path folder;
   private final FileChannel lock;
@@ -29,7 +29,7 @@ final class StagingDirectory implements AutoCloseable {
 
   /// @param suffix names the folder, after the file
   /// @throws BackupRefused if somebody is at work there
-  static StagingDirectory beside(Path target, String suffix) throws IOException {
+  public static StagingDirectory beside(Path target, String suffix) throws IOException {
     Path absolute = target.toAbsolutePath();
     Path folder = absolute.resolveSibling(absolute.getFileName() + suffix);
     Files.createDirectories(folder);
@@ -57,19 +57,19 @@ final class StagingDirectory implements AutoCloseable {
     return workplace;
   }
 
-  Path file(String name) {
+  public Path file(String name) {
     return folder.resolve(name);
   }
 
   /// Gives a file that was made here its name, durably. Whoever looks sees what was there before,
   /// or all of the new.
-  void publish(Path made) throws IOException {
+  public void publish(Path made) throws IOException {
     sync(made);
     Files.move(made, target, StandardCopyOption.ATOMIC_MOVE);
     sync(Objects.requireNonNull(target.getParent()));
   }
 
-  static void sync(Path path) throws IOException {
+  public static void sync(Path path) throws IOException {
     StandardOpenOption option =
         Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
     try (FileChannel file = FileChannel.open(path, option)) {

@@ -1,8 +1,8 @@
 package dev.verdigris.node.storage;
 
-import dev.verdigris.config.Config;
 import dev.verdigris.crr.tables.ForeignDatabase;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ReaperConfig;
@@ -19,24 +19,18 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 
 /// Opens the store as the configuration says.
-final class Stores {
+public final class Stores {
   private static final System.Logger LOG = System.getLogger(Stores.class.getName());
-  private static final int PAGE_KIB = 4;
-  private static final int CACHE_KIB_MIN = 64;
 
   private Stores() {}
 
   /// @throws IOException if the database cannot be opened; the message says what to do
-  static Store open(
-      Config.Db config,
-      Config.Perf perf,
-      ReaperConfig reaper,
-      HybridClock clock,
-      StoreListener listener)
+  public static Store open(
+      StorageSettings settings, ReaperConfig reaper, HybridClock clock, StoreListener listener)
       throws IOException {
-    Path path = config.path().toAbsolutePath();
+    Path path = settings.database().toAbsolutePath();
     try {
-      return Store.open(config(config, perf).with(reaper), clock, listener);
+      return Store.open(config(settings, reaper), clock, listener);
     } catch (ForeignDatabase e) {
       throw new IOException("cannot run on " + path + ": " + e.getMessage(), e);
     } catch (SqliteException e) {
@@ -44,30 +38,28 @@ final class Stores {
     }
   }
 
-  static StoreConfig config(Config.Db config, Config.Perf perf) {
-    Path path = config.path().toAbsolutePath();
+  public static StoreConfig config(StorageSettings settings, ReaperConfig reaper) {
+    Path path = settings.database().toAbsolutePath();
     var replica =
         new ReplicaConfig(
             new ReplicaConfig.Location.File(path),
             newActor(),
-            cacheKib(config.cacheSizeKib()),
-            switch (config.synchronous()) {
-              case NORMAL -> ReplicaConfig.Durability.NORMAL;
-              case FULL -> ReplicaConfig.Durability.FULL;
-            });
+            settings.cacheKib(),
+            settings.durability());
     return new StoreConfig(
-        replica,
-        StoreConfig.READERS_DEFAULT,
-        StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
-        perf.walThresholdMib() << 20);
+            replica,
+            StoreConfig.READERS_DEFAULT,
+            StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
+            settings.walThresholdMib() << 20)
+        .with(reaper);
   }
 
   /// Has the node begin as another actor: the last versions that the former gave out may be lost
   /// here, and must not be given out again.
   ///
   /// @param lastOfFormer see [Replica#takeIdentity]
-  static void takeIdentity(Config.Db config, long lastOfFormer) throws IOException {
-    Path path = config.path().toAbsolutePath();
+  public static void takeIdentity(Path database, long lastOfFormer) throws IOException {
+    Path path = database.toAbsolutePath();
     if (!Files.exists(path)) {
       return;
     }
@@ -108,19 +100,8 @@ final class Stores {
     };
   }
 
-  /// `PRAGMA cache_size` counts KiB if negative, pages if positive. What nobody has thought of is
-  /// no more than the heap may have: on a small host that is small.
-  private static int cacheKib(long configured) {
-    long kib = configured < 0 ? -configured : configured * PAGE_KIB;
-    if (configured == Config.Db.CACHE_SIZE_KIB
-        || configured == Config.Db.CACHE_SIZE_KIB_OF_CORROSION) {
-      kib = Math.min(kib, Runtime.getRuntime().maxMemory() >> 10);
-    }
-    return Math.clamp(kib, CACHE_KIB_MIN, Integer.MAX_VALUE);
-  }
-
   /// 16 random bytes in the form of a UUIDv4, as cr-sqlite makes them.
-  static ActorId newActor() {
+  public static ActorId newActor() {
     var bytes = new byte[ActorId.BYTES];
     new SecureRandom().nextBytes(bytes);
     bytes[6] = (byte) (bytes[6] & 0x0f | 0x40);

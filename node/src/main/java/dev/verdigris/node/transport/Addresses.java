@@ -1,6 +1,7 @@
 package dev.verdigris.node.transport;
 
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.node.lifecycle.NodeException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,11 +11,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Between the addresses of `core`, which are plain values, and those of sockets.
-final class Addresses {
+public final class Addresses {
   private Addresses() {}
 
   /// @param address resolved
-  static NodeAddress of(InetSocketAddress address) {
+  public static NodeAddress of(InetSocketAddress address) {
     return NodeAddress.of(address.getAddress().getAddress(), address.getPort());
   }
 
@@ -22,8 +23,8 @@ final class Addresses {
   /// the one they can mean. Of an IPv6 wildcard the IPv6 address, if there is any.
   ///
   /// @param all of this host
-  /// @throws AgentException if there are several, or none
-  static InetAddress told(InetAddress wildcard, Set<InetAddress> all) throws AgentException {
+  /// @throws NodeException if there are several, or none
+  static InetAddress told(InetAddress wildcard, Set<InetAddress> all) throws NodeException {
     List<InetAddress> outside =
         all.stream()
             .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
@@ -34,13 +35,13 @@ final class Addresses {
         alike.isEmpty() && wildcard instanceof Inet6Address ? outside : alike;
     return switch (candidates.size()) {
       case 0 ->
-          throw new AgentException(
+          throw new NodeException(
               "gossip.bind_addr stands for every address of this"
                   + " host, which has none yet that peers reach: start the node once the network"
                   + " is up, or set gossip.external_addr");
       case 1 -> candidates.getFirst();
       default ->
-          throw new AgentException(
+          throw new NodeException(
               "gossip.bind_addr stands for every address of this"
                   + " host, and peers must be told one: set gossip.external_addr to that which"
                   + " they reach, of "
@@ -50,7 +51,7 @@ final class Addresses {
     };
   }
 
-  static InetSocketAddress socket(NodeAddress address) {
+  public static InetSocketAddress socket(NodeAddress address) {
     try {
       return new InetSocketAddress(InetAddress.getByAddress(address.ip()), address.port());
     } catch (UnknownHostException impossible) {

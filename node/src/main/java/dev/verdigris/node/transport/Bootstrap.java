@@ -1,7 +1,7 @@
 package dev.verdigris.node.transport;
 
-import dev.verdigris.node.settings.BootstrapPeer;
 import dev.verdigris.model.NodeAddress;
+import dev.verdigris.node.settings.BootstrapPeer;
 import dev.verdigris.protocol.Input;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Differs from upstream: an entry that does not resolve leaves the others as they are, where
 /// upstream gives up the whole list.
-final class Bootstrap {
+public final class Bootstrap {
   /// Addresses taken from all entries together; what is beyond is left out with a warning.
   static final int ADDRESSES_MAX = 1_024;
 
@@ -29,19 +29,19 @@ final class Bootstrap {
 
   /// @param peers each as [BootstrapPeer] reads it
   /// @param self our own address, which is left out, as are addresses of the other IP family
-  Bootstrap(List<String> peers, InetSocketAddress self) {
+  public Bootstrap(List<String> peers, InetSocketAddress self) {
     this.peers = peers;
     this.self = self;
   }
 
   /// Asks others from now on.
-  void use(List<String> others) {
+  public void use(List<String> others) {
     peers = others;
   }
 
   /// What resolves now, each address once, and of every other peer why it gives none. One that
   /// gives only our own address is in neither.
-  Input.BootstrapResolved resolve() {
+  public Input.BootstrapResolved resolve() {
     var found = new LinkedHashSet<NodeAddress>();
     var unresolved = new TreeMap<String, String>();
     for (String peer : peers) {

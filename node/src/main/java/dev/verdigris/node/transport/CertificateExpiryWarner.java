@@ -11,7 +11,7 @@ import java.util.List;
 
 /// Says in time that certificates expire. Where they were all made on one day, they stop a whole
 /// cluster on another: connections go on, but no new one is made.
-final class CertificateExpiryWarner {
+public final class CertificateExpiryWarner {
   /// From so long before on it is said, once a day.
   static final Duration NOTICE = Duration.ofDays(30);
 
@@ -20,7 +20,7 @@ final class CertificateExpiryWarner {
 
   private CertificateExpiryWarner() {}
 
-  static void tell(TlsIdentity identity, Instant now) {
+  public static void tell(TlsIdentity identity, Instant now) {
     tell(identity.revocations(), now);
     for (X509Certificate certificate : early(identity, now)) {
       LOG.log(
@@ -46,7 +46,7 @@ final class CertificateExpiryWarner {
   }
 
   /// Says which lists of revoked certificates have not come in time. They count all the same.
-  static void tell(Revocations revocations, Instant now) {
+  public static void tell(Revocations revocations, Instant now) {
     for (RevocationList list : revocations.lists()) {
       if (list.isLate(now)) {
         LOG.log(

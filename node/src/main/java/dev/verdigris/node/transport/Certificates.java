@@ -5,6 +5,8 @@ import dev.verdigris.net.tls.CertificateValidator;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsFiles;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.node.files.FileWatcher;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -16,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes up certificates that are renewed on disk or configured anew, and has it said once a day
 /// when one expires. Any thread.
-final class Certificates implements AutoCloseable {
+public final class Certificates implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Certificates.class.getName());
 
   /// Between two looks at the files.
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  static final Duration REMINDER = Duration.ofDays(1);
+  public static final Duration REMINDER = Duration.ofDays(1);
 
   private final Consumer<TlsIdentity> user;
   private final InstantSource clock;
@@ -52,7 +54,7 @@ final class Certificates implements AutoCloseable {
   }
 
   /// Says what peers will have against them, and looks at the files until it is closed.
-  static Certificates watch(
+  public static Certificates watch(
       @Nullable TlsFiles files, TlsIdentity identity, InetAddress dialled, QuicTransport user) {
     return new Certificates(files, identity, dialled, user::use, InstantSource.system()).start();
   }
@@ -92,7 +94,7 @@ final class Certificates implements AutoCloseable {
   }
 
   /// Goes on with other files, or with none.
-  synchronized void use(@Nullable TlsFiles other) throws ReloadFailedException {
+  public synchronized void use(@Nullable TlsFiles other) throws ReloadFailedException {
     files = other;
     changes = changes(other);
     takeUp();

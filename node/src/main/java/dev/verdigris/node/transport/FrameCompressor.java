@@ -10,7 +10,7 @@ import java.util.Arrays;
 
 /// Makes frames smaller for peers that read packed ones: a kind byte, then the frame as zstd packs
 /// it (RFC 8878), its size in front. One thread at a time.
-final class FrameCompressor implements AutoCloseable {
+public final class FrameCompressor implements AutoCloseable {
   /// Smaller frames gain nothing worth the processor's time.
   static final int FRAME_BYTES_MIN = 1_024;
 
@@ -27,7 +27,7 @@ final class FrameCompressor implements AutoCloseable {
   private byte[] room = {};
 
   /// Whether zstd's native library loads here. Takes some milliseconds the first time.
-  static boolean isAvailable() {
+  public static boolean isAvailable() {
     try {
       return Zstd.compressBound(1) > 0;
     } catch (LinkageError missing) {
@@ -40,7 +40,7 @@ final class FrameCompressor implements AutoCloseable {
   }
 
   /// @return the frame itself if it is small or hardly gets smaller
-  byte[] pack(byte[] frame) {
+  public byte[] pack(byte[] frame) {
     if (frame.length < FRAME_BYTES_MIN) {
       return frame;
     }
@@ -59,7 +59,7 @@ final class FrameCompressor implements AutoCloseable {
   /// Packs a part of a file, however much that helps. Only the result is made anew.
   ///
   /// @param length of the part, which begins where the array does
-  byte[] packPart(byte[] part, int length) {
+  public byte[] packPart(byte[] part, int length) {
     int bound = (int) Zstd.compressBound(length);
     if (room.length < bound) {
       room = new byte[bound];
@@ -70,7 +70,7 @@ final class FrameCompressor implements AutoCloseable {
   /// Undoes [#packPart]. From any thread.
   ///
   /// @param bytesMax of the part
-  static byte[] unpackPart(byte[] packed, int bytesMax) throws MalformedMessage {
+  public static byte[] unpackPart(byte[] packed, int bytesMax) throws MalformedMessage {
     return unpack(packed, 0, Zstd.getFrameContentSize(packed), bytesMax);
   }
 
@@ -78,7 +78,7 @@ final class FrameCompressor implements AutoCloseable {
   ///
   /// @param bytesMax of the frame within
   /// @return `frame` itself if it is not packed
-  static byte[] unpack(byte[] frame, int bytesMax) throws MalformedMessage {
+  public static byte[] unpack(byte[] frame, int bytesMax) throws MalformedMessage {
     if (frame.length == 0 || frame[0] != WireFormat.PACKED) {
       return frame;
     }

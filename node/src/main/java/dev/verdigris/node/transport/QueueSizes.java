@@ -7,13 +7,13 @@ import dev.verdigris.statemachine.ProtocolConfig;
 
 /// Fits what may wait between nodes to a small heap, which the usual limits would fill. What is
 /// dropped sooner for it comes by sync.
-record QueueSizes(long heapBytes) {
-  static final QueueSizes OF_PROCESS = new QueueSizes(Runtime.getRuntime().maxMemory());
+public record QueueSizes(long heapBytes) {
+  public static final QueueSizes OF_PROCESS = new QueueSizes(Runtime.getRuntime().maxMemory());
 
   /// From here on the limits are as they are; below, they shrink with the heap.
   private static final long AMPLE_HEAP_BYTES = 1L << 30;
 
-  ProtocolConfig fit(ProtocolConfig node) {
+  public ProtocolConfig fit(ProtocolConfig node) {
     BroadcastLimits push = node.broadcast().limits();
     IntakeConfig intake = node.intake();
     return node.with(
@@ -43,7 +43,7 @@ record QueueSizes(long heapBytes) {
                 intake.batchBytesMax()));
   }
 
-  TransportLimits fit(TransportLimits all) {
+  public TransportLimits fit(TransportLimits all) {
     return new TransportLimits(
         all.peers(),
         all.inboundConnections(),

@@ -1,23 +1,23 @@
 package dev.verdigris.node.transport;
 
-import dev.verdigris.config.Config;
 import dev.verdigris.net.TransportHandler;
 import dev.verdigris.net.TransportStart;
 import dev.verdigris.net.tls.TlsException;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.node.settings.GossipSettings;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /// What the transport needs before it can listen, made by a thread of its own while the database is
 /// opened: together they are most of a node's start.
-final class TransportPreloader implements AutoCloseable {
+public final class TransportPreloader implements AutoCloseable {
   /// @param identity that the transport shows
-  record Made(TlsIdentity identity, TransportStart start) {}
+  public record Made(TlsIdentity identity, TransportStart start) {}
 
   private final FutureTask<Made> made;
 
-  private TransportPreloader(Config.Gossip config, TransportHandler handler) {
+  private TransportPreloader(GossipSettings config, TransportHandler handler) {
     made =
         new FutureTask<>(
             () -> {
@@ -27,14 +27,14 @@ final class TransportPreloader implements AutoCloseable {
   }
 
   /// Call when native libraries can be loaded.
-  static TransportPreloader begin(Config.Gossip config, TransportHandler handler) {
+  public static TransportPreloader begin(GossipSettings config, TransportHandler handler) {
     var ahead = new TransportPreloader(config, handler);
     Thread.ofPlatform().name("transport-ahead").daemon().start(ahead.made);
     return ahead;
   }
 
   /// Waits for it.
-  Made get() throws TlsException, IOException, InterruptedException {
+  public Made get() throws TlsException, IOException, InterruptedException {
     try {
       return made.get();
     } catch (ExecutionException failure) {

@@ -3,7 +3,6 @@ package dev.verdigris.node.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.verdigris.config.Config;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Changeset;
@@ -11,6 +10,8 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Seq;
 import dev.verdigris.model.SeqRange;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.storage.Stores;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
@@ -35,9 +36,8 @@ class LocalChangePublisherTest {
   private final BlockingQueue<Commit> commits = new ArrayBlockingQueue<>(8);
 
   private Store open() throws IOException {
-    var config = new Config.Db(folder.resolve("db.sqlite"), List.of(), false, -2_000);
-    return Stores.open(
-        config, new Config.Perf(64), ReaperConfig.OFF, new HybridClock(() -> 1), commits::add);
+    var config = StorageSettings.of(folder.resolve("db.sqlite"));
+    return Stores.open(config, ReaperConfig.OFF, new HybridClock(() -> 1), commits::add);
   }
 
   @Test

@@ -7,16 +7,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Takes from an inbox in place of the loop, and waits.
-final class Taken {
+public final class Taken {
   /// As long as the busiest machine may need; where all is well that costs nothing.
-  static final Duration SOON = Duration.ofSeconds(60);
+  public static final Duration SOON = Duration.ofSeconds(60);
 
   private Taken() {}
 
   /// Passes over the news that a connection has come up.
   ///
   /// @return null if nothing comes within `limit`, or the inbox is closed and empty
-  static Inbox.@Nullable Item within(Duration limit, Inbox inbox) throws InterruptedException {
+  public static Inbox.@Nullable Item within(Duration limit, Inbox inbox)
+      throws InterruptedException {
     Inbox.Item item = next(limit, inbox);
     return item instanceof Inbox.Item.ForNode(Input.Reached _) ? within(limit, inbox) : item;
   }
@@ -31,7 +32,7 @@ final class Taken {
   }
 
   /// The next input for the node.
-  static Input input(Inbox inbox) throws InterruptedException {
+  public static Input input(Inbox inbox) throws InterruptedException {
     if (within(SOON, inbox) instanceof Inbox.Item.ForNode(var input)) {
       return input;
     }

@@ -10,6 +10,8 @@ import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.tls.CertificateAuthority;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.loop.Taken;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;

@@ -3,8 +3,13 @@ package dev.verdigris.node.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.config.Config;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.settings.SchemaSettings;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.node.storage.Stores;
+import dev.verdigris.node.transport.FrameCompressor;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.PeerSnapshot;
 import dev.verdigris.store.ReaperConfig;
@@ -34,18 +39,16 @@ class SnapshotReceiverTest {
   private final ShutdownStack parts = new ShutdownStack();
   private final AtomicInteger begunAnew = new AtomicInteger();
   @TempDir private Path folder;
-  private Config.Db config;
+  private StorageSettings config;
   private Store store;
   private SnapshotReceiver taker;
 
   @BeforeEach
   void aNewNode() throws Exception {
     Path schema = Files.writeString(folder.resolve("schema.sql"), TABLE);
-    config = new Config.Db(folder.resolve("state.db"), List.of(schema), false, -2_000);
-    store =
-        parts.add(
-            "store", Stores.open(config, new Config.Perf(64), ReaperConfig.OFF, clock, _ -> {}));
-    var keeper = new SchemaReconciler(store, config);
+    config = StorageSettings.of(folder.resolve("state.db"));
+    store = parts.add("store", Stores.open(config, ReaperConfig.OFF, clock, _ -> {}));
+    var keeper = new SchemaReconciler(store, SchemaSettings.of(List.of(schema)));
     keeper.start();
     taker = new SnapshotReceiver(config, keeper, clock, true, begunAnew::incrementAndGet);
   }
@@ -91,7 +94,7 @@ class SnapshotReceiverTest {
     parts.close();
     taker.close();
     assertThat(taker.putInPlace()).isTrue();
-    try (Replica fresh = Replica.open(ReplicaConfig.file(config.path(), null), clock)) {
+    try (Replica fresh = Replica.open(ReplicaConfig.file(config.database(), null), clock)) {
       assertThat(fresh.actor()).isNotEqualTo(store.actor());
       assertThat(fresh.books()).containsOnlyKeys(PEER, store.actor());
     }
@@ -145,6 +148,6 @@ class SnapshotReceiverTest {
 
   @Test
   void whoHoldsMuchDoesNotBeginAnew() throws Exception {
-    assertThat(taker.wants(config.path().toFile().length() * 3)).isFalse();
+    assertThat(taker.wants(config.database().toFile().length() * 3)).isFalse();
   }
 }

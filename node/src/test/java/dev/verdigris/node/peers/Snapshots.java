@@ -1,26 +1,29 @@
 package dev.verdigris.node.peers;
 
-import dev.verdigris.config.Config;
 import dev.verdigris.net.QuicTransport;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.settings.SchemaSettings;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.store.Store;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.List;
 
 /// Syncs of a node that gives no snapshots and takes none.
-final class Snapshots {
+public final class Snapshots {
   private Snapshots() {}
 
-  static SyncSessions none(QuicTransport transport, Store store, Inbox inbox) {
-    var config = new Config.Db(Path.of("none"), List.of(), false, -2_000);
+  public static SyncSessions none(QuicTransport transport, Store store, Inbox inbox) {
+    var config = StorageSettings.of(Path.of("none"));
     return new SyncSessions(
         transport,
         store,
         inbox,
-        new SnapshotSender(config.path(), store),
+        new SnapshotSender(config.database(), store),
         new SnapshotReceiver(
             config,
-            new SchemaReconciler(store, config),
+            new SchemaReconciler(store, SchemaSettings.of(List.of())),
             new HybridClock(() -> 1),
             false,
             () -> {}));

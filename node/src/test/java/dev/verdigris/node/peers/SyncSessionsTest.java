@@ -3,7 +3,6 @@ package dev.verdigris.node.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.config.Config;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.Change;
@@ -24,6 +23,12 @@ import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.TransportLimits;
 import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.loop.Taken;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.storage.Stores;
+import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Need;
@@ -67,12 +72,10 @@ class SyncSessionsTest {
   /// A node without a loop: the test reads the inbox itself. It dials itself.
   @BeforeEach
   void start() throws Exception {
-    var config = new Config.Db(folder.resolve("db.sqlite"), List.of(), false, -2_000);
+    var config = StorageSettings.of(folder.resolve("db.sqlite"));
     store =
         parts.add(
-            "store",
-            Stores.open(
-                config, new Config.Perf(64), ReaperConfig.OFF, new HybridClock(() -> 1), _ -> {}));
+            "store", Stores.open(config, ReaperConfig.OFF, new HybridClock(() -> 1), _ -> {}));
     var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var link = new PeerLink(inbox);
     transport =

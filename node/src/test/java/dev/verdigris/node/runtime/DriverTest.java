@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.config.Config;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -21,6 +20,16 @@ import dev.verdigris.net.TransportConfig;
 import dev.verdigris.net.TransportLimits;
 import dev.verdigris.net.TransportTimes;
 import dev.verdigris.net.tls.TlsIdentity;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.loop.LocalChangePublisher;
+import dev.verdigris.node.loop.Taken;
+import dev.verdigris.node.peers.PeerLink;
+import dev.verdigris.node.peers.Snapshots;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.storage.RetiredDatabases;
+import dev.verdigris.node.storage.Stores;
+import dev.verdigris.node.transport.Bootstrap;
 import dev.verdigris.protocol.Effect;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Identity;
@@ -52,19 +61,17 @@ class DriverTest {
   private final Inbox inbox = new Inbox();
   private final ShutdownStack parts = new ShutdownStack();
   private Store store;
-  private final RecentLag lag = new RecentLag(System::nanoTime);
   private LocalChangePublisher producer;
   private Driver driver;
 
   @BeforeEach
   void start() throws Exception {
-    var config = new Config.Db(folder.resolve("db.sqlite"), List.of(), false, -2_000);
+    var config = StorageSettings.of(folder.resolve("db.sqlite"));
     store =
         parts.add(
             "store",
             Stores.open(
                 config,
-                new Config.Perf(64),
                 ReaperConfig.OFF,
                 new HybridClock(() -> 1),
                 commit -> producer.committed(commit)));
@@ -80,16 +87,13 @@ class DriverTest {
                 new PeerLink(inbox)));
     driver =
         new Driver(
-            transport,
-            Snapshots.none(transport, store, inbox),
-            store,
-            producer,
-            new Bootstrap(List.of(), anyPort),
-            inbox,
-            lag,
-            new RetiredDatabases(folder.resolve("db.sqlite")),
-            MergeListener.NONE,
-            _ -> {});
+            new Driver.Network(
+                transport,
+                Snapshots.none(transport, store, inbox),
+                new Bootstrap(List.of(), anyPort)),
+            new Driver.Storage(store, producer, new RetiredDatabases(folder.resolve("db.sqlite"))),
+            new ChangeApplier(store, inbox, _ -> {}),
+            inbox);
   }
 
   @AfterEach

@@ -3,7 +3,10 @@ package dev.verdigris.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.config.Config;
+import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.settings.SchemaSettings;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.schema.Ddl;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.store.ReaperConfig;
@@ -32,8 +35,7 @@ class SchemaReconcilerTest {
     schema = Files.createDirectory(folder.resolve("schema"));
     store =
         Stores.open(
-            config(false),
-            new Config.Perf(64),
+            StorageSettings.of(folder.resolve("db.sqlite")),
             ReaperConfig.OFF,
             new HybridClock(() -> 1),
             _ -> {});
@@ -44,8 +46,8 @@ class SchemaReconcilerTest {
     store.close();
   }
 
-  private Config.Db config(boolean strict) {
-    return new Config.Db(folder.resolve("db.sqlite"), List.of(schema), strict, -2_000);
+  private SchemaSettings config(boolean strict) {
+    return new SchemaSettings(List.of(schema), strict, Ddl.LOCAL);
   }
 
   private void write(String name, String sql) throws IOException {
@@ -67,10 +69,9 @@ class SchemaReconcilerTest {
     assertThatThrownBy(() -> keeper.apply(Permission.ADDITIVE))
         .isInstanceOf(SchemaRefused.class)
         .hasMessageContaining(schema.resolve("b.sql") + " line 2 (CREATE VIEW w");
-    assertThat(keeper.refusal()).isNotNull();
-    assertThat(SchemaReport.of(keeper, store.schemaStock(), store.schemaView()).get("refused"))
-        .asString()
-        .contains("UNSUPPORTED_STATEMENT", "line=2");
+    SchemaRefused rejection = Objects.requireNonNull(keeper.refusal());
+    assertThat(rejection.code()).isEqualTo(SchemaRefused.Code.UNSUPPORTED_STATEMENT);
+    assertThat(Objects.requireNonNull(rejection.place()).line()).isEqualTo(2);
     assertThat(store.schemaStock().tables()).containsExactly("t", "u");
 
     write("b.sql", "CREATE TABLE v(id INTEGER PRIMARY KEY NOT NULL)");
@@ -83,7 +84,7 @@ class SchemaReconcilerTest {
   void aStrictNodeDoesNotStartWithASchemaThatIsRefusedOrIncomplete() throws Exception {
     write("a.sql", "CREATE TABLE t(id)");
     assertThatThrownBy(() -> new SchemaReconciler(store, config(true)).start())
-        .isInstanceOf(AgentException.class)
+        .isInstanceOf(NodeException.class)
         .hasMessageContaining("line 1")
         .hasMessageContaining("db.schema_strict");
     write("a.sql", T);
@@ -91,7 +92,7 @@ class SchemaReconcilerTest {
     Files.delete(schema.resolve("a.sql"));
     Files.delete(schema);
     assertThatThrownBy(() -> new SchemaReconciler(store, config(true)).start())
-        .isInstanceOf(AgentException.class)
+        .isInstanceOf(NodeException.class)
         .hasMessageContaining("cannot be read");
   }
 

@@ -3,7 +3,7 @@ package dev.verdigris.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.config.Config;
+import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.store.ReaperConfig;
@@ -11,7 +11,6 @@ import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,16 +19,9 @@ class StoresTest {
   @TempDir private Path folder;
 
   private void assertRefused(Path database, String... parts) {
-    var config = new Config.Db(database, List.of(), false, -2_000);
+    var config = StorageSettings.of(database);
     assertThatThrownBy(
-            () ->
-                Stores.open(
-                        config,
-                        new Config.Perf(64),
-                        ReaperConfig.OFF,
-                        new HybridClock(() -> 1),
-                        _ -> {})
-                    .close())
+            () -> Stores.open(config, ReaperConfig.OFF, new HybridClock(() -> 1), _ -> {}).close())
         .isInstanceOf(IOException.class)
         .hasMessageContainingAll(parts);
   }

@@ -3,6 +3,7 @@ package dev.verdigris.node.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.verdigris.node.lifecycle.NodeException;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -10,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class AddressesTest {
-  private static String told(String wildcard, String... host) throws AgentException {
+  private static String told(String wildcard, String... host) throws NodeException {
     var all =
         Arrays.stream(host)
             .map(InetAddress::ofLiteral)
@@ -29,14 +30,14 @@ class AddressesTest {
   @Test
   void aNodeThatIsStartedBeforeTheNetworkDoesNotTellItsLoopbackAddress() {
     assertThatThrownBy(() -> told("0.0.0.0", "127.0.0.1", "::1"))
-        .isInstanceOf(AgentException.class)
+        .isInstanceOf(NodeException.class)
         .hasMessageContaining("once the network is up");
   }
 
   @Test
   void ofSeveralAddressesNoneIsGuessed() {
     assertThatThrownBy(() -> told("0.0.0.0", "127.0.0.1", "10.0.0.7", "172.17.0.1"))
-        .isInstanceOf(AgentException.class)
+        .isInstanceOf(NodeException.class)
         .hasMessageContaining("gossip.external_addr")
         .hasMessageContaining("10.0.0.7, 172.17.0.1");
   }

@@ -1,7 +1,7 @@
 package dev.verdigris.admin;
 
-import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.jsontree.JsonTree;
+import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.unix.SocketPath;
 import java.io.EOFException;
 import java.io.IOException;

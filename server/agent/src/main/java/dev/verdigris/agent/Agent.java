@@ -3,152 +3,156 @@ package dev.verdigris.agent;
 import dev.verdigris.config.Config;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.InvariantViolation;
-import dev.verdigris.statemachine.NodeStateMachine;
-import dev.verdigris.statemachine.ProtocolStats;
+import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.NodeSupervisor;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.Store;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The running node. Its parts are made from top to bottom and closed in reverse; made anew if it
-/// must go on as a new actor.
+/// A running server: a node together with its listeners and background services.
+///
+/// When the node restarts as a new actor, all services are closed and started again, which closes
+/// every client connection. All methods are thread-safe.
 public final class Agent implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Agent.class.getName());
 
-  private final Config config;
+  private final NodeSupervisor supervisor;
+  private final ServerHooks server;
   private final StopRequest stopRequest;
-  private final Object lifecycle = new Object();
-  private volatile NodeRuntime running; // written under `lifecycle`
-  private boolean isClosed; // guarded by `lifecycle`
 
-  private Agent(Config config, StopRequest stopRequest, NodeRuntime running) {
-    this.config = config;
+  private Agent(NodeSupervisor supervisor, ServerHooks server, StopRequest stopRequest) {
+    this.supervisor = supervisor;
+    this.server = server;
     this.stopRequest = stopRequest;
-    this.running = running;
   }
 
-  /// Starts a node and returns when it serves.
+  /// Starts a server and returns when it accepts requests.
   ///
   /// @throws AgentException if it cannot start; nothing is left running
   public static Agent start(Config config) throws AgentException, InterruptedException {
     ReloadBindings.setLog(config.log());
-    for (String oddity : config.warnings()) {
-      LOG.log(Level.WARNING, "configuration: {0}", oddity);
+    for (String warning : config.warnings()) {
+      LOG.log(Level.WARNING, "configuration: {0}", warning);
     }
     var stopRequest = new StopRequest();
-    return new Agent(config, stopRequest, NodeRuntime.start(config, config, stopRequest, true));
+    var server = new ServerHooks(config, stopRequest);
+    try {
+      return new Agent(
+          NodeSupervisor.start(NodeSettingsMapper.of(config), server), server, stopRequest);
+    } catch (NodeException problem) {
+      throw new AgentException(
+          String.valueOf(problem.getMessage()),
+          Objects.requireNonNullElse(problem.getCause(), problem));
+    }
   }
 
+  /// Returns the current actor ID, which changes when the node restarts as a new actor.
   public ActorId actor() {
-    return running.store().actor();
+    return node().actor();
+  }
+
+  NodeContext node() {
+    return server.running().node();
   }
 
   Store store() {
-    return running.store();
+    return node().store();
   }
 
-  /// Where peers reach us.
+  /// Returns the address at which peers reach this node.
   public InetSocketAddress gossipAddress() {
-    return running.gossipAddress();
+    return node().gossipAddress();
   }
 
-  /// Where the HTTP API is, with the real ports if 0 was asked for.
+  /// Returns the addresses of the HTTP API, with the actual port where port 0 was configured.
   public List<InetSocketAddress> apiAddresses() {
-    return running.http().localAddresses();
+    return server.running().http().localAddresses();
   }
 
-  /// Where clients of PostgreSQL can connect, as well.
+  /// Returns the addresses of the PostgreSQL listeners, with their actual ports.
   public List<InetSocketAddress> postgresAddresses() {
-    return running.postgres().addresses();
+    return server.running().postgres().addresses();
   }
 
-  /// Asks the threads that peers and clients depend on, and returns when all have answered.
-  ///
-  /// @return how the node is, one line for people
-  public String condition() throws InterruptedException {
-    NodeRuntime now = running;
-    now.http().awaitTurn();
-    ProtocolStats stats = now.loop().ask(NodeStateMachine::stats);
-    if (stats == null) {
-      return "beginning anew, or ending";
-    }
-    return switch (now.store().health()) {
-      case Health.Well _ -> "serving; other nodes up: " + stats.swim().alive();
-      case Health.Unwell(var since, var reason) -> "cannot write since " + since + ": " + reason;
-    };
-  }
-
-  /// Where metrics are; null if nowhere.
+  /// Returns the address of the Prometheus endpoint, or null if there is none.
   public @Nullable InetSocketAddress metricsAddress() {
-    return running.observers().metricsAddress();
+    return server.running().telemetry().metricsAddress();
   }
 
-  /// To be told of what has ended a thread that nobody looks after, as the process's handler of
-  /// last resort is: a false invariant stops the node, anything else is logged.
+  /// Returns the state of the node as one line for an operator. Blocks until every thread that
+  /// peers and clients depend on has responded, so it also serves as a liveness check.
+  public String statusLine() throws InterruptedException {
+    ServerHooks.Running running = server.running();
+    running.http().awaitTurn();
+    try {
+      int alive = running.node().protocolStats().swim().alive();
+      return switch (running.node().store().health()) {
+        case Health.Well _ -> "serving; other nodes up: " + alive;
+        case Health.Unwell(var since, var reason) -> "cannot write since " + since + ": " + reason;
+      };
+    } catch (NodeStoppingException _) {
+      return "restarting or shutting down";
+    }
+  }
+
+  /// Returns the same as [#statusLine].
+  ///
+  /// @deprecated use [#statusLine]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public String condition() throws InterruptedException {
+    return statusLine();
+  }
+
+  /// Handles an uncaught exception; meant as the process's default handler. A violated invariant
+  /// fails the node. Any other exception is logged.
   public void threadDied(Thread thread, Throwable cause) {
     if (cause instanceof InvariantViolation) {
-      running.failure().is(cause);
+      supervisor.fail(cause);
     } else {
       LOG.log(Level.ERROR, "a thread died of a bug name=" + thread.getName(), cause);
     }
   }
 
-  /// Why the node failed, for people; null if it has not.
+  /// Returns why the node has failed, as a message for the operator, or null if it has not.
   public @Nullable String failure() {
-    return running.failure().reason();
+    return supervisor.failure();
   }
 
-  /// Reads the configuration and the schema files again. The log says what became of them.
+  /// Reloads the configuration and the schema files, and logs the result.
   public void reload() {
-    running.reloading().all();
+    server.running().reloader().all();
   }
 
-  /// Says how to end the process, for operators who ask the node for that. Until then it refuses.
+  /// Sets the action that ends the process when an operator runs `verdigris shutdown`. Without one,
+  /// the server rejects that command.
+  public void onShutdownRequest(Runnable action) {
+    stopRequest.answeredBy(action);
+  }
+
+  /// Does the same as [#onShutdownRequest].
+  ///
+  /// @deprecated use [#onShutdownRequest]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public void whenToldToStop(Runnable process) {
-    stopRequest.answeredBy(process);
+    onShutdownRequest(process);
   }
 
-  /// Waits until the node fails; one that is closed never does. Meanwhile the node begins anew
-  /// where only its actor has to end, which closes all connections.
+  /// Waits until the node fails. Neither closing it nor a restart as a new actor ends the wait.
   public void awaitFailure() throws InterruptedException {
-    Failure failure;
-    do {
-      failure = running.failure();
-      failure.await();
-    } while (failure.isOnlyOfActor() && beginAnew());
-  }
-
-  /// @return whether the node runs
-  private boolean beginAnew() throws InterruptedException {
-    synchronized (lifecycle) {
-      if (!isClosed) {
-        running.parts().close();
-        boolean inOrder = running.snapshots().putInPlace();
-        try {
-          running = NodeRuntime.start(config, running.reloading().config(), stopRequest, inOrder);
-          return true;
-        } catch (AgentException problem) {
-          running
-              .failure()
-              .is(new AgentException("it cannot begin anew: " + problem.getMessage(), problem));
-          return false;
-        }
-      }
-    }
-    new CountDownLatch(1).await();
-    return false;
+    supervisor.awaitFailure();
   }
 
   /// Leaves the cluster and closes everything.
   @Override
   public void close() {
-    synchronized (lifecycle) {
-      isClosed = true;
-      running.parts().close();
-      running.snapshots().discard();
-    }
+    supervisor.close();
   }
 }

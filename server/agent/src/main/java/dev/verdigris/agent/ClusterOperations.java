@@ -3,14 +3,13 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.Timestamp;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.PeerBehind;
 import dev.verdigris.protocol.Identity;
-import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Liveness;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.statemachine.Unreached;
-import dev.verdigris.store.Store;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.sync.PeerLag;
 import java.io.IOException;
@@ -19,20 +18,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Who is in the cluster, and our own place in it.
-///
-/// @param memberId which part of every cluster we belong to; gives null unless it is configured
-record ClusterOperations(
-    LoopCaller node, Inbox inbox, Store store, Supplier<@Nullable Integer> memberId) {
+record ClusterOperations(NodeContext node) {
   void handle(AdminCommand.Cluster command, Replies replies)
       throws IOException, InterruptedException {
     switch (command) {
       case AdminCommand.Members _ -> {
-        SortedMap<ActorId, Timestamp> syncs = node.ask(NodeStateMachine::lastSyncs);
-        for (MemberView member : node.ask(NodeStateMachine::members)) {
+        SortedMap<ActorId, Timestamp> syncs = node.inspect(NodeStateMachine::lastSyncs);
+        for (MemberView member : node.members()) {
           if (member.liveness().isActive()) {
             replies.json(member(member, syncs.get(member.identity().actor())));
           }
@@ -40,28 +35,27 @@ record ClusterOperations(
       }
       case AdminCommand.MembershipStates _ -> {
         replies.log("gathering membership states");
-        for (MemberView member : node.ask(NodeStateMachine::members)) {
+        for (MemberView member : node.members()) {
           replies.json(membershipState(member));
         }
       }
       case AdminCommand.ClusterLag _ -> {
-        replies.json(SyncOperations.lag(node.lag(), node.ask(NodeStateMachine::stats).peers()));
+        replies.json(SyncOperations.lag(node.lag(), node.protocolStats().peers()));
         for (PeerBehind peer : node.peersBehind()) {
           replies.json(lagOf(peer));
         }
       }
       case AdminCommand.Unreached _ -> {
-        for (Unreached peer : node.unreached()) {
+        for (Unreached peer : node.unreachablePeers()) {
           replies.json(unreached(peer));
         }
       }
       case AdminCommand.Rejoin _ -> {
-        inbox.put(new Inbox.Item.ForNode(new Input.Rejoin()));
+        node.rejoin();
         replies.log("rejoining with a new identity");
       }
       case AdminCommand.SetId(var id) -> {
-        store.setClusterId(id);
-        inbox.put(new Inbox.Item.ForNode(new Input.MoveTo(new ClusterId(id, memberId.get()))));
+        node.moveToCluster(id);
         replies.log("moved to cluster " + id);
       }
     }

@@ -3,6 +3,9 @@ package dev.verdigris.agent;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.Effective;
+import dev.verdigris.node.files.FileWatcher;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.store.StoreException;
@@ -87,7 +90,9 @@ final class ConfigReloader implements AutoCloseable {
     this.schema = schema;
     this.current = started;
     this.files = new FileWatcher(started.files()).asIfNew();
-    on(List.of("db.schema_paths", "db.schema_strict", "db.ddl"), next -> schema.use(next.db()));
+    on(
+        List.of("db.schema_paths", "db.schema_strict", "db.ddl"),
+        next -> schema.use(NodeSettingsMapper.of(next).schema()));
     on(List.of("paths"), _ -> {}); // the paths themselves have changed with it
   }
 

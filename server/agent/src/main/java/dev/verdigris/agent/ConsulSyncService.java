@@ -4,6 +4,7 @@ import dev.verdigris.config.Config;
 import dev.verdigris.config.ConsulConfig;
 import dev.verdigris.consul.ConsulSync;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
 import dev.verdigris.store.Store;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,8 @@ package dev.verdigris.agent;
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.transport.Addresses;
 import dev.verdigris.statemachine.ProtocolStats;
 import dev.verdigris.store.Health;
 import dev.verdigris.store.Store;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The process and its database as a whole.
 record LifecycleOperations(
-    LoopCaller node, Store store, LiveQueries live, Whereabouts where, StopRequest stop) {
+    NodeContext node, Store store, LiveQueries live, Whereabouts where, StopRequest stop) {
   /// How long a checkpoint waits for those who read from the write-ahead log.
   private static final Duration READERS_LEAVE = Duration.ofSeconds(10);
 
@@ -35,7 +36,7 @@ record LifecycleOperations(
     switch (command) {
       case AdminCommand.Status _ -> replies.json(status());
       case AdminCommand.Health _ -> {
-        Map<String, @Nullable Object> health = health(node.ask(NodeStateMachine::stats));
+        Map<String, @Nullable Object> health = health(node.protocolStats());
         replies.json(health);
         if (store.health() instanceof Health.Unwell(_, var reason)) {
           throw new IllegalStateException("the database is unwell: " + reason);
@@ -75,7 +76,7 @@ record LifecycleOperations(
   }
 
   private Map<String, @Nullable Object> status() throws IOException, InterruptedException {
-    ProtocolStats stats = node.ask(NodeStateMachine::stats);
+    ProtocolStats stats = node.protocolStats();
     var json = new LinkedHashMap<String, @Nullable Object>();
     json.put("version", version());
     json.put("actor_id", store.actor().toUuidString());

@@ -1,53 +1,38 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.http.HttpServer;
-import dev.verdigris.live.LiveQueries;
 import dev.verdigris.metrics.MetricsSnapshot;
-import dev.verdigris.net.QuicTransport;
-import dev.verdigris.statemachine.NodeStateMachine;
-import dev.verdigris.statemachine.ProtocolStats;
-import dev.verdigris.store.Store;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.PeerBehind;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Asks all parts of the node for their figures.
-///
-/// @param database its file
-record MetricsCollector(
-    Loop loop,
-    Inbox inbox,
-    Store store,
-    LiveQueries live,
-    QuicTransport transport,
-    LocalChangePublisher producer,
-    HttpServer http,
-    TemplateFiles templates,
-    Backups backups,
-    Path database)
+record MetricsCollector(NodeContext node, HttpServer http, TemplateFiles templates, Backups backups)
     implements MetricsSnapshot.Source {
   @Override
   public @Nullable MetricsSnapshot take() throws InterruptedException {
-    LagView lag = loop.askNow(NodeStateMachine::lag);
-    ProtocolStats node = loop.ask(NodeStateMachine::stats);
-    List<PeerBehind> peers = loop.askNow(LoopCaller::peersBehind);
-    return lag == null || node == null || peers == null
-        ? null
-        : new MetricsSnapshot(
-            node,
-            lag,
-            summary(peers),
-            store.stats(),
-            transport.stats(),
-            live.list(),
-            templates.figures(),
-            backups.figures(),
-            edges(),
-            store.conflictCount());
+    try {
+      LagView lag = node.lag();
+      return new MetricsSnapshot(
+          node.protocolStats(),
+          lag,
+          summary(node.peersBehind()),
+          node.store().stats(),
+          node.transportStats(),
+          node.liveQueries().list(),
+          templates.figures(),
+          backups.figures(),
+          edges(),
+          node.store().conflictCount());
+    } catch (NodeStoppingException _) {
+      return null;
+    }
   }
 
   private static MetricsSnapshot.PeersBehind summary(List<PeerBehind> peers) {
@@ -64,10 +49,10 @@ record MetricsCollector(
 
   private MetricsSnapshot.Edges edges() {
     return new MetricsSnapshot.Edges(
-        database.toFile().length(),
-        store.freePages().count(),
-        inbox.dropped(),
-        producer.skipped(),
+        node.settings().storage().database().toFile().length(),
+        node.store().freePages().count(),
+        node.droppedMessages(),
+        node.skippedBroadcasts(),
         http.openConnections(),
         http.openResults());
   }

@@ -1,9 +1,10 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.http.HealthStatus;
-import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.node.runtime.NodeContext;
+import dev.verdigris.node.runtime.PeerBehind;
 import dev.verdigris.statemachine.ProtocolStats;
-import dev.verdigris.store.Store;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;
 import java.util.Comparator;
@@ -12,26 +13,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Asks the store whether it can write, and the node how it does among the others.
-record NodeHealthProvider(Store store, Loop loop, RecentLag lag) implements HealthStatus.Source {
+record NodeHealthProvider(NodeContext node) implements HealthStatus.Source {
   /// Of those that are behind us, so many are named.
   private static final int PEERS_MAX = 100;
 
   @Override
   public @Nullable HealthStatus take() throws InterruptedException {
-    LagView behind = loop.askNow(NodeStateMachine::lag);
-    ProtocolStats stats = loop.ask(NodeStateMachine::stats);
-    List<PeerBehind> peers = loop.askNow(LoopCaller::peersBehind);
-    return behind == null || stats == null || peers == null
-        ? null
-        : new HealthStatus(
-            store.health(),
-            store.room(),
-            behind.versions(),
-            behind.age(),
-            stats.swim().alive(),
-            lag.p99(),
-            stats.intake().waiting(),
-            worst(peers));
+    try {
+      LagView behind = node.lag();
+      ProtocolStats stats = node.protocolStats();
+      List<PeerBehind> peers = node.peersBehind();
+      return new HealthStatus(
+          node.store().health(),
+          node.store().room(),
+          behind.versions(),
+          behind.age(),
+          stats.swim().alive(),
+          node.replicationDelayP99(),
+          stats.intake().waiting(),
+          worst(peers));
+    } catch (NodeStoppingException _) {
+      return null;
+    }
   }
 
   private static List<HealthStatus.Peer> worst(List<PeerBehind> peers) {

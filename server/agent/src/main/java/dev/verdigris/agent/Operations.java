@@ -4,7 +4,7 @@ import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler;
 import dev.verdigris.config.Effective;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.net.QuicTransport;
+import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.store.Store;
 import java.util.stream.Collectors;
 
@@ -23,27 +23,21 @@ final class Operations implements AdminHandler {
   private final Store store;
 
   Operations(
-      Loop loop,
-      Inbox inbox,
-      Store store,
-      LiveQueries live,
-      SchemaReconciler schema,
-      QuicTransport transport,
-      LocalChangePublisher producer,
+      NodeContext node,
       Backups backups,
       TemplateFiles templates,
       ConfigReloader config,
       LifecycleOperations.Whereabouts where,
       StopRequest stop) {
-    var node = new LoopCaller(loop);
-    this.cluster =
-        new ClusterOperations(node, inbox, store, () -> config.config().gossip().memberId());
-    this.sync = new SyncOperations(node, store);
-    this.schema = new SchemaOperations(config, schema, store);
+    Store store = node.store();
+    LiveQueries live = node.liveQueries();
+    this.cluster = new ClusterOperations(node);
+    this.sync = new SyncOperations(node);
+    this.schema = new SchemaOperations(config, node.schema(), store);
     this.live = new LiveOperations(live);
-    this.stats = new StatsOperations(node, inbox, store, transport, producer, backups);
+    this.stats = new StatsOperations(node, store, backups);
     this.log = new LogOperations(() -> config.config().log().filter());
-    this.books = new VersionOperations(node, inbox, store);
+    this.books = new VersionOperations(node, store);
     this.templates = templates;
     this.config = config;
     this.store = store;

@@ -1,13 +1,13 @@
 package dev.verdigris.agent;
 
-import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.backup.BackupTarget;
 import dev.verdigris.backup.SnapshotBucket;
 import dev.verdigris.backup.SnapshotFolder;
 import dev.verdigris.backup.SnapshotSeries;
 import dev.verdigris.config.BackupConfig;
-import dev.verdigris.node.files.FileProblem;
 import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.files.FileProblem;
+import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.sqlite.SqliteException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

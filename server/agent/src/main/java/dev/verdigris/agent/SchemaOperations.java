@@ -2,6 +2,7 @@ package dev.verdigris.agent;
 
 import dev.verdigris.admin.AdminCommand;
 import dev.verdigris.admin.AdminHandler.Replies;
+import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.Permission;
 import dev.verdigris.store.SchemaResult;
 import dev.verdigris.store.Store;

@@ -1,6 +1,7 @@
 package dev.verdigris.agent;
 
 import dev.verdigris.crr.HiddenSchemaStats;
+import dev.verdigris.node.storage.SchemaReconciler;
 import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.schema.SourceLocation;

@@ -3,8 +3,8 @@ package dev.verdigris.agent;
 import dev.verdigris.broadcast.BroadcastStats;
 import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.intake.PeerClocks;
-import dev.verdigris.net.QuicTransport;
 import dev.verdigris.net.TransportStats;
+import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.stability.Blocker;
 import dev.verdigris.stability.Stability;
 import dev.verdigris.statemachine.NodeStateMachine;
@@ -24,24 +24,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Figures of all parts of the node.
-record StatsOperations(
-    LoopCaller node,
-    Inbox inbox,
-    Store store,
-    QuicTransport transport,
-    LocalChangePublisher producer,
-    Backups backups) {
+record StatsOperations(NodeContext node, Store store, Backups backups) {
   Map<String, Object> all() throws InterruptedException {
-    ProtocolStats node = this.node.ask(NodeStateMachine::stats);
+    ProtocolStats node = this.node.protocolStats();
     var json = new LinkedHashMap<String, Object>();
     json.put("peers", node.peers());
     json.put("membership", membership(node.swim()));
-    json.put("clocks", clocks(this.node.ask(NodeStateMachine::clocks)));
+    json.put("clocks", clocks(this.node.inspect(NodeStateMachine::clocks)));
     json.put("lag", SyncOperations.lag(this.node.lag(), node.peers()));
-    json.put("broadcast", broadcast(node.broadcast(), producer.skipped()));
-    json.put("intake", intake(node.intake(), inbox.dropped()));
+    json.put("broadcast", broadcast(node.broadcast(), this.node.skippedBroadcasts()));
+    json.put("intake", intake(node.intake(), this.node.droppedMessages()));
     json.put("sync", sync(node.sync()));
-    json.put("transport", transport(transport.stats()));
+    json.put("transport", transport(this.node.transportStats()));
     json.put("store", store(store.stats()));
     Map<String, @Nullable Object> backup = backups.stats();
     if (backup != null) {
@@ -49,7 +43,7 @@ record StatsOperations(
     }
     json.put(
         "deletions",
-        this.node.ask(
+        this.node.inspect(
             asked -> deletions(asked.stability(), store.stats().reaper(), node.pushesBehind())));
     return json;
   }

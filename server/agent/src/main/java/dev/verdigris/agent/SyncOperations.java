@@ -5,9 +5,9 @@ import dev.verdigris.admin.AdminHandler.Replies;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
 import dev.verdigris.model.RangeSet;
+import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.statemachine.NodeStateMachine;
-import dev.verdigris.store.Store;
 import dev.verdigris.sync.LagView;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,16 +19,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What the node holds of every actor, and what it misses.
-record SyncOperations(LoopCaller node, Store store) {
+record SyncOperations(NodeContext node) {
   void handle(AdminCommand.Sync command, Replies replies) throws IOException, InterruptedException {
     switch (command) {
       case AdminCommand.SyncState _ -> {
         replies.log("generating the sync state");
-        replies.json(syncState(store.actor(), node.ask(NodeStateMachine::syncState)));
+        replies.json(syncState(node.actor(), node.inspect(NodeStateMachine::syncState)));
       }
       case AdminCommand.Lag _ -> {
         LagView lag = node.lag();
-        replies.json(lag(lag, node.ask(NodeStateMachine::stats).peers()));
+        replies.json(lag(lag, node.protocolStats().peers()));
         for (LagView.OfActor actor : lag.actors()) {
           replies.json(lagOf(actor));
         }

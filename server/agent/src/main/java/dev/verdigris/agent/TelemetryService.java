@@ -9,6 +9,8 @@ import dev.verdigris.metrics.MetricsSnapshot;
 import dev.verdigris.metrics.Timings;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Changeset;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.runtime.MergeListener;
 import dev.verdigris.postgres.SessionListener;
 import dev.verdigris.store.Commit;
 import dev.verdigris.traces.Traces;

@@ -9,7 +9,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.Partial;
 import dev.verdigris.model.VersionRange;
-import dev.verdigris.protocol.Input;
+import dev.verdigris.node.runtime.NodeContext;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.statemachine.NodeStateMachine;
 import dev.verdigris.store.RemoteResult;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The book of versions: whether the protocols know it as the database has it, and what is held or
 /// waits of a single version.
-record VersionOperations(LoopCaller node, Inbox inbox, Store store) {
+record VersionOperations(NodeContext node, Store store) {
   /// How often what moves while it is compared is read again.
   private static final int READINGS_MAX = 20;
 
@@ -50,7 +50,7 @@ record VersionOperations(LoopCaller node, Inbox inbox, Store store) {
     SortedMap<ActorId, ActorVersions> stored = store.storedBooks();
     var different = new ArrayList<ActorId>();
     for (int reading = 0; ; reading++) {
-      SortedMap<ActorId, ActorVersions> known = node.ask(NodeStateMachine::syncState).books();
+      SortedMap<ActorId, ActorVersions> known = node.inspect(NodeStateMachine::syncState).books();
       SortedMap<ActorId, ActorVersions> before = stored;
       stored = store.storedBooks();
       var actors = new TreeSet<>(known.keySet());
@@ -112,16 +112,7 @@ record VersionOperations(LoopCaller node, Inbox inbox, Store store) {
   private void reconcile(Replies replies) throws IOException, InterruptedException {
     int different = compare().different().size();
     if (different > 0) {
-      // Between two transactions, so that whatever is written later is also learnt later.
-      store.storedBooks(
-          stored -> {
-            stored.remove(store.actor());
-            try {
-              inbox.put(new Inbox.Item.ForNode(new Input.BooksRead(stored)));
-            } catch (InterruptedException _) {
-              Thread.currentThread().interrupt(); // the node stops
-            }
-          });
+      node.reloadVersionVectors();
     }
     replies.log(
         "compared the versions of all actors with the database: "
@@ -129,7 +120,7 @@ record VersionOperations(LoopCaller node, Inbox inbox, Store store) {
   }
 
   private ActorVersions known(ActorId actor) throws InterruptedException {
-    ActorVersions book = node.ask(asked -> asked.book(actor));
+    ActorVersions book = node.inspect(asked -> asked.book(actor));
     if (book.equals(ActorVersions.EMPTY)) {
       throw new IllegalArgumentException("unknown actor " + actor.toUuidString());
     }

@@ -2,6 +2,9 @@ package dev.verdigris.config;
 
 import dev.verdigris.logs.LogFilter;
 import dev.verdigris.net.tls.TlsFiles;
+import dev.verdigris.node.settings.GossipSettings;
+import dev.verdigris.node.settings.SchemaSettings;
+import dev.verdigris.node.settings.StorageSettings;
 import dev.verdigris.schema.Ddl;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -46,7 +49,7 @@ public final class Config {
     }
 
     /// The rest of the file is in the system's cache, which gives way to whoever needs memory.
-    public static final long CACHE_SIZE_KIB = -65_536;
+    public static final long CACHE_SIZE_KIB = -StorageSettings.CACHE_KIB_DEFAULT;
 
     /// What Corrosion has if nothing is said, and so what files for it often say.
     public static final long CACHE_SIZE_KIB_OF_CORROSION = -1_048_576;
@@ -64,14 +67,14 @@ public final class Config {
 
     /// What holds if nothing is said: whoever has schema files keeps the schema in them.
     static Ddl ddlFor(List<Path> schemaPaths) {
-      return schemaPaths.isEmpty() ? Ddl.CLUSTER : Ddl.LOCAL;
+      return SchemaSettings.defaultDdl(schemaPaths);
     }
 
     /// Where the results of live queries are.
     public Path subscriptions() {
       return subscriptionsPath != null
           ? subscriptionsPath
-          : path.toAbsolutePath().resolveSibling("subscriptions");
+          : StorageSettings.defaultLiveQueryDirectory(path);
     }
   }
 
@@ -115,7 +118,7 @@ public final class Config {
     }
 
     public static final int MTU_MIN_BYTES = 1_200;
-    public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+    public static final Duration IDLE_TIMEOUT = GossipSettings.Link.DEFAULT.idleTimeout();
   }
 
   public record Admin(Path udsPath) {
@@ -124,7 +127,7 @@ public final class Config {
 
   /// @param walThresholdMib size of the write-ahead log at which all is done to empty it
   public record Perf(long walThresholdMib) {
-    public static final long WAL_THRESHOLD_MIB = 5_120;
+    public static final long WAL_THRESHOLD_MIB = StorageSettings.WAL_THRESHOLD_MIB_DEFAULT;
   }
 
   /// For how long deleted rows are remembered.

@@ -1,5 +1,7 @@
 package dev.verdigris.config;
 
+import dev.verdigris.node.files.TextFile;
+import dev.verdigris.node.files.TextFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

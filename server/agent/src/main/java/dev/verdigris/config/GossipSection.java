@@ -8,6 +8,7 @@ import static dev.verdigris.config.Types.number;
 import dev.verdigris.config.Config.Gossip;
 import dev.verdigris.net.tls.KeyFiles;
 import dev.verdigris.net.tls.TlsFiles;
+import dev.verdigris.node.settings.BootstrapPeer;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

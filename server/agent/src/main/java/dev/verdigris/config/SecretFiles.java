@@ -1,6 +1,8 @@
 package dev.verdigris.config;
 
 import dev.verdigris.config.Keys.Place;
+import dev.verdigris.node.files.TextFile;
+import dev.verdigris.node.files.TextFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,6 +16,9 @@ final class Targets {
 
   private static final List<String> ALL = List.of(OURS, CLUSTER);
 
+  /// The server and the node library that it runs.
+  private static final List<String> AGENT = List.of(OURS + ".agent", OURS + ".node");
+
   /// What they are called here.
   private static final Map<String, List<String>> PARTS =
       Map.ofEntries(
@@ -23,7 +26,8 @@ final class Targets {
           Map.entry(OURS, ALL),
           Map.entry("cluster", List.of(CLUSTER)),
           Map.entry("admin", List.of(OURS + ".admin")),
-          Map.entry("agent", List.of(OURS + ".agent")),
+          Map.entry("agent", AGENT),
+          Map.entry(OURS + ".agent", AGENT),
           Map.entry("consul", List.of(OURS + ".consul")),
           Map.entry("http", List.of(OURS + ".http")),
           Map.entry("live", List.of(OURS + ".live")),
@@ -36,7 +40,7 @@ final class Targets {
       Map.ofEntries(
           Map.entry("corro", ALL),
           Map.entry("corro_admin", List.of(OURS + ".admin")),
-          Map.entry("corro_agent::api::peer", List.of(CLUSTER, OURS + ".agent")),
+          Map.entry("corro_agent::api::peer", List.of(CLUSTER, OURS + ".agent", OURS + ".node")),
           Map.entry("corro_agent::api::public", List.of(OURS + ".http")),
           Map.entry("corro_agent::api::public::pubsub", List.of(OURS + ".http", OURS + ".live")),
           Map.entry("corro_agent::broadcast", List.of(CLUSTER)),

@@ -8,6 +8,9 @@ import dev.verdigris.access.TokenHash;
 import dev.verdigris.config.Config;
 import dev.verdigris.config.ConfigException;
 import dev.verdigris.config.Effective;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.node.storage.Stores;
 import dev.verdigris.store.ReaperConfig;
 import dev.verdigris.store.Store;
 import dev.verdigris.time.HybridClock;
@@ -60,7 +63,9 @@ class ConfigReloaderTest {
 
   private ConfigReloader reloading(Store store) {
     Config config = Config.load(file, Map.of());
-    var reloading = new ConfigReloader(config, new SchemaReconciler(store, config.db()));
+    var reloading =
+        new ConfigReloader(
+            config, new SchemaReconciler(store, NodeSettingsMapper.of(config).schema()));
     reloading.on(List.of("log"), next -> levels.add(next.log().filter().text()));
     return reloading;
   }
@@ -68,7 +73,10 @@ class ConfigReloaderTest {
   private Store store() throws IOException {
     Config config = Config.load(file, Map.of());
     return Stores.open(
-        config.db(), config.perf(), ReaperConfig.OFF, new HybridClock(() -> 1), _ -> {});
+        NodeSettingsMapper.of(config).storage(),
+        ReaperConfig.OFF,
+        new HybridClock(() -> 1),
+        _ -> {});
   }
 
   @Test

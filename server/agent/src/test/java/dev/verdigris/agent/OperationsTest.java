@@ -265,7 +265,7 @@ class OperationsTest {
   void onlyAProcessThatAgreesIsEnded() throws Exception {
     assertThatThrownBy(() -> ask("\"Shutdown\"")).hasMessageContaining("another program");
     var told = new CompletableFuture<Boolean>();
-    agent.whenToldToStop(() -> told.complete(true));
+    agent.onShutdownRequest(() -> told.complete(true));
     ask("\"Shutdown\"");
     assertThat(told.get()).isTrue();
   }

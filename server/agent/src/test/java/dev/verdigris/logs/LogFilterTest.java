@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import java.util.Collections;
+import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,5 +88,14 @@ class LogFilterTest {
 
   private static Logger logger(String name) {
     return (Logger) LoggerFactory.getLogger(name);
+  }
+
+  @Test
+  void agentTargetCoversTheNodeLibrary() {
+    for (String target : List.of("agent", "dev.verdigris.agent", "corro_agent::api::peer")) {
+      assertThat(LogFilter.parse(target + "=debug").levels())
+          .containsEntry("dev.verdigris.agent", LogFilter.Level.DEBUG)
+          .containsEntry("dev.verdigris.node", LogFilter.Level.DEBUG);
+    }
   }
 }

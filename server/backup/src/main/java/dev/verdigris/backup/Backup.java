@@ -1,6 +1,10 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.crr.check.Finding;
+import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.DatabaseFiles;
+import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.SnapshotFile;
@@ -105,7 +109,7 @@ public final class Backup {
     } catch (IllegalStateException e) {
       throw new BackupRefused("cannot back up " + database + ": " + e.getMessage());
     }
-    Snapshots.protect(database, made);
+    DatabaseFiles.copyPermissions(database, made);
     requireGoingOn(stop);
     return Snapshots.verify(
         made,

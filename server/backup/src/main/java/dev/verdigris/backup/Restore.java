@@ -6,6 +6,11 @@ import dev.verdigris.importer.CorrosionImport;
 import dev.verdigris.importer.ImportRefused;
 import dev.verdigris.importer.ImportReport;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.DatabaseFiles;
+import dev.verdigris.node.storage.Replacement;
+import dev.verdigris.node.storage.StagingDirectory;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.SnapshotFile;
 import java.io.IOException;
@@ -85,7 +90,7 @@ public final class Restore {
       Path made = workplace.file("restored.db");
       boolean isReseed = identity instanceof Identity.NewCluster;
       if (!prepare(made) && (isReseed || actor != null)) {
-        Snapshots.copy(snapshot, made);
+        DatabaseFiles.copy(snapshot, made);
       }
       Path from = Files.exists(made) ? made : snapshot;
       List<Finding> findings = Snapshots.verify(from, "the backup " + snapshot, progress);
@@ -164,7 +169,7 @@ public final class Restore {
       if (Files.exists(snapshot.resolveSibling(snapshot.getFileName() + "-wal"))) {
         SnapshotFile.copy(snapshot, made, () -> false);
       } else if (of != null || isInPlace) {
-        Snapshots.copy(snapshot, made);
+        DatabaseFiles.copy(snapshot, made);
       } else {
         return false;
       }

@@ -1,6 +1,9 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.crr.check.Finding;
+import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.node.storage.BackupRefused;
+import dev.verdigris.node.storage.StagingDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,7 @@
 package dev.verdigris.backup;
 
 import dev.verdigris.crr.check.Finding;
+import dev.verdigris.node.storage.BackupProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

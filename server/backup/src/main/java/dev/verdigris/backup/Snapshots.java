@@ -3,19 +3,16 @@ package dev.verdigris.backup;
 import dev.verdigris.crr.check.CheckReport;
 import dev.verdigris.crr.check.Finding;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.DatabaseCheck;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -68,32 +65,6 @@ final class Snapshots {
   static void requireReplaceable(Path file) {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw new BackupRefused(file + " is a device, a pipe or a socket: name a file");
-    }
-  }
-
-  /// Copies a file that nobody writes to.
-  ///
-  /// @throws IOException that names `to` if there is no room for it
-  static void copy(Path from, Path to) throws IOException {
-    try {
-      Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-    } catch (FileSystemException e) {
-      throw e.getReason() == null
-          ? e
-          : new IOException(
-              "cannot copy " + from + " to " + to.getParent() + ": " + e.getReason(), e);
-    }
-  }
-
-  /// Gives a copy the rights of its original: whoever may not read one shall not read the other.
-  static void protect(Path original, Path copy) throws IOException {
-    var from = Files.getFileAttributeView(original, PosixFileAttributeView.class);
-    var to = Files.getFileAttributeView(copy, PosixFileAttributeView.class);
-    if (from != null && to != null) {
-      var rights = EnumSet.copyOf(from.readAttributes().permissions());
-      rights.add(PosixFilePermission.OWNER_READ);
-      rights.add(PosixFilePermission.OWNER_WRITE);
-      to.setPermissions(rights);
     }
   }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.backup.Backup.Clocks;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.node.storage.BackupRefused;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

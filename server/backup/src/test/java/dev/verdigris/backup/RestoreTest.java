@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.backup.Restore.Identity;
 import dev.verdigris.model.ActorId;
+import dev.verdigris.node.storage.BackupProgress;
+import dev.verdigris.node.storage.BackupRefused;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
 import java.io.IOException;

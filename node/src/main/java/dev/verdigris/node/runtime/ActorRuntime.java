@@ -1,0 +1,407 @@
+package dev.verdigris.node.runtime;
+
+import dev.verdigris.live.LiveQueries;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ClusterId;
+import dev.verdigris.net.QuicTransport;
+import dev.verdigris.net.TransportStats;
+import dev.verdigris.net.tls.TlsException;
+import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.lifecycle.NodeStoppingException;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.loop.Loop;
+import dev.verdigris.node.peers.PeerLink;
+import dev.verdigris.node.peers.SnapshotReceiver;
+import dev.verdigris.node.peers.SnapshotSender;
+import dev.verdigris.node.peers.SyncSessions;
+import dev.verdigris.node.settings.GossipSettings;
+import dev.verdigris.node.settings.NodeSettings;
+import dev.verdigris.node.settings.ReloadableSettings;
+import dev.verdigris.node.storage.DatabaseLock;
+import dev.verdigris.node.storage.NativeLibraries;
+import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.node.storage.Stores;
+import dev.verdigris.node.transport.Addresses;
+import dev.verdigris.node.transport.Bootstrap;
+import dev.verdigris.node.transport.Certificates;
+import dev.verdigris.node.transport.QueueSizes;
+import dev.verdigris.node.transport.TransportPreloader;
+import dev.verdigris.node.transport.Transports;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Input;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.stability.StabilityConfig;
+import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.statemachine.ProtocolConfig;
+import dev.verdigris.statemachine.ProtocolStats;
+import dev.verdigris.statemachine.Unreached;
+import dev.verdigris.store.ReaperConfig;
+import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreException;
+import dev.verdigris.swim.MemberView;
+import dev.verdigris.sync.LagView;
+import dev.verdigris.time.HybridClock;
+import dev.verdigris.time.Moment;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of one actor. They are created from top to bottom and closed in reverse order.
+final class ActorRuntime implements NodeContext {
+  private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+  private final Termination termination = new Termination();
+  private final HybridClock clock = new HybridClock(ActorRuntime::unixNanos);
+  private final Inbox inbox = new Inbox();
+  private final NodeSettings settings;
+  private final ShutdownStack resources;
+  private final ActorStorage storage;
+  private final QuicTransport transport;
+  private final InetSocketAddress gossipAddress;
+  private final Certificates certificates;
+  private final SnapshotReceiver snapshotReceiver;
+  private final Bootstrap bootstrap;
+  private final ChangeApplier applier;
+  private final Loop loop;
+  private volatile @Nullable Integer memberId;
+
+  private ActorRuntime(NodeSettings settings, boolean acceptsSnapshots, ShutdownStack resources)
+      throws IOException, TlsException, NodeException, InterruptedException {
+    this.settings = settings;
+    this.resources = resources;
+    GossipSettings gossip = settings.gossip();
+    memberId = gossip.memberId();
+    Path database = settings.storage().database();
+    var resets =
+        new ActorResetHandler(
+            resources.add("database lock", DatabaseLock.take(database)), termination);
+    NativeLibraries.prepare(database);
+
+    // The transport is prepared on another thread while this one opens the database.
+    var link = new PeerLink(inbox);
+    var preloader = resources.add("transport preloader", TransportPreloader.begin(gossip, link));
+    storage = ActorStorage.open(settings, clock, inbox, resets, resources);
+    Store store = storage.store();
+    TransportPreloader.Made preloaded = preloader.get();
+    transport = resources.add("transport", preloaded.start().listen());
+    gossipAddress = Transports.advertised(gossip, transport);
+    certificates =
+        resources.add(
+            "certificates",
+            Certificates.watch(
+                gossip.tls(), preloaded.identity(), gossipAddress.getAddress(), transport));
+
+    snapshotReceiver =
+        new SnapshotReceiver(
+            settings.storage(),
+            storage.schema(),
+            clock,
+            acceptsSnapshots,
+            termination::requestActorEnd);
+    var sessions =
+        resources.add(
+            "sync sessions",
+            new SyncSessions(
+                transport, store, inbox, new SnapshotSender(database, store), snapshotReceiver));
+    link.attach(transport, sessions);
+    bootstrap = new Bootstrap(gossip.bootstrap(), gossipAddress);
+    applier = new ChangeApplier(store, inbox, termination::fail);
+    var driver =
+        resources.add(
+            "driver",
+            new Driver(
+                new Driver.Network(transport, sessions, bootstrap),
+                new Driver.Storage(store, storage.publisher(), storage.retired()),
+                applier,
+                inbox));
+    long initialHead = storage.initialHead();
+    loop =
+        new Loop(
+            newStateMachine(settings, store, gossipAddress, clock),
+            inbox,
+            () -> new Moment(System.nanoTime()),
+            transport.eventLoop(),
+            effect -> resets.after(driver, effect, initialHead),
+            termination::fail);
+  }
+
+  /// Starts an actor and runs the hooks. If that fails, nothing is left running.
+  ///
+  /// @param acceptsSnapshots whether the actor may ask a peer for a snapshot of its database
+  static ActorRuntime start(NodeSettings settings, NodeHooks hooks, boolean acceptsSnapshots)
+      throws NodeException, InterruptedException {
+    var resources = new ShutdownStack();
+    boolean started = false;
+    try {
+      var actor = new ActorRuntime(settings, acceptsSnapshots, resources);
+      hooks.prepare(actor, resources);
+      actor.startLoop();
+      hooks.start(actor, resources);
+      started = true;
+      return actor;
+    } catch (IOException
+        | UncheckedIOException
+        | TlsException
+        | StoreException
+        | IllegalArgumentException problem) {
+      throw new NodeException(String.valueOf(problem.getMessage()), problem);
+    } catch (SqliteException problem) { // from the database of the live queries
+      throw new NodeException(
+          "cannot write beside the database, in "
+              + settings.storage().liveQueryDirectory()
+              + ": "
+              + problem.getMessage(),
+          problem);
+    } finally {
+      if (!started) {
+        resources.close();
+      }
+    }
+  }
+
+  private void startLoop() {
+    storage.retired().goOn(store());
+    loop.start();
+    resources.add(
+        "event loop",
+        () -> {
+          submit(new Input.Leave());
+          loop.close();
+        });
+  }
+
+  private static NodeStateMachine newStateMachine(
+      NodeSettings settings, Store store, InetSocketAddress address, HybridClock clock) {
+    var self =
+        new Identity(
+            store.actor(),
+            Addresses.of(address),
+            clock.now(),
+            new ClusterId(store.clusterId(), settings.gossip().memberId()));
+    var random =
+        RandomGeneratorFactory.of("L64X128MixRandom").create(new SecureRandom().nextLong());
+    return new NodeStateMachine(
+        protocolConfig(settings),
+        self,
+        store.books(),
+        store.remembered(),
+        store.standing(),
+        clock,
+        random);
+  }
+
+  private static ProtocolConfig protocolConfig(NodeSettings settings) {
+    ProtocolConfig defaults = QueueSizes.OF_PROCESS.fit(ProtocolConfig.DEFAULT);
+    return Transports.fitting(defaults.with(stability(settings.tombstoneGc())), settings.gossip());
+  }
+
+  /// The cluster waits for an offline member for as long as any table keeps its tombstones.
+  private static StabilityConfig stability(ReaperConfig tombstoneGc) {
+    Duration slack = StabilityConfig.DEFAULT.slack();
+    return Stream.concat(
+            Stream.ofNullable(tombstoneGc.others()),
+            tombstoneGc.tables().values().stream().map(ReaperConfig.Retention::least))
+        .max(Comparator.naturalOrder())
+        .map(
+            longest ->
+                new StabilityConfig(true, longest.compareTo(slack) < 0 ? slack : longest, slack))
+        .orElse(StabilityConfig.DEFAULT);
+  }
+
+  private static long unixNanos() {
+    Instant now = Instant.now();
+    return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
+  }
+
+  Termination termination() {
+    return termination;
+  }
+
+  SnapshotReceiver snapshotReceiver() {
+    return snapshotReceiver;
+  }
+
+  /// Closes everything that this actor and its hooks have opened. Idempotent.
+  void close() {
+    resources.close();
+  }
+
+  @Override
+  public ActorId actor() {
+    return store().actor();
+  }
+
+  @Override
+  public NodeSettings settings() {
+    return settings;
+  }
+
+  @Override
+  public InetSocketAddress gossipAddress() {
+    return gossipAddress;
+  }
+
+  @Override
+  public Store store() {
+    return storage.store();
+  }
+
+  @Override
+  public LiveQueries liveQueries() {
+    return storage.liveQueries();
+  }
+
+  @Override
+  public SchemaReconciler schema() {
+    return storage.schema();
+  }
+
+  @Override
+  public <T> T inspect(Function<NodeStateMachine, T> query) throws InterruptedException {
+    return inspectNow((machine, _) -> query.apply(machine));
+  }
+
+  private <T> T inspectNow(BiFunction<NodeStateMachine, Moment, T> query)
+      throws InterruptedException {
+    T result = loop.askNow(query);
+    if (result == null) {
+      throw new NodeStoppingException();
+    }
+    return result;
+  }
+
+  @Override
+  public List<MemberView> members() throws InterruptedException {
+    return inspect(NodeStateMachine::members);
+  }
+
+  @Override
+  public List<Unreached> unreachablePeers() throws InterruptedException {
+    return inspectNow(NodeStateMachine::unreached);
+  }
+
+  @Override
+  public LagView lag() throws InterruptedException {
+    return inspectNow(NodeStateMachine::lag);
+  }
+
+  @Override
+  public List<PeerBehind> peersBehind() throws InterruptedException {
+    return inspectNow(
+        (machine, now) ->
+            machine.members().stream()
+                .filter(member -> member.liveness().isActive())
+                .map(MemberView::identity)
+                .map(
+                    peer ->
+                        new PeerBehind(
+                            peer.actor(),
+                            peer.address(),
+                            machine.behind(peer.actor(), now).orElse(null)))
+                .toList());
+  }
+
+  @Override
+  public @Nullable Duration replicationDelayP99() {
+    return applier.lag().p99();
+  }
+
+  @Override
+  public ProtocolStats protocolStats() throws InterruptedException {
+    return inspect(NodeStateMachine::stats);
+  }
+
+  @Override
+  public TransportStats transportStats() {
+    return transport.stats();
+  }
+
+  @Override
+  public long droppedMessages() {
+    return inbox.dropped();
+  }
+
+  @Override
+  public long skippedBroadcasts() {
+    return storage.publisher().skipped();
+  }
+
+  @Override
+  public void rejoin() throws InterruptedException {
+    submit(new Input.Rejoin());
+  }
+
+  @Override
+  public void moveToCluster(int clusterId) throws InterruptedException {
+    store().setClusterId(clusterId);
+    submit(new Input.MoveTo(new ClusterId(clusterId, memberId)));
+  }
+
+  @Override
+  public void reloadVersionVectors() {
+    // The callback runs between two transactions, so later writes also reach the event loop later.
+    store()
+        .storedBooks(
+            stored -> {
+              stored.remove(actor());
+              try {
+                submit(new Input.BooksRead(stored));
+              } catch (InterruptedException _) {
+                Thread.currentThread().interrupt(); // the node is stopping
+              }
+            });
+  }
+
+  @Override
+  public void reconfigure(ReloadableSettings group, NodeSettings next)
+      throws ReloadFailedException {
+    GossipSettings gossip = next.gossip();
+    try {
+      switch (group) {
+        case STORAGE -> store().tune(Stores.config(next.storage(), next.tombstoneGc()));
+        case SCHEMA -> schema().use(next.schema());
+        case PROTOCOL -> tuneProtocols(protocolConfig(next));
+        case COMPRESSION -> transport.takePacked(Transports.takesPacked(gossip));
+        case TRANSPORT -> transport.tune(Transports.config(gossip));
+        case CERTIFICATES -> certificates.use(gossip.tls());
+        case BOOTSTRAP -> bootstrap.use(gossip.bootstrap());
+        case MEMBER_ID -> {
+          memberId = gossip.memberId();
+          submit(new Input.MoveTo(new ClusterId(store().clusterId(), gossip.memberId())));
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt(); // the node is stopping
+    }
+  }
+
+  private void tuneProtocols(ProtocolConfig config) throws InterruptedException {
+    loop.ask(
+        machine -> {
+          machine.tune(config);
+          return true;
+        });
+  }
+
+  @Override
+  public void addMergeListener(MergeListener listener) {
+    applier.addListener(listener);
+  }
+
+  private void submit(Input input) throws InterruptedException {
+    inbox.put(new Inbox.Item.ForNode(input));
+  }
+}

@@ -1,0 +1,91 @@
+package dev.verdigris.node.runtime;
+
+import dev.verdigris.live.LiveConfig;
+import dev.verdigris.live.LiveQueries;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.node.lifecycle.NodeException;
+import dev.verdigris.node.lifecycle.ShutdownStack;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.node.loop.LocalChangePublisher;
+import dev.verdigris.node.settings.NodeSettings;
+import dev.verdigris.node.settings.StorageSettings;
+import dev.verdigris.node.storage.DatabaseLock;
+import dev.verdigris.node.storage.RetiredDatabases;
+import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.node.storage.SnapshotStagingArea;
+import dev.verdigris.node.storage.Stores;
+import dev.verdigris.protocol.TombstoneGcState;
+import dev.verdigris.store.Store;
+import dev.verdigris.time.HybridClock;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// The open storage of one actor.
+///
+/// @param initialHead the last version that the actor had written when the database was opened
+record ActorStorage(
+    Store store,
+    LocalChangePublisher publisher,
+    SchemaReconciler schema,
+    LiveQueries liveQueries,
+    RetiredDatabases retired,
+    long initialHead) {
+
+  /// Opens the database, applies the schema files and reopens the live queries.
+  ///
+  /// @param resets holds the lock of the database
+  static ActorStorage open(
+      NodeSettings settings,
+      HybridClock clock,
+      Inbox inbox,
+      ActorResetHandler resets,
+      ShutdownStack resources)
+      throws IOException, NodeException {
+    DatabaseLock lock = resets.lock();
+    RetiredDatabases retired = prepareFiles(settings.storage(), lock);
+    var opened = new AtomicReference<@Nullable Store>();
+    var publisher = new LocalChangePublisher(opened, inbox);
+    Store store =
+        resources.add(
+            "store",
+            Stores.open(
+                settings.storage(),
+                settings.tombstoneGc(),
+                clock,
+                new StoreEvents(publisher, inbox, resets)));
+    opened.set(store);
+    if (lock.fence() > 0) {
+      // A stale node joins again, and must not accept changes from other stale nodes.
+      store.keep(TombstoneGcState.joining(lock.fence(), Instant.now().getEpochSecond()));
+    }
+    long initialHead =
+        store.books().getOrDefault(store.actor(), ActorVersions.EMPTY).head().value();
+    publisher.start();
+    resources.add("local change publisher", publisher::close);
+    var schema = new SchemaReconciler(store, settings.schema());
+    schema.start();
+    // Live queries must be open before any row can change.
+    LiveQueries liveQueries =
+        resources.add(
+            "live queries",
+            LiveQueries.open(store, LiveConfig.of(settings.storage().liveQueryDirectory())));
+    return new ActorStorage(store, publisher, schema, liveQueries, retired, initialHead);
+  }
+
+  /// Carries out what the previous actor recorded in the lock file.
+  private static RetiredDatabases prepareFiles(StorageSettings settings, DatabaseLock lock)
+      throws IOException {
+    SnapshotStagingArea.clear(settings.database());
+    var retired = new RetiredDatabases(settings.database());
+    if (lock.fence() > 0) {
+      retired.setAside();
+      LiveQueries.forget(settings.liveQueryDirectory());
+    } else if (lock.actorEnded()) {
+      Stores.takeIdentity(settings.database(), lock.lastOfEnded());
+    }
+    lock.nodeRuns();
+    return retired;
+  }
+}

@@ -1,0 +1,115 @@
+package dev.verdigris.node.runtime;
+
+import dev.verdigris.crr.merge.ParkedVersion;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.node.loop.Inbox;
+import dev.verdigris.protocol.Input;
+import dev.verdigris.store.RemoteResult;
+import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Hands batches of remote changes to the database writer, and reports each result to the event
+/// loop and to the merge listeners.
+final class ChangeApplier {
+  private static final System.Logger LOG = System.getLogger(ChangeApplier.class.getName());
+
+  private final Store store;
+  private final Inbox inbox;
+  private final Consumer<Throwable> onStoreFailure;
+  private final RecentLag lag = new RecentLag(System::nanoTime);
+  private volatile MergeListener listener = MergeListener.NONE;
+
+  /// @param onStoreFailure called if the database can no longer be written
+  ChangeApplier(Store store, Inbox inbox, Consumer<Throwable> onStoreFailure) {
+    this.store = store;
+    this.inbox = inbox;
+    this.onStoreFailure = onStoreFailure;
+  }
+
+  RecentLag lag() {
+    return lag;
+  }
+
+  synchronized void addListener(MergeListener added) {
+    listener = new ListenerPair(listener, added);
+  }
+
+  /// Queues a batch for the writer. Called on the event loop; does not block.
+  void apply(List<Changeset> batch) {
+    long queuedAt = System.nanoTime();
+    try {
+      store.apply(batch, result -> onApplied(batch, queuedAt, result));
+    } catch (StoreException rejected) {
+      LOG.log(Level.WARNING, "changes not applied reason={0}", rejected.getMessage());
+      Throwable cause = store.failure();
+      if (cause != null) {
+        onStoreFailure.accept(cause);
+      }
+      // Without a result the state machine would never apply another batch. Another thread reports
+      // it, because the event loop must not wait for space in its own inbox.
+      Thread.ofVirtual().name("apply-failed").start(this::reportFailure);
+    }
+  }
+
+  /// Runs on the writer thread.
+  private void onApplied(List<Changeset> batch, long queuedAt, @Nullable RemoteResult result) {
+    if (result == null) {
+      reportFailure();
+      return;
+    }
+    long nanos = System.nanoTime() - queuedAt;
+    MergeListener current = listener;
+    current.merged(nanos);
+    long now = System.currentTimeMillis();
+    for (Changeset changeset : batch) {
+      if (changeset instanceof Changeset.Full full) {
+        current.merged(
+            full,
+            lag.add(full.actor(), Duration.ofMillis(now - full.timestamp().unixMillis())),
+            nanos);
+      }
+    }
+    for (ParkedVersion parked : result.parked()) {
+      LOG.log(
+          Level.WARNING,
+          parked.held()
+              ? "version parked until the schema changes actor={0} version={1} reason={2}"
+              : "version rejected because too many are parked actor={0} version={1} reason={2}",
+          parked.actor(),
+          parked.version(),
+          parked.reason());
+    }
+    try {
+      inbox.applied(new Input.Applied(result.books(), result.hasParked()));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void reportFailure() {
+    try {
+      inbox.put(new Inbox.Item.ForNode(new Input.ApplyFailed()));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private record ListenerPair(MergeListener first, MergeListener second) implements MergeListener {
+    @Override
+    public void merged(long nanos) {
+      first.merged(nanos);
+      second.merged(nanos);
+    }
+
+    @Override
+    public void merged(Changeset.Full changeset, Duration lag, long nanos) {
+      first.merged(changeset, lag, nanos);
+      second.merged(changeset, lag, nanos);
+    }
+  }
+}

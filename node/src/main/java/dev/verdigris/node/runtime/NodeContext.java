@@ -1,0 +1,91 @@
+package dev.verdigris.node.runtime;
+
+import dev.verdigris.live.LiveQueries;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.net.TransportStats;
+import dev.verdigris.node.lifecycle.ReloadFailedException;
+import dev.verdigris.node.settings.NodeSettings;
+import dev.verdigris.node.settings.ReloadableSettings;
+import dev.verdigris.node.storage.SchemaReconciler;
+import dev.verdigris.statemachine.NodeStateMachine;
+import dev.verdigris.statemachine.ProtocolStats;
+import dev.verdigris.statemachine.Unreached;
+import dev.verdigris.store.Store;
+import dev.verdigris.swim.MemberView;
+import dev.verdigris.sync.LagView;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// One actor of a running node. This is all that a server component may use.
+///
+/// A context is valid until its actor ends. After a restart as a new actor, [NodeHooks] receive a
+/// new one. All methods are thread-safe. Those that declare [InterruptedException] wait for the
+/// event loop; queries throw [NodeStoppingException] once it has stopped.
+public interface NodeContext {
+  ActorId actor();
+
+  /// Returns the settings that this actor was started with.
+  NodeSettings settings();
+
+  /// Returns the address at which peers reach this node.
+  InetSocketAddress gossipAddress();
+
+  Store store();
+
+  LiveQueries liveQueries();
+
+  /// Returns the object that applies the schema files and remembers the result.
+  SchemaReconciler schema();
+
+  /// Runs a query against the protocol state machine on the event loop.
+  ///
+  /// @param query must be fast, must not change the state machine, and must not return null or any
+  ///     of its mutable state
+  <T> T inspect(Function<NodeStateMachine, T> query) throws InterruptedException;
+
+  /// Returns all known members, including those that are down.
+  List<MemberView> members() throws InterruptedException;
+
+  /// Returns the peers that this node is trying to reach without success.
+  List<Unreached> unreachablePeers() throws InterruptedException;
+
+  /// Returns how far this node is behind its peers.
+  LagView lag() throws InterruptedException;
+
+  /// Returns how far each active member was behind this node when it last reported its versions.
+  List<PeerBehind> peersBehind() throws InterruptedException;
+
+  /// Returns the 99th percentile of the time between a commit on another node and its merge here,
+  /// over the last two minutes, or null if nothing was merged.
+  @Nullable Duration replicationDelayP99();
+
+  ProtocolStats protocolStats() throws InterruptedException;
+
+  TransportStats transportStats();
+
+  /// Returns how many messages from peers were dropped because the event loop's queue was full.
+  long droppedMessages();
+
+  /// Returns how many local commits were left to sync instead of being broadcast.
+  long skippedBroadcasts();
+
+  /// Rejoins the cluster with a new identity. The actor ID does not change.
+  void rejoin() throws InterruptedException;
+
+  /// Stores a new cluster ID and moves this node to that cluster.
+  void moveToCluster(int clusterId) throws InterruptedException;
+
+  /// Replaces the version vectors in memory with those in the database, for all other actors.
+  void reloadVersionVectors();
+
+  /// Applies one group of settings from `next` to this actor.
+  ///
+  /// @throws ReloadFailedException if the previous values remain in effect
+  void reconfigure(ReloadableSettings group, NodeSettings next) throws ReloadFailedException;
+
+  /// Adds a listener for the rest of this actor's lifetime.
+  void addMergeListener(MergeListener listener);
+}

@@ -1,0 +1,45 @@
+package dev.verdigris.node.runtime;
+
+import dev.verdigris.node.lifecycle.NodeException;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// Signals to the supervisor that an actor must end, and whether the node has failed. Thread-safe.
+final class Termination {
+  private static final System.Logger LOG = System.getLogger(NodeSupervisor.class.getName());
+
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+  private final CountDownLatch signalled = new CountDownLatch(1);
+
+  /// Fails the node. Only the first cause is logged and kept.
+  void fail(Throwable cause) {
+    if (failure.compareAndSet(null, cause)) {
+      if (cause instanceof NodeException) {
+        LOG.log(Level.ERROR, "the node stops: {0}", cause.getMessage());
+      } else {
+        LOG.log(Level.ERROR, "the node stops because of a failure", cause);
+      }
+      signalled.countDown();
+    }
+  }
+
+  /// Ends the actor without a failure. Unless the node is closed, it restarts as a new actor.
+  void requestActorEnd() {
+    signalled.countDown();
+  }
+
+  /// Returns null if the node has not failed.
+  @Nullable String failureMessage() {
+    return switch (failure.get()) {
+      case null -> null;
+      case NodeException expected -> expected.getMessage();
+      case Throwable bug -> "this is a bug in verdigris: " + bug;
+    };
+  }
+
+  void await() throws InterruptedException {
+    signalled.await();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.verdigris.node.settings;
+
+import dev.verdigris.broadcast.BroadcastConfig;
+import dev.verdigris.net.tls.TlsFiles;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// How a node finds, authenticates and talks to its peers.
+///
+/// @param addresses the local and the advertised addresses
+/// @param bootstrap the peers to contact first, each in the syntax of [BootstrapPeer]
+/// @param tls the certificate files; null if peers are not authenticated
+/// @param memberId the partition of the cluster that this node belongs to, 0 to 65,535; null for
+///     none
+/// @param broadcast how local changes are pushed to peers
+/// @param link the options of each connection
+public record GossipSettings(
+    Endpoints addresses,
+    List<String> bootstrap,
+    @Nullable TlsFiles tls,
+    @Nullable Integer memberId,
+    BroadcastConfig.Mode broadcast,
+    Link link) {
+  /// The addresses of a node.
+  ///
+  /// @param bind the UDP address to listen on; port 0 selects a free port
+  /// @param external the address that peers are told to connect to; null for the bound address
+  /// @param client the source address of outgoing connections; null for any port on `bind`
+  public record Endpoints(
+      InetSocketAddress bind,
+      @Nullable InetSocketAddress external,
+      @Nullable InetSocketAddress client) {}
+
+  /// The options of a connection to a peer.
+  ///
+  /// @param maxMtu the largest UDP payload in bytes; null for the transport's default
+  /// @param idleTimeout how long a peer may be silent before its connection is closed
+  /// @param compression whether this node accepts compressed frames
+  public record Link(@Nullable Integer maxMtu, Duration idleTimeout, boolean compression) {
+    public static final Link DEFAULT = new Link(null, Duration.ofSeconds(30), false);
+  }
+
+  public GossipSettings {
+    bootstrap = List.copyOf(bootstrap);
+  }
+
+  /// Returns the default settings for the given address and peers.
+  ///
+  /// @param tls null if peers are not authenticated
+  public static GossipSettings of(
+      InetSocketAddress bind, List<String> bootstrap, @Nullable TlsFiles tls) {
+    return new GossipSettings(
+        new Endpoints(bind, null, null),
+        bootstrap,
+        tls,
+        null,
+        BroadcastConfig.Mode.PLUMTREE,
+        Link.DEFAULT);
+  }
+}
