@@ -6,8 +6,8 @@ import dev.verdigris.live.plan.KeyRange;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.Feed;
-import dev.verdigris.store.Store;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.WriteSet;
 import java.util.ArrayDeque;
@@ -63,7 +63,7 @@ final class LiveEngine implements AutoCloseable {
   /// longer the more it may hold.
   private static final int CACHE_KIB = 4 * 1024;
 
-  private final Store store;
+  private final ChangeSource store;
   private final LiveConfig config;
   private final LiveThread live;
   private final Registry registry;
@@ -116,7 +116,7 @@ final class LiveEngine implements AutoCloseable {
   }
 
   LiveEngine(
-      Store store,
+      ChangeSource store,
       LiveConfig config,
       LiveThread live,
       Registry registry,
@@ -141,7 +141,7 @@ final class LiveEngine implements AutoCloseable {
     }
   }
 
-  private static Snapshot snapshot(Store store) {
+  private static Snapshot snapshot(ChangeSource store) {
     Connection connection = store.openReader();
     connection.exec("PRAGMA cache_size = -" + CACHE_KIB);
     return new Snapshot(connection, Snapshot.STATEMENTS_MAX);

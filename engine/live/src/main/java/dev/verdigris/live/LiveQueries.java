@@ -3,8 +3,8 @@ package dev.verdigris.live;
 import dev.verdigris.live.LiveRefused.Reason;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.Deadline;
-import dev.verdigris.store.Store;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ public final class LiveQueries implements AutoCloseable {
   /// How long after a failure all is opened again.
   static final Duration REOPEN_AFTER = Duration.ofSeconds(1);
 
-  private final Store store;
+  private final ChangeSource store;
   private final LiveConfig config;
   private final AtomicLong bytesInFiles = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
@@ -112,7 +112,7 @@ public final class LiveQueries implements AutoCloseable {
     }
   }
 
-  private LiveQueries(Store store, LiveConfig config) {
+  private LiveQueries(ChangeSource store, LiveConfig config) {
     this.store = store;
     this.config = config;
     this.session = new Session();
@@ -125,7 +125,7 @@ public final class LiveQueries implements AutoCloseable {
   }
 
   /// Opens what was kept in the directory, or begins there.
-  public static LiveQueries open(Store store, LiveConfig config) {
+  public static LiveQueries open(ChangeSource store, LiveConfig config) {
     try {
       Files.createDirectories(config.directory());
     } catch (IOException failure) {

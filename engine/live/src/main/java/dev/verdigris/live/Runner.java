@@ -5,8 +5,8 @@ import dev.verdigris.json.RowValues;
 import dev.verdigris.live.plan.Rows;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ChangeSource;
 import dev.verdigris.store.ReaderActivity;
-import dev.verdigris.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ final class Runner implements WorkerPool.Tools {
   private static final int DIFFERENCE_BYTES = 64;
 
   private final LiveThread live;
-  private final Store store;
+  private final ChangeSource store;
   private final ReaderActivity activity;
   private final Snapshot snapshot;
   private final Compiler compiler;
@@ -44,7 +44,7 @@ final class Runner implements WorkerPool.Tools {
   private long startedNanos = System.nanoTime();
 
   /// To be called on its thread.
-  Runner(LiveThread live, Store store, StoredResults stored, RunMemory memory) {
+  Runner(LiveThread live, ChangeSource store, StoredResults stored, RunMemory memory) {
     this.live = live;
     this.store = store;
     this.activity = store.addReader(Thread.currentThread().getName());

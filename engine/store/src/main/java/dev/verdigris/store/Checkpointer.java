@@ -44,10 +44,6 @@ final class Checkpointer implements AutoCloseable {
   /// How long the writer waits for readers to leave the log, if none is known to stay for longer.
   static final Duration READERS_LEAVE = Duration.ofMillis(50);
 
-  /// How long the writer waits for live queries to come to where it is, once the log is over its
-  /// threshold: before that they may go on hindering.
-  static final Duration LISTENER_LEAVES = Duration.ofSeconds(5);
-
   /// Between two reports that somebody outside this process seems to read.
   private static final long OUTSIDER_PAUSE_NANOS = 60_000_000_000L;
 
@@ -174,8 +170,9 @@ final class Checkpointer implements AutoCloseable {
         writer.call(
             replica -> {
               boolean begun =
-                  replica.checkpoint(
-                      over ? Checkpoint.Mode.TRUNCATE : Checkpoint.Mode.RESTART, wait);
+                  replica
+                      .storage()
+                      .checkpoint(over ? Checkpoint.Mode.TRUNCATE : Checkpoint.Mode.RESTART, wait);
               if (begun) {
                 walFrames = 0;
                 copiedFrames = 0;
@@ -253,6 +250,15 @@ final class Checkpointer implements AutoCloseable {
       }
     }
     return found;
+  }
+
+  /// Checkpoints and truncates the log on the writer thread. May be called from any thread.
+  ///
+  /// @return false if a reader still uses the log after `readerTimeout`
+  boolean truncate(Duration readerTimeout) {
+    return writer.callLocal(
+        Deadline.NONE,
+        replica -> replica.storage().checkpoint(Checkpoint.Mode.TRUNCATE, readerTimeout));
   }
 
   /// Whether the rest of the log is copied in no time. For any thread.

@@ -1,95 +1,34 @@
 package dev.verdigris.store;
 
-import dev.verdigris.crr.capture.Capture;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
-import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The database as a client reads it who stays, on a platform thread of its own: its queries need
-/// no other thread. For that thread alone.
-public final class ClientReader implements AutoCloseable {
-  /// Memory for pages; there may be a hundred of these. What is missing comes from the system's
-  /// cache of the file.
-  private static final int CACHE_KIB = 512;
+/// A read connection dedicated to one client session. Queries run on the session's own platform
+/// thread, and no other thread may use the reader.
+public interface ClientReader extends AutoCloseable {
+  /// Returns the underlying connection, for SQL that the node itself runs.
+  Connection connection();
 
-  private final Connection connection;
-  private final ClientSqlAuthorizer guard = new ClientSqlAuthorizer(null);
-  private final ReaderActivity activity;
-  private final LongSupplier schemaChanges;
-  private final Runnable closed;
-  private long knownChanges = -1;
-
-  ClientReader(
-      Path file,
-      ReaderActivity activity,
-      BooleanSupplier stop,
-      LongSupplier schemaChanges,
-      Runnable closed) {
-    this.activity = activity;
-    this.schemaChanges = schemaChanges;
-    this.closed = closed;
-    this.connection = Connections.reader(file, CACHE_KIB);
-    Capture.createForShow(connection);
-    connection.authorizer(guard);
-    connection.stopWhen(() -> activity.isInterrupted() || stop.getAsBoolean());
-  }
-
-  /// For what the node itself has to do there, beside clients' SQL.
-  public Connection connection() {
-    return connection;
-  }
-
-  /// To be called before a statement that begins while no other runs.
+  /// Reloads the schema if it has changed. Call this before starting a statement when no other
+  /// statement is running.
   ///
-  /// @return whether tables, views or indexes have changed since it was last called
-  public boolean refresh() {
-    long changes = schemaChanges.getAsLong();
-    if (changes == knownChanges) {
-      return false;
-    }
-    connection.refreshSchema();
-    knownChanges = changes;
-    return true;
-  }
+  /// @return whether a table, view or index has changed since the last call
+  boolean refresh();
 
-  /// Compiles exactly one query and keeps it, once closed, for the next time.
-  public Statement prepare(String sql) {
-    activity.runs(sql);
-    guard.on();
-    try {
-      return connection.cached(sql);
-    } finally {
-      guard.off();
-    }
-  }
+  /// Compiles exactly one query, which is cached for reuse when it is closed.
+  Statement prepare(String sql);
 
-  /// Compiles any one statement to learn about it: one that writes must not be run.
-  public Statement describe(String sql) {
-    guard.onForShow();
-    try {
-      return connection.prepare(sql);
-    } finally {
-      guard.off();
-    }
-  }
+  /// Compiles any single statement in order to inspect it. A statement that writes must not be run.
+  Statement describe(String sql);
 
-  /// Why the last statement that was refused was, for people; null if none was.
-  public @Nullable String refusal() {
-    return guard.refusal();
-  }
+  /// Returns why the last denied statement was denied, or null if none was.
+  @Nullable String refusal();
 
-  /// What it is at: between its `begin` and `end` it may be interrupted for holding an old
-  /// snapshot.
-  public ReaderActivity activity() {
-    return activity;
-  }
+  /// Returns this reader's activity. Between its `begin` and `end`, a query may be interrupted for
+  /// holding an old read snapshot.
+  ReaderActivity activity();
 
   @Override
-  public void close() {
-    closed.run();
-    connection.close();
-  }
+  void close();
 }

@@ -1,48 +1,89 @@
 package dev.verdigris.store;
 
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
-/// Tells a listener of versions that are durable, in their order, on any thread.
+/// Publishes committed versions: updates the version vector that other threads read, and notifies
+/// the [StoreListener] of local commits in version order. Thread-safe.
 ///
-/// To tell it may wake another thread, which on a busy machine runs at once, in the place of the
-/// one that woke it. So whoever answers a client does that first. What is left when the next
-/// transaction begins is told then.
+/// A notification may wake another thread, which on a busy machine preempts the notifying thread.
+/// A thread that is responding to a client therefore responds first. Notifications that are still
+/// pending when the next transaction begins are delivered then.
 final class CommitNotifier {
+  private final ActorId actor;
   private final StoreListener listener;
-  private final Queue<Commit> untold = new ConcurrentLinkedQueue<>();
-  private final ReentrantLock telling = new ReentrantLock();
+  private final SortedMap<ActorId, ActorVersions> versionVector; // Guarded by its own monitor.
+  private final Queue<Commit> pending = new ConcurrentLinkedQueue<>();
+  private final ReentrantLock deliveryLock = new ReentrantLock();
 
-  CommitNotifier(StoreListener listener) {
+  CommitNotifier(
+      ActorId actor, SortedMap<ActorId, ActorVersions> versionVector, StoreListener listener) {
+    this.actor = actor;
+    this.versionVector = new TreeMap<>(versionVector);
     this.listener = listener;
   }
 
-  /// Notes what is to be told. For who has the replica, so that it is in order.
-  void add(List<Commit> commits) {
-    untold.addAll(commits);
-  }
-
-  /// Tells all that was noted. It is told when this returns, also if another thread was at it.
-  void tell() {
-    telling.lock();
-    try {
-      for (Commit next = untold.poll(); next != null; next = untold.poll()) {
-        listener.committed(next);
-      }
-    } finally {
-      telling.unlock();
+  /// Returns a copy of the version vector as of the last commit.
+  SortedMap<ActorId, ActorVersions> versionVector() {
+    synchronized (versionVector) {
+      return Collections.unmodifiableSortedMap(new TreeMap<>(versionVector));
     }
   }
 
-  /// As [#tell], but leaves it to another thread that is at it.
+  /// Replaces the version vector entries that a merge has changed.
+  void updateVersionVector(SortedMap<ActorId, ActorVersions> changed) {
+    synchronized (versionVector) {
+      versionVector.putAll(changed);
+    }
+  }
+
+  /// Records the local versions of one SQLite transaction and queues their notifications. Only the
+  /// thread that owns the replica may call this, which keeps the versions in order.
+  void add(List<Commit> commits) {
+    if (!commits.isEmpty()) {
+      synchronized (versionVector) {
+        versionVector.put(actor, commits.getLast().book());
+      }
+      pending.addAll(commits);
+    }
+  }
+
+  /// Adds one version and delivers its notification immediately. Does nothing if `commit` is null.
+  void publish(@Nullable Commit commit) {
+    if (commit != null) {
+      add(List.of(commit));
+      tell();
+    }
+  }
+
+  /// Delivers all pending notifications, waiting for any other thread that is delivering them.
+  void tell() {
+    deliveryLock.lock();
+    try {
+      for (Commit next = pending.poll(); next != null; next = pending.poll()) {
+        listener.committed(next);
+      }
+    } finally {
+      deliveryLock.unlock();
+    }
+  }
+
+  /// Delivers all pending notifications, unless another thread is already delivering them.
   void tellRest() {
-    while (!untold.isEmpty() && telling.tryLock()) { // it may have looked before we added
+    // Loops because a thread that failed to get the lock may have added a commit in the meantime.
+    while (!pending.isEmpty() && deliveryLock.tryLock()) {
       try {
         tell();
       } finally {
-        telling.unlock();
+        deliveryLock.unlock();
       }
     }
   }

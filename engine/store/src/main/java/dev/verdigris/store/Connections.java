@@ -13,6 +13,8 @@ import dev.verdigris.wire.WireFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// How connections to a replica are set up.
 final class Connections {
@@ -153,6 +155,20 @@ final class Connections {
         2,
         Set.of(FunctionFlag.DETERMINISTIC, FunctionFlag.INNOCUOUS),
         new JsonContains());
+  }
+
+  /// Runs `work` and interrupts its statements on `connection` once the deadline passes.
+  static <T extends @Nullable Object> T runUntil(
+      Deadline deadline, Connection connection, Supplier<T> work) {
+    if (!deadline.canPass()) {
+      return work.get();
+    }
+    connection.stopWhen(deadline::hasPassed);
+    try {
+      return work.get();
+    } finally {
+      connection.stopWhen(null);
+    }
   }
 
   static void limitRows(Connection connection, boolean client) {

@@ -1,5 +1,7 @@
 package dev.verdigris.store;
 
+import dev.verdigris.crr.check.Digests;
+
 /// What a database holds, in two numbers that are equal for equal content and hardly ever for
 /// other.
 ///
@@ -11,6 +13,10 @@ package dev.verdigris.store;
 /// @param tombstones of what is known of who deleted others; differs between nodes that agree, if
 ///     one has forgotten more than the other
 public record ContentDigest(long rowCount, long rows, long clocks, long tombstones) {
+  static ContentDigest of(Digests.Sums sums) {
+    return new ContentDigest(sums.rowCount(), sums.rows(), sums.clocks(), sums.tombstones());
+  }
+
   /// The digest of the rows, as it is shown to people: 16 hexadecimal digits.
   @Override
   public String toString() {

@@ -35,7 +35,7 @@ final class GroupCommit {
   /// How long a transaction may take on a thread that has more to do than to wait for it.
   static final long BRIEF_NANOS_MAX = 1_000_000;
 
-  private final Replica replica;
+  private final ReplicaCore replica;
   private final LongAdder transactions = new LongAdder();
   private final LongAdder groups = new LongAdder();
   private final DiskWatch disk;
@@ -47,7 +47,7 @@ final class GroupCommit {
   /// @param durable takes versions in their order before whoever wrote them is answered
   /// @param announce tells others of them, before those are answered who wait for that
   GroupCommit(
-      Replica replica,
+      ReplicaCore replica,
       DiskWatch disk,
       LongSupplier nanoClock,
       Consumer<List<Commit>> durable,
@@ -94,9 +94,9 @@ final class GroupCommit {
     LocalTransaction<?, ?> setAside = null;
     try {
       boolean dissolved;
-      try (Replica.Group group = replica.group()) {
+      try (LocalWrites.Group group = replica.localWrites().newGroup()) {
         setAside = gather(group, first, more, firstNanosMax, standing);
-        dissolved = group.isLost() || !commit(group, standing);
+        dissolved = group.isAborted() || !commit(group, standing);
       }
       if (dissolved) {
         standing.forEach(this::runAlone);
@@ -116,7 +116,7 @@ final class GroupCommit {
   /// @param standing gets the members whose work stands
   /// @return the last, if it has to be run by itself later; else null
   private @Nullable LocalTransaction<?, ?> gather(
-      Replica.Group group,
+      LocalWrites.Group group,
       LocalTransaction<?, ?> first,
       Supplier<@Nullable LocalTransaction<?, ?>> more,
       long firstNanosMax,
@@ -130,7 +130,7 @@ final class GroupCommit {
       }
       boolean goesOn =
           first.shares()
-              && !group.isLost()
+              && !group.isAborted()
               && standing.size() < MEMBERS_MAX
               && nanoClock.getAsLong() - started < GATHER_NANOS_MAX;
       next = goesOn ? more.get() : null;
@@ -146,7 +146,7 @@ final class GroupCommit {
   /// @return false if it has to be run by itself later; true if it stands or is answered
   private boolean runMember(
       LocalTransaction<?, ?> member,
-      Replica.Group group,
+      LocalWrites.Group group,
       long nanosMax,
       List<LocalTransaction<?, ?>> standing) {
     long started = nanoClock.getAsLong();
@@ -174,7 +174,7 @@ final class GroupCommit {
 
   /// @return false if the commit is to be tried for each by itself; true if it is done, or has
   ///     failed and all are answered
-  private boolean commit(Replica.Group group, List<LocalTransaction<?, ?>> standing) {
+  private boolean commit(LocalWrites.Group group, List<LocalTransaction<?, ?>> standing) {
     try {
       group.commit();
     } catch (RuntimeException e) {

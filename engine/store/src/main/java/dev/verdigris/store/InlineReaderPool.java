@@ -43,7 +43,7 @@ final class InlineReaderPool implements AutoCloseable {
   private volatile long restsUntilNanos = System.nanoTime();
   private volatile boolean closed;
 
-  /// @param schemaChanges see [Replica#schemaChanges]
+  /// @param schemaChanges a counter that increases after each committed schema change
   InlineReaderPool(Path file, LongSupplier schemaChanges) {
     this.file = file;
     this.schemaChanges = schemaChanges;
@@ -84,7 +84,7 @@ final class InlineReaderPool implements AutoCloseable {
         place.knownChanges = changes;
       }
       reader.guard().on();
-      return work.run(new QuerySession(reader));
+      return work.run(new ReadSession(reader));
     } catch (Exception failure) {
       if (place.isStopped) {
         return null;

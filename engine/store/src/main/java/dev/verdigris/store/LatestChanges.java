@@ -20,7 +20,7 @@ public final class LatestChanges {
   ///
   /// @param limit how many transactions at most
   public static void read(Path database, int limit, Consumer<Changeset.Full> sink) {
-    DatabaseCheck.read(
+    DatabaseFiles.read(
         database,
         connection -> {
           try (var sql = new EngineSql(connection)) {

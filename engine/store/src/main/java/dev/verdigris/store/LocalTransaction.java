@@ -60,7 +60,7 @@ final class LocalTransaction<T extends @Nullable Object, X extends Exception>
   ///
   /// @param stop whether it has to make room for others, null if never
   /// What the client's work throws comes out, as [Checked] if it must; nothing of it stands then.
-  void runIn(Replica.Group group, Connection connection, @Nullable BooleanSupplier stop) {
+  void runIn(LocalWrites.Group group, Connection connection, @Nullable BooleanSupplier stop) {
     boolean stoppable = stop != null || deadline.canPass();
     if (stoppable) {
       connection.stopWhen(

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// restarts: it does not remember what was counted. A log that was never looked at is taken for
 /// needed.
 final class LogPruning implements AutoCloseable {
-  /// Entries that a step looks at: some milliseconds. It may be a chunk more.
-  static final int ENTRIES_PER_STEP = 1_000;
 
   /// Smaller logs are not worth a sweep.
   static final long SWEEP_BYTES_MIN = 256 * 1024;
@@ -79,16 +77,16 @@ final class LogPruning implements AutoCloseable {
       return longestNanos;
     }
     long started = System.nanoTime();
-    LogPruner.Found found = pruner.look(from, ENTRIES_PER_STEP);
+    LogPruner.Found found = pruner.look(from, StorageControl.LOG_ENTRIES_PER_STEP);
     at = found.next();
     keptBytes += found.keptBytes();
     boolean end = at == null;
     if (end || !found.isEmpty()) {
       writer.call(
           replica -> {
-            replica.prune(found);
+            replica.storage().pruneLog(found);
             if (end) {
-              replica.noteLogKept(keptBytes);
+              replica.storage().saveLogBytesKept(keptBytes);
             }
             return true;
           });

@@ -58,8 +58,17 @@ final class Maintenance implements AutoCloseable {
     thread.start();
   }
 
+  /// Wakes the maintenance thread if a commit has made a checkpoint due. Called on the writer thread.
+  ///
+  /// @param walFrames the length of the write-ahead log, including this commit
+  void afterCommit(int walFrames) {
+    if (checkpointer.committed(walFrames)) {
+      wake();
+    }
+  }
+
   /// Has it look at once. From any thread.
-  void wake() {
+  private void wake() {
     LockSupport.unpark(thread);
   }
 
@@ -115,7 +124,7 @@ final class Maintenance implements AutoCloseable {
       writer.call(
           replica -> {
             try {
-              replica.probe();
+              replica.storage().probeDisk();
               disk.committed();
               return true;
             } catch (SqliteException failure) {

@@ -1,22 +1,13 @@
 package dev.verdigris.store;
 
-import dev.verdigris.crr.references.Orphans;
-import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.model.ActorId;
-import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.SqliteException;
-import dev.verdigris.sqlite.Statement;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Does what the schema says with rows whose parent was deleted elsewhere. An object of it is the
 /// maintenance thread's, and knows when that is due in the place of a node that is away.
 final class OrphanResolver {
-  /// What can be undone alone: what happens to one row.
-  private static final String SETTLED = "settled";
 
   /// Long enough for whoever wrote a reference to do it, if he is there at all.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -53,75 +44,11 @@ final class OrphanResolver {
     lookedNanos = now;
     writer.call(
         replica -> {
-          Commit settled = replica.settleOrphans(patience);
+          Commit settled = replica.orphans().resolveOverdue(patience);
           if (settled != null) {
             listener.accept(settled);
           }
           return true;
         });
-  }
-
-  /// Settles rows by a transaction like a client's. A row that has to stay, for a constraint or
-  /// as others refer to it, stays in the list.
-  ///
-  /// @return null if nothing was written
-  static @Nullable Commit settle(Replica replica, List<Orphans.Due> due) {
-    if (due.isEmpty()) {
-      return null;
-    }
-    try {
-      return settle(replica, due, false);
-    } catch (TransactionLost _) { // by a trigger of others
-      return null;
-    } catch (SqliteException e) {
-      if (e.isFatal()) {
-        throw e;
-      }
-      return null;
-    }
-  }
-
-  /// @param alone whether each row is settled alone. SQLite undoes by itself what it refuses at
-  ///     once; what it would refuse only in the end has to be found
-  private static @Nullable Commit settle(Replica replica, List<Orphans.Due> due, boolean alone) {
-    Connection connection = replica.connection();
-    try {
-      return replica
-          .transact(
-              session -> {
-                due.forEach(row -> settle(connection, session, row, alone));
-                connection.requireReferences();
-                return true;
-              })
-          .commit();
-    } catch (SqliteException e) {
-      if (alone || !e.isConstraint()) {
-        throw e;
-      }
-      return settle(replica, due, true);
-    }
-  }
-
-  private static void settle(
-      Connection connection, LocalSession session, Orphans.Due row, boolean alone) {
-    if (alone) {
-      session.savepoint(SETTLED);
-    }
-    try (Statement act = session.prepare(row.act())) {
-      KeyBinder.bind(act, row.key()).run();
-      if (alone) {
-        connection.requireReferences();
-      }
-    } catch (SqliteException e) {
-      if (!e.isConstraint() || !connection.inTransaction()) {
-        throw e;
-      }
-      if (alone) {
-        session.rollbackTo(SETTLED);
-      }
-    }
-    if (alone) {
-      session.release(SETTLED);
-    }
   }
 }

@@ -39,15 +39,15 @@ public final class PeerSnapshot {
   /// @throws dev.verdigris.sqlite.SqliteException if it fails or was stopped; something may be
   ///     left at `to`
   public static void make(Path database, Path to, BooleanSupplier stop) {
-    SnapshotFile.copyForNow(database, to, stop);
+    DatabaseFiles.copyWithoutSync(database, to, stop);
     if (hasLocal(to)) {
-      SnapshotFile.rewrite(to, stop, PeerSnapshot::dropLocal);
+      DatabaseFiles.rewrite(to, stop, PeerSnapshot::dropLocal);
     }
   }
 
   /// Whether a database has anything that is on its node alone.
   public static boolean hasLocal(Path database) {
-    return DatabaseCheck.glance(
+    return DatabaseFiles.peek(
         database,
         connection -> {
           Layout.check(connection);
@@ -67,7 +67,7 @@ public final class PeerSnapshot {
   /// @throws dev.verdigris.sqlite.SqliteException if it cannot be read or was stopped
   public static Replica receive(
       Path snapshot, ActorId fresh, HybridClock clock, BooleanSupplier stop) {
-    DatabaseCheck.glance(
+    DatabaseFiles.peek(
         snapshot,
         connection -> {
           connection.stopWhen(stop);
@@ -75,7 +75,7 @@ public final class PeerSnapshot {
           Layout.check(connection);
           return true;
         });
-    SnapshotFile.rewrite(
+    DatabaseFiles.rewrite(
         snapshot,
         stop,
         (sql, tables) -> {
@@ -86,7 +86,7 @@ public final class PeerSnapshot {
         });
     Replica replica = Replica.open(ReplicaConfig.file(snapshot, fresh), clock);
     try {
-      replica.makeTriggersAnew();
+      replica.core().schema().recreateTriggers();
       return replica;
     } catch (Throwable e) {
       replica.close();
@@ -100,7 +100,7 @@ public final class PeerSnapshot {
   /// @param before the node's database until now
   public static void takeOver(Replica replica, Path before) {
     List<RememberedMember> members =
-        DatabaseCheck.read(
+        DatabaseFiles.read(
             before,
             connection -> {
               try (var sql = new EngineSql(connection)) {

@@ -1,43 +1,27 @@
 package dev.verdigris.store;
 
-import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.wire.WireFormat;
 import org.jspecify.annotations.Nullable;
 
-/// The database as a client's query sees it: read-only.
+/// The read-only view of the database that a client query receives.
 ///
-/// Good until the work that got it returns. Statements must be closed by then.
-public final class QuerySession {
-  /// What a query may make in one value or row. SQLite has several of them at a time for each
-  /// reader, beside the heap: so it is less where the heap is small, as the host will be.
-  public static final int VALUE_BYTES_MAX =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 8, Connections.ENGINE_ROW_BYTES_MAX, 64 << 20);
+/// A session is valid until the work that received it returns. Close all statements before then.
+public interface QuerySession {
+  /// The maximum size of a value or row that a query may produce. SQLite keeps several of them off
+  /// the heap for each reader, so the limit is lower with a small heap, which implies a small host.
+  /// It is never below the size of a version log chunk.
+  int VALUE_BYTES_MAX =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 8, 2 * WireFormat.CHANGES_BYTES_MAX, 64 << 20);
 
-  private final Connection connection;
-  private final ClientSqlAuthorizer guard;
-  private final ReaderActivity activity;
+  /// Compiles the first statement of `sql` and leaves the rest as its [Statement#tail].
+  ///
+  /// @return null if `sql` contains no statement
+  @Nullable Statement prepareFirst(String sql);
 
-  QuerySession(Readers.Reader reader) {
-    this.connection = reader.connection();
-    this.guard = reader.guard();
-    this.activity = reader.activity();
-  }
+  /// Compiles exactly one statement, which is cached for reuse when it is closed.
+  Statement prepare(String sql);
 
-  /// Compiles the first statement of `sql` and leaves the rest as its [Statement#tail]; null if
-  /// there is none.
-  public @Nullable Statement prepareFirst(String sql) {
-    activity.runs(sql);
-    return connection.prepareFirst(sql);
-  }
-
-  /// Compiles exactly one statement and keeps it, once closed, for the next time.
-  public Statement prepare(String sql) {
-    activity.runs(sql);
-    return connection.cached(sql);
-  }
-
-  /// Why the last statement that was refused was, for people; null if none was.
-  public @Nullable String refusal() {
-    return guard.refusal();
-  }
+  /// Returns why the last denied statement was denied, or null if none was.
+  @Nullable String refusal();
 }

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Threads that read, each with a read-only connection of its own from its first job on: a node
 /// that starts does not wait for them, and a quiet one has few.
@@ -21,7 +23,7 @@ final class Readers implements AutoCloseable {
   static final int WAITING_MAX = 256;
 
   /// What a reader does.
-  interface Job {
+  private interface Job {
     void run(Reader reader);
 
     void refuse(StoreException why);
@@ -84,10 +86,44 @@ final class Readers implements AutoCloseable {
     }
   }
 
+  /// Runs `work` on the next free reader and waits for its result. A statement that is running at the
+  /// deadline is interrupted.
+  <T extends @Nullable Object, X extends Exception> T call(
+      Deadline deadline, Function<Reader, T> work) throws X {
+    var result = new BlockingResult<T>();
+    add(
+        new Job() {
+          @Override
+          public void run(Reader reader) {
+            if (!result.begin()) {
+              return;
+            }
+            try {
+              Deadline end = deadline.orWhen(reader.activity()::isInterrupted);
+              result.complete(
+                  Connections.runUntil(end, reader.connection(), () -> work.apply(reader)));
+            } catch (Throwable e) {
+              result.fail(Checked.unwrap(e));
+            }
+          }
+
+          @Override
+          public void refuse(StoreException reason) {
+            result.fail(reason);
+          }
+
+          @Override
+          public Deadline deadline() {
+            return deadline;
+          }
+        });
+    return result.get(deadline);
+  }
+
   /// Hands a job to the next free reader, and waits for room if too many are waiting.
   ///
   /// @throws StoreException if there is none before the job's deadline
-  void add(Job job) {
+  private void add(Job job) {
     try {
       long wait = job.deadline().remainingNanos(Long.MAX_VALUE);
       if (closed) {

@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class Reaping implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Store.class.getName());
 
-  /// Some milliseconds.
-  static final int CLOCKS_PER_STEP = 1_000;
-
   /// Between two steps, as a multiple of what the last one took: a tenth of one core at most.
   private static final int PAUSE_FACTOR = 9;
 
@@ -105,7 +102,7 @@ final class Reaping implements AutoCloseable {
     seen += found.seen();
     lastLife = Math.max(lastLife, found.lastLife());
     if (!found.isEmpty()) {
-      removedNow += writer.call(replica -> replica.reap(found));
+      removedNow += writer.call(replica -> replica.tombstones().remove(found));
     }
     at = found.next();
     if (at == null) {
@@ -134,7 +131,8 @@ final class Reaping implements AutoCloseable {
   private Reaper.Found look(Reaper.Position from) {
     while (true) {
       try {
-        return reaper.look(from, Math.min(CLOCKS_PER_STEP, config.rowsPerStep()), this::rule);
+        return reaper.look(
+            from, Math.min(TombstoneCollector.CLOCKS_PER_STEP, config.rowsPerStep()), this::rule);
       } catch (BadFilter bad) {
         unfiltered.add(bad.table());
         LOG.log(
@@ -164,8 +162,8 @@ final class Reaping implements AutoCloseable {
     if (firstLife > 1) {
       writer.call(
           replica -> {
-            if (firstLife > replica.firstLife()) {
-              replica.beginLives(firstLife);
+            if (firstLife > replica.tombstones().initialCausalLength()) {
+              replica.tombstones().raiseInitialCausalLength(firstLife);
               raised.accept(firstLife);
             }
             return true;

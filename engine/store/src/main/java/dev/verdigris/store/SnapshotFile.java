@@ -7,7 +7,6 @@ import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.BookTables;
 import dev.verdigris.crr.versions.ChangesReader;
 import dev.verdigris.crr.versions.NewIdentity;
@@ -17,8 +16,6 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
-import dev.verdigris.sqlite.Connection;
-import dev.verdigris.sqlite.OpenMode;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
@@ -26,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// But for [#copy], nobody else may use the file meanwhile, and an end of the process may leave it
 /// broken. On platform threads.
 public final class SnapshotFile {
-  /// Pages kept in memory while a whole file is written anew.
-  private static final int CACHE_KIB = 64 * 1024;
 
   /// When the rows of a new cluster were written, as far as it knows: 2025.
   private static final long BEGIN_UNIX_NANOS = 1_735_689_600_000_000_000L;
@@ -56,33 +50,14 @@ public final class SnapshotFile {
   /// @throws dev.verdigris.sqlite.SqliteException if it fails or was stopped; something may be
   ///     left at `to`
   public static void copy(Path database, Path to, BooleanSupplier stop) {
-    copy(database, to, "FULL", stop);
-  }
-
-  /// As [#copy], for a file that need not outlast the process: the disk is not waited for.
-  static void copyForNow(Path database, Path to, BooleanSupplier stop) {
-    copy(database, to, "OFF", stop);
-  }
-
-  private static void copy(Path database, Path to, String synchronous, BooleanSupplier stop) {
-    DatabaseCheck.read(
-        database,
-        connection -> {
-          connection.exec("PRAGMA query_only = OFF"); // it would keep the copy from being written
-          connection.exec("PRAGMA synchronous = " + synchronous);
-          connection.stopWhen(stop);
-          try (Statement copy = connection.prepare("VACUUM INTO ?1")) {
-            copy.bindText(1, to.toString()).run();
-          }
-          return true;
-        });
+    DatabaseFiles.copy(database, to, stop);
   }
 
   /// Whose database it is; null if it is a snapshot, which is nobody's.
   ///
   /// @throws ForeignDatabase if it is none of ours, or of a newer program
   public static @Nullable ActorId actor(Path database) {
-    return DatabaseCheck.glance(
+    return DatabaseFiles.peek(
         database,
         connection -> {
           if (!Layout.isPresent(connection)) {
@@ -97,7 +72,7 @@ public final class SnapshotFile {
 
   /// The id of the cluster that a node's database or a snapshot is of.
   public static int cluster(Path database) {
-    return DatabaseCheck.glance(
+    return DatabaseFiles.peek(
         database,
         connection -> {
           try (var sql = new EngineSql(connection)) {
@@ -108,7 +83,7 @@ public final class SnapshotFile {
 
   /// Whether cr-sqlite keeps clocks in the database, so that it has to be imported.
   public static boolean isOfCorrosion(Path database) {
-    return DatabaseCheck.glance(database, Layout::isOfCorrosion);
+    return DatabaseFiles.peek(database, Layout::isOfCorrosion);
   }
 
   /// Makes a copy nobody's: whichever node is started on it is a new actor. What the former has
@@ -116,7 +91,7 @@ public final class SnapshotFile {
   ///
   /// @param stop is asked often; once it is true, this fails and the file is of no use
   public static void leaveIdentity(Path copy, BooleanSupplier stop) {
-    rewrite(copy, stop, NewIdentity::leave);
+    DatabaseFiles.rewrite(copy, stop, NewIdentity::leave);
   }
 
   /// Has an actor go on in a snapshot that is nobody's, with all that it has written.
@@ -135,13 +110,14 @@ public final class SnapshotFile {
         return false;
       }
     }
-    rewrite(snapshot, () -> false, (sql, tables) -> NewIdentity.resume(sql, tables, actor));
+    DatabaseFiles.rewrite(
+        snapshot, () -> false, (sql, tables) -> NewIdentity.resume(sql, tables, actor));
     return true;
   }
 
   /// Brings what the actor has written and the snapshot lacks.
   private static void takeOver(Replica replica, ActorId actor, Path before) {
-    DatabaseCheck.read(
+    DatabaseFiles.read(
         before,
         connection -> {
           try (var sql = new EngineSql(connection)) {
@@ -182,7 +158,7 @@ public final class SnapshotFile {
   public static int beginAnew(Path copy, BooleanSupplier stop) {
     List<String> tables = new ArrayList<>();
     var cluster = new AtomicInteger();
-    rewrite(
+    DatabaseFiles.rewrite(
         copy,
         stop,
         (sql, known) -> {
@@ -199,11 +175,11 @@ public final class SnapshotFile {
     var clock = new HybridClock(() -> BEGIN_UNIX_NANOS);
     try (Replica replica = Replica.open(ReplicaConfig.file(copy, BEGINNER), clock)) {
       replica.setClusterId(cluster.get());
-      tables.forEach(replica::replicate);
-      replica.unpackConflicts();
+      tables.forEach(replica.core().schema()::replicate);
+      replica.core().schema().restorePendingUniqueValues();
       content = replica.digest();
     }
-    rewrite(
+    DatabaseFiles.rewrite(
         copy,
         stop,
         (sql, known) -> {
@@ -236,23 +212,5 @@ public final class SnapshotFile {
       }
     }
     return names;
-  }
-
-  /// Changes much of a file in place. Afterwards all of it is in the one file.
-  static void rewrite(Path file, BooleanSupplier stop, BiConsumer<EngineSql, Tables> work) {
-    try (Connection connection = Connection.open(file, OpenMode.READ_WRITE);
-        var sql = new EngineSql(connection)) {
-      connection.exec(
-          "PRAGMA journal_mode = DELETE; PRAGMA journal_mode = OFF; "
-              + "PRAGMA synchronous = OFF; PRAGMA locking_mode = EXCLUSIVE; "
-              + "PRAGMA cache_size = -"
-              + CACHE_KIB);
-      connection.stopWhen(stop);
-      connection.exec("BEGIN IMMEDIATE");
-      var tables = new Tables(sql);
-      tables.refresh();
-      work.accept(sql, tables);
-      connection.exec("COMMIT");
-    }
   }
 }

@@ -1,66 +1,22 @@
 package dev.verdigris.store;
 
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The rows that one transaction of SQLite touches: those of all clients that share it, or of a
-/// batch from peers.
-///
-/// Filled by the writer; whoever takes it from the [Feed] only reads.
-public final class WriteSet {
-  private final Map<String, TouchedKeys> byTable = new LinkedHashMap<>();
-  private boolean schemaToo;
-  private long number;
-  private volatile boolean undone;
+/// The rows touched by one SQLite transaction: a group of client transactions or a batch of remote
+/// changesets.
+public interface WriteSet {
+  /// Returns the touched keys by table name, spelled as in the schema.
+  Map<String, TouchedKeys> byTable();
 
-  WriteSet() {}
+  /// Returns whether the schema changed, in which case any table or view may have different columns
+  /// or rows.
+  boolean isOfSchema();
 
-  /// Keys by the name of their table, as the schema has it.
-  public Map<String, TouchedKeys> byTable() {
-    return Collections.unmodifiableMap(byTable);
-  }
+  /// Returns the position of this transaction in its feed, starting at 1. Transactions that touch
+  /// nothing are not counted.
+  long number();
 
-  /// Whether the schema has changed: any table or view may have other columns or rows now.
-  public boolean isOfSchema() {
-    return schemaToo;
-  }
-
-  /// Counts transactions that touch something, from 1.
-  public long number() {
-    return number;
-  }
-
-  /// Whether it was rolled back after all. Known once [Feed#finished] has reached its number.
-  public boolean isUndone() {
-    return undone;
-  }
-
-  boolean isEmpty() {
-    return byTable.isEmpty() && !schemaToo;
-  }
-
-  TouchedKeys of(String table) {
-    return byTable.computeIfAbsent(table, _ -> new TouchedKeys());
-  }
-
-  void touchSchema() {
-    schemaToo = true;
-  }
-
-  void offerAs(long offered) {
-    number = offered;
-  }
-
-  void undo() {
-    undone = true;
-  }
-
-  long sizeBytes() {
-    long bytes = 0;
-    for (TouchedKeys keys : byTable.values()) {
-      bytes += keys.sizeBytes();
-    }
-    return bytes;
-  }
+  /// Returns whether the transaction was rolled back after it was offered. The value is final once
+  /// [Feed#finished] has reached [#number].
+  boolean isUndone();
 }

@@ -5,13 +5,14 @@ import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.SqliteException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The thread that owns the [Replica] of a [Store]: does one job after the other, clients' before
+/// The thread that owns the [ReplicaCore] of a [Store]: does one job after the other, clients' before
 /// the cluster's, each kind in the order it came.
 ///
 /// While transactions come one at a time, it lends the replica to the thread that brings one and
@@ -45,14 +46,14 @@ final class Writer implements AutoCloseable {
   /// A job that has the replica to itself.
   non-sealed interface Alone extends Job {
     /// Runs on the writer's thread.
-    void run(Replica replica);
+    void run(ReplicaCore replica);
   }
 
   /// Gives back memory that is for those who write.
   private record Release() implements Alone {
     @Override
-    public void run(Replica replica) {
-      replica.release();
+    public void run(ReplicaCore replica) {
+      replica.storage().releaseMemory();
     }
 
     @Override
@@ -64,10 +65,11 @@ final class Writer implements AutoCloseable {
     }
   }
 
-  private final Replica replica;
+  private final ReplicaCore replica;
   private final GroupCommit groupCommit;
   private final int localJobsMax;
   private final CommitNotifier announcements;
+  private final DiskWatch disk;
   private final Consumer<Throwable> stopped;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -85,15 +87,17 @@ final class Writer implements AutoCloseable {
 
   /// @param stopped is told what ended the writer, if not [#close]
   Writer(
-      Replica replica,
+      ReplicaCore replica,
       GroupCommit groupCommit,
       int localJobsMax,
       CommitNotifier announcements,
+      DiskWatch disk,
       Consumer<Throwable> stopped) {
     this.replica = replica;
     this.groupCommit = groupCommit;
     this.localJobsMax = localJobsMax;
     this.announcements = announcements;
+    this.disk = disk;
     this.stopped = stopped;
     this.thread = Thread.ofPlatform().name("writer").unstarted(this::loop);
   }
@@ -134,11 +138,20 @@ final class Writer implements AutoCloseable {
     }
   }
 
+  /// Runs a client transaction and waits until it is committed.
+  ///
+  /// @throws StoreException if the queue is full, or the deadline passes while it is queued
+  <T extends @Nullable Object, X extends Exception> LocalResult<T> runAndAwait(
+      LocalTransaction<T, X> transaction) throws X {
+    run(transaction);
+    return transaction.await();
+  }
+
   /// Has a transaction run for a caller that waits for it, on the caller's thread if nobody else
   /// writes.
   ///
   /// @throws StoreException if there is no room
-  void run(LocalTransaction<?, ?> transaction) {
+  private void run(LocalTransaction<?, ?> transaction) {
     if (Thread.currentThread().isVirtual() || !borrow()) {
       addLocal(transaction);
       return;
@@ -321,12 +334,12 @@ final class Writer implements AutoCloseable {
   /// Has the node's own work done in its turn with remote changes, and waits for it.
   ///
   /// @throws StoreException if there is no room, or the writer ends before
-  <T> T call(Function<Replica, T> work) {
+  <T> T call(Function<ReplicaCore, T> work) {
     var result = new BlockingResult<T>();
     addRemote(
         new Alone() {
           @Override
-          public void run(Replica owned) {
+          public void run(ReplicaCore owned) {
             try {
               result.complete(work.apply(owned));
             } catch (Throwable e) {
@@ -348,6 +361,56 @@ final class Writer implements AutoCloseable {
           }
         });
     return result.get(Deadline.NONE);
+  }
+
+  /// Runs `work` in the queue of client jobs and waits for its result. A statement that is running at
+  /// the deadline is interrupted.
+  <T extends @Nullable Object> T callLocal(Deadline deadline, Function<ReplicaCore, T> work) {
+    var job = new BlockingJob<T>(deadline, work, disk);
+    addLocal(job);
+    return job.await();
+  }
+
+  /// Like [#callLocal], for work without a result or deadline.
+  void runLocal(Consumer<ReplicaCore> work) {
+    this.<@Nullable Object>callLocal(
+        Deadline.NONE,
+        ownedReplica -> {
+          work.accept(ownedReplica);
+          return null;
+        });
+  }
+
+  /// Runs `onWriter` on the writer thread, then passes its result to `onCaller` on the calling
+  /// thread. The writer runs no other job until both have returned.
+  <T> T whilePaused(Function<ReplicaCore, T> onWriter, Consumer<T> onCaller) {
+    var result = new BlockingResult<T>();
+    var resume = new CountDownLatch(1);
+    addLocal(
+        new Alone() {
+          @Override
+          public void run(ReplicaCore ownedReplica) {
+            result.complete(onWriter.apply(ownedReplica));
+            Threads.await(resume);
+          }
+
+          @Override
+          public void refuse(StoreException reason) {
+            result.fail(reason);
+          }
+
+          @Override
+          public Deadline deadline() {
+            return Deadline.NONE;
+          }
+        });
+    T value = result.get(Deadline.NONE);
+    try {
+      onCaller.accept(value);
+    } finally {
+      resume.countDown();
+    }
+    return value;
   }
 
   private static boolean isLate(Job job) {

@@ -28,10 +28,10 @@ final class WriterLease {
   /// What is to be done next, and waited for.
   static final class Task<T extends @Nullable Object> {
     private final Deadline deadline;
-    private final Function<LocalSession, T> work;
+    private final Function<WriteSession, T> work;
     private final BlockingResult<T> answer = new BlockingResult<>();
 
-    Task(Deadline deadline, Function<LocalSession, T> work) {
+    Task(Deadline deadline, Function<WriteSession, T> work) {
       this.deadline = deadline;
       this.work = work;
     }
@@ -41,7 +41,7 @@ final class WriterLease {
       return answer.get(deadline);
     }
 
-    private void run(LocalSession session) {
+    private void run(WriteSession session) {
       if (!answer.begin()) {
         return; // nobody waits for it any more
       }
@@ -90,7 +90,8 @@ final class WriterLease {
   /// The transaction, on the writer's thread.
   ///
   /// @return true, if all is to be committed
-  boolean run(LocalSession session) {
+  boolean run(LocalSession localSession) {
+    var session = (WriteSession) localSession; // The only implementation that the writer passes.
     for (Task<?> task = take(); task != null; task = take()) {
       long began = System.nanoTime();
       task.run(session);

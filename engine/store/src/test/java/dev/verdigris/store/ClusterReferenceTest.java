@@ -152,7 +152,7 @@ class ClusterReferenceTest {
     Peers.tellWhatIsMissing(a, b);
     run(b, "INSERT INTO c VALUES (1, 1), (2, 2)");
     b.applySchema(List.of(PARENT));
-    b.followSchema();
+    b.core().schema().reconcileWithCluster();
     assertThat(count(b, "verdigris_conflicts WHERE key = 2")).isEqualTo(1);
     assertRefused(b, "INSERT INTO c VALUES (3, 3)", "FOREIGN KEY constraint failed");
   }
@@ -162,7 +162,7 @@ class ClusterReferenceTest {
     a.applySchema(List.of(PARENT));
     run(a, CHILD, "INSERT INTO p VALUES (1)", "INSERT INTO c VALUES (1, 1)");
     a.applySchema(SchemaText.all("schema", List.of()), Permission.DESTRUCTIVE);
-    a.followSchema();
+    a.core().schema().reconcileWithCluster();
     run(a, "INSERT INTO c VALUES (2, 2)");
     assertThat(count(a, "c")).isEqualTo(2);
     assertThat(count(a, "verdigris_conflicts")).isZero();

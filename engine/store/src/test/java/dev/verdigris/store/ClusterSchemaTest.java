@@ -277,7 +277,7 @@ class ClusterSchemaTest {
           session.execute("ALTER TABLE t ADD COLUMN z");
           return session.execute("INSERT INTO t VALUES (1, 2, 3)");
         });
-    try (Replica.Group group = a.group()) {
+    try (LocalWrites.Group group = a.core().localWrites().newGroup()) {
       group.run(session -> session.execute("INSERT INTO t VALUES (2, 2, 2)"));
       assertThatThrownBy(
               () ->

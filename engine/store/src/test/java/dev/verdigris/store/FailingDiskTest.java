@@ -100,7 +100,9 @@ class FailingDiskTest {
             () ->
                 node.store.onWriter(
                     replica ->
-                        replica.checkpoint(Checkpoint.Mode.TRUNCATE, Duration.ofSeconds(1))));
+                        replica
+                            .storage()
+                            .checkpoint(Checkpoint.Mode.TRUNCATE, Duration.ofSeconds(1))));
     try (var limit = new FileSizeLimit(Files.size(node.file) + 4_096)) {
       assertThat(limit).isNotNull();
       node.write(3, LARGE); // fits into the log, which is shorter than the file is to become

@@ -41,7 +41,7 @@ class GroupCommitTest {
   private final Replica replica = open(1);
   private final GroupCommit groups =
       new GroupCommit(
-          replica,
+          replica.core(),
           new DiskWatch(),
           () -> nanos += nanosPerLook,
           commits -> commits.forEach(commit -> announced.add(commit.version().value())),
@@ -84,7 +84,7 @@ class GroupCommitTest {
 
   /// Has the writer do all that waits.
   private void runAll() {
-    replica.beforeCommit(() -> commits++);
+    replica.core().transactions().beforeCommit(() -> commits++);
     while (!waiting.isEmpty()) {
       groups.run(waiting.removeFirst(), waiting::pollFirst);
     }
@@ -182,7 +182,7 @@ class GroupCommitTest {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var passed = new boolean[1];
     var late = enqueue(Deadline.NONE.orWhen(() -> passed[0]), SLOW);
-    replica.beforeCommit(() -> {});
+    replica.core().transactions().beforeCommit(() -> {});
     passed[0] = false;
     groups.run(
         waiting.removeFirst(),
@@ -243,10 +243,13 @@ class GroupCommitTest {
   void whenTheCommitFailsNobodyIsAnsweredAsIfItHadNotAndNothingIsAnnounced() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var two = enqueue("INSERT INTO t VALUES (2, 2)");
-    replica.beforeCommit(
-        () -> {
-          throw new IllegalStateException("no commit");
-        });
+    replica
+        .core()
+        .transactions()
+        .beforeCommit(
+            () -> {
+              throw new IllegalStateException("no commit");
+            });
     groups.run(waiting.removeFirst(), waiting::pollFirst);
     assertThatThrownBy(one::await).hasMessage("no commit");
     assertThatThrownBy(two::await).hasMessage("no commit");
@@ -298,7 +301,7 @@ class GroupCommitTest {
   void groupsDoWhatTheirMembersWouldDoOneByOne(long seed) {
     var random = new Random(seed);
     Replica oneByOne = open(1);
-    replica.beforeCommit(() -> commits++);
+    replica.core().transactions().beforeCommit(() -> commits++);
     for (int round = 0; round < 12; round++) {
       var outcomes = new ArrayList<String>();
       var members = new ArrayList<LocalTransaction<Long, RuntimeException>>();

@@ -165,12 +165,12 @@ class LargeVersionTest {
 
     applySingly(two, Peers.writtenBy(one));
     assertThat(Rows.text(two, "SELECT count(*) FROM t")).isEqualTo("0");
-    assertThat(two.retryParked().parked()).hasSize(1);
+    assertThat(two.core().merger().retryParked().parked()).hasSize(1);
     applySingly(three, all(two, one));
     assertThat(three.digest()).isEqualTo(one.digest());
 
     write(two, "DROP TRIGGER refuses");
-    assertThat(two.retryParked().touched().rows()).isEqualTo(ROWS);
+    assertThat(two.core().merger().retryParked().touched().rows()).isEqualTo(ROWS);
     assertThat(two.digest()).isEqualTo(one.digest());
   }
 

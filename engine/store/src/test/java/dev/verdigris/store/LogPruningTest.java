@@ -153,20 +153,20 @@ class LogPruningTest {
   @Test
   void theLogKnowsHowMuchOfItTellsOfRowsThatWereThereBefore() {
     write(replica, "INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3), (4, 4, 4)");
-    VersionLog.Growth inserted = replica.logGrowth();
+    VersionLog.Growth inserted = replica.core().storage().logGrowth();
     assertThat(inserted.bytes()).isPositive();
     assertThat(inserted.overwriting()).isZero();
     write(replica, "UPDATE t SET a = 5 WHERE id < 3");
     write(replica, "DELETE FROM t WHERE id = 3");
-    VersionLog.Growth all = replica.logGrowth();
+    VersionLog.Growth all = replica.core().storage().logGrowth();
     assertThat(all.overwriting()).isEqualTo(all.bytes() - inserted.bytes());
 
     Replica peer = open(2);
     peer.apply(all(replica).subList(0, 1));
-    assertThat(peer.logGrowth().bytes()).isPositive();
-    assertThat(peer.logGrowth().overwriting()).isZero();
+    assertThat(peer.core().storage().logGrowth().bytes()).isPositive();
+    assertThat(peer.core().storage().logGrowth().overwriting()).isZero();
     peer.apply(all(replica));
-    assertThat(peer.logGrowth().overwriting()).isPositive();
+    assertThat(peer.core().storage().logGrowth().overwriting()).isPositive();
   }
 
   @Test

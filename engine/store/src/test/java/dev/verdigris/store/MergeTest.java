@@ -550,13 +550,15 @@ class MergeTest {
   void aCrashBetweenMergeAndCommitLosesTheVersionButNeverTheClaim() {
     Replica one = withAVersionOfSeveralChunks();
     Replica two = open(2, SCHEMA);
-    two.beforeCommit(
-        () -> {
-          throw new IllegalStateException("the power fails");
-        });
+    two.core()
+        .transactions()
+        .beforeCommit(
+            () -> {
+              throw new IllegalStateException("the power fails");
+            });
     assertThatThrownBy(() -> two.apply(all(one))).hasMessage("the power fails");
     assertThat(two.books()).isEmpty();
-    two.beforeCommit(() -> {});
+    two.core().transactions().beforeCommit(() -> {});
     two.apply(all(one));
     assertThat(two.digest()).isEqualTo(one.digest());
   }

@@ -137,7 +137,7 @@ class ReplicaTest {
 
   @Test
   void aSmallCommitBringsWhatReadingItBackWouldAndALargeOneDoesNot() {
-    one.readFresh(true);
+    one.core().transactions().includeChangesInCommits(true);
     var random = new SplittableRandom(1);
     int brought = 0;
     for (int i = 0; i < 300; i++) {
@@ -232,11 +232,13 @@ class ReplicaTest {
   @Test
   void rowsAndBookBecomeDurableTogetherOrNotAtAll() {
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
-    two.beforeCommit(
-        () -> {
-          assertThat(rows(two, "SELECT count(*) FROM t")).as("written already").isEqualTo("1");
-          throw new IllegalStateException("the power fails");
-        });
+    two.core()
+        .transactions()
+        .beforeCommit(
+            () -> {
+              assertThat(rows(two, "SELECT count(*) FROM t")).as("written already").isEqualTo("1");
+              throw new IllegalStateException("the power fails");
+            });
     assertThatThrownBy(() -> two.apply(all(one))).hasMessage("the power fails");
     assertThatThrownBy(() -> write(two, "INSERT INTO t VALUES (2, 'y', 2)"))
         .hasMessage("the power fails");
@@ -248,7 +250,7 @@ class ReplicaTest {
         .isEqualTo("0,0,0,0");
     assertThat(two.books()).isEmpty();
 
-    two.beforeCommit(() -> {});
+    two.core().transactions().beforeCommit(() -> {});
     two.apply(all(one));
     assertThat(rows(two, "SELECT * FROM t")).isEqualTo("1,x,2");
     assertThat(two.books()).isEqualTo(one.books());

@@ -155,7 +155,7 @@ class SchemaChangeTest {
 
   @Test
   void whatIsWrittenToAnAddedColumnIsReadForPeersAtOnce() {
-    one.readFresh(true);
+    one.core().transactions().includeChangesInCommits(true);
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     one.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c TEXT)"));
     Commit commit =
@@ -173,7 +173,7 @@ class SchemaChangeTest {
 
   @Test
   void aRowWithACellThatOnlyPeersKnowIsReadForPeersAtOnce() {
-    one.readFresh(true);
+    one.core().transactions().includeChangesInCommits(true);
     write(one, "INSERT INTO t VALUES (1, 'x', 2)");
     two.applySchema(List.of("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, a TEXT, b, c TEXT)"));
     tell(one, two);

@@ -76,7 +76,7 @@ class SmallDiskTest {
   private void checkpoint() {
     try {
       node.store.onWriter(
-          replica -> replica.checkpoint(Checkpoint.Mode.TRUNCATE, Duration.ofSeconds(1)));
+          replica -> replica.storage().checkpoint(Checkpoint.Mode.TRUNCATE, Duration.ofSeconds(1)));
     } catch (SqliteException failure) {
       assertThat(failure.isOfDisk()).as(failure.message()).isTrue();
     }

@@ -238,7 +238,7 @@ class StoreTest {
               new Seq(7),
               whole.timestamp()));
     }
-    store.onWriter(replica -> replica.apply(changesets));
+    store.onWriter(replica -> replica.merger().apply(changesets));
     execute(store, "INSERT INTO t VALUES (9, 'own')");
     var identity =
         new Identity(

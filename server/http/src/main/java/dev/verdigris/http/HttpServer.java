@@ -2,7 +2,7 @@ package dev.verdigris.http;
 
 import dev.verdigris.access.Role;
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.ClientSql;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -56,7 +56,7 @@ public final class HttpServer implements AutoCloseable {
 
   /// Starts a server without a [RequestListener].
   public static HttpServer start(
-      HttpConfig config, Store store, LiveQueries live, HealthStatus.Source healthSource)
+      HttpConfig config, ClientSql store, LiveQueries live, HealthStatus.Source healthSource)
       throws IOException {
     return start(config, store, live, healthSource, RequestListener.NONE);
   }
@@ -67,7 +67,7 @@ public final class HttpServer implements AutoCloseable {
   /// @throws IOException if an address cannot be bound or the spill directory cannot be created
   public static HttpServer start(
       HttpConfig config,
-      Store store,
+      ClientSql store,
       LiveQueries live,
       HealthStatus.Source healthSource,
       RequestListener listener)
@@ -120,7 +120,7 @@ public final class HttpServer implements AutoCloseable {
 
   private static List<Route> routes(
       HttpConfig config,
-      Store store,
+      ClientSql store,
       LiveQueries live,
       HealthStatus.Source healthSource,
       RequestListener listener)

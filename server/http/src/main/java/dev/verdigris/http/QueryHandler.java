@@ -4,7 +4,7 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QuerySession;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.StoreException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -24,7 +24,7 @@ final class QueryHandler implements Route.InlineHandler {
 
   private static final Logger LOG = System.getLogger(QueryHandler.class.getName());
 
-  private final Store store;
+  private final ClientSql store;
   private final SpillSpace space;
   private final Semaphore streams;
   private final int streamsMax;
@@ -33,7 +33,7 @@ final class QueryHandler implements Route.InlineHandler {
   private final RequestListener listener;
 
   QueryHandler(
-      Store store,
+      ClientSql store,
       SpillSpace space,
       HttpLimits.Results limits,
       LagHeaders lagHeaders,

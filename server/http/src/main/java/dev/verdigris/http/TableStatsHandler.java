@@ -5,7 +5,7 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QuerySession;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.QueryExecutor;
 import dev.verdigris.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +16,9 @@ final class TableStatsHandler implements Route.Handler {
 
   private record RowCounts(long rows, List<String> unknown) {}
 
-  private final Store store;
+  private final QueryExecutor store;
 
-  TableStatsHandler(Store store) {
+  TableStatsHandler(QueryExecutor store) {
     this.store = store;
   }
 

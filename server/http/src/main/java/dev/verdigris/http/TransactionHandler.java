@@ -7,7 +7,7 @@ import dev.verdigris.store.Commit;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalSession;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.TransactionLost;
 import java.time.Duration;
@@ -43,11 +43,11 @@ final class TransactionHandler implements Route.InlineHandler {
     }
   }
 
-  private final Store store;
+  private final ClientSql store;
   private final String actor;
   private final RequestListener listener;
 
-  TransactionHandler(Store store, RequestListener listener) {
+  TransactionHandler(ClientSql store, RequestListener listener) {
     this.store = store;
     this.actor = store.actor().toString();
     this.listener = listener;
@@ -114,7 +114,7 @@ final class TransactionHandler implements Route.InlineHandler {
   }
 
   private Response toResponse(
-      RequestContext context, Store.Outcome<Execution, RuntimeException> outcome) {
+      RequestContext context, ClientSql.Outcome<Execution, RuntimeException> outcome) {
     try {
       LocalResult<Execution> result = outcome.get();
       Execution execution = result.value();

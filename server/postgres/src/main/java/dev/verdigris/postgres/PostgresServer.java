@@ -3,7 +3,7 @@ package dev.verdigris.postgres;
 import dev.verdigris.access.Identities;
 import dev.verdigris.postgres.catalog.Catalogs;
 import dev.verdigris.postgres.functions.Functions;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.ClientSql;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public final class PostgresServer implements AutoCloseable {
   /// @throws IOException if an address cannot be had
   public static PostgresServer start(
       List<ListenerConfig> configs,
-      Store store,
+      ClientSql store,
       Identities identities,
       Path spillFolder,
       SessionListener told)

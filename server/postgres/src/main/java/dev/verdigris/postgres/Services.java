@@ -2,7 +2,7 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.access.Identities;
 import dev.verdigris.postgres.catalog.Catalogs;
-import dev.verdigris.store.Store;
+import dev.verdigris.store.ClientSql;
 import java.nio.file.Path;
 import java.time.Instant;
 
@@ -11,7 +11,7 @@ import java.time.Instant;
 /// @param spillFolder for what clients send and the memory has no room for
 /// @param started when the server was
 record Services(
-    Store store,
+    ClientSql store,
     Identities identities,
     SessionListener listener,
     Catalogs catalogs,

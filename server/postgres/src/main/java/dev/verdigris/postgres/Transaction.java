@@ -1,9 +1,9 @@
 package dev.verdigris.postgres;
 
+import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Commit;
 import dev.verdigris.store.InteractiveTransaction;
 import dev.verdigris.store.LocalResult;
-import dev.verdigris.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ final class Transaction {
     }
   }
 
-  private final Store store;
+  private final ClientSql store;
   private final Interruption interruption;
   private final SessionListener listener;
   private State state = State.NONE;
@@ -40,7 +40,7 @@ final class Transaction {
   /// Savepoints from before the first write.
   private final List<String> early = new ArrayList<>();
 
-  Transaction(Store store, Interruption interruption, SessionListener listener) {
+  Transaction(ClientSql store, Interruption interruption, SessionListener listener) {
     this.store = store;
     this.interruption = interruption;
     this.listener = listener;

@@ -1,0 +1,83 @@
+package dev.verdigris.store;
+
+import dev.verdigris.crr.versions.ChunkSink;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.VersionRange;
+import dev.verdigris.protocol.Need;
+import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.protocol.TombstoneGcState;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What the replication protocol needs from the store: changesets, the version vector, and the
+/// cluster state that survives a restart.
+///
+/// The methods may be called from any thread. They block until done, unless documented otherwise.
+public interface Replication {
+  /// Returns the actor ID under which local transactions are written.
+  ActorId actor();
+
+  /// Returns the in-memory version vector as of the last commit.
+  SortedMap<ActorId, ActorVersions> books();
+
+  /// Reads the version vector from the database, rather than from memory as [#books] does.
+  SortedMap<ActorId, ActorVersions> storedBooks();
+
+  /// Reads the version vector from the database and passes it to `consumer` on the writer thread,
+  /// before any further write.
+  void storedBooks(Consumer<SortedMap<ActorId, ActorVersions>> consumer);
+
+  /// Queues a batch of remote changesets for merging. Does not block.
+  ///
+  /// @param onCompletion called on the writer thread with the result, or with null if the whole
+  ///     batch failed and the database is unchanged
+  /// @throws StoreException if the queue is full; `onCompletion` is not called
+  void apply(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion);
+
+  /// Tries again to merge the parked versions.
+  ///
+  /// @return the rows that changed and the versions that remain parked
+  RemoteResult retryParked();
+
+  /// Reads the stored part of `needs` in batches. `sink` runs on the calling thread while no
+  /// transaction or connection is held, so it may block on the network.
+  void read(List<Need> needs, ChunkSink sink);
+
+  /// Reads the current contents of a local version for broadcasting, in the same way as [#read].
+  default void readVersion(DbVersion version, ChunkSink sink) {
+    read(List.of(new Need.Whole(actor(), VersionRange.single(version))), sink);
+  }
+
+  /// Replaces the stored list of cluster members.
+  void remember(List<RememberedMember> members);
+
+  List<RememberedMember> remembered();
+
+  /// Returns the cluster ID, 0 to 65,535. The default is 0.
+  int clusterId();
+
+  /// Stores the cluster ID and returns when it is committed.
+  void setClusterId(int id);
+
+  TombstoneGcState standing();
+
+  void keep(TombstoneGcState state);
+
+  /// Declares that no node needs the tombstones of deletions made before `beforeEpochSecond`. Those
+  /// that the configuration allows are then removed in the background. Does not block.
+  void forget(long beforeEpochSecond);
+
+  /// Returns the causal length given to a row for which no clock exists.
+  long firstLife();
+
+  /// Raises the initial causal length, and rewrites, as local transactions, the rows that only this
+  /// node has written.
+  ///
+  /// @return the resulting initial causal length
+  long beginLives(long causalLength);
+}

@@ -1,0 +1,40 @@
+package dev.verdigris.store;
+
+import dev.verdigris.crr.HiddenSchemaStats;
+import dev.verdigris.crr.conflicts.ListedConflict;
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.schema.Permission;
+import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaText;
+import dev.verdigris.schema.SchemaView;
+import java.util.List;
+
+/// Changes and inspects the schema of the replicated tables.
+///
+/// The methods may be called from any thread and block until done.
+public interface SchemaAdministration {
+  /// Like [#applySchema(Deadline, List, Permission)], but allows only additive changes.
+  default SchemaResult applySchema(Deadline deadline, List<String> statements) {
+    return applySchema(deadline, SchemaText.all("schema", statements), Permission.ADDITIVE);
+  }
+
+  /// Changes the replicated tables to match the `CREATE TABLE` and `CREATE INDEX` statements in
+  /// `texts`.
+  ///
+  /// @throws SchemaRefused if the change is not possible; the database is unchanged
+  SchemaResult applySchema(Deadline deadline, List<SchemaText> texts, Permission permission);
+
+  /// Sets the effect of client DDL. In cluster mode, also applies the DDL of other nodes.
+  SchemaResult govern(Deadline deadline, Ddl mode);
+
+  /// Describes the replicated tables, for display.
+  SchemaView schemaView();
+
+  /// Returns statistics on the stored data that the current schema does not show.
+  HiddenSchemaStats schemaStock();
+
+  /// Returns at most `limit` unresolved constraint conflicts.
+  List<ListedConflict> conflicts(int limit);
+
+  long conflictCount();
+}
