@@ -8,6 +8,7 @@ import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.Start;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.maintenance.WalPolicy;
 import dev.verdigris.time.HybridClock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

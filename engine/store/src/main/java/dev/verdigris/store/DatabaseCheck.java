@@ -3,6 +3,7 @@ package dev.verdigris.store;
 import dev.verdigris.crr.check.CheckProgress;
 import dev.verdigris.crr.check.CheckReport;
 import dev.verdigris.crr.check.Checker;
+import dev.verdigris.store.connection.DatabaseFiles;
 import java.nio.file.Path;
 
 /// Checks a database file, whether a node runs on it or not: it reads one snapshot, and hinders

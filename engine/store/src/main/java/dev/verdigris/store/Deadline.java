@@ -38,12 +38,12 @@ public final class Deadline {
   }
 
   /// False if it never passes.
-  boolean canPass() {
+  public boolean canPass() {
     return this != NONE;
   }
 
   /// How long is left, at most `limitNanos`; the condition is not looked at.
-  long remainingNanos(long limitNanos) {
+  public long remainingNanos(long limitNanos) {
     return isTimed ? Math.min(limitNanos, nanos - System.nanoTime()) : limitNanos;
   }
 }

@@ -32,7 +32,7 @@ public record DiskSpace(long freeBytes, long allBytes) {
   }
 
   /// With so much free the disk is not nearly full.
-  long enoughBytes() {
+  public long enoughBytes() {
     return Math.clamp(allBytes / FREE_PART_MIN, FREE_BYTES_MIN, FREE_BYTES_AMPLE);
   }
 }

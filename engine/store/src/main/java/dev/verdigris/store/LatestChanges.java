@@ -7,6 +7,7 @@ import dev.verdigris.model.Changeset;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.connection.DatabaseFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,6 +14,7 @@ import dev.verdigris.model.ActorVersions;
 import dev.verdigris.protocol.RememberedMember;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.connection.DatabaseFiles;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.verdigris.store;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.OpenMode;
+import dev.verdigris.store.connection.Connections;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -14,15 +14,15 @@ public final class ReaderActivity {
   private volatile boolean interrupted;
 
   /// @param reader its thread's name
-  ReaderActivity(String reader) {
+  public ReaderActivity(String reader) {
     this.reader = reader;
   }
 
   /// A job under way.
   ///
   /// @param sql the statement compiled last, perhaps cut; empty if none is
-  record Job(String reader, long startedNanos, String sql) {
-    long seconds(long nowNanos) {
+  public record Job(String reader, long startedNanos, String sql) {
+    public long seconds(long nowNanos) {
       return TimeUnit.NANOSECONDS.toSeconds(nowNanos - startedNanos);
     }
   }
@@ -47,14 +47,14 @@ public final class ReaderActivity {
     interrupted = false;
   }
 
-  synchronized @Nullable Job current() {
+  public synchronized @Nullable Job current() {
     return current;
   }
 
   /// Has the statement under way interrupted if it is still of this job.
   ///
   /// @return false if it is not, or was interrupted before
-  synchronized boolean interrupt(Job job) {
+  public synchronized boolean interrupt(Job job) {
     boolean first = !interrupted && current != null && current.startedNanos() == job.startedNanos();
     interrupted |= first;
     return first;

@@ -42,7 +42,7 @@ public record ReaperConfig(
   }
 
   /// What holds for a table; null if its tombstones are kept for ever.
-  @Nullable Retention of(String table) {
+  public @Nullable Retention of(String table) {
     Retention named = tables.get(table);
     return named != null || others == null ? named : new Retention(others, null);
   }

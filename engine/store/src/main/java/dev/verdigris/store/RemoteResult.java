@@ -47,14 +47,14 @@ public record RemoteResult(
     parked = List.copyOf(parked);
   }
 
-  static RemoteResult of(
+  public static RemoteResult of(
       SortedMap<ActorId, ActorVersions> books, Engine.Taken taken, boolean hasParked) {
     var touched = new Touched(taken.touched().count(), taken.touched().tables());
     return new RemoteResult(books, touched, taken.parked(), hasParked, null, null);
   }
 
   /// The same, after which the tables were made what the cluster says.
-  RemoteResult and(SchemaResult followed) {
+  public RemoteResult and(SchemaResult followed) {
     RemoteResult unparked = followed.unparked();
     return new RemoteResult(
         books,
@@ -68,7 +68,7 @@ public record RemoteResult(
   }
 
   /// The same, after which rows of ours were settled.
-  RemoteResult and(@Nullable Commit settledNow) {
+  public RemoteResult and(@Nullable Commit settledNow) {
     return settledNow == null
         ? this
         : new RemoteResult(books, touched, parked, hasParked, schema, settledNow);

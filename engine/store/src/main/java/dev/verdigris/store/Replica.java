@@ -21,6 +21,8 @@ import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.sqlite.Checkpoint;
 import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.connection.Connections;
+import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -17,7 +17,7 @@ public record ReplicaConfig(
   /// Modest: a node shares its host with the service it serves.
   public static final int CACHE_KIB_DEFAULT = 16 * 1024;
 
-  static final int CACHE_KIB_MIN = 64;
+  public static final int CACHE_KIB_MIN = 64;
 
   /// Where a database is.
   public sealed interface Location {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unparked what became of versions that waited for the schema
 public record SchemaResult(
     SchemaChange.Outcome outcome, @Nullable Commit commit, RemoteResult unparked) {
-  static final SchemaResult NOTHING =
+  public static final SchemaResult NOTHING =
       new SchemaResult(
           SchemaChange.Outcome.of(List.of(), List.of()),
           null,

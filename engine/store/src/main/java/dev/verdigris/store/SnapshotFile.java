@@ -17,6 +17,7 @@ import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.connection.DatabaseFiles;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;

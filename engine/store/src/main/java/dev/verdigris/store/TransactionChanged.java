@@ -5,7 +5,7 @@ package dev.verdigris.store;
 public final class TransactionChanged extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  TransactionChanged(String message) {
+  public TransactionChanged(String message) {
     super(message);
   }
 }

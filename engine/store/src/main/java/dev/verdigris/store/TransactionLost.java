@@ -5,7 +5,7 @@ package dev.verdigris.store;
 public final class TransactionLost extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  TransactionLost() {
+  public TransactionLost() {
     super("the transaction was rolled back by one of its statements");
   }
 }

@@ -1,12 +1,12 @@
-/// The front door to the database: one writer, a few readers, and the single-threaded engine
-/// behind.
+/// The storage API of a node: a replicated SQLite database with one writer and a pool of readers.
+/// Start with [Store], which a running node opens and which may be used from any thread. Its
+/// consumers depend on one of [ClientSql], [ChangeSource], [Replication], [SchemaAdministration]
+/// and [StoreMaintenance]. [Replica] is the same database without threads, for the simulator and
+/// the offline tools, such as [SnapshotFile] and [DatabaseCheck].
 ///
-/// - Not here: how clocks and logs are kept (`verdigris.crr`); which schema is fine
-///   (`verdigris.schema`).
-/// - Imports: core, sqlite, crr, schema. Imported by: the agent, the simulator.
-/// - Thread: a `Replica` has one owner; a `Store` may be used from any thread, virtual ones too.
-/// - Start at: `Store`, then `Replica.transact` and `Replica.apply`.
-/// - Sources: `docs/adr/0006-row-packed-clocks.md`.
+/// The subpackages implement this API and are not exported. `dev.verdigris.crr` keeps the CRDT
+/// metadata, whose layout is described in `docs/adr/0006-row-packed-clocks.md`, and
+/// `dev.verdigris.schema` validates and migrates schemas.
 @NullMarked
 package dev.verdigris.store;
 

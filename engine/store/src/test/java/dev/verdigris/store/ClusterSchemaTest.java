@@ -12,6 +12,7 @@ import dev.verdigris.schema.Permission;
 import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.replica.LocalWrites;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -10,6 +10,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.maintenance.LogPruning;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;

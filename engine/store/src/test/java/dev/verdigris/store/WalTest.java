@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.maintenance.WalPolicy;
 import dev.verdigris.time.HybridClock;
 import java.io.IOException;
 import java.nio.file.Files;

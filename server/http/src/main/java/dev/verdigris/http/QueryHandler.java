@@ -2,9 +2,9 @@ package dev.verdigris.http;
 
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.QuerySession;
-import dev.verdigris.store.ClientSql;
 import dev.verdigris.store.StoreException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;

@@ -1,0 +1,65 @@
+package dev.verdigris.store.feed;
+
+import dev.verdigris.store.TouchedKeys;
+import dev.verdigris.store.WriteSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// A [WriteSet] that the writer thread fills. The consumer of the feed only reads it.
+final class MutableWriteSet implements WriteSet {
+  private final Map<String, KeyBuffer> byTable = new LinkedHashMap<>();
+  private boolean schemaToo;
+  private long number;
+  private volatile boolean undone;
+
+  MutableWriteSet() {}
+
+  @Override
+  public Map<String, TouchedKeys> byTable() {
+    return Collections.unmodifiableMap(byTable);
+  }
+
+  @Override
+  public boolean isOfSchema() {
+    return schemaToo;
+  }
+
+  @Override
+  public long number() {
+    return number;
+  }
+
+  @Override
+  public boolean isUndone() {
+    return undone;
+  }
+
+  boolean isEmpty() {
+    return byTable.isEmpty() && !schemaToo;
+  }
+
+  KeyBuffer of(String table) {
+    return byTable.computeIfAbsent(table, _ -> new KeyBuffer());
+  }
+
+  void touchSchema() {
+    schemaToo = true;
+  }
+
+  void offerAs(long offered) {
+    number = offered;
+  }
+
+  void undo() {
+    undone = true;
+  }
+
+  long sizeBytes() {
+    long bytes = 0;
+    for (KeyBuffer keys : byTable.values()) {
+      bytes += keys.sizeBytes();
+    }
+    return bytes;
+  }
+}

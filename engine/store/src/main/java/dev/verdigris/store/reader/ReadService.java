@@ -1,0 +1,157 @@
+package dev.verdigris.store.reader;
+
+import dev.verdigris.crr.versions.ChangesReader;
+import dev.verdigris.crr.versions.ChunkSink;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.protocol.Need;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.ClientReader;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.QueryWork;
+import dev.verdigris.store.ReaderActivity;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.StoreConfig;
+import dev.verdigris.store.StoreException;
+import dev.verdigris.store.concurrent.Checked;
+import dev.verdigris.store.connection.Connections;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Owns the read connections of a store and chooses one for each read. Thread-safe.
+public final class ReadService implements AutoCloseable {
+  /// The number of connections reserved for the node's own reads, such as changes for peers. Client
+  /// queries can occupy the client pool for minutes, and replication must not wait for them.
+  private static final int INTERNAL_READERS = 1;
+
+  private final Path file;
+  private final LongSupplier schemaGeneration;
+  private final Readers clientPool;
+  private final Readers internalPool;
+  private final InlineReaderPool inlinePool;
+  private final List<ReaderActivity> monitoredReaders = new CopyOnWriteArrayList<>();
+  private volatile int cacheKib;
+
+  /// @param schemaGeneration a counter that increases after each committed schema change
+  public ReadService(Path file, StoreConfig config, LongSupplier schemaGeneration) {
+    this.file = file;
+    this.schemaGeneration = schemaGeneration;
+    this.cacheKib = cacheKibPerReader(config);
+    this.clientPool = new Readers("reader", file, config.readers(), cacheKib);
+    this.internalPool = new Readers("own-reader", file, INTERNAL_READERS, cacheKib);
+    this.inlinePool = new InlineReaderPool(file, schemaGeneration);
+    this.monitoredReaders.addAll(clientPool.activities());
+  }
+
+  /// The readers share half of the page cache. The writer has the other half.
+  private static int cacheKibPerReader(StoreConfig config) {
+    return Math.max(
+        config.replica().cacheKib() / 2 / (config.readers() + INTERNAL_READERS),
+        ReplicaConfig.CACHE_KIB_MIN);
+  }
+
+  /// Applies a new page cache size to the pools and to connections that are opened later.
+  public void reconfigure(StoreConfig config) {
+    cacheKib = cacheKibPerReader(config);
+    clientPool.useCache(cacheKib);
+    internalPool.useCache(cacheKib);
+  }
+
+  /// See [QueryExecutor#query].
+  public <T extends @Nullable Object, X extends Exception> T query(
+      Deadline deadline, QueryWork<T, X> work) throws X {
+    return clientPool.call(deadline, reader -> Checked.run(() -> runAsClient(reader, work)));
+  }
+
+  private static <T extends @Nullable Object, X extends Exception> T runAsClient(
+      Readers.Reader reader, QueryWork<T, X> work) throws X {
+    reader.sql().control("BEGIN");
+    try {
+      reader.connection().refreshSchema();
+      reader.guard().on();
+      return work.run(new ReadSession(reader));
+    } catch (Exception e) {
+      if (reader.activity().isInterrupted()) {
+        throw new StoreException(
+            StoreException.Reason.SNAPSHOT_TOO_OLD,
+            "the query was ended: it ran for so long that what was written meanwhile filled the"
+                + " write-ahead log",
+            e);
+      }
+      throw e;
+    } finally {
+      reader.guard().off();
+      reader.connection().stopWhen(null);
+      reader.sql().control("COMMIT");
+    }
+  }
+
+  /// See [ClientSql#queryBriefly].
+  public <T, X extends Exception> @Nullable T tryQueryInline(QueryWork<T, X> work) throws X {
+    return inlinePool.read(work);
+  }
+
+  /// Runs `work` on the connection that is reserved for the node itself, and waits for the result.
+  public <T extends @Nullable Object> T readInternal(Function<Readers.Reader, T> work) {
+    return internalPool.<T, RuntimeException>call(Deadline.NONE, work);
+  }
+
+  /// See [Replication#read].
+  public void readChanges(List<Need> needs, ChunkSink sink) {
+    for (Need need : needs) {
+      ChangesReader.Cursor cursor = ChangesReader.Cursor.START;
+      while (cursor != null) {
+        ChangesReader.Cursor from = cursor;
+        var batch = new ArrayList<Changeset>();
+        cursor = readInternal(reader -> reader.changes().read(need, from, sink.into(batch)));
+        batch.forEach(sink::accept);
+      }
+    }
+  }
+
+  /// See [ChangeSource#openReader].
+  public Connection openConnection() {
+    return Connections.reader(file, cacheKib);
+  }
+
+  /// See [ClientSql#openClientReader].
+  public ClientReader openClientReader(String name, BooleanSupplier shouldInterrupt) {
+    ReaderActivity activity = register(name);
+    try {
+      return new DedicatedReader(
+          file, activity, shouldInterrupt, schemaGeneration, () -> unregister(activity));
+    } catch (Throwable e) {
+      unregister(activity);
+      throw e;
+    }
+  }
+
+  /// Adds a reader to [#monitoredReaders].
+  public ReaderActivity register(String name) {
+    var activity = new ReaderActivity(name);
+    monitoredReaders.add(activity);
+    return activity;
+  }
+
+  public void unregister(ReaderActivity activity) {
+    monitoredReaders.remove(activity);
+  }
+
+  /// Returns a live view of the readers that may hold a read snapshot for a long time.
+  public List<ReaderActivity> monitoredReaders() {
+    return Collections.unmodifiableList(monitoredReaders);
+  }
+
+  @Override
+  public void close() {
+    clientPool.close();
+    internalPool.close();
+    inlinePool.close();
+  }
+}

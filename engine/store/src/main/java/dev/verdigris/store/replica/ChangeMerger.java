@@ -1,0 +1,65 @@
+package dev.verdigris.store.replica;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.store.RemoteResult;
+import dev.verdigris.versionvector.PendingVersionVector;
+import java.util.Collections;
+import java.util.List;
+
+/// Merges the changesets of other nodes into a replica.
+public final class ChangeMerger {
+  private final TransactionManager transactions;
+  private final Engine engine;
+  private final SchemaManager schema;
+  private final OrphanActions orphans;
+
+  ChangeMerger(
+      TransactionManager transactions, Engine engine, SchemaManager schema, OrphanActions orphans) {
+    this.transactions = transactions;
+    this.engine = engine;
+    this.schema = schema;
+    this.orphans = orphans;
+  }
+
+  /// Merges a batch, then applies the cluster schema changes and foreign key actions that result
+  /// from it. A version that cannot be merged is parked and does not block the others.
+  public RemoteResult apply(List<Changeset> batch) {
+    RemoteResult result = merge(batch);
+    if (schema.isClusterSchemaChangedBy(result.touched().tables())) {
+      result = result.and(schema.applyClusterSchema(false));
+    }
+    return result.and(orphans.resolveLocallyWritten());
+  }
+
+  private RemoteResult merge(List<Changeset> batch) {
+    return transactions.runWithRetries(
+        MergeRetryPolicy.none(),
+        retryPolicy -> {
+          engine.refresh();
+          PendingVersionVector pending = transactions.versionVector().draft();
+          Engine.Taken merged =
+              transactions.inMergeMode(() -> engine.take(pending, batch, retryPolicy));
+          engine.save(pending);
+          transactions.recordMergedRows(merged);
+          boolean hasParked = engine.hasParked();
+          transactions.commit();
+          return RemoteResult.of(transactions.versionVector().publish(pending), merged, hasParked);
+        });
+  }
+
+  /// Tries again to merge the parked versions.
+  public RemoteResult retryParked() {
+    return transactions.runWithRetries(
+        MergeRetryPolicy.none(),
+        retryPolicy -> {
+          engine.refresh();
+          Engine.Taken merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
+          transactions.recordMergedRows(merged);
+          boolean hasParked = engine.hasParked();
+          transactions.commit();
+          return RemoteResult.of(Collections.emptySortedMap(), merged, hasParked);
+        });
+  }
+}

@@ -1,0 +1,148 @@
+package dev.verdigris.store.replica;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.LocalResult;
+import dev.verdigris.store.LocalWork;
+import dev.verdigris.store.connection.ClientSqlAuthorizer;
+import dev.verdigris.store.connection.Connections;
+import dev.verdigris.versionvector.PendingVersionVector;
+import org.jspecify.annotations.Nullable;
+
+/// Runs client transactions on a replica and assigns each one a version.
+public final class LocalWrites {
+  private final TransactionManager transactions;
+  private final Engine engine;
+  private final ClientSqlAuthorizer authorizer;
+  private final Connection connection;
+
+  LocalWrites(TransactionManager transactions, Engine engine, ClientSqlAuthorizer authorizer) {
+    this.transactions = transactions;
+    this.engine = engine;
+    this.authorizer = authorizer;
+    this.connection = transactions.connection();
+  }
+
+  /// Runs and commits one client transaction. An exception from `work` rolls it back.
+  public <T extends @Nullable Object, X extends Exception> LocalResult<T> transact(
+      LocalWork<T, X> work) throws X {
+    try (Group group = newGroup()) {
+      LocalResult<T> result = group.run(work);
+      group.commit();
+      return result;
+    }
+  }
+
+  /// Returns an empty group. Its SQLite transaction begins with the first member.
+  public Group newGroup() {
+    return new Group();
+  }
+
+  /// Client transactions that share one SQLite transaction, each with its own version.
+  ///
+  /// A member that fails does not affect the others, because it runs within a savepoint. The first
+  /// member needs none, as there is no earlier work to preserve. Only an error that makes SQLite
+  /// roll back the whole transaction affects all members; see [#isAborted].
+  public final class Group implements AutoCloseable {
+    private final PendingVersionVector pending = transactions.versionVector().draft();
+    private int members;
+    private boolean begun;
+
+    private Group() {}
+
+    /// Runs a client transaction as the next member. An exception from `work` rolls back that
+    /// member. The result is valid once [#commit] has returned.
+    public <T extends @Nullable Object, X extends Exception> LocalResult<T> run(
+        LocalWork<T, X> work) throws X {
+      boolean first = members == 0;
+      if (first) {
+        close();
+        transactions.begin();
+        begun = true;
+        engine.recall();
+      } else {
+        engine.sql().control("SAVEPOINT vg_member");
+      }
+      boolean succeeded = false;
+      try {
+        DbVersion version = pending.get(transactions.actor()).head().next();
+        T value = runAsClient(work, version);
+        var result = new LocalResult<T>(value, transactions.recordVersion(pending, version));
+        succeeded = true;
+        members++;
+        return result;
+      } finally {
+        if (!first && connection.inTransaction()) {
+          endMember(succeeded);
+        }
+      }
+    }
+
+    private void endMember(boolean succeeded) {
+      boolean released = false;
+      try {
+        if (!succeeded) {
+          engine.sql().control("ROLLBACK TO vg_member");
+          if (authorizer.takeSchemaChange()) {
+            engine.schemaUndone();
+          }
+        }
+        engine.sql().control("RELEASE vg_member");
+        released = true;
+      } finally {
+        if (!released) { // The member's state is unknown, so the whole group is rolled back.
+          transactions.rollback();
+        }
+      }
+    }
+
+    /// Returns whether the SQLite transaction ended without [#commit], which also rolled back the
+    /// members that had succeeded.
+    public boolean isAborted() {
+      return members > 0 && !connection.inTransaction();
+    }
+
+    /// Commits all members atomically. The stored version vector needs no update, because the local
+    /// actor's entry is derived from the version log.
+    public void commit() {
+      if (members > 0) {
+        transactions.commit();
+        begun = false;
+        transactions.versionVector().publish(pending);
+      }
+    }
+
+    /// Rolls back uncommitted work.
+    @Override
+    public void close() {
+      if (begun) {
+        begun = false;
+        transactions.rollback();
+      }
+    }
+  }
+
+  private <T extends @Nullable Object, X extends Exception> T runAsClient(
+      LocalWork<T, X> work, DbVersion version) throws X {
+    engine.sql().enforceReferences(true);
+    engine.beginCapture(version);
+    connection.lastInsertRowid(0); // Do not reveal the previous client's rowid.
+    authorizer.on();
+    Connections.limitRows(connection, true);
+    try {
+      T value =
+          work.run(new WriteSession(connection, authorizer, new Privileged(engine, authorizer)));
+      authorizer.off();
+      if (authorizer.hasSchemaChange() && connection.inTransaction()) {
+        ClientSchema.passOnNames(engine, authorizer);
+      }
+      return value;
+    } finally {
+      Connections.limitRows(connection, false);
+      authorizer.off();
+      authorizer.keepSchema(null);
+      engine.endCapture();
+    }
+  }
+}

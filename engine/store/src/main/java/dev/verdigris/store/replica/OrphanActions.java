@@ -1,0 +1,113 @@
+package dev.verdigris.store.replica;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.references.Orphans;
+import dev.verdigris.crr.tables.KeyBinder;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.Commit;
+import dev.verdigris.store.LocalSession;
+import dev.verdigris.store.TransactionLost;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the `ON DELETE` action for orphans: rows whose parent was deleted by a node that had not
+/// yet received them.
+public final class OrphanActions {
+  /// The savepoint around the action on one row.
+  private static final String ROW_SAVEPOINT = "settled";
+
+  private final LocalWrites localWrites;
+  private final Engine engine;
+  private final Connection connection;
+
+  OrphanActions(LocalWrites localWrites, Engine engine) {
+    this.localWrites = localWrites;
+    this.engine = engine;
+    this.connection = engine.sql().connection();
+  }
+
+  /// Returns whether [#resolveOverdue] may find work. Thread-safe.
+  public boolean mayHaveOrphans() {
+    return engine.mayBeDue();
+  }
+
+  /// Resolves the rows that this node wrote and that the last merge orphaned.
+  ///
+  /// @return null if nothing was written
+  @Nullable Commit resolveLocallyWritten() {
+    return resolve(engine.takeOurs());
+  }
+
+  /// Resolves the orphans that the node which wrote them has not resolved within `gracePeriod`.
+  /// Call this periodically; each call continues where the previous one stopped.
+  ///
+  /// @return null if nothing was written
+  public @Nullable Commit resolveOverdue(Duration gracePeriod) {
+    engine.recall();
+    return resolve(engine.due(gracePeriod));
+  }
+
+  /// Runs the actions as an ordinary local transaction. A row whose action violates a constraint,
+  /// for example because other rows reference it, remains listed as an orphan.
+  private @Nullable Commit resolve(List<Orphans.Due> orphans) {
+    if (orphans.isEmpty()) {
+      return null;
+    }
+    try {
+      return resolveInTransaction(orphans, false);
+    } catch (TransactionLost _) { // A user-defined trigger rolled back the transaction.
+      return null;
+    } catch (SqliteException e) {
+      if (e.isFatal()) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  /// @param checkEachRow whether to check foreign keys after each row, within a savepoint. SQLite
+  ///     undoes a statement that violates an immediate constraint, but a deferred violation has to
+  ///     be traced to its row.
+  private @Nullable Commit resolveInTransaction(List<Orphans.Due> orphans, boolean checkEachRow) {
+    try {
+      return localWrites
+          .transact(
+              session -> {
+                orphans.forEach(row -> runAction(session, row, checkEachRow));
+                connection.requireReferences();
+                return true;
+              })
+          .commit();
+    } catch (SqliteException e) {
+      if (checkEachRow || !e.isConstraint()) {
+        throw e;
+      }
+      return resolveInTransaction(orphans, true);
+    }
+  }
+
+  private void runAction(LocalSession session, Orphans.Due row, boolean checkRow) {
+    if (checkRow) {
+      session.savepoint(ROW_SAVEPOINT);
+    }
+    try (Statement action = session.prepare(row.act())) {
+      KeyBinder.bind(action, row.key()).run();
+      if (checkRow) {
+        connection.requireReferences();
+      }
+    } catch (SqliteException e) {
+      if (!e.isConstraint() || !connection.inTransaction()) {
+        throw e;
+      }
+      if (checkRow) {
+        session.rollbackTo(ROW_SAVEPOINT);
+      }
+    }
+    if (checkRow) {
+      session.release(ROW_SAVEPOINT);
+    }
+  }
+}

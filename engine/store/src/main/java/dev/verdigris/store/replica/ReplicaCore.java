@@ -1,0 +1,106 @@
+package dev.verdigris.store.replica;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.store.ReplicaConfig;
+import dev.verdigris.store.connection.ClientSqlAuthorizer;
+import dev.verdigris.store.connection.Connections;
+import dev.verdigris.time.HybridClock;
+import java.util.List;
+
+/// The connection that writes a database, and the components that operate on it.
+///
+/// [Replica] exposes these components to single-threaded callers, and the writer thread of a
+/// [Store] uses them directly. Not thread-safe: it has one owner at a time, which must be a platform
+/// thread.
+public final class ReplicaCore implements AutoCloseable {
+  private final Engine engine;
+  private final TransactionManager transactions;
+  private final LocalWrites localWrites;
+  private final SchemaManager schema;
+  private final OrphanActions orphans;
+  private final ChangeMerger merger;
+  private final TombstoneCollector tombstones;
+  private final StorageControl storage;
+
+  private ReplicaCore(Connection connection, Engine engine, HybridClock clock) {
+    var authorizer = new ClientSqlAuthorizer(engine.tables());
+    this.engine = engine;
+    this.transactions = new TransactionManager(connection, engine, authorizer, clock);
+    this.localWrites = new LocalWrites(transactions, engine, authorizer);
+    this.schema = new SchemaManager(transactions, engine, authorizer);
+    this.orphans = new OrphanActions(localWrites, engine);
+    this.merger = new ChangeMerger(transactions, engine, schema, orphans);
+    this.tombstones = new TombstoneCollector(transactions, engine);
+    this.storage = new StorageControl(transactions, engine);
+    engine.catchUp(clock);
+    connection.authorizer(authorizer);
+  }
+
+  /// Opens a database. Creates it if it does not exist and the configuration supplies an actor ID.
+  public static ReplicaCore open(ReplicaConfig config, HybridClock clock) {
+    Connection connection = Connections.writer(config);
+    try {
+      connection.exec("BEGIN IMMEDIATE");
+      Engine engine = Engine.open(connection, config.actorIfNew());
+      connection.exec("COMMIT");
+      return new ReplicaCore(connection, engine, clock);
+    } catch (Throwable e) {
+      connection.close();
+      throw e;
+    }
+  }
+
+  public Connection connection() {
+    return transactions.connection();
+  }
+
+  public Engine engine() {
+    return engine;
+  }
+
+  public TransactionManager transactions() {
+    return transactions;
+  }
+
+  public LocalWrites localWrites() {
+    return localWrites;
+  }
+
+  public SchemaManager schema() {
+    return schema;
+  }
+
+  public OrphanActions orphans() {
+    return orphans;
+  }
+
+  public ChangeMerger merger() {
+    return merger;
+  }
+
+  public TombstoneCollector tombstones() {
+    return tombstones;
+  }
+
+  public StorageControl storage() {
+    return storage;
+  }
+
+  /// Replaces the stored list of cluster members.
+  public void saveMembers(List<RememberedMember> members) {
+    transactions.inTransaction(() -> engine.remember(members));
+  }
+
+  /// Stores the cluster ID, 0 to 65,535.
+  public void setClusterId(int id) {
+    transactions.inTransaction(() -> engine.setClusterId(id));
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+    connection().close();
+  }
+}

@@ -1,0 +1,132 @@
+package dev.verdigris.store.replica;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.schema.ClusterSchema;
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.schema.Permission;
+import dev.verdigris.schema.SchemaChange;
+import dev.verdigris.schema.SchemaRefused;
+import dev.verdigris.schema.SchemaText;
+import dev.verdigris.store.Commit;
+import dev.verdigris.store.RemoteResult;
+import dev.verdigris.store.SchemaResult;
+import dev.verdigris.store.connection.ClientSqlAuthorizer;
+import dev.verdigris.versionvector.PendingVersionVector;
+import dev.verdigris.versionvector.VersionVector;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Changes the replicated tables of a replica to match its schema files and the cluster schema.
+public final class SchemaManager {
+  private final TransactionManager transactions;
+  private final Engine engine;
+  private final ClientSqlAuthorizer authorizer;
+  private boolean usesClusterSchema;
+
+  SchemaManager(TransactionManager transactions, Engine engine, ClientSqlAuthorizer authorizer) {
+    this.transactions = transactions;
+    this.engine = engine;
+    this.authorizer = authorizer;
+  }
+
+  /// Changes the replicated tables to match the `CREATE TABLE` and `CREATE INDEX` statements in
+  /// `texts`.
+  ///
+  /// @throws SchemaRefused if the change is not possible; the database is unchanged
+  public SchemaResult applyFiles(List<SchemaText> texts, Permission permission) {
+    SchemaResult result =
+        changeTables(
+            () ->
+                SchemaChange.apply(
+                    engine,
+                    texts,
+                    permission,
+                    usesClusterSchema ? clusterSchema().tables() : List.of()));
+    authorizer.useFiles(result.outcome().places());
+    return result;
+  }
+
+  /// Sets the effect of client DDL. In cluster mode, also applies the DDL of other nodes.
+  public SchemaResult setDdlMode(Ddl mode) {
+    authorizer.govern(mode);
+    usesClusterSchema = mode == Ddl.CLUSTER;
+    return reconcileWithCluster();
+  }
+
+  /// In cluster mode, changes the local tables to match the cluster schema. Call this after the
+  /// schema files change, because tables created with DDL may reference the tables in those files.
+  public SchemaResult reconcileWithCluster() {
+    return usesClusterSchema ? applyClusterSchema(true) : SchemaResult.NOTHING;
+  }
+
+  /// Returns whether changes to these tables require [#applyClusterSchema].
+  boolean isClusterSchemaChangedBy(Set<String> changedTables) {
+    return usesClusterSchema && ClusterSchema.isTouched(engine.tables(), changedTables);
+  }
+
+  SchemaResult applyClusterSchema(boolean filesChanged) {
+    return changeTables(() -> clusterSchema().follow(filesChanged));
+  }
+
+  private ClusterSchema clusterSchema() {
+    return new ClusterSchema(engine, table -> authorizer.placeOf(table) != null);
+  }
+
+  /// Starts to replicate a local table. Its existing rows become a new local version.
+  public void replicate(String table) {
+    changeTables(
+        () -> {
+          engine.alterations().replicate(table);
+          engine.alterations().finish();
+          return SchemaChange.Outcome.of(List.of(table), List.of());
+        });
+  }
+
+  /// Replaces all triggers with newly generated replication triggers.
+  public void recreateTriggers() {
+    transactions.inTransaction(engine::makeTriggersAnew);
+  }
+
+  /// Restores the values that [dev.verdigris.crr.conflicts.PendingUniqueValues] has preserved.
+  public void restorePendingUniqueValues() {
+    transactions.inTransaction(() -> transactions.resolveConflicts(engine::unpackConflicts));
+  }
+
+  private SchemaResult changeTables(Supplier<SchemaChange.Outcome> change) {
+    return transactions.runWithRetries(
+        MergeRetryPolicy.savepoints(),
+        retryPolicy -> {
+          VersionVector versionVector = transactions.versionVector();
+          DbVersion version = versionVector.get(transactions.actor()).head().next();
+          engine.refresh();
+          engine.sql().enforceReferences(false); // Foreign keys would prevent table rebuilds.
+          SchemaChange.Outcome outcome;
+          engine.beginCapture(version);
+          engine.writeClocksAtOnce();
+          try {
+            outcome = change.get();
+          } finally {
+            engine.endCapture();
+          }
+          engine.refresh();
+          engine.lookAtReferences(outcome.changed());
+          engine.settleTriggers();
+          // Cached statements were compiled for the old tables.
+          transactions.connection().forgetStatements();
+          PendingVersionVector pending = versionVector.draft();
+          Commit commit = transactions.recordVersion(pending, version);
+          Engine.Taken merged = transactions.inMergeMode(() -> engine.retryParked(retryPolicy));
+          transactions.recordMergedRows(merged);
+          transactions.recordSchemaChange();
+          boolean hasParked = engine.hasParked();
+          transactions.commit();
+          versionVector.publish(pending);
+          return new SchemaResult(
+              outcome, commit, RemoteResult.of(Collections.emptySortedMap(), merged, hasParked));
+        });
+  }
+}

@@ -1,0 +1,256 @@
+package dev.verdigris.store.replica;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.merge.AttemptFailed;
+import dev.verdigris.crr.merge.MergeRetryPolicy;
+import dev.verdigris.crr.tables.RowKey;
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Seq;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
+import dev.verdigris.store.Commit;
+import dev.verdigris.store.Feed;
+import dev.verdigris.store.FeedListener;
+import dev.verdigris.store.TransactionLost;
+import dev.verdigris.store.connection.ClientSqlAuthorizer;
+import dev.verdigris.store.feed.FeedQueue;
+import dev.verdigris.time.HybridClock;
+import dev.verdigris.versionvector.PendingVersionVector;
+import dev.verdigris.versionvector.VersionVector;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Begins, commits and rolls back the SQLite transactions of a replica, and keeps the version
+/// vector, the change feed and the schema generation consistent with them.
+public final class TransactionManager {
+  private final Connection connection;
+  private final Engine engine;
+  private final ClientSqlAuthorizer authorizer;
+  private final HybridClock clock;
+  private final ActorId actor;
+  private final VersionVector versionVector;
+  private final AtomicLong schemaGeneration = new AtomicLong();
+  private Runnable beforeCommit = () -> {};
+  private @Nullable FeedQueue feed;
+  private boolean includesChanges;
+  private boolean hasUncommittedSchemaChange;
+
+  TransactionManager(
+      Connection connection, Engine engine, ClientSqlAuthorizer authorizer, HybridClock clock) {
+    this.connection = connection;
+    this.engine = engine;
+    this.authorizer = authorizer;
+    this.clock = clock;
+    this.actor = engine.actor();
+    this.versionVector = engine.loadBook();
+  }
+
+  Connection connection() {
+    return connection;
+  }
+
+  public ActorId actor() {
+    return actor;
+  }
+
+  /// Returns the version vector as of the last commit.
+  public VersionVector versionVector() {
+    return versionVector;
+  }
+
+  /// Returns a counter that increases after each commit that changes a table, index, view or
+  /// trigger. Thread-safe.
+  public long schemaGeneration() {
+    return schemaGeneration.get();
+  }
+
+  /// Sets whether commits include the [changes][Commit#changes] of small versions.
+  public void includeChangesInCommits(boolean include) {
+    includesChanges = include;
+  }
+
+  /// Registers a hook that runs after a transaction's last write and before its `COMMIT`. An
+  /// exception from the hook must roll back the whole transaction.
+  public void beforeCommit(Runnable hook) {
+    beforeCommit = hook;
+  }
+
+  /// Starts a change feed for `listener`, replacing the current feed.
+  public Feed startFeed(FeedListener listener) {
+    var started = new FeedQueue(listener);
+    feed = started;
+    return started;
+  }
+
+  /// Returns the listener of the current change feed, or null if there is no feed.
+  @Nullable FeedListener feedListener() {
+    return feed == null ? null : feed.listener();
+  }
+
+  void begin() {
+    engine.sql().control("BEGIN IMMEDIATE");
+    if (feed != null) {
+      feed.begin();
+      feed = feed.isStopped() ? null : feed;
+    }
+  }
+
+  void commit() {
+    commitAndNotifyFeed();
+    if (hasUncommittedSchemaChange) {
+      hasUncommittedSchemaChange = false;
+      schemaGeneration.incrementAndGet();
+    }
+  }
+
+  private void commitAndNotifyFeed() {
+    beforeCommit.run();
+    if (feed == null) {
+      engine.sql().control("COMMIT");
+      return;
+    }
+    boolean committed = false;
+    feed.offer();
+    try {
+      engine.sql().control("COMMIT");
+      committed = true;
+    } finally {
+      feed.finish(committed);
+    }
+  }
+
+  void rollback() {
+    if (connection.inTransaction()) { // SQLite may already have rolled back automatically.
+      engine.sql().control("ROLLBACK");
+    }
+    engine.undone();
+  }
+
+  void rollbackUnless(boolean committed) {
+    if (!committed) {
+      rollback();
+    }
+  }
+
+  /// Runs `work` in a transaction of its own, which is rolled back if `work` throws.
+  void inTransaction(Runnable work) {
+    begin();
+    boolean committed = false;
+    try {
+      work.run();
+      commit();
+      committed = true;
+    } finally {
+      rollbackUnless(committed);
+    }
+  }
+
+  /// Appends the changes that the transaction has captured to the version log, and adds the
+  /// version to `pending`.
+  ///
+  /// @return null if no replicated row was touched, in which case the version is not used
+  @Nullable Commit recordVersion(PendingVersionVector pending, DbVersion version) {
+    if (!connection.inTransaction() || engine.isLost()) {
+      throw new TransactionLost();
+    }
+    engine.fireFirst();
+    if (authorizer.takeSchemaChange()) {
+      recordSchemaChange();
+    }
+    if (!engine.hasCaptured()) {
+      return null;
+    }
+    if (feed != null) {
+      engine.showCaptured(feed::touch);
+    }
+    Timestamp timestamp = clock.now();
+    Seq lastSeq = engine.record(version, timestamp);
+    if (engine.tables().haveConflicts()) {
+      resolveConflicts(() -> engine.keepPromises(version));
+    }
+    pending.ownStored(actor, version);
+    return new Commit(
+        pending.get(actor),
+        version,
+        lastSeq,
+        timestamp,
+        includesChanges ? engine.readFresh(version, timestamp) : null);
+  }
+
+  /// Records that the current transaction changes the schema.
+  void recordSchemaChange() {
+    hasUncommittedSchemaChange = true;
+    if (feed != null) {
+      feed.touchSchema();
+    }
+  }
+
+  /// Runs the resolution of constraint conflicts in merge mode, and adds the rows that it returns
+  /// to the change feed.
+  void resolveConflicts(Supplier<List<RowKey>> resolution) {
+    authorizer.beginMerging();
+    try {
+      List<RowKey> changed = resolution.get();
+      if (feed != null) {
+        feed.touch(changed);
+      }
+    } finally {
+      authorizer.endMerging();
+    }
+  }
+
+  /// Merges remote versions within the current transaction.
+  @FunctionalInterface
+  interface Merge {
+    Engine.Taken run() throws AttemptFailed;
+  }
+
+  /// Runs `merge` in [merge mode][ClientSqlAuthorizer#beginMerging].
+  Engine.Taken inMergeMode(Merge merge) throws AttemptFailed {
+    authorizer.beginMerging();
+    try {
+      return merge.run();
+    } finally {
+      authorizer.endMerging();
+    }
+  }
+
+  /// Adds the rows that a merge has changed to the change feed.
+  void recordMergedRows(Engine.Taken merged) {
+    if (feed != null) {
+      merged.touched().forEachPart(feed::touch);
+    }
+  }
+
+  /// The body of a transaction that merges remote versions. It starts after `BEGIN` and must call
+  /// [#commit].
+  @FunctionalInterface
+  interface MergeAttempt<T> {
+    T run(MergeRetryPolicy retryPolicy) throws AttemptFailed;
+  }
+
+  /// Repeats `attempt` until it commits. Each failure makes the retry policy more conservative.
+  <T> T runWithRetries(MergeRetryPolicy retryPolicy, MergeAttempt<T> attempt) {
+    while (true) {
+      begin();
+      boolean committed = false;
+      try {
+        T result = attempt.run(retryPolicy);
+        committed = true;
+        return result;
+      } catch (AttemptFailed failure) {
+        retryPolicy.learn(failure);
+      } catch (SqliteException failure) {
+        if (!retryPolicy.learn(failure)) {
+          throw failure;
+        }
+      } finally {
+        rollbackUnless(committed);
+      }
+    }
+  }
+}

@@ -1,0 +1,150 @@
+package dev.verdigris.store.writer;
+
+import dev.verdigris.crr.reap.Reaper;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.schema.Ddl;
+import dev.verdigris.schema.Permission;
+import dev.verdigris.schema.SchemaChange;
+import dev.verdigris.schema.SchemaText;
+import dev.verdigris.store.Deadline;
+import dev.verdigris.store.RemoteResult;
+import dev.verdigris.store.SchemaResult;
+import dev.verdigris.store.Store;
+import dev.verdigris.store.StoreException;
+import dev.verdigris.store.replica.ReplicaCore;
+import dev.verdigris.store.replica.TombstoneCollector;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the writes that keep a node in step with its cluster: remote changesets, schema changes and
+/// causal length upgrades. Publishes the local versions that they produce. Thread-safe.
+public final class ClusterWrites {
+  private static final System.Logger LOG = System.getLogger(Store.class.getName());
+
+  private final Writer writer;
+  private final CommitNotifier commits;
+  private final DiskWatch disk;
+
+  public ClusterWrites(Writer writer, CommitNotifier commits, DiskWatch disk) {
+    this.writer = writer;
+    this.commits = commits;
+    this.disk = disk;
+  }
+
+  /// See [Replication#apply].
+  public void merge(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
+    writer.addRemote(
+        new Writer.Alone() {
+          @Override
+          public void run(ReplicaCore replica) {
+            RemoteResult result = null;
+            try {
+              result = replica.merger().apply(batch);
+              disk.committed();
+              commits.updateVersionVector(result.books());
+              if (result.schema() != null) {
+                reportClusterSchemaChange(result.schema());
+              }
+              commits.publish(result.settled());
+            } catch (RuntimeException e) {
+              disk.suspect(e);
+              if (Writer.isFatal(e)) {
+                throw e;
+              }
+              LOG.log(Level.WARNING, "store.batch-failed", e);
+            } finally {
+              onCompletion.accept(result);
+            }
+          }
+
+          @Override
+          public void refuse(StoreException reason) {
+            onCompletion.accept(null);
+          }
+
+          @Override
+          public Deadline deadline() {
+            return Deadline.NONE;
+          }
+        });
+  }
+
+  /// See [SchemaAdministration#applySchema(Deadline, List, Permission)].
+  public SchemaResult applySchemaFiles(
+      Deadline deadline, List<SchemaText> texts, Permission permission) {
+    return writer.callLocal(
+        deadline,
+        replica -> {
+          SchemaResult result = replica.schema().applyFiles(texts, permission);
+          commits.publish(result.commit());
+          // A table that references a dropped table could not be written until it is reconciled.
+          reportClusterSchemaChange(replica.schema().reconcileWithCluster());
+          return result;
+        });
+  }
+
+  /// See [SchemaAdministration#govern].
+  public SchemaResult setDdlMode(Deadline deadline, Ddl mode) {
+    return writer.callLocal(
+        deadline,
+        replica -> {
+          SchemaResult result = replica.schema().setDdlMode(mode);
+          reportClusterSchemaChange(result);
+          return result;
+        });
+  }
+
+  /// Logs the result of applying the cluster schema, and publishes its commit.
+  private void reportClusterSchemaChange(SchemaResult result) {
+    SchemaChange.Outcome outcome = result.outcome();
+    if (!outcome.changed().isEmpty()) {
+      LOG.log(Level.INFO, "schema of the cluster followed changed={0}", outcome.changed());
+    }
+    outcome
+        .refused()
+        .forEach(
+            (table, reason) ->
+                LOG.log(
+                    Level.WARNING,
+                    "table of the cluster cannot be here what it is elsewhere table={0} reason={1}",
+                    table,
+                    reason));
+    outcome
+        .overruled()
+        .forEach(
+            lost ->
+                LOG.log(
+                    Level.WARNING,
+                    "definition overruled by one that another node made at the same time: {0}",
+                    lost));
+    commits.publish(result.commit());
+  }
+
+  /// See [Replication#beginLives]. Each step is a separate job, so that other writes can interleave.
+  public long raiseInitialCausalLength(long causalLength) {
+    long initialCausalLength =
+        writer.callLocal(
+            Deadline.NONE,
+            replica -> {
+              replica.tombstones().raiseInitialCausalLength(causalLength);
+              return replica.tombstones().initialCausalLength();
+            });
+    Reaper.Position position = Reaper.Position.START;
+    while (position != null) {
+      position = upgradeLocalRows(position).next();
+    }
+    return initialCausalLength;
+  }
+
+  private TombstoneCollector.UpgradeStep upgradeLocalRows(Reaper.Position from) {
+    return writer.callLocal(
+        Deadline.NONE,
+        replica -> {
+          TombstoneCollector.UpgradeStep step = replica.tombstones().upgradeLocalRows(from);
+          commits.publish(step.commit());
+          return step;
+        });
+  }
+}
