@@ -2,41 +2,20 @@ package dev.verdigris.http;
 
 import dev.verdigris.http.SqlStatement.NamedValue;
 import dev.verdigris.http.SqlStatement.Parameters;
-import dev.verdigris.json.RealText;
-import dev.verdigris.model.SqlValue;
+import dev.verdigris.live.ParameterExpander;
 import dev.verdigris.sqlite.Statement;
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/// Expands the text of a live query by replacing its parameters with their values.
-///
-/// SQLite does the expansion, so that a query is identified by the same text as in Corrosion.
-/// However, SQLite writes reals with only 15 digits, writes infinities as a name, and truncates text
-/// at the first NUL. Such values are bound as a unique marker, which is then replaced with an exact
-/// literal.
+/// Expands the text of a live query with the parameters of an HTTP request.
 final class ExpandedQuery {
-  private static final MathContext SQLITE_PRECISION = new MathContext(15);
 
-  private final Statement statement;
-  private final String marker = UUID.randomUUID() + "-";
-  private final List<String> literals = new ArrayList<>();
-
-  private ExpandedQuery(Statement statement) {
-    this.statement = statement;
-  }
+  private ExpandedQuery() {}
 
   /// Expands the statement as leniently as Corrosion does: a parameter without a value is NULL, and
   /// unknown names are ignored.
   ///
   /// @throws dev.verdigris.sqlite.SqliteException if there are more values than parameters
   static String of(Statement statement, Parameters parameters) {
-    var query = new ExpandedQuery(statement);
+    var query = new ParameterExpander(statement);
     switch (parameters) {
       case Parameters.Positional(var values) -> {
         for (int i = 0; i < values.size(); i++) {
@@ -53,45 +32,5 @@ final class ExpandedQuery {
       }
     }
     return query.text();
-  }
-
-  private void put(int parameter, SqlValue value) {
-    switch (value) {
-      case SqlValue.Real(double number) when Double.isInfinite(number) ->
-          putLiteral(parameter, RealText.of(number));
-      case SqlValue.Real(double number) when !isExact(number) ->
-          putLiteral(parameter, Double.toString(number));
-      case SqlValue.Text(byte[] utf8) when hasNul(utf8) ->
-          putLiteral(parameter, "CAST(x'" + HexFormat.of().formatHex(utf8) + "' AS TEXT)");
-      default -> ParameterBinder.bind(statement, parameter, value);
-    }
-  }
-
-  private void putLiteral(int parameter, String literal) {
-    statement.bindText(parameter, marker + literals.size());
-    literals.add(literal);
-  }
-
-  private String text() {
-    String text = statement.expandedSql();
-    return literals.isEmpty()
-        ? text
-        : Pattern.compile("'" + marker + "(\\d+)'")
-            .matcher(text)
-            .replaceAll(
-                found -> Matcher.quoteReplacement(literals.get(Integer.parseInt(found.group(1)))));
-  }
-
-  private static boolean isExact(double number) {
-    return new BigDecimal(number).round(SQLITE_PRECISION).doubleValue() == number;
-  }
-
-  private static boolean hasNul(byte[] utf8) {
-    for (byte b : utf8) {
-      if (b == 0) {
-        return true;
-      }
-    }
-    return false;
   }
 }
