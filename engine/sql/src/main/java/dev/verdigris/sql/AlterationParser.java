@@ -24,7 +24,7 @@ final class AlterationParser {
   }
 
   List<AlterTable.Change> changes() {
-    if (tokens.is(Kind.RENAME)) {
+    if (tokens.is(TokenKind.RENAME)) {
       return List.of(rename(tokens.start())); // PostgreSQL does not combine RENAME either
     }
     var changes = new ArrayList<AlterTable.Change>();
@@ -37,48 +37,48 @@ final class AlterationParser {
             case ALTER -> alterColumn(start);
             default -> throw tokens.unexpected();
           });
-    } while (postgres && tokens.accept(Kind.COMMA));
+    } while (postgres && tokens.accept(TokenKind.COMMA));
     return changes;
   }
 
   private AlterTable.Change rename(int start) {
-    tokens.take();
-    if (tokens.accept(Kind.TO)) {
+    tokens.consume();
+    if (tokens.accept(TokenKind.TO)) {
       return new AlterTable.RenameTo(tokens.name(), tokens.since(start));
     }
-    boolean isConstraint = postgres && tokens.accept(Kind.CONSTRAINT);
+    boolean isConstraint = postgres && tokens.accept(TokenKind.CONSTRAINT);
     if (!isConstraint) {
-      tokens.accept(Kind.COLUMN);
+      tokens.accept(TokenKind.COLUMN);
     }
-    Name former = tokens.name();
-    tokens.expect(Kind.TO);
+    Name oldName = tokens.name();
+    tokens.expect(TokenKind.TO);
     Name name = tokens.name();
     return isConstraint
-        ? new AlterTable.RenameConstraint(former, name, tokens.since(start))
-        : new AlterTable.RenameColumn(former, name, tokens.since(start));
+        ? new AlterTable.RenameConstraint(oldName, name, tokens.since(start))
+        : new AlterTable.RenameColumn(oldName, name, tokens.since(start));
   }
 
   private AlterTable.Change add(int start) {
-    tokens.take();
-    if (tokens.is(Kind.CONSTRAINT)
-        || tokens.is(Kind.CHECK)
-        || postgres && constraints.isOfTable()) {
-      List<Constraint> added = constraints.added(postgres);
+    tokens.consume();
+    if (tokens.is(TokenKind.CONSTRAINT)
+        || tokens.is(TokenKind.CHECK)
+        || postgres && constraints.isTableConstraint()) {
+      List<Constraint> added = constraints.addedConstraint(postgres);
       if (postgres) {
         tokens.accept("NOT", "VALID"); // existing rows are validated anyway
       }
       return new AlterTable.AddConstraint(added, tokens.since(start));
     }
-    tokens.accept(Kind.COLUMN);
+    tokens.accept(TokenKind.COLUMN);
     boolean ifNotExists = postgres && tokens.accept("IF", "NOT", "EXISTS");
     return new AlterTable.AddColumn(ifNotExists, definitions.column(), tokens.since(start));
   }
 
   private AlterTable.Change drop(int start) {
-    tokens.take();
-    boolean isConstraint = tokens.accept(Kind.CONSTRAINT);
+    tokens.consume();
+    boolean isConstraint = tokens.accept(TokenKind.CONSTRAINT);
     if (!isConstraint) {
-      tokens.accept(Kind.COLUMN);
+      tokens.accept(TokenKind.COLUMN);
     }
     boolean ifExists = postgres && tokens.accept("IF", "EXISTS");
     Name name = tokens.name();
@@ -91,47 +91,47 @@ final class AlterationParser {
   }
 
   private AlterTable.Change alterColumn(int start) {
-    tokens.take();
-    tokens.accept(Kind.COLUMN);
+    tokens.consume();
+    tokens.accept(TokenKind.COLUMN);
     Name column = tokens.name();
     if (postgres && (tokens.accept("DROP", "DEFAULT") || dropIdentity())) {
       return new AlterTable.SetDefault(column, null, tokens.since(start));
     }
-    if (postgres && tokens.accept(Kind.ADD)) {
+    if (postgres && tokens.accept(TokenKind.ADD)) {
       return new AlterTable.SetDefault(column, constraints.identity(), tokens.since(start));
     }
-    if (tokens.accept(Kind.DROP)) {
-      tokens.expect(Kind.NOT);
-      tokens.expect(Kind.NULL);
+    if (tokens.accept(TokenKind.DROP)) {
+      tokens.expect(TokenKind.NOT);
+      tokens.expect(TokenKind.NULL);
       return new AlterTable.SetNotNull(column, null, tokens.since(start));
     }
     if (postgres && (tokens.accept("TYPE") || tokens.accept("SET", "DATA", "TYPE"))) {
       return setType(column, start);
     }
-    tokens.expect(Kind.SET);
-    if (postgres && tokens.is(Kind.DEFAULT)) {
+    tokens.expect(TokenKind.SET);
+    if (postgres && tokens.is(TokenKind.DEFAULT)) {
       return new AlterTable.SetDefault(column, constraints.defaultValue(), tokens.since(start));
     }
     return new AlterTable.SetNotNull(column, constraints.notNull(), tokens.since(start));
   }
 
   private boolean dropIdentity() {
-    boolean drops = tokens.accept("DROP", "IDENTITY");
-    if (drops) {
+    boolean accepted = tokens.accept("DROP", "IDENTITY");
+    if (accepted) {
       tokens.accept("IF", "EXISTS");
     }
-    return drops;
+    return accepted;
   }
 
   /// Accepts `USING` only with a plain cast of the column, which is what the type change does
   /// anyway.
   private AlterTable.Change setType(Name column, int start) {
     String type = PostgresTypes.read(tokens, false);
-    if (tokens.accept(Kind.USING)) {
+    if (tokens.accept(TokenKind.USING)) {
       int using = tokens.start();
       Expression cast = selects.expressions().expression().operandOfCast();
       if (!(cast instanceof Expression.Column same && same.name().is(column))) {
-        tokens.refuse(
+        tokens.deferError(
             "USING supports only a cast of the column; convert the values with UPDATE before or"
                 + " after the type change",
             using);

@@ -9,26 +9,26 @@ import org.jspecify.annotations.Nullable;
 final class CommandParser {
   private final Tokens tokens;
   private final SelectParser selects;
-  private final ChangeParser changes;
+  private final DmlParser dml;
   private final DefinitionParser definitions;
 
   CommandParser(Tokens tokens) {
     this.tokens = tokens;
     this.selects = new SelectParser(tokens);
-    this.changes = new ChangeParser(tokens, selects);
-    this.definitions = new DefinitionParser(tokens, selects, changes);
+    this.dml = new DmlParser(tokens, selects);
+    this.definitions = new DefinitionParser(tokens, selects, dml);
   }
 
   /// Parses a statement and its terminating semicolon, if any.
   Command command() {
-    Command command = part();
+    Command command = embeddedCommand();
     tokens.endStatement();
     return command;
   }
 
   /// Parses a statement that is embedded in another, so more tokens may follow.
-  Command part() {
-    return tokens.is(Kind.EXPLAIN) ? explain() : plain();
+  Command embeddedCommand() {
+    return tokens.is(TokenKind.EXPLAIN) ? explain() : plain();
   }
 
   /// Parses `(1, 'a')` as a query that returns this row.
@@ -42,22 +42,22 @@ final class CommandParser {
 
   private Command explain() {
     int start = tokens.start();
-    tokens.expect(Kind.EXPLAIN);
-    boolean queryPlan = tokens.accept(Kind.QUERY);
+    tokens.expect(TokenKind.EXPLAIN);
+    boolean queryPlan = tokens.accept(TokenKind.QUERY);
     if (queryPlan) {
-      tokens.expect(Kind.PLAN);
+      tokens.expect(TokenKind.PLAN);
     }
     Command command = plain();
     return new Command.Explain(queryPlan, command, tokens.since(start));
   }
 
   private Command plain() {
-    if (tokens.isPostgres() && (tokens.is(Kind.LEFT_PAREN) || tokens.is(Kind.TABLE))) {
+    if (tokens.isPostgres() && (tokens.is(TokenKind.LEFT_PAREN) || tokens.is(TokenKind.TABLE))) {
       return selects.select();
     }
     return switch (tokens.kind()) {
       case SELECT, VALUES -> selects.select();
-      case WITH, INSERT, REPLACE, UPDATE, DELETE -> changes.change();
+      case WITH, INSERT, REPLACE, UPDATE, DELETE -> dml.statement();
       case CREATE -> definitions.create();
       case ALTER ->
           tokens.isPostgres() && tokens.is(1, "INDEX") ? renameIndex() : definitions.alterTable();
@@ -79,8 +79,8 @@ final class CommandParser {
 
   private Command drop() {
     int start = tokens.start();
-    tokens.expect(Kind.DROP);
-    Drop.What what =
+    tokens.expect(TokenKind.DROP);
+    Drop.What objectType =
         switch (tokens.kind()) {
           case TABLE -> Drop.What.TABLE;
           case INDEX -> Drop.What.INDEX;
@@ -88,31 +88,31 @@ final class CommandParser {
           case TRIGGER -> Drop.What.TRIGGER;
           default -> throw tokens.unexpected();
         };
-    tokens.take();
-    boolean ifExists = tokens.accept(Kind.IF);
+    tokens.consume();
+    boolean ifExists = tokens.accept(TokenKind.IF);
     if (ifExists) {
-      tokens.expect(Kind.EXISTS);
+      tokens.expect(TokenKind.EXISTS);
     }
-    Drop drop = drop(what, ifExists, start);
+    Drop drop = drop(objectType, ifExists, start);
     if (!tokens.isPostgres()) {
       return drop;
     }
     var drops = new ArrayList<>(List.of(drop));
-    while (what == Drop.What.TABLE && tokens.accept(Kind.COMMA)) {
-      drops.add(drop(what, ifExists, tokens.start()));
+    while (objectType == Drop.What.TABLE && tokens.accept(TokenKind.COMMA)) {
+      drops.add(drop(objectType, ifExists, tokens.start()));
     }
     boolean cascade = tokens.accept("CASCADE");
     boolean _ = !cascade && tokens.accept("RESTRICT");
-    return drops.size() == 1 && !(cascade && what == Drop.What.TABLE)
+    return drops.size() == 1 && !(cascade && objectType == Drop.What.TABLE)
         ? drop
         : new Command.DropTables(drops, cascade, tokens.since(start));
   }
 
-  private Drop drop(Drop.What what, boolean ifExists, int start) {
+  private Drop drop(Drop.What objectType, boolean ifExists, int start) {
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
     return new Drop(
-        what,
+        objectType,
         ifExists,
         second == null ? null : first,
         second == null ? first : second,
@@ -121,13 +121,13 @@ final class CommandParser {
 
   private Command renameIndex() {
     int start = tokens.start();
-    tokens.expect(Kind.ALTER);
-    tokens.expect(Kind.INDEX);
+    tokens.expect(TokenKind.ALTER);
+    tokens.expect(TokenKind.INDEX);
     boolean ifExists = tokens.accept("IF", "EXISTS");
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
-    tokens.expect(Kind.RENAME);
-    tokens.expect(Kind.TO);
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
+    tokens.expect(TokenKind.RENAME);
+    tokens.expect(TokenKind.TO);
     return new Command.RenameIndex(
         ifExists,
         second == null ? null : first,
@@ -138,14 +138,14 @@ final class CommandParser {
 
   private Command begin() {
     int start = tokens.start();
-    tokens.expect(Kind.BEGIN);
+    tokens.expect(TokenKind.BEGIN);
     var mode = Command.Begin.Mode.DEFERRED;
-    if (tokens.accept(Kind.IMMEDIATE)) {
+    if (tokens.accept(TokenKind.IMMEDIATE)) {
       mode = Command.Begin.Mode.IMMEDIATE;
-    } else if (tokens.accept(Kind.EXCLUSIVE)) {
+    } else if (tokens.accept(TokenKind.EXCLUSIVE)) {
       mode = Command.Begin.Mode.EXCLUSIVE;
     } else {
-      tokens.accept(Kind.DEFERRED);
+      tokens.accept(TokenKind.DEFERRED);
     }
     transaction();
     return new Command.Begin(mode, tokens.since(start));
@@ -153,25 +153,25 @@ final class CommandParser {
 
   /// Skips the optional keyword `TRANSACTION` and the transaction name, which SQLite ignores.
   private void transaction() {
-    if (tokens.accept(Kind.TRANSACTION) && tokens.kind().isName()) {
-      tokens.take();
+    if (tokens.accept(TokenKind.TRANSACTION) && tokens.kind().isName()) {
+      tokens.consume();
     }
   }
 
   private Command commit() {
     int start = tokens.start();
-    tokens.take();
+    tokens.consume();
     transaction();
     return new Command.Commit(tokens.since(start));
   }
 
   private Command rollback() {
     int start = tokens.start();
-    tokens.expect(Kind.ROLLBACK);
+    tokens.expect(TokenKind.ROLLBACK);
     transaction();
     Name savepoint = null;
-    if (tokens.accept(Kind.TO)) {
-      tokens.accept(Kind.SAVEPOINT);
+    if (tokens.accept(TokenKind.TO)) {
+      tokens.accept(TokenKind.SAVEPOINT);
       savepoint = tokens.name();
     }
     return new Command.Rollback(savepoint, tokens.since(start));
@@ -179,28 +179,28 @@ final class CommandParser {
 
   private Command savepoint() {
     int start = tokens.start();
-    tokens.expect(Kind.SAVEPOINT);
+    tokens.expect(TokenKind.SAVEPOINT);
     return new Command.Savepoint(tokens.name(), tokens.since(start));
   }
 
   private Command release() {
     int start = tokens.start();
-    tokens.expect(Kind.RELEASE);
-    tokens.accept(Kind.SAVEPOINT);
+    tokens.expect(TokenKind.RELEASE);
+    tokens.accept(TokenKind.SAVEPOINT);
     return new Command.Release(tokens.name(), tokens.since(start));
   }
 
   private Command pragma() {
     int start = tokens.start();
-    tokens.expect(Kind.PRAGMA);
+    tokens.expect(TokenKind.PRAGMA);
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
     String value = null;
-    if (tokens.accept(Kind.EQUAL)) {
+    if (tokens.accept(TokenKind.EQUAL)) {
       value = pragmaValue();
-    } else if (tokens.accept(Kind.LEFT_PAREN)) {
+    } else if (tokens.accept(TokenKind.LEFT_PAREN)) {
       value = pragmaValue();
-      tokens.expect(Kind.RIGHT_PAREN);
+      tokens.expect(TokenKind.RIGHT_PAREN);
     }
     return new Command.Pragma(
         second == null ? null : first, second == null ? first : second, value, tokens.since(start));
@@ -223,39 +223,39 @@ final class CommandParser {
     if (!word) {
       throw tokens.unexpected();
     }
-    return tokens.take();
+    return tokens.consume();
   }
 
   private Command attach() {
     int start = tokens.start();
-    tokens.expect(Kind.ATTACH);
-    tokens.accept(Kind.DATABASE);
+    tokens.expect(TokenKind.ATTACH);
+    tokens.accept(TokenKind.DATABASE);
     Expression file = selects.expressions().expression();
-    tokens.expect(Kind.AS);
+    tokens.expect(TokenKind.AS);
     Expression schema = selects.expressions().expression();
-    Expression key = tokens.accept(Kind.KEY) ? selects.expressions().expression() : null;
+    Expression key = tokens.accept(TokenKind.KEY) ? selects.expressions().expression() : null;
     return new Command.Attach(file, schema, key, tokens.since(start));
   }
 
   private Command detach() {
     int start = tokens.start();
-    tokens.expect(Kind.DETACH);
-    tokens.accept(Kind.DATABASE);
+    tokens.expect(TokenKind.DETACH);
+    tokens.accept(TokenKind.DATABASE);
     Expression schema = selects.expressions().expression();
     return new Command.Detach(schema, tokens.since(start));
   }
 
   private Command vacuum() {
     int start = tokens.start();
-    tokens.expect(Kind.VACUUM);
+    tokens.expect(TokenKind.VACUUM);
     Name schema = tokens.kind().isName() ? tokens.name() : null;
-    Expression into = tokens.accept(Kind.INTO) ? selects.expressions().expression() : null;
+    Expression into = tokens.accept(TokenKind.INTO) ? selects.expressions().expression() : null;
     return new Command.Vacuum(schema, into, tokens.since(start));
   }
 
   private Command analyze() {
     int start = tokens.start();
-    tokens.expect(Kind.ANALYZE);
+    tokens.expect(TokenKind.ANALYZE);
     List<Name> names = upToTwoNames();
     return new Command.Analyze(
         names.size() < 2 ? null : names.getFirst(), last(names), tokens.since(start));
@@ -263,7 +263,7 @@ final class CommandParser {
 
   private Command reindex() {
     int start = tokens.start();
-    tokens.expect(Kind.REINDEX);
+    tokens.expect(TokenKind.REINDEX);
     List<Name> names = upToTwoNames();
     return new Command.Reindex(
         names.size() < 2 ? null : names.getFirst(), last(names), tokens.since(start));
@@ -273,7 +273,7 @@ final class CommandParser {
     var names = new ArrayList<Name>();
     if (tokens.kind().isName()) {
       names.add(tokens.name());
-      if (tokens.accept(Kind.DOT)) {
+      if (tokens.accept(TokenKind.DOT)) {
         names.add(tokens.name());
       }
     }

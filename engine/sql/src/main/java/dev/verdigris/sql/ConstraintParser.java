@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 final class ConstraintParser {
   private final Tokens tokens;
   private final SelectParser selects;
-  private final ChangeParser changes;
+  private final DmlParser dml;
 
-  ConstraintParser(Tokens tokens, SelectParser selects, ChangeParser changes) {
+  ConstraintParser(Tokens tokens, SelectParser selects, DmlParser dml) {
     this.tokens = tokens;
     this.selects = selects;
-    this.changes = changes;
+    this.dml = dml;
   }
 
   /// Parses the constraints that follow a column's type.
-  List<Constraint> ofColumn() {
+  List<Constraint> columnConstraints() {
     var constraints = new ArrayList<Constraint>();
     for (Constraint next = columnConstraint(); next != null; next = columnConstraint()) {
       constraints.add(next);
@@ -26,7 +26,7 @@ final class ConstraintParser {
   }
 
   /// Returns whether the next token starts a table constraint rather than a column.
-  boolean isOfTable() {
+  boolean isTableConstraint() {
     return switch (tokens.kind()) {
       case CONSTRAINT, PRIMARY, UNIQUE, CHECK, FOREIGN -> true;
       default -> false;
@@ -34,14 +34,14 @@ final class ConstraintParser {
   }
 
   /// Parses the constraints that follow the columns. The commas between them are optional.
-  List<Constraint> ofTable() {
+  List<Constraint> tableConstraints() {
     var constraints = new ArrayList<Constraint>();
     do {
       constraints.add(tableConstraint());
       if (constraints.getLast() instanceof Constraint.Reference && isDeferrable()) {
         constraints.add(deferrable());
       }
-    } while (tokens.accept(Kind.COMMA) || isOfTable());
+    } while (tokens.accept(TokenKind.COMMA) || isTableConstraint());
     return constraints;
   }
 
@@ -49,12 +49,12 @@ final class ConstraintParser {
   ///
   ///
   /// @param anyKind whether constraints other than `CHECK` are allowed
-  List<Constraint> added(boolean any) {
+  List<Constraint> addedConstraint(boolean anyKind) {
     var added = new ArrayList<Constraint>();
-    if (tokens.is(Kind.CONSTRAINT)) {
-      added.add(called());
+    if (tokens.is(TokenKind.CONSTRAINT)) {
+      added.add(constraintName());
     }
-    added.add(any ? tableConstraint() : check(true));
+    added.add(anyKind ? tableConstraint() : check(true));
     if (added.getLast() instanceof Constraint.Reference && isDeferrable()) {
       added.add(deferrable());
     }
@@ -64,44 +64,44 @@ final class ConstraintParser {
   private @Nullable Constraint columnConstraint() {
     int start = tokens.start();
     return switch (tokens.kind()) {
-      case CONSTRAINT -> called();
+      case CONSTRAINT -> constraintName();
       case DEFAULT -> defaultValue();
       case NOT, DEFERRABLE -> isDeferrable() ? deferrable() : notNull();
       case CHECK -> check(false);
-      case REFERENCES -> reference(List.of(), start);
+      case REFERENCES -> foreignKey(List.of(), start);
       case GENERATED, AS -> generated();
       case NULL -> {
-        tokens.take();
-        changes.onConflict();
+        tokens.consume();
+        dml.onConflict();
         yield new Constraint.Null(tokens.since(start));
       }
       case PRIMARY -> {
-        tokens.take();
-        tokens.expect(Kind.KEY);
-        boolean descending = tokens.accept(Kind.DESC);
+        tokens.consume();
+        tokens.expect(TokenKind.KEY);
+        boolean descending = tokens.accept(TokenKind.DESC);
         if (!descending) {
-          tokens.accept(Kind.ASC);
+          tokens.accept(TokenKind.ASC);
         }
-        Conflict conflict = changes.onConflict();
-        boolean autoincrement = tokens.accept(Kind.AUTOINCREMENT);
+        Conflict conflict = dml.onConflict();
+        boolean autoincrement = tokens.accept(TokenKind.AUTOINCREMENT);
         yield new Constraint.PrimaryKey(
             List.of(), descending, autoincrement, conflict, tokens.since(start));
       }
       case UNIQUE -> {
-        tokens.take();
-        yield new Constraint.Unique(List.of(), changes.onConflict(), tokens.since(start));
+        tokens.consume();
+        yield new Constraint.Unique(List.of(), dml.onConflict(), tokens.since(start));
       }
       case COLLATE -> {
-        tokens.take();
+        tokens.consume();
         yield new Constraint.Collation(tokens.name(), tokens.since(start));
       }
       default -> null;
     };
   }
 
-  private Constraint called() {
+  private Constraint constraintName() {
     int start = tokens.start();
-    tokens.expect(Kind.CONSTRAINT);
+    tokens.expect(TokenKind.CONSTRAINT);
     return new Constraint.Called(tokens.name(), tokens.since(start));
   }
 
@@ -109,57 +109,58 @@ final class ConstraintParser {
   /// expression.
   Constraint.Default defaultValue() {
     int start = tokens.start();
-    tokens.expect(Kind.DEFAULT);
+    tokens.expect(TokenKind.DEFAULT);
     Expression value = selects.expressions().defaultValue();
     return new Constraint.Default(value, tokens.since(start));
   }
 
   Constraint.NotNull notNull() {
     int start = tokens.start();
-    tokens.expect(Kind.NOT);
-    tokens.expect(Kind.NULL);
-    return new Constraint.NotNull(changes.onConflict(), tokens.since(start));
+    tokens.expect(TokenKind.NOT);
+    tokens.expect(TokenKind.NULL);
+    return new Constraint.NotNull(dml.onConflict(), tokens.since(start));
   }
 
   private boolean isDeferrable() {
-    return tokens.is(Kind.DEFERRABLE) || tokens.is(Kind.NOT) && tokens.kind(1) == Kind.DEFERRABLE;
+    return tokens.is(TokenKind.DEFERRABLE)
+        || tokens.is(TokenKind.NOT) && tokens.kind(1) == TokenKind.DEFERRABLE;
   }
 
-  /// @param ofTable whether this is a table constraint; only there does SQLite accept (and ignore)
+  /// @param tableConstraints whether this is a table constraint; only there does SQLite accept (and ignore)
   ///     `ON CONFLICT`
   Constraint.Check check(boolean ofTable) {
     int start = tokens.start();
-    tokens.expect(Kind.CHECK);
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.CHECK);
+    tokens.expect(TokenKind.LEFT_PAREN);
     Expression expression = selects.expressions().expression();
-    tokens.expect(Kind.RIGHT_PAREN);
-    Conflict conflict = ofTable ? changes.onConflict() : null;
+    tokens.expect(TokenKind.RIGHT_PAREN);
+    Conflict conflict = ofTable ? dml.onConflict() : null;
     return new Constraint.Check(expression, conflict, tokens.since(start));
   }
 
   private Constraint generated() {
     int start = tokens.start();
     boolean byDefault = tokens.isPostgres() && tokens.accept("GENERATED", "BY", "DEFAULT");
-    if (!byDefault && tokens.accept(Kind.GENERATED)) {
-      tokens.expect(Kind.ALWAYS);
+    if (!byDefault && tokens.accept(TokenKind.GENERATED)) {
+      tokens.expect(TokenKind.ALWAYS);
     }
-    tokens.expect(Kind.AS);
+    tokens.expect(TokenKind.AS);
     if (byDefault || tokens.isPostgres() && tokens.is(0, "IDENTITY")) {
       tokens.expect("IDENTITY");
-      tokens.noteForeign();
+      tokens.markPostgresOnly();
       skipSequence();
       return new Constraint.Identity(tokens.since(start));
     }
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     Expression value = selects.expressions().expression();
-    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.expect(TokenKind.RIGHT_PAREN);
     boolean stored = false;
     if (tokens.kind().isAlias()) {
       int kindStart = tokens.start();
       Name kind = tokens.name();
       stored = kind.is("stored");
       if (!stored && !kind.is("virtual")) {
-        tokens.refuse("error in generated column: \"" + kind.text() + "\"", kindStart);
+        tokens.deferError("error in generated column: \"" + kind.text() + "\"", kindStart);
       }
     }
     return new Constraint.Generated(value, stored, tokens.since(start));
@@ -170,17 +171,17 @@ final class ConstraintParser {
   Constraint.Default identity() {
     int start = tokens.start();
     if (!(generated() instanceof Constraint.Identity)) {
-      tokens.refuse("only IDENTITY can be added to a column", start);
+      tokens.deferError("only IDENTITY can be added to a column", start);
     }
-    return GeneratedDefault.next(tokens.since(start));
+    return GeneratedDefault.nextval(tokens.since(start));
   }
 
   /// Skips sequence options such as `(START WITH 10 INCREMENT BY 1)`. Generated keys are not
   /// sequential.
   private void skipSequence() {
-    if (tokens.accept(Kind.LEFT_PAREN)) {
-      while (!tokens.accept(Kind.RIGHT_PAREN)) {
-        tokens.take();
+    if (tokens.accept(TokenKind.LEFT_PAREN)) {
+      while (!tokens.accept(TokenKind.RIGHT_PAREN)) {
+        tokens.consume();
       }
     }
   }
@@ -188,91 +189,91 @@ final class ConstraintParser {
   private Constraint tableConstraint() {
     int start = tokens.start();
     return switch (tokens.kind()) {
-      case CONSTRAINT -> called();
+      case CONSTRAINT -> constraintName();
       case CHECK -> check(true);
       case PRIMARY -> {
-        tokens.take();
-        tokens.expect(Kind.KEY);
-        tokens.expect(Kind.LEFT_PAREN);
+        tokens.consume();
+        tokens.expect(TokenKind.KEY);
+        tokens.expect(TokenKind.LEFT_PAREN);
         List<OrderTerm> columns = selects.orderTerms();
-        boolean autoincrement = tokens.accept(Kind.AUTOINCREMENT);
-        tokens.expect(Kind.RIGHT_PAREN);
+        boolean autoincrement = tokens.accept(TokenKind.AUTOINCREMENT);
+        tokens.expect(TokenKind.RIGHT_PAREN);
         yield new Constraint.PrimaryKey(
-            columns, false, autoincrement, changes.onConflict(), tokens.since(start));
+            columns, false, autoincrement, dml.onConflict(), tokens.since(start));
       }
       case UNIQUE -> {
-        tokens.take();
-        tokens.expect(Kind.LEFT_PAREN);
+        tokens.consume();
+        tokens.expect(TokenKind.LEFT_PAREN);
         List<OrderTerm> columns = selects.orderTerms();
-        tokens.expect(Kind.RIGHT_PAREN);
-        yield new Constraint.Unique(columns, changes.onConflict(), tokens.since(start));
+        tokens.expect(TokenKind.RIGHT_PAREN);
+        yield new Constraint.Unique(columns, dml.onConflict(), tokens.since(start));
       }
       case FOREIGN -> {
-        tokens.take();
-        tokens.expect(Kind.KEY);
-        yield reference(selects.names(), start);
+        tokens.consume();
+        tokens.expect(TokenKind.KEY);
+        yield foreignKey(selects.names(), start);
       }
       default -> throw tokens.unexpected();
     };
   }
 
-  private Constraint reference(List<Name> columns, int start) {
-    tokens.expect(Kind.REFERENCES);
+  private Constraint foreignKey(List<Name> columns, int start) {
+    tokens.expect(TokenKind.REFERENCES);
     Name table = tokens.name();
-    if (tokens.isPostgres() && tokens.accept(Kind.DOT)) {
+    if (tokens.isPostgres() && tokens.accept(TokenKind.DOT)) {
       table = tokens.name();
-      tokens.noteForeign();
+      tokens.markPostgresOnly();
     }
-    List<Name> keys = tokens.is(Kind.LEFT_PAREN) ? selects.names() : List.of();
+    List<Name> keys = tokens.is(TokenKind.LEFT_PAREN) ? selects.names() : List.of();
     var rules = new ArrayList<String>();
-    while (tokens.is(Kind.ON) || tokens.is(Kind.MATCH)) {
+    while (tokens.is(TokenKind.ON) || tokens.is(TokenKind.MATCH)) {
       rules.add(rule());
     }
     return new Constraint.Reference(columns, table, keys, rules, tokens.since(start));
   }
 
   private String rule() {
-    if (tokens.accept(Kind.MATCH)) {
+    if (tokens.accept(TokenKind.MATCH)) {
       return "MATCH " + tokens.name().sql();
     }
-    tokens.expect(Kind.ON);
+    tokens.expect(TokenKind.ON);
     String event =
         switch (tokens.kind()) {
           case INSERT, UPDATE, DELETE -> tokens.kind().name();
           default -> throw tokens.unexpected();
         };
-    tokens.take();
+    tokens.consume();
     return "ON " + event + " " + action();
   }
 
   private String action() {
-    if (tokens.accept(Kind.CASCADE)) {
+    if (tokens.accept(TokenKind.CASCADE)) {
       return "CASCADE";
     }
-    if (tokens.accept(Kind.RESTRICT)) {
+    if (tokens.accept(TokenKind.RESTRICT)) {
       return "RESTRICT";
     }
-    if (tokens.accept(Kind.NO)) {
-      tokens.expect(Kind.ACTION);
+    if (tokens.accept(TokenKind.NO)) {
+      tokens.expect(TokenKind.ACTION);
       return "NO ACTION";
     }
-    tokens.expect(Kind.SET);
-    if (tokens.accept(Kind.NULL)) {
+    tokens.expect(TokenKind.SET);
+    if (tokens.accept(TokenKind.NULL)) {
       return "SET NULL";
     }
-    tokens.expect(Kind.DEFAULT);
+    tokens.expect(TokenKind.DEFAULT);
     return "SET DEFAULT";
   }
 
   private Constraint deferrable() {
     int start = tokens.start();
-    boolean not = tokens.accept(Kind.NOT);
-    tokens.expect(Kind.DEFERRABLE);
+    boolean not = tokens.accept(TokenKind.NOT);
+    tokens.expect(TokenKind.DEFERRABLE);
     Boolean initiallyDeferred = null;
-    if (tokens.accept(Kind.INITIALLY)) {
-      initiallyDeferred = tokens.accept(Kind.DEFERRED);
+    if (tokens.accept(TokenKind.INITIALLY)) {
+      initiallyDeferred = tokens.accept(TokenKind.DEFERRED);
       if (!initiallyDeferred) {
-        tokens.expect(Kind.IMMEDIATE);
+        tokens.expect(TokenKind.IMMEDIATE);
       }
     }
     return new Constraint.Deferrable(not, initiallyDeferred, tokens.since(start));

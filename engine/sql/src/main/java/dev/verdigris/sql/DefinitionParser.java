@@ -12,26 +12,26 @@ import org.jspecify.annotations.Nullable;
 final class DefinitionParser {
   private final Tokens tokens;
   private final SelectParser selects;
-  private final ChangeParser changes;
+  private final DmlParser dml;
   private final ConstraintParser constraints;
 
-  DefinitionParser(Tokens tokens, SelectParser selects, ChangeParser changes) {
+  DefinitionParser(Tokens tokens, SelectParser selects, DmlParser dml) {
     this.tokens = tokens;
     this.selects = selects;
-    this.changes = changes;
-    this.constraints = new ConstraintParser(tokens, selects, changes);
+    this.dml = dml;
+    this.constraints = new ConstraintParser(tokens, selects, dml);
   }
 
   Command create() {
     int start = tokens.start();
-    tokens.expect(Kind.CREATE);
-    if (tokens.is(Kind.UNIQUE) || tokens.is(Kind.INDEX)) {
+    tokens.expect(TokenKind.CREATE);
+    if (tokens.is(TokenKind.UNIQUE) || tokens.is(TokenKind.INDEX)) {
       return createIndex(start);
     }
-    if (tokens.accept(Kind.VIRTUAL)) {
+    if (tokens.accept(TokenKind.VIRTUAL)) {
       return createVirtualTable(start);
     }
-    boolean temporary = tokens.accept(Kind.TEMP) || tokens.accept(Kind.TEMPORARY);
+    boolean temporary = tokens.accept(TokenKind.TEMP) || tokens.accept(TokenKind.TEMPORARY);
     return switch (tokens.kind()) {
       case TABLE -> createTable(temporary, start);
       case VIEW -> createView(temporary, start);
@@ -44,38 +44,38 @@ final class DefinitionParser {
   private record Head(boolean ifNotExists, @Nullable Name schema, Name name) {}
 
   private Head head() {
-    tokens.take();
-    boolean ifNotExists = tokens.accept(Kind.IF);
+    tokens.consume();
+    boolean ifNotExists = tokens.accept(TokenKind.IF);
     if (ifNotExists) {
-      tokens.expect(Kind.NOT);
-      tokens.expect(Kind.EXISTS);
+      tokens.expect(TokenKind.NOT);
+      tokens.expect(TokenKind.EXISTS);
     }
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
     return second == null
         ? new Head(ifNotExists, null, first)
         : new Head(ifNotExists, first, second);
   }
 
   private Command createIndex(int start) {
-    boolean unique = tokens.accept(Kind.UNIQUE);
-    if (!tokens.is(Kind.INDEX)) {
+    boolean unique = tokens.accept(TokenKind.UNIQUE);
+    if (!tokens.is(TokenKind.INDEX)) {
       throw tokens.unexpected();
     }
     if (tokens.isPostgres() && tokens.is(1, "CONCURRENTLY")) {
-      tokens.take(); // ignored: no write waits for an index either way
-      tokens.noteForeign();
+      tokens.consume(); // ignored: no write waits for an index either way
+      tokens.markPostgresOnly();
     }
     Head head = head();
-    tokens.expect(Kind.ON);
+    tokens.expect(TokenKind.ON);
     Name table = tokens.name();
     if (tokens.isPostgres()) {
-      table = indexed(table);
+      table = indexedTable(table);
     }
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     List<OrderTerm> columns = selects.orderTerms();
-    tokens.expect(Kind.RIGHT_PAREN);
-    Expression where = tokens.accept(Kind.WHERE) ? selects.expressions().expression() : null;
+    tokens.expect(TokenKind.RIGHT_PAREN);
+    Expression where = tokens.accept(TokenKind.WHERE) ? selects.expressions().expression() : null;
     return new Command.CreateIndex(
         unique,
         head.ifNotExists,
@@ -88,44 +88,44 @@ final class DefinitionParser {
   }
 
   /// Parses the rest of `public.t USING btree` and returns the table name.
-  private Name indexed(Name first) {
-    Name table = tokens.accept(Kind.DOT) ? tokens.name() : first;
-    boolean isForeign = table != first;
-    if (tokens.accept(Kind.USING)) {
+  private Name indexedTable(Name first) {
+    Name table = tokens.accept(TokenKind.DOT) ? tokens.name() : first;
+    boolean isPostgresOnly = table != first;
+    if (tokens.accept(TokenKind.USING)) {
       int method = tokens.start();
       if (!tokens.name().is("btree")) {
-        tokens.refuse("only btree indexes are supported", method);
+        tokens.deferError("only btree indexes are supported", method);
       }
-      isForeign = true;
+      isPostgresOnly = true;
     }
-    if (isForeign) {
-      tokens.noteForeign();
+    if (isPostgresOnly) {
+      tokens.markPostgresOnly();
     }
     return table;
   }
 
   private Command createView(boolean temporary, int start) {
     Head head = head();
-    List<Name> columns = tokens.is(Kind.LEFT_PAREN) ? selects.names() : List.of();
-    tokens.expect(Kind.AS);
+    List<Name> columns = tokens.is(TokenKind.LEFT_PAREN) ? selects.names() : List.of();
+    tokens.expect(TokenKind.AS);
     Select select = selects.select();
     return new Command.CreateView(
         temporary, head.ifNotExists, head.schema, head.name, columns, select, tokens.since(start));
   }
 
   private Command createVirtualTable(int start) {
-    if (!tokens.is(Kind.TABLE)) {
+    if (!tokens.is(TokenKind.TABLE)) {
       throw tokens.unexpected();
     }
     Head head = head();
-    tokens.expect(Kind.USING);
+    tokens.expect(TokenKind.USING);
     Name module = tokens.name();
     var arguments = new ArrayList<String>();
-    if (tokens.accept(Kind.LEFT_PAREN)) {
+    if (tokens.accept(TokenKind.LEFT_PAREN)) {
       do {
         arguments.add(moduleArgument());
-      } while (tokens.accept(Kind.COMMA));
-      tokens.expect(Kind.RIGHT_PAREN);
+      } while (tokens.accept(TokenKind.COMMA));
+      tokens.expect(TokenKind.RIGHT_PAREN);
     }
     return new Command.CreateVirtualTable(
         head.ifNotExists, head.schema, head.name, module, arguments, tokens.since(start));
@@ -135,16 +135,16 @@ final class DefinitionParser {
   private String moduleArgument() {
     int start = tokens.start();
     int depth = 0;
-    while (depth > 0 || !tokens.is(Kind.COMMA) && !tokens.is(Kind.RIGHT_PAREN)) {
-      depth += tokens.is(Kind.LEFT_PAREN) ? 1 : tokens.is(Kind.RIGHT_PAREN) ? -1 : 0;
-      tokens.take();
+    while (depth > 0 || !tokens.is(TokenKind.COMMA) && !tokens.is(TokenKind.RIGHT_PAREN)) {
+      depth += tokens.is(TokenKind.LEFT_PAREN) ? 1 : tokens.is(TokenKind.RIGHT_PAREN) ? -1 : 0;
+      tokens.consume();
     }
     return tokens.untilNext(start).text();
   }
 
   private Command createTable(boolean temporary, int start) {
     Head head = head();
-    if (tokens.accept(Kind.AS)) {
+    if (tokens.accept(TokenKind.AS)) {
       Select select = selects.select();
       return new CreateTable(
           temporary,
@@ -158,17 +158,17 @@ final class DefinitionParser {
           select,
           tokens.since(start));
     }
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     var columns = new ArrayList<ColumnDefinition>();
-    List<Constraint> ofTable = List.of();
+    List<Constraint> tableConstraints = List.of();
     do {
-      if (!columns.isEmpty() && constraints.isOfTable()) {
-        ofTable = constraints.ofTable();
+      if (!columns.isEmpty() && constraints.isTableConstraint()) {
+        tableConstraints = constraints.tableConstraints();
         break;
       }
       columns.add(column());
-    } while (tokens.accept(Kind.COMMA));
-    tokens.expect(Kind.RIGHT_PAREN);
+    } while (tokens.accept(TokenKind.COMMA));
+    tokens.expect(TokenKind.RIGHT_PAREN);
     Set<String> options = options();
     return new CreateTable(
         temporary,
@@ -176,7 +176,7 @@ final class DefinitionParser {
         head.schema,
         head.name,
         columns,
-        ofTable,
+        tableConstraints,
         options.contains("rowid"),
         options.contains("strict"),
         null,
@@ -186,14 +186,14 @@ final class DefinitionParser {
   /// Parses the optional table options `WITHOUT ROWID` and `STRICT`.
   private Set<String> options() {
     var options = new HashSet<String>();
-    boolean first = !tokens.is(Kind.SEMICOLON) && !tokens.is(Kind.EOF);
-    while (tokens.accept(Kind.COMMA) || first) {
+    boolean first = !tokens.is(TokenKind.SEMICOLON) && !tokens.is(TokenKind.EOF);
+    while (tokens.accept(TokenKind.COMMA) || first) {
       first = false;
-      boolean without = tokens.accept(Kind.WITHOUT);
+      boolean without = tokens.accept(TokenKind.WITHOUT);
       int start = tokens.start();
       Name option = tokens.name();
       if (!option.is(without ? "rowid" : "strict")) {
-        tokens.refuse("unknown table option: " + option.text(), start);
+        tokens.deferError("unknown table option: " + option.text(), start);
       }
       options.add(option.folded());
     }
@@ -204,20 +204,20 @@ final class DefinitionParser {
     int start = tokens.start();
     Name name = tokens.name();
     String type = selects.expressions().typeName();
-    List<Constraint> ofColumn = constraints.ofColumn();
-    return new ColumnDefinition(name, type, ofColumn, tokens.since(start));
+    List<Constraint> columnConstraints = constraints.columnConstraints();
+    return new ColumnDefinition(name, type, columnConstraints, tokens.since(start));
   }
 
   private Command createTrigger(boolean temporary, int start) {
     Head head = head();
     Time time = Time.BEFORE;
-    if (tokens.accept(Kind.AFTER)) {
+    if (tokens.accept(TokenKind.AFTER)) {
       time = Time.AFTER;
-    } else if (tokens.accept(Kind.INSTEAD)) {
-      tokens.expect(Kind.OF);
+    } else if (tokens.accept(TokenKind.INSTEAD)) {
+      tokens.expect(TokenKind.OF);
       time = Time.INSTEAD_OF;
     } else {
-      tokens.accept(Kind.BEFORE);
+      tokens.accept(TokenKind.BEFORE);
     }
     Event event =
         switch (tokens.kind()) {
@@ -226,21 +226,21 @@ final class DefinitionParser {
           case DELETE -> Event.DELETE;
           default -> throw tokens.unexpected();
         };
-    tokens.take();
+    tokens.consume();
     var columns = new ArrayList<Name>();
-    if (event == Event.UPDATE && tokens.accept(Kind.OF)) {
+    if (event == Event.UPDATE && tokens.accept(TokenKind.OF)) {
       do {
         columns.add(tokens.name());
-      } while (tokens.accept(Kind.COMMA));
+      } while (tokens.accept(TokenKind.COMMA));
     }
-    tokens.expect(Kind.ON);
+    tokens.expect(TokenKind.ON);
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
-    if (tokens.accept(Kind.FOR)) {
-      tokens.expect(Kind.EACH);
-      tokens.expect(Kind.ROW);
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
+    if (tokens.accept(TokenKind.FOR)) {
+      tokens.expect(TokenKind.EACH);
+      tokens.expect(TokenKind.ROW);
     }
-    Expression when = tokens.accept(Kind.WHEN) ? selects.expressions().expression() : null;
+    Expression when = tokens.accept(TokenKind.WHEN) ? selects.expressions().expression() : null;
     return new CreateTrigger(
         temporary,
         head.ifNotExists,
@@ -257,25 +257,25 @@ final class DefinitionParser {
   }
 
   private List<Command> steps() {
-    tokens.expect(Kind.BEGIN);
+    tokens.expect(TokenKind.BEGIN);
     var steps = new ArrayList<Command>();
     do {
-      steps.add(changes.change());
-      tokens.expect(Kind.SEMICOLON);
-    } while (!tokens.accept(Kind.END));
+      steps.add(dml.statement());
+      tokens.expect(TokenKind.SEMICOLON);
+    } while (!tokens.accept(TokenKind.END));
     return steps;
   }
 
   Command alterTable() {
     int start = tokens.start();
-    tokens.expect(Kind.ALTER);
-    tokens.expect(Kind.TABLE);
+    tokens.expect(TokenKind.ALTER);
+    tokens.expect(TokenKind.TABLE);
     boolean ifExists = tokens.isPostgres() && tokens.accept("IF", "EXISTS");
     if (tokens.isPostgres()) {
       tokens.accept("ONLY");
     }
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
     var alterations = new AlterationParser(tokens, selects, constraints, this);
     return new AlterTable(
         ifExists,

@@ -154,10 +154,10 @@ public sealed interface Expression extends Node {
     IS("IS", Precedence.EQUALITY),
     /// Also `IS DISTINCT FROM`.
     IS_NOT("IS NOT", Precedence.EQUALITY),
-    LESS("<", Precedence.ORDER),
-    LESS_OR_EQUAL("<=", Precedence.ORDER),
-    GREATER(">", Precedence.ORDER),
-    GREATER_OR_EQUAL(">=", Precedence.ORDER),
+    LESS("<", Precedence.COMPARISON),
+    LESS_OR_EQUAL("<=", Precedence.COMPARISON),
+    GREATER(">", Precedence.COMPARISON),
+    GREATER_OR_EQUAL(">=", Precedence.COMPARISON),
     BIT_AND("&", Precedence.BITS),
     BIT_OR("|", Precedence.BITS),
     SHIFT_LEFT("<<", Precedence.BITS),
@@ -174,11 +174,11 @@ public sealed interface Expression extends Node {
     JSON_VALUE("->>", Precedence.CONCAT);
 
     final String sql;
-    final int strength;
+    final int precedence;
 
-    BinaryOperator(String sql, int strength) {
+    BinaryOperator(String sql, int precedence) {
       this.sql = sql;
-      this.strength = strength;
+      this.precedence = precedence;
     }
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Parses expressions by precedence climbing.
 final class ExpressionParser {
   /// Matches a number with a `_` that is not between two digits.
-  private static final Pattern LOOSE_SEPARATOR =
+  private static final Pattern MISPLACED_SEPARATOR =
       Pattern.compile(
           "(?i)0x.*(?:_(?![0-9a-f])|(?<![0-9a-f])_).*|(?!0x).*(?:_(?!\\d)|(?<!\\d)_).*");
 
@@ -37,64 +37,65 @@ final class ExpressionParser {
     var list = new ArrayList<Expression>();
     do {
       list.add(expression());
-    } while (tokens.accept(Kind.COMMA));
+    } while (tokens.accept(TokenKind.COMMA));
     tokens.leave(outer);
     return list;
   }
 
   /// Parses a parenthesized, possibly empty list of expressions.
   List<Expression> arguments() {
-    tokens.expect(Kind.LEFT_PAREN);
-    List<Expression> list = tokens.is(Kind.RIGHT_PAREN) ? List.of() : list();
-    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
+    List<Expression> list = tokens.is(TokenKind.RIGHT_PAREN) ? List.of() : list();
+    tokens.expect(TokenKind.RIGHT_PAREN);
     return list;
   }
 
   /// @param minPrecedence the lowest [Precedence] of an operator that is part of this expression
-  Expression expression(int weakest) {
+  Expression expression(int minPrecedence) {
     int outer = tokens.enter();
     int start = tokens.start();
     Expression left = operand();
     while (true) {
-      Expression longer = postgres == null ? null : postgres.extended(left, start, weakest);
-      if (longer == null) {
-        longer = extended(left, start, weakest);
+      Expression combined =
+          postgres == null ? null : postgres.operatorAfter(left, start, minPrecedence);
+      if (combined == null) {
+        combined = operatorAfter(left, start, minPrecedence);
       }
-      if (longer == null) {
+      if (combined == null) {
         tokens.leave(outer);
         return left;
       }
-      tokens.grow();
-      left = longer;
+      tokens.addLevel();
+      left = combined;
     }
   }
 
   /// Parses an operator and its remaining operands after `left`. Returns null if no operator
   /// follows.
-  private @Nullable Expression extended(Expression left, int start, int weakest) {
+  private @Nullable Expression operatorAfter(Expression left, int start, int minPrecedence) {
     BinaryOperator operator = binaryOperator(tokens.kind());
     if (operator != null) {
-      if (operator.strength < weakest) {
+      if (operator.precedence < minPrecedence) {
         return null;
       }
-      tokens.take();
-      return binary(left, operator, expression(operator.strength + 1), start);
+      tokens.consume();
+      return binary(left, operator, expression(operator.precedence + 1), start);
     }
-    if (tokens.is(Kind.COLLATE) && weakest <= Precedence.COLLATE) {
-      tokens.take();
+    if (tokens.is(TokenKind.COLLATE) && minPrecedence <= Precedence.COLLATE) {
+      tokens.consume();
       if (!tokens.kind().isAlias()) {
         throw tokens.unexpected();
       }
       return new Expression.Collate(left, tokens.name(), tokens.since(start));
     }
-    return weakest <= Precedence.EQUALITY ? test(left, start) : null;
+    return minPrecedence <= Precedence.EQUALITY ? keywordPredicate(left, start) : null;
   }
 
   private Expression binary(Expression left, BinaryOperator operator, Expression right, int start) {
     return new Expression.Binary(left, operator, right, tokens.since(start));
   }
 
-  private static @Nullable BinaryOperator binaryOperator(Kind kind) {
+  private static @Nullable BinaryOperator binaryOperator(TokenKind kind) {
     return switch (kind) {
       case OR -> BinaryOperator.OR;
       case AND -> BinaryOperator.AND;
@@ -121,27 +122,27 @@ final class ExpressionParser {
   }
 
   /// Parses the keyword operators that have the precedence of `=`, such as `IS`, `LIKE` and `IN`.
-  private @Nullable Expression test(Expression left, int start) {
-    if (tokens.accept(Kind.IS)) {
-      boolean not = tokens.accept(Kind.NOT);
-      if (tokens.accept(Kind.DISTINCT)) {
-        tokens.expect(Kind.FROM);
+  private @Nullable Expression keywordPredicate(Expression left, int start) {
+    if (tokens.accept(TokenKind.IS)) {
+      boolean not = tokens.accept(TokenKind.NOT);
+      if (tokens.accept(TokenKind.DISTINCT)) {
+        tokens.expect(TokenKind.FROM);
         not = !not;
       }
       return binary(
           left,
           not ? BinaryOperator.IS_NOT : BinaryOperator.IS,
-          expression(Precedence.ORDER),
+          expression(Precedence.COMPARISON),
           start);
     }
-    if (tokens.accept(Kind.ISNULL)) {
+    if (tokens.accept(TokenKind.ISNULL)) {
       return binary(left, BinaryOperator.IS, Literal.NULL, start);
     }
-    if (tokens.accept(Kind.NOTNULL)) {
+    if (tokens.accept(TokenKind.NOTNULL)) {
       return binary(left, BinaryOperator.IS_NOT, Literal.NULL, start);
     }
-    boolean not = tokens.accept(Kind.NOT);
-    if (not && tokens.accept(Kind.NULL)) {
+    boolean not = tokens.accept(TokenKind.NOT);
+    if (not && tokens.accept(TokenKind.NULL)) {
       return binary(left, BinaryOperator.IS_NOT, Literal.NULL, start);
     }
     return switch (tokens.kind()) {
@@ -161,37 +162,37 @@ final class ExpressionParser {
   }
 
   private Expression like(Expression left, boolean not, Matcher matcher, int start) {
-    tokens.take();
-    Expression pattern = expression(Precedence.ORDER);
-    Expression escape = tokens.accept(Kind.ESCAPE) ? expression(Precedence.ORDER) : null;
+    tokens.consume();
+    Expression pattern = expression(Precedence.COMPARISON);
+    Expression escape = tokens.accept(TokenKind.ESCAPE) ? expression(Precedence.COMPARISON) : null;
     return new Expression.Like(left, not, matcher, pattern, escape, tokens.since(start));
   }
 
   private Expression between(Expression left, boolean not, int start) {
-    tokens.take();
+    tokens.consume();
     Expression low = expression(Precedence.NOT);
-    if (tokens.accept(Kind.OR)) {
+    if (tokens.accept(TokenKind.OR)) {
       // consumes any following AND, so that the error is reported where SQLite reports it
       expression();
     }
-    tokens.expect(Kind.AND);
-    Expression high = expression(Precedence.ORDER);
+    tokens.expect(TokenKind.AND);
+    Expression high = expression(Precedence.COMPARISON);
     return new Expression.Between(left, not, low, high, tokens.since(start));
   }
 
   private Expression in(Expression left, boolean not, int start) {
-    tokens.take();
-    if (tokens.is(Kind.LEFT_PAREN) && tokens.isSelect(1)) {
+    tokens.consume();
+    if (tokens.is(TokenKind.LEFT_PAREN) && tokens.isSelect(1)) {
       Select select = selects.inParentheses();
       return new Expression.InSelect(left, not, select, tokens.since(start));
     }
-    if (tokens.is(Kind.LEFT_PAREN)) {
+    if (tokens.is(TokenKind.LEFT_PAREN)) {
       List<Expression> items = arguments();
       return new Expression.InList(left, not, items, tokens.since(start));
     }
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
-    List<Expression> arguments = tokens.is(Kind.LEFT_PAREN) ? arguments() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
+    List<Expression> arguments = tokens.is(TokenKind.LEFT_PAREN) ? arguments() : null;
     return new Expression.InTable(
         left,
         not,
@@ -203,7 +204,7 @@ final class ExpressionParser {
 
   private Expression operand() {
     int start = tokens.start();
-    boolean qualifier = tokens.is(Kind.TEXT) && tokens.kind(1) == Kind.DOT;
+    boolean qualifier = tokens.is(TokenKind.TEXT) && tokens.kind(1) == TokenKind.DOT;
     Expression constant = qualifier ? null : constant();
     if (constant == null && postgres != null) {
       constant = postgres.operand();
@@ -213,16 +214,16 @@ final class ExpressionParser {
     }
     return switch (tokens.kind()) {
       case NOT -> unary(UnaryOperator.NOT, Precedence.NOT);
-      case MINUS -> unary(UnaryOperator.MINUS, Precedence.SIGN);
-      case PLUS -> unary(UnaryOperator.PLUS, Precedence.SIGN);
-      case TILDE -> unary(UnaryOperator.BIT_NOT, Precedence.SIGN);
+      case MINUS -> unary(UnaryOperator.MINUS, Precedence.UNARY);
+      case PLUS -> unary(UnaryOperator.PLUS, Precedence.UNARY);
+      case TILDE -> unary(UnaryOperator.BIT_NOT, Precedence.UNARY);
       case PARAMETER -> parameter();
       case LEFT_PAREN -> parenthesised();
       case CASE -> caseWhen();
       case CAST -> cast();
       case RAISE -> raise();
       case EXISTS -> {
-        tokens.take();
+        tokens.consume();
         Select select = selects.inParentheses();
         yield new Expression.Exists(select, tokens.since(start));
       }
@@ -230,7 +231,7 @@ final class ExpressionParser {
         if (!tokens.kind().isWord() && !qualifier) {
           throw tokens.unexpected();
         }
-        yield tokens.kind(1) == Kind.LEFT_PAREN ? call() : column();
+        yield tokens.kind(1) == TokenKind.LEFT_PAREN ? call() : column();
       }
     };
   }
@@ -249,47 +250,47 @@ final class ExpressionParser {
     };
   }
 
-  private Expression unary(UnaryOperator operator, int strength) {
+  private Expression unary(UnaryOperator operator, int precedence) {
     int start = tokens.start();
-    tokens.take();
-    Expression operand = expression(strength);
-    tokens.grow();
+    tokens.consume();
+    Expression operand = expression(precedence);
+    tokens.addLevel();
     return new Expression.Unary(operator, operand, tokens.since(start));
   }
 
   private Expression literal(Literal.Kind kind) {
     int start = tokens.start();
-    String text = tokens.take();
+    String text = tokens.consume();
     boolean number = kind == Literal.Kind.INTEGER || kind == Literal.Kind.REAL;
-    if (number && text.indexOf('_') > 0 && LOOSE_SEPARATOR.matcher(text).matches()) {
-      tokens.refuse("unrecognized token: \"" + text + '"', start);
+    if (number && text.indexOf('_') > 0 && MISPLACED_SEPARATOR.matcher(text).matches()) {
+      tokens.deferError("unrecognized token: \"" + text + '"', start);
     }
     if (kind == Literal.Kind.TEXT && text.charAt(0) != '\'') {
-      tokens.noteForeign();
-      text = Literal.text(PostgresText.of(text)).text();
+      tokens.markPostgresOnly();
+      text = Literal.text(PostgresStrings.decode(text)).text();
     }
     return new Literal(kind, kind == Literal.Kind.NULL ? "NULL" : text, tokens.since(start));
   }
 
   private Expression currentTime(CurrentTime.Part part) {
     int start = tokens.start();
-    tokens.take();
+    tokens.consume();
     return new CurrentTime(part, tokens.since(start));
   }
 
   private Expression parameter() {
     int start = tokens.start();
-    String text = tokens.take();
+    String text = tokens.consume();
     int number = tokens.parameterNumber(text, start);
-    boolean unnamed = text.charAt(0) == '?' || tokens.hasNumbers();
+    boolean unnamed = text.charAt(0) == '?' || tokens.hasNumberedParameters();
     return new Expression.Parameter(number, unnamed ? null : text, tokens.since(start));
   }
 
   private Expression column() {
     int start = tokens.start();
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.part() : null;
-    Name third = second != null && tokens.accept(Kind.DOT) ? tokens.part() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.nameOrLabel() : null;
+    Name third = second != null && tokens.accept(TokenKind.DOT) ? tokens.nameOrLabel() : null;
     Span span = tokens.since(start);
     if (second == null) {
       return new Expression.Column(null, null, first, span);
@@ -306,54 +307,54 @@ final class ExpressionParser {
       Select select = selects.inParentheses();
       return new Expression.Subquery(select, tokens.since(start));
     }
-    tokens.take();
+    tokens.consume();
     List<Expression> values = list();
-    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.expect(TokenKind.RIGHT_PAREN);
     if (values.size() == 1) {
       return values.getFirst();
     }
-    tokens.grow();
+    tokens.addLevel();
     return new Expression.Row(values, tokens.since(start));
   }
 
   private Expression caseWhen() {
     int outer = tokens.enter();
     int start = tokens.start();
-    tokens.take();
-    Expression operand = tokens.is(Kind.WHEN) ? null : expression();
+    tokens.consume();
+    Expression operand = tokens.is(TokenKind.WHEN) ? null : expression();
     var whens = new ArrayList<Expression.When>();
     do {
       whens.add(when());
-    } while (tokens.is(Kind.WHEN));
-    Expression otherwise = tokens.accept(Kind.ELSE) ? expression() : null;
-    tokens.expect(Kind.END);
-    tokens.grow();
+    } while (tokens.is(TokenKind.WHEN));
+    Expression otherwise = tokens.accept(TokenKind.ELSE) ? expression() : null;
+    tokens.expect(TokenKind.END);
+    tokens.addLevel();
     tokens.leave(outer);
     return new Expression.Case(operand, whens, otherwise, tokens.since(start));
   }
 
   private Expression.When when() {
     int start = tokens.start();
-    tokens.expect(Kind.WHEN);
+    tokens.expect(TokenKind.WHEN);
     Expression condition = expression();
-    tokens.expect(Kind.THEN);
+    tokens.expect(TokenKind.THEN);
     Expression result = expression();
-    tokens.grow();
+    tokens.addLevel();
     return new Expression.When(condition, result, tokens.since(start));
   }
 
   private Expression cast() {
     int start = tokens.start();
-    tokens.take();
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.consume();
+    tokens.expect(TokenKind.LEFT_PAREN);
     Expression operand = expression();
-    tokens.expect(Kind.AS);
+    tokens.expect(TokenKind.AS);
     String type =
-        postgres == null || tokens.is(Kind.RIGHT_PAREN)
+        postgres == null || tokens.is(TokenKind.RIGHT_PAREN)
             ? typeName()
             : PostgresTypes.read(tokens, true);
-    tokens.expect(Kind.RIGHT_PAREN);
-    tokens.grow();
+    tokens.expect(TokenKind.RIGHT_PAREN);
+    tokens.addLevel();
     return new Expression.Cast(operand, type, tokens.since(start));
   }
 
@@ -365,37 +366,39 @@ final class ExpressionParser {
     int start = tokens.start();
     String type = "";
     while (tokens.kind().isAlias()) {
-      if (tokens.isPostgres() && tokens.is(Kind.GENERATED)) {
+      if (tokens.isPostgres() && tokens.is(TokenKind.GENERATED)) {
         return type;
       }
       boolean generated =
-          tokens.is(Kind.GENERATED) && tokens.kind(1) == Kind.ALWAYS && !tokens.kind(2).isAlias();
-      tokens.take();
+          tokens.is(TokenKind.GENERATED)
+              && tokens.kind(1) == TokenKind.ALWAYS
+              && !tokens.kind(2).isAlias();
+      tokens.consume();
       if (generated) { // SQLite parses these words as part of the type and strips them later
-        tokens.take();
+        tokens.consume();
         return type;
       }
       type = tokens.since(start).text();
     }
-    if (!type.isEmpty() && tokens.accept(Kind.LEFT_PAREN)) {
+    if (!type.isEmpty() && tokens.accept(TokenKind.LEFT_PAREN)) {
       tokens.signedNumber();
-      if (tokens.accept(Kind.COMMA)) {
+      if (tokens.accept(TokenKind.COMMA)) {
         tokens.signedNumber();
       }
-      tokens.expect(Kind.RIGHT_PAREN);
+      tokens.expect(TokenKind.RIGHT_PAREN);
       type = tokens.since(start).text();
       if (tokens.isPostgres()
           && (tokens.accept("WITH", "TIME", "ZONE") || tokens.accept("WITHOUT", "TIME", "ZONE"))) {
-        tokens.noteForeign(); // SQLite allows a length only at the end of a type
+        tokens.markPostgresOnly(); // SQLite allows a length only at the end of a type
         type =
             type.replaceFirst("\\s*\\(.*", "")
                 + tokens.since(start).text().replaceFirst("(?s).*\\)", "");
       }
     }
     // a PostgreSQL array type; SQLite sees a quoted name
-    while (tokens.accept(Kind.LEFT_BRACKET)) {
-      tokens.accept(Kind.INTEGER);
-      tokens.expect(Kind.RIGHT_BRACKET);
+    while (tokens.accept(TokenKind.LEFT_BRACKET)) {
+      tokens.accept(TokenKind.INTEGER);
+      tokens.expect(TokenKind.RIGHT_BRACKET);
       type = tokens.since(start).text();
     }
     return type;
@@ -405,15 +408,15 @@ final class ExpressionParser {
   /// expression.
   Expression defaultValue() {
     int start = tokens.start();
-    if (tokens.isPostgres() && !tokens.is(Kind.LEFT_PAREN)) {
-      Expression value = expression(Precedence.SIGN);
+    if (tokens.isPostgres() && !tokens.is(TokenKind.LEFT_PAREN)) {
+      Expression value = expression(Precedence.UNARY);
       if (value instanceof Expression.Call || value instanceof Expression.Cast) {
-        tokens.noteForeign(); // SQLite requires parentheses here
+        tokens.markPostgresOnly(); // SQLite requires parentheses here
       }
       return value;
     }
-    boolean minus = tokens.accept(Kind.MINUS);
-    boolean signed = minus || tokens.accept(Kind.PLUS);
+    boolean minus = tokens.accept(TokenKind.MINUS);
+    boolean signed = minus || tokens.accept(TokenKind.PLUS);
     Expression constant = constant();
     if (constant != null) {
       return !signed
@@ -421,12 +424,12 @@ final class ExpressionParser {
           : new Expression.Unary(
               minus ? UnaryOperator.MINUS : UnaryOperator.PLUS, constant, tokens.since(start));
     }
-    if (!signed && tokens.accept(Kind.LEFT_PAREN)) {
+    if (!signed && tokens.accept(TokenKind.LEFT_PAREN)) {
       Expression value = expression();
-      tokens.expect(Kind.RIGHT_PAREN);
+      tokens.expect(TokenKind.RIGHT_PAREN);
       return value;
     }
-    if (signed || !tokens.kind().isAlias() && !tokens.is(Kind.INDEXED)) {
+    if (signed || !tokens.kind().isAlias() && !tokens.is(TokenKind.INDEXED)) {
       throw tokens.unexpected();
     }
     return new Expression.Column(null, null, tokens.name(), tokens.since(start));
@@ -435,33 +438,33 @@ final class ExpressionParser {
   Expression call() {
     int start = tokens.start();
     Name function = tokens.name();
-    tokens.expect(Kind.LEFT_PAREN);
-    boolean star = tokens.accept(Kind.STAR);
-    boolean distinct = !star && tokens.accept(Kind.DISTINCT);
+    tokens.expect(TokenKind.LEFT_PAREN);
+    boolean star = tokens.accept(TokenKind.STAR);
+    boolean distinct = !star && tokens.accept(TokenKind.DISTINCT);
     if (!star && !distinct) {
-      tokens.accept(Kind.ALL);
+      tokens.accept(TokenKind.ALL);
     }
     List<Expression> arguments =
-        star || tokens.is(Kind.RIGHT_PAREN) || tokens.is(Kind.ORDER) ? List.of() : list();
+        star || tokens.is(TokenKind.RIGHT_PAREN) || tokens.is(TokenKind.ORDER) ? List.of() : list();
     List<OrderTerm> orderBy = star ? List.of() : selects.orderBy();
-    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.expect(TokenKind.RIGHT_PAREN);
     Expression filter = null;
-    if (tokens.accept(Kind.FILTER)) {
-      tokens.expect(Kind.LEFT_PAREN);
-      tokens.expect(Kind.WHERE);
+    if (tokens.accept(TokenKind.FILTER)) {
+      tokens.expect(TokenKind.LEFT_PAREN);
+      tokens.expect(TokenKind.WHERE);
       filter = expression();
-      tokens.expect(Kind.RIGHT_PAREN);
+      tokens.expect(TokenKind.RIGHT_PAREN);
     }
-    Over over = tokens.is(Kind.OVER) ? selects.windows().over() : null;
-    tokens.grow();
+    Over over = tokens.is(TokenKind.OVER) ? selects.windows().over() : null;
+    tokens.addLevel();
     return new Expression.Call(
         function, star, distinct, arguments, orderBy, filter, over, tokens.since(start));
   }
 
   private Expression raise() {
     int start = tokens.start();
-    tokens.take();
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.consume();
+    tokens.expect(TokenKind.LEFT_PAREN);
     Conflict resolution =
         switch (tokens.kind()) {
           case IGNORE -> Conflict.IGNORE;
@@ -470,14 +473,14 @@ final class ExpressionParser {
           case FAIL -> Conflict.FAIL;
           default -> throw tokens.unexpected();
         };
-    tokens.take();
+    tokens.consume();
     Expression message = null;
     if (resolution != Conflict.IGNORE) {
-      tokens.expect(Kind.COMMA);
+      tokens.expect(TokenKind.COMMA);
       message = expression();
     }
-    tokens.expect(Kind.RIGHT_PAREN);
-    tokens.grow();
+    tokens.expect(TokenKind.RIGHT_PAREN);
+    tokens.addLevel();
     return new Expression.Raise(resolution, message, tokens.since(start));
   }
 }

@@ -23,7 +23,7 @@ final class FromParser {
     int conditionStart = tokens.start();
     Join.Condition orphan = condition();
     if (orphan != null) {
-      tokens.refuse(
+      tokens.deferError(
           "a JOIN clause is required before " + (orphan instanceof Join.On ? "ON" : "USING"),
           conditionStart);
     }
@@ -31,7 +31,7 @@ final class FromParser {
     while (isJoin()) {
       joins.add(join());
     }
-    tokens.grow();
+    tokens.addLevel();
     tokens.leave(outer);
     return new From(first, joins, tokens.since(start));
   }
@@ -45,37 +45,43 @@ final class FromParser {
 
   private Join join() {
     int start = tokens.start();
-    if (tokens.accept(Kind.COMMA) || tokens.accept(Kind.JOIN)) {
+    if (tokens.accept(TokenKind.COMMA) || tokens.accept(TokenKind.JOIN)) {
       return join(Join.Kind.INNER, false, start);
     }
-    Set<Kind> words = EnumSet.noneOf(Kind.class);
+    Set<TokenKind> words = EnumSet.noneOf(TokenKind.class);
     var written = new StringBuilder();
-    for (int i = 0; i < 3 && !tokens.is(Kind.JOIN); i++) {
+    for (int i = 0; i < 3 && !tokens.is(TokenKind.JOIN); i++) {
       if (!tokens.kind().isName()) {
         throw tokens.unexpected();
       }
       words.add(tokens.kind());
-      written.append(' ').append(tokens.take());
+      written.append(' ').append(tokens.consume());
     }
-    tokens.expect(Kind.JOIN);
+    tokens.expect(TokenKind.JOIN);
     Join.Kind kind = joinKind(words);
     if (kind == null) {
-      tokens.refuse("unknown join type:" + written, start);
+      tokens.deferError("unknown join type:" + written, start);
       kind = Join.Kind.INNER;
     }
-    return join(kind, words.contains(Kind.NATURAL), start);
+    return join(kind, words.contains(TokenKind.NATURAL), start);
   }
 
   /// Returns null for an invalid combination. SQLite accepts the keywords in any order, and implied
   /// ones may be omitted.
-  private static Join.@Nullable Kind joinKind(Set<Kind> words) {
-    boolean left = words.contains(Kind.LEFT) || words.contains(Kind.FULL);
-    boolean right = words.contains(Kind.RIGHT) || words.contains(Kind.FULL);
-    boolean outer = left || right || words.contains(Kind.OUTER);
-    boolean inner = words.contains(Kind.INNER) || words.contains(Kind.CROSS);
+  private static Join.@Nullable Kind joinKind(Set<TokenKind> words) {
+    boolean left = words.contains(TokenKind.LEFT) || words.contains(TokenKind.FULL);
+    boolean right = words.contains(TokenKind.RIGHT) || words.contains(TokenKind.FULL);
+    boolean outer = left || right || words.contains(TokenKind.OUTER);
+    boolean inner = words.contains(TokenKind.INNER) || words.contains(TokenKind.CROSS);
     boolean known =
         EnumSet.of(
-                Kind.CROSS, Kind.FULL, Kind.INNER, Kind.LEFT, Kind.NATURAL, Kind.OUTER, Kind.RIGHT)
+                TokenKind.CROSS,
+                TokenKind.FULL,
+                TokenKind.INNER,
+                TokenKind.LEFT,
+                TokenKind.NATURAL,
+                TokenKind.OUTER,
+                TokenKind.RIGHT)
             .containsAll(words);
     if (!known || inner && outer || outer && !left && !right) {
       return null;
@@ -85,7 +91,9 @@ final class FromParser {
     }
     return left
         ? Join.Kind.LEFT
-        : right ? Join.Kind.RIGHT : words.contains(Kind.CROSS) ? Join.Kind.CROSS : Join.Kind.INNER;
+        : right
+            ? Join.Kind.RIGHT
+            : words.contains(TokenKind.CROSS) ? Join.Kind.CROSS : Join.Kind.INNER;
   }
 
   private Join join(Join.Kind kind, boolean natural, int start) {
@@ -93,7 +101,7 @@ final class FromParser {
     int conditionStart = tokens.start();
     Join.Condition condition = condition();
     if (natural && condition != null) {
-      tokens.refuse("a NATURAL join may not have an ON or USING clause", conditionStart);
+      tokens.deferError("a NATURAL join may not have an ON or USING clause", conditionStart);
     }
     return new Join(kind, natural, source, condition, tokens.since(start));
   }
@@ -103,11 +111,11 @@ final class FromParser {
     if (selects.postgres() != null && selects.postgres().isUpsert()) {
       return null;
     }
-    if (tokens.accept(Kind.ON)) {
+    if (tokens.accept(TokenKind.ON)) {
       Expression expression = selects.expressions().expression();
       return new Join.On(expression, tokens.since(start));
     }
-    if (tokens.accept(Kind.USING)) {
+    if (tokens.accept(TokenKind.USING)) {
       List<Name> columns = selects.names();
       return new Join.Using(columns, tokens.since(start));
     }
@@ -119,21 +127,21 @@ final class FromParser {
       return selects.postgres().source();
     }
     int start = tokens.start();
-    if (tokens.is(Kind.LEFT_PAREN)) {
+    if (tokens.is(TokenKind.LEFT_PAREN)) {
       if (tokens.isSelect(1)) {
         Select select = selects.inParentheses();
         return new Source.Subselect(select, selects.alias(), tokens.since(start));
       }
-      tokens.take();
+      tokens.consume();
       From from = from();
-      tokens.expect(Kind.RIGHT_PAREN);
+      tokens.expect(TokenKind.RIGHT_PAREN);
       return new Source.Group(from, selects.alias(), tokens.since(start));
     }
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
     Name schema = second == null ? null : first;
     Name name = second == null ? first : second;
-    if (tokens.is(Kind.LEFT_PAREN)) {
+    if (tokens.is(TokenKind.LEFT_PAREN)) {
       List<Expression> arguments = selects.expressions().arguments();
       return new Source.Function(schema, name, arguments, selects.alias(), tokens.since(start));
     }
@@ -142,12 +150,12 @@ final class FromParser {
   }
 
   Source.Indexing indexing() {
-    if (tokens.accept(Kind.INDEXED)) {
-      tokens.expect(Kind.BY);
+    if (tokens.accept(TokenKind.INDEXED)) {
+      tokens.expect(TokenKind.BY);
       return new Source.Indexing(tokens.name(), false);
     }
-    if (tokens.accept(Kind.NOT)) {
-      tokens.expect(Kind.INDEXED);
+    if (tokens.accept(TokenKind.NOT)) {
+      tokens.expect(TokenKind.INDEXED);
       return new Source.Indexing(null, true);
     }
     return Source.Indexing.ANY;

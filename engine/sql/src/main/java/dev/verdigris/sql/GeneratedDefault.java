@@ -12,13 +12,13 @@ public final class GeneratedDefault {
   /// `vg_key('table')`
   public static final String FUNCTION = "vg_key";
 
-  private static final String NEXT = "nextval";
+  private static final String NEXTVAL = "nextval";
 
   /// A constraint name appended to a key column's definition to mark it as 32-bit. SQLite ignores
   /// it.
-  private static final String SMALL = "__vg_32_bits";
+  private static final String INT32_MARKER = "__vg_32_bits";
 
-  private static final Set<String> SMALL_TYPES =
+  private static final Set<String> INT32_TYPES =
       Set.of(
           "int",
           "integer",
@@ -39,8 +39,8 @@ public final class GeneratedDefault {
   }
 
   /// Returns the default in PostgreSQL's form, `nextval()`.
-  static Constraint.Default next(Span span) {
-    return new Constraint.Default(new Expression.Call(Name.of(NEXT), List.of()), span);
+  static Constraint.Default nextval(Span span) {
+    return new Constraint.Default(new Expression.Call(Name.of(NEXTVAL), List.of()), span);
   }
 
   /// Returns the definition of a single-column primary key whose omitted values are generated. The
@@ -51,8 +51,8 @@ public final class GeneratedDefault {
   /// @param constraints the constraints of the resulting column
   public static ColumnDefinition key(ColumnDefinition column, List<Constraint> constraints) {
     var all = new ArrayList<>(constraints);
-    if (SMALL_TYPES.contains(column.type().toLowerCase(Locale.ROOT))) {
-      all.add(new Constraint.Called(Name.of(SMALL), Span.MADE));
+    if (INT32_TYPES.contains(column.type().toLowerCase(Locale.ROOT))) {
+      all.add(new Constraint.Called(Name.of(INT32_MARKER), Span.MADE));
     }
     return new ColumnDefinition(column.name(), "INTEGER", all, column.span());
   }
@@ -60,13 +60,13 @@ public final class GeneratedDefault {
   /// Returns whether the column is a generated key whose values clients expect to fit in 32 bits.
   public static boolean isSmall(ColumnDefinition column) {
     return !column.constraints().isEmpty()
-        && column.constraints().getLast() instanceof Constraint.Called called
-        && called.name().is(SMALL);
+        && column.constraints().getLast() instanceof Constraint.Called marker
+        && marker.name().is(INT32_MARKER);
   }
 
   /// Returns whether the constraint is a generated default, in PostgreSQL's form or in Verdigris's.
   public static boolean is(Constraint constraint) {
     return constraint instanceof Constraint.Default(Expression.Call call, var _)
-        && (call.function().is(NEXT) || call.function().is(FUNCTION));
+        && (call.function().is(NEXTVAL) || call.function().is(FUNCTION));
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeylessInserts {
   /// The name of the CTE that wraps a query whose keys may be NULL. Clients cannot use this name for
   /// a table.
-  private static final String ROWS = "__vg_rows";
+  private static final String ROWS_CTE = "__vg_rows";
 
   /// A table whose keys are generated.
   ///
@@ -28,7 +28,7 @@ public final class KeylessInserts {
   /// @param position the 0-based position of the key among the writable columns
   /// @param columns the number of writable columns
   /// @param generator the SQL expression that generates a key
-  public record Target(List<String> names, int position, int columns, String pick) {
+  public record Target(List<String> names, int position, int columns, String generator) {
     public Target {
       names = List.copyOf(names);
     }
@@ -63,23 +63,23 @@ public final class KeylessInserts {
 
   private record Edit(int start, int end, String text) {}
 
-  private record KeyParameter(int number, Edit orPicked) {}
+  private record KeyParameter(int number, Edit orGenerated) {}
 
   private final String sql;
   private final Function<String, @Nullable Target> targets;
   private final Lexer lexer;
   private final List<Edit> edits = new ArrayList<>();
   private final List<KeyParameter> keyParameters = new ArrayList<>();
-  private final Map<Integer, Integer> uses = new HashMap<>();
-  private final Map<String, Integer> named = new HashMap<>();
+  private final Map<Integer, Integer> parameterUses = new HashMap<>();
+  private final Map<String, Integer> namedParameters = new HashMap<>();
   private int highestParameter;
-  private Kind kind = Kind.EOF;
+  private TokenKind kind = TokenKind.EOF;
 
   /// The number of the most recently scanned parameter.
   private int parameter;
 
   /// The end offset of the previous token.
-  private int endBefore;
+  private int previousEnd;
 
   private KeylessInserts(String sql, Function<String, @Nullable Target> targets) {
     this.sql = sql;
@@ -99,16 +99,17 @@ public final class KeylessInserts {
 
   private Completed complete() {
     advance();
-    while (kind != Kind.EOF) {
-      Kind before = kind;
+    while (kind != TokenKind.EOF) {
+      TokenKind previous = kind;
       advance();
       // Require INTO or OR, which excludes a trigger's event (INSERT ON) and the replace()
       // function.
-      if (before == Kind.INSERT && kind == Kind.OR) {
+      if (previous == TokenKind.INSERT && kind == TokenKind.OR) {
         advance();
         advance();
         insert();
-      } else if ((before == Kind.INSERT || before == Kind.REPLACE) && kind == Kind.INTO) {
+      } else if ((previous == TokenKind.INSERT || previous == TokenKind.REPLACE)
+          && kind == TokenKind.INTO) {
         insert();
       }
     }
@@ -116,10 +117,10 @@ public final class KeylessInserts {
     // all
     // of them there, so that they are in row order.
     if (edits.isEmpty()
-        && keyParameters.stream().allMatch(key -> uses.getOrDefault(key.number, 0) == 1)) {
+        && keyParameters.stream().allMatch(key -> parameterUses.getOrDefault(key.number, 0) == 1)) {
       return new Completed(sql, keyParameters.stream().map(KeyParameter::number).toList());
     }
-    keyParameters.forEach(key -> edits.add(key.orPicked));
+    keyParameters.forEach(key -> edits.add(key.orGenerated));
     return new Completed(edited(), List.of());
   }
 
@@ -138,7 +139,7 @@ public final class KeylessInserts {
   private void insert() {
     advance();
     Name table = name();
-    if (kind == Kind.DOT) {
+    if (kind == TokenKind.DOT) {
       advance();
       table = name();
     }
@@ -146,13 +147,13 @@ public final class KeylessInserts {
     if (target == null) {
       return;
     }
-    if (kind == Kind.AS) {
+    if (kind == TokenKind.AS) {
       advance();
       name();
     }
     int position = target.position;
     int columns = target.columns;
-    if (kind == Kind.LEFT_PAREN) {
+    if (kind == TokenKind.LEFT_PAREN) {
       int bracket = lexer.end();
       List<Name> names = names();
       position = target.positionIn(names);
@@ -168,15 +169,16 @@ public final class KeylessInserts {
         int start = lexer.start();
         advance();
         edits.add(
-            new Edit(start, lexer.end(), "(" + target.key() + ") VALUES (" + target.pick + ")"));
+            new Edit(
+                start, lexer.end(), "(" + target.key() + ") VALUES (" + target.generator + ")"));
         advance();
       }
-      case VALUES -> values(target.pick, position, columns);
-      default -> select(rows, target.pick, position, columns);
+      case VALUES -> values(target.generator, position, columns);
+      default -> select(rows, target.generator, position, columns);
     }
     if (position >= 0
         && edits.size() > editsBefore
-        && sql.substring(rows, endBefore).contains(target.pick)) {
+        && sql.substring(rows, previousEnd).contains(target.generator)) {
       edits.subList(editsBefore, edits.size()).clear(); // the trigger has already been rewritten
     }
   }
@@ -186,128 +188,132 @@ public final class KeylessInserts {
     do {
       advance();
       names.add(name());
-    } while (kind == Kind.COMMA);
+    } while (kind == TokenKind.COMMA);
     advance();
     return names;
   }
 
-  private void values(String pick, int position, int columns) {
+  private void values(String generator, int position, int columns) {
     int start = lexer.start();
     int editsBefore = edits.size();
     int keysBefore = keyParameters.size();
     do {
       advance();
-      tuple(pick, position);
-    } while (kind == Kind.COMMA);
-    if (kind == Kind.UNION || kind == Kind.EXCEPT || kind == Kind.INTERSECT) {
+      tuple(generator, position);
+    } while (kind == TokenKind.COMMA);
+    if (kind == TokenKind.UNION || kind == TokenKind.EXCEPT || kind == TokenKind.INTERSECT) {
       edits.subList(editsBefore, edits.size()).clear();
       keyParameters.subList(keysBefore, keyParameters.size()).clear();
-      select(start, pick, position, columns);
+      select(start, generator, position, columns);
     }
   }
 
   /// Scans from an opening parenthesis past its matching closing one.
-  private void tuple(String pick, int position) {
+  private void tuple(String generator, int position) {
     if (position < 0) {
-      insertAt(lexer.end(), pick + ", ");
+      insertAt(lexer.end(), generator + ", ");
     }
     int at = 0;
     do {
       advance();
       if (at++ == position) {
-        key(pick);
+        key(generator);
       } else {
         skipValue(0);
       }
-    } while (kind == Kind.COMMA);
+    } while (kind == TokenKind.COMMA);
     advance();
   }
 
   /// Scans to the comma or parenthesis that ends a value, starting `opened` parentheses deep inside
   /// it.
   private void skipValue(int opened) {
-    for (int depth = opened; kind != Kind.EOF; advance()) {
-      if (depth == 0 && (kind == Kind.COMMA || kind == Kind.RIGHT_PAREN)) {
+    for (int depth = opened; kind != TokenKind.EOF; advance()) {
+      if (depth == 0 && (kind == TokenKind.COMMA || kind == TokenKind.RIGHT_PAREN)) {
         return;
       }
       depth += depthOf(kind);
     }
   }
 
-  private void key(String pick) {
+  private void key(String generator) {
     int start = lexer.start();
     int number = parameter;
-    Kind first = kind;
+    TokenKind first = kind;
     advance();
-    if (first == Kind.MINUS && (kind == Kind.INTEGER || kind == Kind.REAL)) {
+    if (first == TokenKind.MINUS && (kind == TokenKind.INTEGER || kind == TokenKind.REAL)) {
       first = kind;
       advance();
     }
-    boolean single = kind == Kind.COMMA || kind == Kind.RIGHT_PAREN;
+    boolean single = kind == TokenKind.COMMA || kind == TokenKind.RIGHT_PAREN;
     skipValue(depthOf(first));
-    switch (single ? first : Kind.UNKNOWN) {
+    switch (single ? first : TokenKind.UNKNOWN) {
       case INTEGER, REAL, TEXT, BLOB -> {}
-      case NULL -> edits.add(new Edit(start, endBefore, pick));
-      case PARAMETER -> keyParameters.add(new KeyParameter(number, orPicked(start, pick)));
-      default -> edits.add(orPicked(start, pick));
+      case NULL -> edits.add(new Edit(start, previousEnd, generator));
+      case PARAMETER -> keyParameters.add(new KeyParameter(number, orGenerated(start, generator)));
+      default -> edits.add(orGenerated(start, generator));
     }
   }
 
   /// Returns an edit that wraps the value just scanned, which began at `start`, in `coalesce(value,
   /// generator)`.
-  private Edit orPicked(int start, String pick) {
+  private Edit orGenerated(int start, String generator) {
     return new Edit(
-        start, endBefore, "coalesce(" + sql.substring(start, endBefore) + ", " + pick + ")");
+        start,
+        previousEnd,
+        "coalesce(" + sql.substring(start, previousEnd) + ", " + generator + ")");
   }
 
   /// Wraps the query that begins at `start` in an outer query that generates keys in row order. Such
   /// a query rarely returns a NULL key, but that is known only at execution.
-  private void select(int start, String pick, int position, int columns) {
+  private void select(int start, String generator, int position, int columns) {
     int end = endOfQuery();
     if (position < 0) {
-      insertAt(start, "SELECT " + pick + ", * FROM (");
+      insertAt(start, "SELECT " + generator + ", * FROM (");
       insertAt(end, ") WHERE true");
       return;
     }
     List<String> names = IntStream.range(0, columns).mapToObj(i -> "c" + i).toList();
-    insertAt(start, "WITH " + ROWS + "(" + String.join(", ", names) + ") AS (");
+    insertAt(start, "WITH " + ROWS_CTE + "(" + String.join(", ", names) + ") AS (");
     insertAt(
         end,
         ") SELECT "
             + names.stream()
                 .map(
                     name ->
-                        name.equals("c" + position) ? "coalesce(" + name + ", " + pick + ")" : name)
+                        name.equals("c" + position)
+                            ? "coalesce(" + name + ", " + generator + ")"
+                            : name)
                 .collect(Collectors.joining(", "))
             + " FROM "
-            + ROWS
+            + ROWS_CTE
             + " WHERE true");
   }
 
   /// Scans to the end of a query and returns its end offset.
   private int endOfQuery() {
     int depth = 0;
-    while (kind != Kind.EOF) {
-      int end = endBefore;
-      if (depth == 0 && (kind == Kind.SEMICOLON || kind == Kind.RETURNING)) {
+    while (kind != TokenKind.EOF) {
+      int end = previousEnd;
+      if (depth == 0 && (kind == TokenKind.SEMICOLON || kind == TokenKind.RETURNING)) {
         return end;
       }
-      Kind word = kind;
+      TokenKind word = kind;
       depth += depthOf(word);
       advance();
-      if (depth == 0 && word == Kind.ON && kind == Kind.CONFLICT) {
+      if (depth == 0 && word == TokenKind.ON && kind == TokenKind.CONFLICT) {
         advance();
         // otherwise "conflict" is a column in a join condition
-        if (kind == Kind.DO || kind == Kind.LEFT_PAREN) {
+        if (kind == TokenKind.DO || kind == TokenKind.LEFT_PAREN) {
           return end;
         }
       }
     }
-    return endBefore;
+    return previousEnd;
   }
 
-  private static int depthOf(Kind kind) {
-    return kind == Kind.LEFT_PAREN ? 1 : kind == Kind.RIGHT_PAREN ? -1 : 0;
+  private static int depthOf(TokenKind kind) {
+    return kind == TokenKind.LEFT_PAREN ? 1 : kind == TokenKind.RIGHT_PAREN ? -1 : 0;
   }
 
   private void insertAt(int index, String text) {
@@ -321,11 +327,11 @@ public final class KeylessInserts {
   }
 
   private void advance() {
-    endBefore = lexer.end();
+    previousEnd = lexer.end();
     kind = lexer.read();
-    if (kind == Kind.PARAMETER) {
+    if (kind == TokenKind.PARAMETER) {
       parameter = numberOf(sql.substring(lexer.start(), lexer.end()));
-      uses.merge(parameter, 1, Integer::sum);
+      parameterUses.merge(parameter, 1, Integer::sum);
     }
   }
 
@@ -338,7 +344,7 @@ public final class KeylessInserts {
     } else if (text.startsWith("?")) {
       number = Integer.parseInt(text.substring(1));
     } else {
-      number = named.computeIfAbsent(text, _ -> highestParameter + 1);
+      number = namedParameters.computeIfAbsent(text, _ -> highestParameter + 1);
     }
     highestParameter = Math.max(highestParameter, number);
     return number;

@@ -6,7 +6,11 @@ import java.util.List;
 /// SQLite's keywords, for tools such as tab completion.
 public final class Keywords {
   private static final List<String> ALL =
-      Arrays.stream(Kind.values()).filter(Kind::isKeyword).map(Kind::name).sorted().toList();
+      Arrays.stream(TokenKind.values())
+          .filter(TokenKind::isKeyword)
+          .map(TokenKind::name)
+          .sorted()
+          .toList();
 
   private Keywords() {}
 
@@ -17,7 +21,7 @@ public final class Keywords {
 
   /// Returns whether `word` must be quoted to be used as an identifier.
   public static boolean isReserved(String word) {
-    Kind kind = Kind.ofWord(word);
-    return kind != Kind.WORD && !kind.isWord();
+    TokenKind kind = TokenKind.ofWord(word);
+    return kind != TokenKind.WORD && !kind.isWord();
   }
 }

@@ -17,12 +17,12 @@ class Lexer {
     this.sql = sql;
   }
 
-  /// Reads the next token, or returns [Kind#EOF] at and after the end. This method reports `WINDOW`,
+  /// Reads the next token, or returns [TokenKind#EOF] at and after the end. This method reports `WINDOW`,
   /// `OVER` and `FILTER` as keywords regardless of context.
-  Kind read() {
+  TokenKind read() {
     skipSpace();
     start = at;
-    return at < sql.length() ? next() : Kind.EOF;
+    return at < sql.length() ? next() : TokenKind.EOF;
   }
 
   /// Returns the start offset of the last token read.
@@ -35,45 +35,49 @@ class Lexer {
     return at;
   }
 
-  /// Returns all tokens, followed by one [Kind#EOF]. Invalid input becomes [Kind#UNKNOWN].
+  /// Returns all tokens, followed by one [TokenKind#EOF]. Invalid input becomes [TokenKind#UNKNOWN].
   List<Token> tokens() {
     var tokens = new ArrayList<Token>();
     skipSpace();
     while (at < sql.length()) {
       int from = at;
-      Kind kind = next();
+      TokenKind kind = next();
       tokens.add(new Token(kind, from, at));
       skipSpace();
     }
-    tokens.add(new Token(Kind.EOF, sql.length(), sql.length()));
-    nameWindowWords(tokens);
+    tokens.add(new Token(TokenKind.EOF, sql.length(), sql.length()));
+    demoteWindowKeywords(tokens);
     return tokens;
   }
 
   /// Turns `WINDOW`, `OVER` and `FILTER` into identifiers unless their context makes them keywords.
-  private static void nameWindowWords(List<Token> tokens) {
+  private static void demoteWindowKeywords(List<Token> tokens) {
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
-      Kind before = i == 0 ? Kind.EOF : tokens.get(i - 1).kind();
+      TokenKind previous = i == 0 ? TokenKind.EOF : tokens.get(i - 1).kind();
       boolean keyword =
           switch (token.kind()) {
-            case WINDOW -> isName(tokens.get(i + 1)) && tokens.get(i + 2).kind() == Kind.AS;
+            case WINDOW -> isName(tokens.get(i + 1)) && tokens.get(i + 2).kind() == TokenKind.AS;
             case OVER ->
-                before == Kind.RIGHT_PAREN
-                    && (tokens.get(i + 1).kind() == Kind.LEFT_PAREN || isName(tokens.get(i + 1)));
+                previous == TokenKind.RIGHT_PAREN
+                    && (tokens.get(i + 1).kind() == TokenKind.LEFT_PAREN
+                        || isName(tokens.get(i + 1)));
             case FILTER ->
-                before == Kind.RIGHT_PAREN && tokens.get(i + 1).kind() == Kind.LEFT_PAREN;
+                previous == TokenKind.RIGHT_PAREN
+                    && tokens.get(i + 1).kind() == TokenKind.LEFT_PAREN;
             default -> true;
           };
       if (!keyword) {
-        tokens.set(i, new Token(Kind.WORD, token.start(), token.end()));
+        tokens.set(i, new Token(TokenKind.WORD, token.start(), token.end()));
       }
     }
   }
 
   private static boolean isName(Token token) {
-    Kind kind = token.kind();
-    return kind.isName() && kind != Kind.INDEXED || kind == Kind.WINDOW || kind == Kind.OVER;
+    TokenKind kind = token.kind();
+    return kind.isName() && kind != TokenKind.INDEXED
+        || kind == TokenKind.WINDOW
+        || kind == TokenKind.OVER;
   }
 
   private void skipSpace() {
@@ -94,50 +98,50 @@ class Lexer {
   }
 
   /// Reads the token that starts at the current position.
-  Kind next() {
+  TokenKind next() {
     char c = sql.charAt(at);
     return switch (c) {
-      case '(' -> take(1, Kind.LEFT_PAREN);
-      case ')' -> take(1, Kind.RIGHT_PAREN);
-      case ',' -> take(1, Kind.COMMA);
-      case ';' -> take(1, Kind.SEMICOLON);
-      case '*' -> take(1, Kind.STAR);
-      case '/' -> take(1, Kind.SLASH);
-      case '%' -> take(1, Kind.PERCENT);
-      case '+' -> take(1, Kind.PLUS);
-      case '~' -> take(1, Kind.TILDE);
-      case '&' -> take(1, Kind.AMPERSAND);
+      case '(' -> take(1, TokenKind.LEFT_PAREN);
+      case ')' -> take(1, TokenKind.RIGHT_PAREN);
+      case ',' -> take(1, TokenKind.COMMA);
+      case ';' -> take(1, TokenKind.SEMICOLON);
+      case '*' -> take(1, TokenKind.STAR);
+      case '/' -> take(1, TokenKind.SLASH);
+      case '%' -> take(1, TokenKind.PERCENT);
+      case '+' -> take(1, TokenKind.PLUS);
+      case '~' -> take(1, TokenKind.TILDE);
+      case '&' -> take(1, TokenKind.AMPERSAND);
       case '-' ->
           peek(1) != '>'
-              ? take(1, Kind.MINUS)
-              : peek(2) == '>' ? take(3, Kind.LONG_ARROW) : take(2, Kind.ARROW);
-      case '|' -> peek(1) == '|' ? take(2, Kind.CONCAT) : take(1, Kind.PIPE);
-      case '=' -> take(peek(1) == '=' ? 2 : 1, Kind.EQUAL);
-      case '!' -> peek(1) == '=' ? take(2, Kind.NOT_EQUAL) : take(1, Kind.UNKNOWN);
+              ? take(1, TokenKind.MINUS)
+              : peek(2) == '>' ? take(3, TokenKind.LONG_ARROW) : take(2, TokenKind.ARROW);
+      case '|' -> peek(1) == '|' ? take(2, TokenKind.CONCAT) : take(1, TokenKind.PIPE);
+      case '=' -> take(peek(1) == '=' ? 2 : 1, TokenKind.EQUAL);
+      case '!' -> peek(1) == '=' ? take(2, TokenKind.NOT_EQUAL) : take(1, TokenKind.UNKNOWN);
       case '<' ->
           switch (peek(1)) {
-            case '=' -> take(2, Kind.LESS_OR_EQUAL);
-            case '>' -> take(2, Kind.NOT_EQUAL);
-            case '<' -> take(2, Kind.SHIFT_LEFT);
-            default -> take(1, Kind.LESS);
+            case '=' -> take(2, TokenKind.LESS_OR_EQUAL);
+            case '>' -> take(2, TokenKind.NOT_EQUAL);
+            case '<' -> take(2, TokenKind.SHIFT_LEFT);
+            default -> take(1, TokenKind.LESS);
           };
       case '>' ->
           switch (peek(1)) {
-            case '=' -> take(2, Kind.GREATER_OR_EQUAL);
-            case '>' -> take(2, Kind.SHIFT_RIGHT);
-            default -> take(1, Kind.GREATER);
+            case '=' -> take(2, TokenKind.GREATER_OR_EQUAL);
+            case '>' -> take(2, TokenKind.SHIFT_RIGHT);
+            default -> take(1, TokenKind.GREATER);
           };
-      case '\'' -> quoted(c, Kind.TEXT);
-      case '"', '`' -> quoted(c, Kind.QUOTED);
+      case '\'' -> quoted(c, TokenKind.TEXT);
+      case '"', '`' -> quoted(c, TokenKind.QUOTED);
       case '[' -> bracketed();
-      case '.' -> isDigit(peek(1)) ? number() : take(1, Kind.DOT);
-      case '?' -> question();
+      case '.' -> isDigit(peek(1)) ? number() : take(1, TokenKind.DOT);
+      case '?' -> positionalParameter();
       case '$', '@', ':', '#' -> namedParameter();
       default -> isDigit(c) ? number() : word(c);
     };
   }
 
-  final Kind take(int chars, Kind kind) {
+  final TokenKind take(int chars, TokenKind kind) {
     at += chars;
     return kind;
   }
@@ -148,7 +152,7 @@ class Lexer {
   }
 
   /// Reads a quoted token, in which a doubled quote is an escaped quote.
-  final Kind quoted(char quote, Kind kind) {
+  final TokenKind quoted(char quote, TokenKind kind) {
     at++;
     while (at < sql.length()) {
       if (sql.charAt(at++) == quote) {
@@ -158,25 +162,25 @@ class Lexer {
         at++;
       }
     }
-    return Kind.UNKNOWN;
+    return TokenKind.UNKNOWN;
   }
 
-  private Kind bracketed() {
+  private TokenKind bracketed() {
     int end = sql.indexOf(']', at);
     at = end < 0 ? sql.length() : end + 1;
-    return end < 0 ? Kind.UNKNOWN : Kind.QUOTED;
+    return end < 0 ? TokenKind.UNKNOWN : TokenKind.QUOTED;
   }
 
-  private Kind question() {
+  private TokenKind positionalParameter() {
     at++;
     while (isDigit(peek(0))) {
       at++;
     }
-    return Kind.PARAMETER;
+    return TokenKind.PARAMETER;
   }
 
   /// Reads `:name`, `@name`, `$name` or the Tcl form `$name::more(anything)`.
-  private Kind namedParameter() {
+  private TokenKind namedParameter() {
     int letters = 0;
     at++;
     while (at < sql.length()) {
@@ -188,18 +192,18 @@ class Lexer {
         do {
           at++;
         } while (at < sql.length() && !isSpace(peek(0)) && peek(0) != ')');
-        return peek(0) == ')' ? take(1, Kind.PARAMETER) : Kind.UNKNOWN;
+        return peek(0) == ')' ? take(1, TokenKind.PARAMETER) : TokenKind.UNKNOWN;
       } else if (c == ':' && peek(1) == ':') {
         at += 2;
       } else {
         break;
       }
     }
-    return letters == 0 ? Kind.UNKNOWN : Kind.PARAMETER;
+    return letters == 0 ? TokenKind.UNKNOWN : TokenKind.PARAMETER;
   }
 
-  private Kind number() {
-    Kind kind = Kind.INTEGER;
+  private TokenKind number() {
+    TokenKind kind = TokenKind.INTEGER;
     if (peek(0) == '0' && (peek(1) == 'x' || peek(1) == 'X') && isHexDigit(peek(2))) {
       at += 2;
       digits(true);
@@ -208,20 +212,20 @@ class Lexer {
       if (peek(0) == '.') {
         at++;
         digits(false);
-        kind = Kind.REAL;
+        kind = TokenKind.REAL;
       }
       if (peek(0) == 'e' || peek(0) == 'E') {
         int sign = peek(1) == '+' || peek(1) == '-' ? 1 : 0;
         if (isDigit(peek(1 + sign))) {
           at += 1 + sign;
           digits(false);
-          kind = Kind.REAL;
+          kind = TokenKind.REAL;
         }
       }
     }
     while (isWordPart(peek(0))) {
       at++;
-      kind = Kind.UNKNOWN;
+      kind = TokenKind.UNKNOWN;
     }
     return kind;
   }
@@ -233,34 +237,34 @@ class Lexer {
     }
   }
 
-  private Kind word(char first) {
+  private TokenKind word(char first) {
     if ((first == 'x' || first == 'X') && peek(1) == '\'') {
       return blob();
     }
     if (!isWordPart(first)) {
-      return take(Character.isSurrogate(first) ? 2 : 1, Kind.UNKNOWN);
+      return take(Character.isSurrogate(first) ? 2 : 1, TokenKind.UNKNOWN);
     }
     int start = at;
     while (isWordPart(peek(0))) {
       at++;
     }
-    return Kind.ofWord(sql.substring(start, at));
+    return TokenKind.ofWord(sql.substring(start, at));
   }
 
-  private Kind blob() {
+  private TokenKind blob() {
     at += 2;
     int start = at;
     while (isHexDigit(peek(0))) {
       at++;
     }
     if (peek(0) == '\'' && (at - start) % 2 == 0) {
-      return take(1, Kind.BLOB);
+      return take(1, TokenKind.BLOB);
     }
     while (at < sql.length() && sql.charAt(at) != '\'') {
       at++;
     }
     at = Math.min(at + 1, sql.length());
-    return Kind.UNKNOWN;
+    return TokenKind.UNKNOWN;
   }
 
   static boolean isDigit(char c) {

@@ -20,7 +20,7 @@ public record Name(String text, Quotes quotes, Span span) {
 
   /// Creates a synthetic name that is quoted only if necessary.
   public static Name of(String text) {
-    return new Name(text, Kind.isPlainName(text) ? Quotes.NONE : Quotes.DOUBLE, Span.MADE);
+    return new Name(text, TokenKind.isPlainName(text) ? Quotes.NONE : Quotes.DOUBLE, Span.MADE);
   }
 
   /// Creates a name that is always quoted, as SQLite does when it writes a new name into a

@@ -41,17 +41,17 @@ public record NonDeterministicTerm(Cause cause, String text) {
           Cause.WRITES,
           "crsql_site_id",
           Cause.NODE);
-  private static final List<String> OF_TIME =
+  private static final List<String> TIME_FUNCTIONS =
       List.of("date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff");
 
   /// Returns all such terms in `node` and its descendants, in source order.
   public static List<NonDeterministicTerm> in(Node node) {
     var found = new ArrayList<NonDeterministicTerm>();
     node.walk(
-        part -> {
-          NonDeterministicTerm unsteady = of(part);
-          if (unsteady != null) {
-            found.add(unsteady);
+        child -> {
+          NonDeterministicTerm term = of(child);
+          if (term != null) {
+            found.add(term);
           }
           return true;
         });
@@ -65,7 +65,7 @@ public record NonDeterministicTerm(Cause cause, String text) {
     if (node instanceof Expression.Call call) {
       String name = call.function().folded();
       Cause cause =
-          OF_TIME.contains(name) && isNow(name, call.arguments())
+          TIME_FUNCTIONS.contains(name) && isNow(name, call.arguments())
               ? Cause.TIME
               : FUNCTIONS.get(name);
       return cause == null ? null : new NonDeterministicTerm(cause, name + "()");

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Sources: PostgreSQL's `gram.y`.
 final class PostgresExpressions {
   /// The precedence of operators that SQLite lacks: lower than `+`, higher than `<`.
-  private static final int OTHER = Precedence.BITS;
+  private static final int OTHER_OPERATOR_PRECEDENCE = Precedence.BITS;
 
   /// The number of tree levels charged for an operator that is represented as a call. Walking a call
   /// uses that many times more stack, and real queries do not chain hundreds of `::`.
@@ -34,13 +34,13 @@ final class PostgresExpressions {
   }
 
   private Expression call(String name, int start, @Nullable Expression... arguments) {
-    var given = new ArrayList<Expression>();
+    var present = new ArrayList<Expression>();
     for (Expression argument : arguments) {
       if (argument != null) {
-        given.add(argument);
+        present.add(argument);
       }
     }
-    return call(name, start, given);
+    return call(name, start, present);
   }
 
   private Expression call(String name, int start, List<Expression> arguments) {
@@ -52,34 +52,34 @@ final class PostgresExpressions {
 
   /// @return null if the operand is also valid in SQLite
   @Nullable Expression operand() {
-    Expression operand = own();
+    Expression operand = postgresOperand();
     if (operand != null) {
-      tokens.noteForeign();
+      tokens.markPostgresOnly();
     }
     return operand;
   }
 
-  private @Nullable Expression own() {
-    if (tokens.is(Kind.DEFAULT)) {
+  private @Nullable Expression postgresOperand() {
+    if (tokens.is(TokenKind.DEFAULT)) {
       int start = tokens.start();
-      tokens.take();
+      tokens.consume();
       return call("default", start);
     }
     if (!tokens.kind().isWord()) {
       return null;
     }
     int start = tokens.start();
-    if (tokens.kind(1) == Kind.DOT && tokens.kind(3) == Kind.LEFT_PAREN) {
-      tokens.take(); // Skip the schema qualifier, because functions have no schema here.
-      tokens.take();
-      Expression special = special(start);
+    if (tokens.kind(1) == TokenKind.DOT && tokens.kind(3) == TokenKind.LEFT_PAREN) {
+      tokens.consume(); // Skip the schema qualifier, because functions have no schema here.
+      tokens.consume();
+      Expression special = specialForm(start);
       return special == null ? expressions.call() : special;
     }
-    return special(start);
+    return specialForm(start);
   }
 
-  private @Nullable Expression special(int start) {
-    if (tokens.kind(1) == Kind.LEFT_PAREN) {
+  private @Nullable Expression specialForm(int start) {
+    if (tokens.kind(1) == TokenKind.LEFT_PAREN) {
       return switch (tokens.text(0).toLowerCase(Locale.ROOT)) {
         case "array" -> tokens.isSelect(2) ? arrayOfRows(start) : null;
         case "extract" -> extract(start);
@@ -91,33 +91,34 @@ final class PostgresExpressions {
         default -> null;
       };
     }
-    if (tokens.kind(1) == Kind.LEFT_BRACKET && tokens.accept("array")) {
+    if (tokens.kind(1) == TokenKind.LEFT_BRACKET && tokens.accept("array")) {
       return array(start);
     }
-    return typed(start);
+    return typedLiteral(start);
   }
 
   /// `ARRAY(SELECT ...)`
   private Expression arrayOfRows(int start) {
-    tokens.take();
+    tokens.consume();
     Select select = selects.inParentheses();
-    tokens.grow();
+    tokens.addLevel();
     return call("array()", start, new Expression.Subquery(select, tokens.since(start)));
   }
 
   /// Parses `[1, 2]`, which may be nested.
   private Expression array(int start) {
     int outer = tokens.enter();
-    tokens.expect(Kind.LEFT_BRACKET);
+    tokens.expect(TokenKind.LEFT_BRACKET);
     var elements = new ArrayList<Expression>();
-    while (!tokens.is(Kind.RIGHT_BRACKET)) {
-      elements.add(tokens.is(Kind.LEFT_BRACKET) ? array(tokens.start()) : expressions.expression());
-      if (!tokens.accept(Kind.COMMA)) {
+    while (!tokens.is(TokenKind.RIGHT_BRACKET)) {
+      elements.add(
+          tokens.is(TokenKind.LEFT_BRACKET) ? array(tokens.start()) : expressions.expression());
+      if (!tokens.accept(TokenKind.COMMA)) {
         break;
       }
     }
-    tokens.expect(Kind.RIGHT_BRACKET);
-    tokens.grow();
+    tokens.expect(TokenKind.RIGHT_BRACKET);
+    tokens.addLevel();
     tokens.leave(outer);
     return call("array[]", start, elements);
   }
@@ -125,9 +126,12 @@ final class PostgresExpressions {
   /// `extract(year FROM x)`
   private Expression extract(int start) {
     open();
-    String field = tokens.is(Kind.TEXT) ? PostgresText.of(tokens.take()) : tokens.label().folded();
-    if (!tokens.accept(Kind.FROM)) {
-      tokens.expect(Kind.COMMA);
+    String field =
+        tokens.is(TokenKind.TEXT)
+            ? PostgresStrings.decode(tokens.consume())
+            : tokens.label().folded();
+    if (!tokens.accept(TokenKind.FROM)) {
+      tokens.expect(TokenKind.COMMA);
     }
     return close("extract", start, Literal.text(field), expressions.expression());
   }
@@ -135,8 +139,8 @@ final class PostgresExpressions {
   /// `position(x IN y)`
   private Expression position(int start) {
     open();
-    Expression part = expressions.expression(Precedence.ORDER);
-    tokens.expect(Kind.IN);
+    Expression part = expressions.expression(Precedence.COMPARISON);
+    tokens.expect(TokenKind.IN);
     return close("position", start, part, expressions.expression());
   }
 
@@ -146,18 +150,18 @@ final class PostgresExpressions {
     Expression text = expressions.expression();
     Expression from = null;
     Expression length = null;
-    if (tokens.accept(Kind.COMMA)) {
+    if (tokens.accept(TokenKind.COMMA)) {
       from = expressions.expression();
-      length = tokens.accept(Kind.COMMA) ? expressions.expression() : null;
+      length = tokens.accept(TokenKind.COMMA) ? expressions.expression() : null;
       return close("substring", start, text, from, length);
     }
-    if (tokens.accept(Kind.FOR)) {
+    if (tokens.accept(TokenKind.FOR)) {
       length = expressions.expression();
     }
-    if (tokens.accept(Kind.FROM)) {
+    if (tokens.accept(TokenKind.FROM)) {
       from = expressions.expression();
     }
-    if (length == null && tokens.accept(Kind.FOR)) {
+    if (length == null && tokens.accept(TokenKind.FOR)) {
       length = expressions.expression();
     }
     return close("substring", start, text, from == null ? Literal.integer(1) : from, length);
@@ -168,16 +172,18 @@ final class PostgresExpressions {
     open();
     Expression text = expressions.expression();
     if (!tokens.accept("placing")) {
-      tokens.expect(Kind.COMMA);
+      tokens.expect(TokenKind.COMMA);
     }
-    Expression placed = expressions.expression();
-    if (!tokens.accept(Kind.FROM)) {
-      tokens.expect(Kind.COMMA);
+    Expression replacement = expressions.expression();
+    if (!tokens.accept(TokenKind.FROM)) {
+      tokens.expect(TokenKind.COMMA);
     }
     Expression from = expressions.expression();
     Expression length =
-        tokens.accept(Kind.FOR) || tokens.accept(Kind.COMMA) ? expressions.expression() : null;
-    return close("overlay", start, text, placed, from, length);
+        tokens.accept(TokenKind.FOR) || tokens.accept(TokenKind.COMMA)
+            ? expressions.expression()
+            : null;
+    return close("overlay", start, text, replacement, from, length);
   }
 
   /// Parses `trim(BOTH x FROM y)`, in which everything but `y` is optional.
@@ -187,50 +193,50 @@ final class PostgresExpressions {
     String function =
         !words
             ? "trim"
-            : switch (tokens.take().toLowerCase(Locale.ROOT)) {
+            : switch (tokens.consume().toLowerCase(Locale.ROOT)) {
               case "leading" -> "ltrim";
               case "trailing" -> "rtrim";
               default -> "trim";
             };
-    Expression characters = tokens.is(Kind.FROM) ? null : expressions.expression();
-    if (tokens.accept(Kind.FROM)) {
+    Expression characters = tokens.is(TokenKind.FROM) ? null : expressions.expression();
+    if (tokens.accept(TokenKind.FROM)) {
       return close(function, start, expressions.expression(), characters);
     }
-    Expression second = tokens.accept(Kind.COMMA) ? expressions.expression() : null;
+    Expression second = tokens.accept(TokenKind.COMMA) ? expressions.expression() : null;
     return close(function, start, characters, second);
   }
 
   /// `ROW(1, 2)`
   private Expression row(int start) {
-    tokens.take();
+    tokens.consume();
     List<Expression> values = expressions.arguments();
-    tokens.grow();
+    tokens.addLevel();
     return values.size() == 1 ? values.getFirst() : new Expression.Row(values, tokens.since(start));
   }
 
   private void open() {
-    tokens.take();
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.consume();
+    tokens.expect(TokenKind.LEFT_PAREN);
   }
 
   private Expression close(String name, int start, @Nullable Expression... arguments) {
-    tokens.expect(Kind.RIGHT_PAREN);
-    tokens.grow();
+    tokens.expect(TokenKind.RIGHT_PAREN);
+    tokens.addLevel();
     return call(name, start, arguments);
   }
 
   /// Parses a typed literal such as `INTERVAL '1 day'`.
-  private @Nullable Expression typed(int start) {
-    int words = PostgresTypes.wordsBeforeText(tokens);
+  private @Nullable Expression typedLiteral(int start) {
+    int words = PostgresTypes.typedLiteralPrefixLength(tokens);
     if (words == 0) {
       return null;
     }
     String type = PostgresTypes.read(tokens, false);
-    Expression text = Literal.text(PostgresText.of(tokens.take()));
+    Expression text = Literal.text(PostgresStrings.decode(tokens.consume()));
     if (type.equalsIgnoreCase("interval")) {
       PostgresTypes.skipIntervalFields(tokens);
     }
-    tokens.grow();
+    tokens.addLevel();
     return call("::", start, text, Literal.text(type));
   }
 
@@ -238,87 +244,89 @@ final class PostgresExpressions {
 
   /// @param minPrecedence the lowest [Precedence] of an operator that is part of this expression
   /// @return null if no operator follows, or if the operator is also valid in SQLite
-  @Nullable Expression extended(Expression left, int start, int weakest) {
-    Expression longer = longer(left, start, weakest);
-    if (longer != null) {
-      tokens.noteForeign();
+  @Nullable Expression operatorAfter(Expression left, int start, int minPrecedence) {
+    Expression combined = postgresOperatorAfter(left, start, minPrecedence);
+    if (combined != null) {
+      tokens.markPostgresOnly();
       for (int i = 1; i < LEVELS_OF_CALL; i++) {
-        tokens.grow();
+        tokens.addLevel();
       }
     }
-    return longer;
+    return combined;
   }
 
-  private @Nullable Expression longer(Expression left, int start, int weakest) {
+  private @Nullable Expression postgresOperatorAfter(
+      Expression left, int start, int minPrecedence) {
     return switch (tokens.kind()) {
       case DOUBLE_COLON -> {
-        tokens.take();
+        tokens.consume();
         yield call("::", start, left, Literal.text(PostgresTypes.read(tokens, false)));
       }
       case LEFT_BRACKET -> element(left, start);
       case DOT -> {
-        tokens.take();
+        tokens.consume();
         yield call(".", start, left, Literal.text(tokens.label().folded()));
       }
-      case PARAMETER -> tokens.is(0, "?") ? operator("?", left, start, weakest) : null;
+      case PARAMETER -> tokens.is(0, "?") ? operator("?", left, start, minPrecedence) : null;
       case OPERATOR ->
-          tokens.is(0, "^") && weakest <= Precedence.CONCAT
+          tokens.is(0, "^") && minPrecedence <= Precedence.CONCAT
               ? power(left, start)
-              : operator(tokens.text(0), left, start, weakest);
+              : operator(tokens.text(0), left, start, minPrecedence);
       case TILDE ->
           operator(
-              tokens.kind(1) == Kind.TILDE
-                  ? tokens.kind(2) == Kind.STAR ? "~~*" : "~~"
-                  : tokens.kind(1) == Kind.STAR ? "~*" : "~",
+              tokens.kind(1) == TokenKind.TILDE
+                  ? tokens.kind(2) == TokenKind.STAR ? "~~*" : "~~"
+                  : tokens.kind(1) == TokenKind.STAR ? "~*" : "~",
               left,
               start,
-              weakest);
+              minPrecedence);
       case AMPERSAND ->
-          tokens.kind(1) == Kind.AMPERSAND ? operator("&&", left, start, weakest) : null;
-      case COLLATE -> collation(left, weakest);
+          tokens.kind(1) == TokenKind.AMPERSAND ? operator("&&", left, start, minPrecedence) : null;
+      case COLLATE -> collation(left, minPrecedence);
       case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
-          isQuantifier(1) ? quantified(left, start, weakest) : null;
-      default -> worded(left, start, weakest);
+          isQuantifier(1) ? quantified(left, start, minPrecedence) : null;
+      default -> keywordOperator(left, start, minPrecedence);
     };
   }
 
   private Expression power(Expression left, int start) {
-    tokens.take();
+    tokens.consume();
     return call("^", start, left, expressions.expression(Precedence.CONCAT + 1));
   }
 
   /// @param operator the operator's text, which may span several tokens
-  private @Nullable Expression operator(String operator, Expression left, int start, int weakest) {
-    if (weakest > OTHER) {
+  private @Nullable Expression operator(
+      String operator, Expression left, int start, int minPrecedence) {
+    if (minPrecedence > OTHER_OPERATOR_PRECEDENCE) {
       return null;
     }
     for (int chars = 0; chars < operator.length(); ) {
-      chars += tokens.take().length();
+      chars += tokens.consume().length();
     }
     if (isQuantifier(0)) {
       return quantified(operator, left, start);
     }
-    return call(operator, start, left, expressions.expression(OTHER + 1));
+    return call(operator, start, left, expressions.expression(OTHER_OPERATOR_PRECEDENCE + 1));
   }
 
   /// `a[1]` or `a[1:2]`
   private Expression element(Expression array, int start) {
-    tokens.take();
+    tokens.consume();
     Expression first = expressions.expression();
-    tokens.expect(Kind.RIGHT_BRACKET);
+    tokens.expect(TokenKind.RIGHT_BRACKET);
     return call("[]", start, array, first);
   }
 
   /// Skips `COLLATE "default"`, which has no effect.
-  private @Nullable Expression collation(Expression left, int weakest) {
-    int name = tokens.kind(2) == Kind.DOT ? 3 : 1;
-    if (weakest > Precedence.COLLATE) {
+  private @Nullable Expression collation(Expression left, int minPrecedence) {
+    int name = tokens.kind(2) == TokenKind.DOT ? 3 : 1;
+    if (minPrecedence > Precedence.COLLATE) {
       return null;
     }
-    boolean ofDatabase = tokens.is(name, "default") || tokens.is(name, "\"default\"");
-    if (ofDatabase) {
+    boolean isDefaultCollation = tokens.is(name, "default") || tokens.is(name, "\"default\"");
+    if (isDefaultCollation) {
       for (int i = 0; i <= name; i++) {
-        tokens.take();
+        tokens.consume();
       }
       return left;
     }
@@ -326,55 +334,57 @@ final class PostgresExpressions {
   }
 
   private boolean isQuantifier(int ahead) {
-    return tokens.kind(ahead + 1) == Kind.LEFT_PAREN
+    return tokens.kind(ahead + 1) == TokenKind.LEFT_PAREN
         && (tokens.is(ahead, "any") || tokens.is(ahead, "some") || tokens.is(ahead, "all"));
   }
 
-  private @Nullable Expression quantified(Expression left, int start, int weakest) {
-    boolean equality = tokens.is(Kind.EQUAL) || tokens.is(Kind.NOT_EQUAL);
-    if (weakest > (equality ? Precedence.EQUALITY : Precedence.ORDER)) {
+  private @Nullable Expression quantified(Expression left, int start, int minPrecedence) {
+    boolean equality = tokens.is(TokenKind.EQUAL) || tokens.is(TokenKind.NOT_EQUAL);
+    if (minPrecedence > (equality ? Precedence.EQUALITY : Precedence.COMPARISON)) {
       return null;
     }
-    String operator = tokens.take();
+    String operator = tokens.consume();
     return quantified(operator.equals("!=") ? "<>" : operator, left, start);
   }
 
   /// Parses `ANY (array)` or `ALL (SELECT ...)`.
   private Expression quantified(String operator, Expression left, int start) {
-    boolean all = tokens.is(Kind.ALL);
-    tokens.take();
+    boolean all = tokens.is(TokenKind.ALL);
+    tokens.consume();
     if (tokens.isSelect(1)) {
       Select select = selects.inParentheses();
       if (!all && operator.equals("=") || all && operator.equals("<>")) {
         return new Expression.InSelect(left, all, select, tokens.since(start));
       }
       Expression rows = new Expression.Subquery(select, tokens.since(start));
-      tokens.grow();
+      tokens.addLevel();
       return call(operator + (all ? " all" : " any"), start, left, call("array()", start, rows));
     }
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     Expression array = expressions.expression();
-    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.expect(TokenKind.RIGHT_PAREN);
     return call(operator + (all ? " all" : " any"), start, left, array);
   }
 
   /// Parses keyword operators such as `AT TIME ZONE` and `ILIKE`.
-  private @Nullable Expression worded(Expression left, int start, int weakest) {
+  private @Nullable Expression keywordOperator(Expression left, int start, int minPrecedence) {
     if (tokens.is(0, "at")
         && tokens.is(1, "time")
         && tokens.is(2, "zone")
-        && weakest <= Precedence.COLLATE) {
+        && minPrecedence <= Precedence.COLLATE) {
       tokens.accept("at", "time", "zone");
       Expression zone = expressions.expression(Precedence.COLLATE + 1);
       return call("timezone", start, zone, left);
     }
-    if (tokens.is(0, "operator") && tokens.kind(1) == Kind.LEFT_PAREN && weakest <= OTHER) {
-      return named(left, start);
+    if (tokens.is(0, "operator")
+        && tokens.kind(1) == TokenKind.LEFT_PAREN
+        && minPrecedence <= OTHER_OPERATOR_PRECEDENCE) {
+      return qualifiedOperator(left, start);
     }
-    if (weakest > Precedence.EQUALITY) {
+    if (minPrecedence > Precedence.EQUALITY) {
       return null;
     }
-    int not = tokens.is(Kind.NOT) ? 1 : 0;
+    int not = tokens.is(TokenKind.NOT) ? 1 : 0;
     String operator =
         tokens.is(not, "ilike")
             ? "~~*"
@@ -385,9 +395,9 @@ final class PostgresExpressions {
       return like(left, start, not == 1, operator);
     }
     if (tokens.is(0, "is") && (tokens.is(1, "unknown") || tokens.is(2, "unknown"))) {
-      tokens.take();
-      boolean known = tokens.accept(Kind.NOT);
-      tokens.take();
+      tokens.consume();
+      boolean known = tokens.accept(TokenKind.NOT);
+      tokens.consume();
       return new Expression.Binary(
           left,
           known ? Expression.BinaryOperator.IS_NOT : Expression.BinaryOperator.IS,
@@ -398,43 +408,44 @@ final class PostgresExpressions {
   }
 
   /// `x OPERATOR(pg_catalog.~) y`
-  private Expression named(Expression left, int start) {
-    tokens.take();
-    tokens.expect(Kind.LEFT_PAREN);
-    if (tokens.kind(1) == Kind.DOT) {
-      tokens.take();
-      tokens.take();
+  private Expression qualifiedOperator(Expression left, int start) {
+    tokens.consume();
+    tokens.expect(TokenKind.LEFT_PAREN);
+    if (tokens.kind(1) == TokenKind.DOT) {
+      tokens.consume();
+      tokens.consume();
     }
-    var sign = new StringBuilder();
-    while (!tokens.is(Kind.RIGHT_PAREN)) {
-      sign.append(tokens.take());
+    var symbol = new StringBuilder();
+    while (!tokens.is(TokenKind.RIGHT_PAREN)) {
+      symbol.append(tokens.consume());
     }
-    tokens.take();
+    tokens.consume();
     if (isQuantifier(0)) {
-      return quantified(sign.toString(), left, start);
+      return quantified(symbol.toString(), left, start);
     }
-    return call(sign.toString(), start, left, expressions.expression(OTHER + 1));
+    return call(
+        symbol.toString(), start, left, expressions.expression(OTHER_OPERATOR_PRECEDENCE + 1));
   }
 
   private Expression like(Expression left, int start, boolean not, String operator) {
     if (not) {
-      tokens.take();
+      tokens.consume();
     }
-    tokens.take();
-    tokens.accept(Kind.TO);
+    tokens.consume();
+    tokens.accept(TokenKind.TO);
     Expression like;
     if (isQuantifier(0)) {
       like = quantified(operator, left, start);
     } else {
-      Expression pattern = expressions.expression(Precedence.ORDER);
+      Expression pattern = expressions.expression(Precedence.COMPARISON);
       Expression escape =
-          tokens.accept(Kind.ESCAPE) ? expressions.expression(Precedence.ORDER) : null;
+          tokens.accept(TokenKind.ESCAPE) ? expressions.expression(Precedence.COMPARISON) : null;
       like = call(operator, start, left, pattern, escape);
     }
     if (!not) {
       return like;
     }
-    tokens.grow();
+    tokens.addLevel();
     return new Expression.Unary(UnaryOperator.NOT, like, tokens.since(start));
   }
 }

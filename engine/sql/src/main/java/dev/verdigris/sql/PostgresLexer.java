@@ -11,9 +11,9 @@ final class PostgresLexer extends Lexer {
   private static final Pattern DOLLAR_QUOTE =
       Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\p{N}_]*)?\\$");
 
-  private Kind before = Kind.EOF;
-  private int beforeStart;
-  private int beforeEnd;
+  private TokenKind previous = TokenKind.EOF;
+  private int previousStart;
+  private int previousEnd;
   private int brackets;
   private int count;
 
@@ -22,7 +22,7 @@ final class PostgresLexer extends Lexer {
   }
 
   @Override
-  Kind next() {
+  TokenKind next() {
     int start = at;
     if (++count > PostgresScript.TOKENS_MAX) {
       throw new MalformedSql(
@@ -30,93 +30,95 @@ final class PostgresLexer extends Lexer {
           "SQL has too many tokens" + " (maximum " + PostgresScript.TOKENS_MAX + ")",
           start);
     }
-    Kind kind = own(sql.charAt(at));
-    if (kind == Kind.EOF) {
+    TokenKind kind = postgresToken(sql.charAt(at));
+    if (kind == TokenKind.EOF) {
       kind = super.next();
     }
-    before = kind;
-    beforeStart = start;
-    beforeEnd = at;
+    previous = kind;
+    previousStart = start;
+    previousEnd = at;
     return kind;
   }
 
-  /// @return [Kind#EOF] if the token is not specific to PostgreSQL
-  private Kind own(char c) {
+  /// @return [TokenKind#EOF] if the token is not specific to PostgreSQL
+  private TokenKind postgresToken(char c) {
     return switch (c) {
       case '$' -> dollar();
-      case ':' -> peek(1) == ':' ? take(2, Kind.DOUBLE_COLON) : Kind.EOF;
+      case ':' -> peek(1) == ':' ? take(2, TokenKind.DOUBLE_COLON) : TokenKind.EOF;
       case '[' -> {
         boolean quote = !opensArray();
         brackets += quote ? 0 : 1;
-        yield quote ? Kind.EOF : take(1, Kind.LEFT_BRACKET);
+        yield quote ? TokenKind.EOF : take(1, TokenKind.LEFT_BRACKET);
       }
       case ']' -> {
         brackets = Math.max(0, brackets - 1);
-        yield take(1, Kind.RIGHT_BRACKET);
+        yield take(1, TokenKind.RIGHT_BRACKET);
       }
-      case 'e', 'E' -> peek(1) == '\'' ? escaped() : Kind.EOF;
-      case 'n', 'N' -> peek(1) == '\'' ? prefixed(1) : Kind.EOF;
-      case 'u', 'U' -> peek(1) == '&' && peek(2) == '\'' ? prefixed(2) : Kind.EOF;
+      case 'e', 'E' -> peek(1) == '\'' ? escaped() : TokenKind.EOF;
+      case 'n', 'N' -> peek(1) == '\'' ? prefixed(1) : TokenKind.EOF;
+      case 'u', 'U' -> peek(1) == '&' && peek(2) == '\'' ? prefixed(2) : TokenKind.EOF;
       case '!' ->
           peek(1) != '~'
-              ? Kind.EOF
+              ? TokenKind.EOF
               : take(
-                  peek(2) == '*' ? 3 : peek(2) != '~' ? 2 : peek(3) == '*' ? 4 : 3, Kind.OPERATOR);
-      case '@' -> peek(1) == '>' ? take(2, Kind.OPERATOR) : Kind.EOF;
-      case '<' -> peek(1) == '@' && !isWordPart(peek(2)) ? take(2, Kind.OPERATOR) : Kind.EOF;
-      case '#' -> peek(1) == '>' ? take(peek(2) == '>' ? 3 : 2, Kind.OPERATOR) : Kind.EOF;
-      case '^' -> take(1, Kind.OPERATOR);
-      default -> Kind.EOF;
+                  peek(2) == '*' ? 3 : peek(2) != '~' ? 2 : peek(3) == '*' ? 4 : 3,
+                  TokenKind.OPERATOR);
+      case '@' -> peek(1) == '>' ? take(2, TokenKind.OPERATOR) : TokenKind.EOF;
+      case '<' ->
+          peek(1) == '@' && !isWordPart(peek(2)) ? take(2, TokenKind.OPERATOR) : TokenKind.EOF;
+      case '#' -> peek(1) == '>' ? take(peek(2) == '>' ? 3 : 2, TokenKind.OPERATOR) : TokenKind.EOF;
+      case '^' -> take(1, TokenKind.OPERATOR);
+      default -> TokenKind.EOF;
     };
   }
 
   /// Returns whether a `[` opens an array or subscript rather than a quoted identifier: it directly
   /// follows a subscriptable value, follows `ARRAY`, or is nested in another bracket.
   private boolean opensArray() {
-    if (before == Kind.LEFT_BRACKET || brackets > 0 && before == Kind.COMMA) {
+    if (previous == TokenKind.LEFT_BRACKET || brackets > 0 && previous == TokenKind.COMMA) {
       return true;
     }
-    String word = before == Kind.WORD ? sql.substring(beforeStart, beforeEnd) : "";
+    String word = previous == TokenKind.WORD ? sql.substring(previousStart, previousEnd) : "";
     if (word.equalsIgnoreCase("array")) {
       return true;
     }
-    return beforeEnd == at
-        && switch (before) {
+    return previousEnd == at
+        && switch (previous) {
           case RIGHT_PAREN, RIGHT_BRACKET, PARAMETER, TEXT -> true;
-          default -> before.isWord();
+          default -> previous.isWord();
         };
   }
 
   /// Reads `$1`, `$$text$$`, `$tag$text$tag$` or a named parameter.
-  private Kind dollar() {
+  private TokenKind dollar() {
     if (isDigit(peek(1))) {
       at++;
       while (isDigit(peek(0))) {
         at++;
       }
-      return Kind.PARAMETER;
+      return TokenKind.PARAMETER;
     }
     Matcher quote = DOLLAR_QUOTE.matcher(sql).region(at, sql.length());
     if (quote.lookingAt()) {
       int end = sql.indexOf(quote.group(), quote.end());
       at = end < 0 ? sql.length() : end + quote.group().length();
-      return end < 0 ? Kind.UNKNOWN : Kind.TEXT;
+      return end < 0 ? TokenKind.UNKNOWN : TokenKind.TEXT;
     }
     int start = at;
     at++;
     while (isWordPart(peek(0))) {
       at++;
     }
-    return at == start + 1 ? Kind.UNKNOWN : Kind.PARAMETER;
+    return at == start + 1 ? TokenKind.UNKNOWN : TokenKind.PARAMETER;
   }
 
-  private Kind prefixed(int prefix) {
+  private TokenKind prefixed(int prefix) {
     at += prefix;
-    return quoted('\'', Kind.TEXT);
+    return quoted('\'', TokenKind.TEXT);
   }
 
   /// `E'it\'s'`
-  private Kind escaped() {
+  private TokenKind escaped() {
     at += 2;
     while (at < sql.length()) {
       char c = sql.charAt(at++);
@@ -124,11 +126,11 @@ final class PostgresLexer extends Lexer {
         at = Math.min(at + 1, sql.length());
       } else if (c == '\'') {
         if (peek(0) != '\'') {
-          return Kind.TEXT;
+          return TokenKind.TEXT;
         }
         at++;
       }
     }
-    return Kind.UNKNOWN;
+    return TokenKind.UNKNOWN;
   }
 }

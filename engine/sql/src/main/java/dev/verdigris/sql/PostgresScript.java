@@ -26,7 +26,7 @@ public final class PostgresScript {
   }
 
   public boolean hasNext() {
-    return !tokens.is(Kind.EOF);
+    return !tokens.is(TokenKind.EOF);
   }
 
   /// Returns the offset of the next token, in chars.
@@ -49,9 +49,9 @@ public final class PostgresScript {
   ///
   ///
   /// @throws MalformedSql if it is invalid
-  public Command part() {
+  public Command embeddedCommand() {
     tokens.beginStatement();
-    return parser.part();
+    return parser.embeddedCommand();
   }
 
   /// Parses `(1, 'a')` as a query that returns this row.
@@ -65,8 +65,8 @@ public final class PostgresScript {
 
   /// Returns whether the last statement parsed used syntax that SQLite rejects or interprets
   /// differently, so that its tree must be printed instead of running the original text.
-  public boolean wasForeign() {
-    return tokens.isForeign();
+  public boolean usedPostgresOnlySyntax() {
+    return tokens.isPostgresOnly();
   }
 
   /// Consumes the rest of the statement and returns it verbatim, except that `$1` becomes `?1`. Call
@@ -77,8 +77,9 @@ public final class PostgresScript {
     int start = tokens.start();
     int end = start;
     while (!atEnd()) {
-      int parameter = tokens.is(Kind.PARAMETER) && tokens.hasNumbers() ? tokens.start() : -1;
-      tokens.pass();
+      int parameter =
+          tokens.is(TokenKind.PARAMETER) && tokens.hasNumberedParameters() ? tokens.start() : -1;
+      tokens.skip();
       if (parameter >= 0) {
         text.append(sql, end, parameter).append('?');
         end = parameter + 1;
@@ -95,8 +96,10 @@ public final class PostgresScript {
   ///
   /// @param ahead the number of tokens to look past
   public String word(int ahead) {
-    Kind kind = tokens.kind(ahead);
-    return kind.isKeyword() || kind == Kind.WORD ? tokens.text(ahead).toUpperCase(Locale.ROOT) : "";
+    TokenKind kind = tokens.kind(ahead);
+    return kind.isKeyword() || kind == TokenKind.WORD
+        ? tokens.text(ahead).toUpperCase(Locale.ROOT)
+        : "";
   }
 
   /// Returns whether the next tokens are these words or symbols.
@@ -120,7 +123,7 @@ public final class PostgresScript {
   /// Consumes `count` tokens that the caller has inspected with [#word] or [#is].
   public void skip(int count) {
     for (int i = 0; i < count; i++) {
-      tokens.take();
+      tokens.consume();
     }
   }
 
@@ -139,7 +142,7 @@ public final class PostgresScript {
   ///
   /// @throws MalformedSql if the next token is not an identifier
   public String name() {
-    boolean quoted = tokens.is(Kind.QUOTED) || tokens.is(Kind.TEXT);
+    boolean quoted = tokens.is(TokenKind.QUOTED) || tokens.is(TokenKind.TEXT);
     Name name = tokens.label();
     return quoted ? name.text() : name.folded();
   }
@@ -151,7 +154,7 @@ public final class PostgresScript {
   public String value() {
     return switch (tokens.kind()) {
       case INTEGER, REAL, PLUS, MINUS -> tokens.signedNumber();
-      case TEXT -> PostgresText.of(tokens.take());
+      case TEXT -> PostgresStrings.decode(tokens.consume());
       default -> tokens.label().text();
     };
   }
@@ -173,7 +176,7 @@ public final class PostgresScript {
   }
 
   public boolean atEnd() {
-    return tokens.is(Kind.SEMICOLON) || tokens.is(Kind.EOF);
+    return tokens.is(TokenKind.SEMICOLON) || tokens.is(TokenKind.EOF);
   }
 
   /// Advances to the next statement.

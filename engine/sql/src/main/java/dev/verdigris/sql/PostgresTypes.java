@@ -6,7 +6,7 @@ import java.util.Set;
 /// Parses PostgreSQL type names.
 final class PostgresTypes {
   /// The types that can prefix a string literal, as in `DATE '2024-01-01'`.
-  private static final Set<String> BEFORE_TEXT =
+  private static final Set<String> TYPED_LITERAL_TYPES =
       Set.of(
           "interval",
           "date",
@@ -42,27 +42,29 @@ final class PostgresTypes {
 
   /// Returns the number of tokens in a type name that is followed by a string literal, or 0 if there
   /// is none.
-  static int wordsBeforeText(Tokens tokens) {
-    if (tokens.is(Kind.QUOTED) || !BEFORE_TEXT.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
+  static int typedLiteralPrefixLength(Tokens tokens) {
+    if (tokens.is(TokenKind.QUOTED)
+        || !TYPED_LITERAL_TYPES.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
       return 0;
     }
     int words = 1;
-    if (tokens.kind(words) == Kind.LEFT_PAREN && tokens.kind(words + 2) == Kind.RIGHT_PAREN) {
+    if (tokens.kind(words) == TokenKind.LEFT_PAREN
+        && tokens.kind(words + 2) == TokenKind.RIGHT_PAREN) {
       words += 3;
     }
     if (tokens.is(words, "with") || tokens.is(words, "without")) {
       words += 3;
     }
-    return tokens.kind(words) == Kind.TEXT ? words : 0;
+    return tokens.kind(words) == TokenKind.TEXT ? words : 0;
   }
 
   /// Skips an interval's field restriction, such as `HOUR TO MINUTE`.
   static void skipIntervalFields(Tokens tokens) {
     if (INTERVAL_FIELDS.contains(tokens.text(0).toLowerCase(Locale.ROOT))) {
-      tokens.take();
-      if (tokens.is(Kind.TO)) {
-        tokens.take();
-        tokens.take();
+      tokens.consume();
+      if (tokens.is(TokenKind.TO)) {
+        tokens.consume();
+        tokens.consume();
       }
     }
   }
@@ -73,36 +75,36 @@ final class PostgresTypes {
   ///
   /// @param greedy whether all following words belong to the type, as in `CAST(x AS any words)`
   static String read(Tokens tokens, boolean greedy) {
-    if (tokens.kind(1) == Kind.DOT) {
-      tokens.noteForeign();
-      tokens.take();
-      tokens.take();
+    if (tokens.kind(1) == TokenKind.DOT) {
+      tokens.markPostgresOnly();
+      tokens.consume();
+      tokens.consume();
     }
     var type = new StringBuilder(tokens.label().sql());
     if (greedy) {
       while (tokens.kind().isAlias() && !tokens.is(0, "array")) {
-        type.append(' ').append(tokens.take());
+        type.append(' ').append(tokens.consume());
       }
     } else if (tokens.is(0, "precision") || tokens.is(0, "varying")) {
-      type.append(' ').append(tokens.take());
+      type.append(' ').append(tokens.consume());
     }
-    if (tokens.is(Kind.LEFT_PAREN)) {
+    if (tokens.is(TokenKind.LEFT_PAREN)) {
       type.append(modifier(tokens));
     }
     if ((tokens.is(0, "with") || tokens.is(0, "without"))
         && tokens.is(1, "time")
         && tokens.is(2, "zone")) {
       type.append(' ')
-          .append(tokens.take())
+          .append(tokens.consume())
           .append(' ')
-          .append(tokens.take())
+          .append(tokens.consume())
           .append(' ')
-          .append(tokens.take());
+          .append(tokens.consume());
     }
     boolean array = tokens.accept("array");
-    while (tokens.accept(Kind.LEFT_BRACKET)) {
-      tokens.accept(Kind.INTEGER);
-      tokens.expect(Kind.RIGHT_BRACKET);
+    while (tokens.accept(TokenKind.LEFT_BRACKET)) {
+      tokens.accept(TokenKind.INTEGER);
+      tokens.expect(TokenKind.RIGHT_BRACKET);
       array = true;
     }
     return type + (array ? "[]" : "");
@@ -110,12 +112,12 @@ final class PostgresTypes {
 
   private static String modifier(Tokens tokens) {
     var modifier = new StringBuilder();
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     modifier.append('(').append(tokens.signedNumber());
-    if (tokens.accept(Kind.COMMA)) {
+    if (tokens.accept(TokenKind.COMMA)) {
       modifier.append(", ").append(tokens.signedNumber());
     }
-    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.expect(TokenKind.RIGHT_PAREN);
     return modifier.append(')').toString();
   }
 }

@@ -11,7 +11,7 @@ final class Precedence {
   /// Also `IN`, `LIKE`, `BETWEEN`.
   static final int EQUALITY = 4;
 
-  static final int ORDER = 5;
+  static final int COMPARISON = 5;
   static final int BITS = 7;
   static final int SUM = 8;
   static final int PRODUCT = 9;
@@ -19,10 +19,10 @@ final class Precedence {
   static final int COLLATE = 11;
 
   /// Unary `-`, `+` and `~`.
-  static final int SIGN = 12;
+  static final int UNARY = 12;
 
   /// Primary expressions, which never need parentheses.
-  static final int WHOLE = 13;
+  static final int PRIMARY = 13;
 
   private Precedence() {}
 }

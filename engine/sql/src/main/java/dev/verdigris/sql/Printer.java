@@ -154,13 +154,13 @@ final class Printer {
 
   /// @param start the output offset at which the column's expression was printed
   private void alias(ResultColumn.Single single, int start) {
-    String called = single.span().text();
+    String sourceText = single.span().text();
     if (single.alias() != null) {
       out.append(" AS ").append(single.alias().sql());
     } else if (!(single.expression() instanceof Expression.Column)
-        && !called.isEmpty()
-        && !called.contentEquals(out.subSequence(start, out.length()))) {
-      out.append(" AS \"").append(called.replace("\"", "\"\"")).append('"');
+        && !sourceText.isEmpty()
+        && !sourceText.contentEquals(out.subSequence(start, out.length()))) {
+      out.append(" AS \"").append(sourceText.replace("\"", "\"\"")).append('"');
     }
   }
 
@@ -290,19 +290,19 @@ final class Printer {
   }
 
   /// Prints an operand, in parentheses if its precedence is lower than `precedence`.
-  private void operand(Expression expression, int strength) {
-    if (strengthOf(expression) < strength) {
+  private void operand(Expression expression, int precedence) {
+    if (precedenceOf(expression) < precedence) {
       inParentheses(expression);
     } else {
       expression(expression);
     }
   }
 
-  private static int strengthOf(Expression expression) {
+  private static int precedenceOf(Expression expression) {
     return switch (expression) {
-      case Expression.Binary binary -> binary.operator().strength;
+      case Expression.Binary binary -> binary.operator().precedence;
       case Expression.Unary unary ->
-          unary.operator() == UnaryOperator.NOT ? Precedence.NOT : Precedence.SIGN;
+          unary.operator() == UnaryOperator.NOT ? Precedence.NOT : Precedence.UNARY;
       case Expression.Like _,
           Expression.Between _,
           Expression.InList _,
@@ -321,25 +321,25 @@ final class Printer {
           Expression.Cast _,
           Expression.Call _,
           Expression.Raise _ ->
-          Precedence.WHOLE;
+          Precedence.PRIMARY;
     };
   }
 
   /// Prints an expression. Left-deep chains are traversed with a loop to save stack.
   private void expression(Expression expression) {
     var chain = new ArrayDeque<Expression.Infix>();
-    Expression at = expression;
-    while (at instanceof Expression.Infix infix) {
-      out.append(strengthOf(infix.left()) < strengthOf(infix) ? "(" : "");
+    Expression current = expression;
+    while (current instanceof Expression.Infix infix) {
+      out.append(precedenceOf(infix.left()) < precedenceOf(infix) ? "(" : "");
       chain.push(infix);
-      at = infix.left();
+      current = infix.left();
     }
-    whole(at);
+    nonInfix(current);
     while (!chain.isEmpty()) {
-      Expression.Infix above = chain.pop();
-      out.append(strengthOf(at) < strengthOf(above) ? ")" : "");
-      afterLeft(above);
-      at = above;
+      Expression.Infix parent = chain.pop();
+      out.append(precedenceOf(current) < precedenceOf(parent) ? ")" : "");
+      afterLeft(parent);
+      current = parent;
     }
   }
 
@@ -357,7 +357,7 @@ final class Printer {
 
   /// Only dispatches on the node type. This method has one frame per tree level, and a compiled
   /// frame grows with the amount of work in the method.
-  private void whole(Expression expression) {
+  private void nonInfix(Expression expression) {
     switch (expression) {
       case Expression.Infix infix -> expression(infix);
       case Expression.Literal literal -> out.append(literal.text());
@@ -368,7 +368,7 @@ final class Printer {
       case Expression.Exists exists -> exists(exists);
       case Expression.Subquery subquery -> inParentheses(subquery.select());
       case Expression.Row row -> tuple(row.values());
-      case Expression.Case choice -> choice(choice);
+      case Expression.Case caseExpression -> caseExpression(caseExpression);
       case Expression.Cast cast -> cast(cast);
       case Expression.Call call -> call(call);
       case Expression.Raise raise -> raise(raise);
@@ -392,28 +392,28 @@ final class Printer {
 
   private void binary(Expression.Binary binary) {
     out.append(' ').append(binary.operator().sql).append(' ');
-    operand(binary.right(), binary.operator().strength + 1);
+    operand(binary.right(), binary.operator().precedence + 1);
   }
 
   private void between(Expression.Between between) {
-    tested(between.not(), "BETWEEN ");
-    operand(between.low(), Precedence.ORDER);
+    predicateKeyword(between.not(), "BETWEEN ");
+    operand(between.low(), Precedence.COMPARISON);
     out.append(" AND ");
-    operand(between.high(), Precedence.ORDER);
+    operand(between.high(), Precedence.COMPARISON);
   }
 
   private void in(Expression.InList in) {
-    tested(in.not(), "IN ");
+    predicateKeyword(in.not(), "IN ");
     tuple(in.items());
   }
 
   private void in(Expression.InSelect in) {
-    tested(in.not(), "IN ");
+    predicateKeyword(in.not(), "IN ");
     inParentheses(in.select());
   }
 
   private void in(Expression.InTable in) {
-    tested(in.not(), "IN ");
+    predicateKeyword(in.not(), "IN ");
     qualified(in.schema(), in.table());
     if (in.arguments() != null) {
       tuple(in.arguments());
@@ -439,33 +439,33 @@ final class Printer {
   private void unary(Expression.Unary unary) {
     out.append(unary.operator().sql);
     int start = out.length();
-    operand(unary.operand(), strengthOf(unary));
+    operand(unary.operand(), precedenceOf(unary));
     if (unary.operator() == UnaryOperator.MINUS && out.charAt(start) == '-') {
       out.insert(start, ' '); // "--" would start a comment
     }
   }
 
   /// Prints a predicate's keyword, preceded by NOT if it is negated.
-  private void tested(boolean not, String word) {
+  private void predicateKeyword(boolean not, String word) {
     out.append(not ? " NOT " : " ").append(word);
   }
 
   private void like(Expression.Like like) {
-    tested(like.not(), like.matcher() + " ");
-    operand(like.pattern(), Precedence.ORDER);
+    predicateKeyword(like.not(), like.matcher() + " ");
+    operand(like.pattern(), Precedence.COMPARISON);
     if (like.escape() != null) {
       out.append(" ESCAPE ");
-      operand(like.escape(), Precedence.ORDER);
+      operand(like.escape(), Precedence.COMPARISON);
     }
   }
 
-  private void choice(Expression.Case choice) {
+  private void caseExpression(Expression.Case caseExpression) {
     out.append("CASE");
-    clause(" ", choice.operand());
-    for (Expression.When when : choice.whens()) {
+    clause(" ", caseExpression.operand());
+    for (Expression.When when : caseExpression.whens()) {
       when(when);
     }
-    clause(" ELSE ", choice.otherwise());
+    clause(" ELSE ", caseExpression.otherwise());
     out.append(" END");
   }
 

@@ -11,14 +11,14 @@ public final class Resolution {
   /// One occurrence of a table in a query.
   ///
   ///
-  /// @param place the [Source.Table], [Source.Function] or [Expression.InTable] that references it
-  /// @param query the query whose `FROM` clause contains `place`; null for an `IN`
+  /// @param reference the [Source.Table], [Source.Function] or [Expression.InTable] that references it
+  /// @param query the query whose `FROM` clause contains `reference`; null for an `IN`
   /// @param view the outermost view through which the table is read; null if the query references it
   ///     directly
   /// @param columns the columns read, by their declared names; `rowid` if the rowid has no alias
   public record TableUse(
       Catalog.Table table,
-      Node place,
+      Node reference,
       Select.@Nullable Plain query,
       @Nullable String view,
       Set<String> columns) {

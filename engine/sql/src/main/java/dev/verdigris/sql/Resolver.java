@@ -3,7 +3,7 @@ package dev.verdigris.sql;
 import dev.verdigris.sql.Catalog.Relation;
 import dev.verdigris.sql.Resolution.ColumnUse;
 import dev.verdigris.sql.Resolution.TableUse;
-import dev.verdigris.sql.Scope.Visible;
+import dev.verdigris.sql.Scope.VisibleSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +35,7 @@ public final class Resolver {
   private final IdentityHashMap<ResultColumn, List<ResultColumn.Single>> stars =
       new IdentityHashMap<>();
   private int depth;
-  private int found;
+  private int relationCount;
 
   private Resolver(Catalog catalog) {
     this.catalog = catalog;
@@ -80,7 +80,7 @@ public final class Resolver {
 
   private static final class CommonTable {
     final With.Table table;
-    boolean begun;
+    boolean started;
 
     /// Set once the first core has been resolved, which is when a recursive CTE needs them.
     @Nullable List<String> columns;
@@ -95,12 +95,12 @@ public final class Resolver {
   /// A table occurrence whose `columns` are still being collected.
   private record Use(
       Catalog.Table table,
-      Node place,
+      Node reference,
       Select.@Nullable Plain query,
       @Nullable String view,
       Set<String> columns) {
     TableUse toTableUse() {
-      return new TableUse(table, place, query, view, columns);
+      return new TableUse(table, reference, query, view, columns);
     }
   }
 
@@ -115,10 +115,12 @@ public final class Resolver {
 
   /// @param common the CTE that this query defines, or null
   /// @return the names of the result columns
-  private List<String> select(Select select, Context around, @Nullable CommonTable common) {
+  private List<String> select(Select select, Context outerContext, @Nullable CommonTable common) {
     enter(select);
     Context context =
-        select.with() == null ? around : around.with(commonTables(select.with(), around));
+        select.with() == null
+            ? outerContext
+            : outerContext.with(commonTables(select.with(), outerContext));
     Scope scope = new Scope(context.scope);
     List<String> names = core(select.core(), context, scope);
     if (common != null && common.columns == null) {
@@ -143,16 +145,16 @@ public final class Resolver {
     return names;
   }
 
-  private CommonTables commonTables(With with, Context around) {
+  private CommonTables commonTables(With with, Context outerContext) {
     var tables = new HashMap<String, CommonTable>();
     with.tables().forEach(table -> tables.put(table.name().folded(), new CommonTable(table)));
-    return new CommonTables(tables, around.commonTables);
+    return new CommonTables(tables, outerContext.commonTables);
   }
 
-  private List<String> core(Select.Core core, Context around, Scope scope) {
-    Context context = around.in(scope);
+  private List<String> core(Select.Core core, Context outerContext, Scope scope) {
+    Context context = outerContext.in(scope);
     return switch (core) {
-      case Select.Plain plain -> plain(plain, around, context, scope);
+      case Select.Plain plain -> plain(plain, outerContext, context, scope);
       case Select.Values values -> {
         values.children().forEach(tuple -> node(tuple, context));
         int width = values.tuples().getFirst().values().size();
@@ -165,15 +167,16 @@ public final class Resolver {
     };
   }
 
-  private List<String> plain(Select.Plain plain, Context around, Context context, Scope scope) {
+  private List<String> plain(
+      Select.Plain plain, Context outerContext, Context context, Scope scope) {
     if (plain.from() != null) {
-      from(plain.from(), plain, around, scope);
+      from(plain.from(), plain, outerContext, scope);
     }
     var names = new ArrayList<String>();
     for (ResultColumn column : plain.columns()) {
       resultColumn(column, context, scope, names);
     }
-    plain.columns().forEach(column -> showAliases(column, scope));
+    plain.columns().forEach(column -> registerAliases(column, scope));
     if (plain.from() != null) {
       conditions(plain.from(), context);
     }
@@ -186,14 +189,14 @@ public final class Resolver {
   }
 
   /// Registers a column's aliases. SQLite also treats the names that `*` expands to as aliases.
-  private void showAliases(ResultColumn column, Scope scope) {
+  private void registerAliases(ResultColumn column, Scope scope) {
     if (column instanceof ResultColumn.Single single) {
       if (single.alias() != null) {
-        scope.show(single.alias());
+        scope.addAlias(single.alias());
       }
     } else {
       for (ResultColumn.Single single : Objects.requireNonNull(stars.get(column))) {
-        scope.show(((Expression.Column) single.expression()).name());
+        scope.addAlias(((Expression.Column) single.expression()).name());
       }
     }
   }
@@ -203,25 +206,25 @@ public final class Resolver {
     var nextNumbers = new HashMap<String, Integer>();
     var unique = new ArrayList<String>();
     for (String name : names) {
-      String free = name;
-      while (nextNumbers.putIfAbsent(Name.folded(free), 1) != null) {
+      String candidate = name;
+      while (nextNumbers.putIfAbsent(Name.folded(candidate), 1) != null) {
         int number = nextNumbers.merge(Name.folded(name), 1, Integer::sum) - 1;
-        free = name + ":" + number;
+        candidate = name + ":" + number;
       }
-      unique.add(free);
+      unique.add(candidate);
     }
     return unique;
   }
 
-  private void from(From from, Select.Plain query, Context around, Scope scope) {
-    if (isPartOfList(from.first())) {
-      from(((Source.Group) from.first()).from(), query, around, scope);
+  private void from(From from, Select.Plain query, Context outerContext, Scope scope) {
+    if (isRedundantGroup(from.first())) {
+      from(((Source.Group) from.first()).from(), query, outerContext, scope);
     } else {
-      source(from.first(), query, around, scope);
+      source(from.first(), query, outerContext, scope);
     }
     for (Join join : from.joins()) {
       int left = scope.sources().size();
-      source(join.source(), query, around, scope);
+      source(join.source(), query, outerContext, scope);
       merge(
           join,
           scope.sources().subList(0, left),
@@ -230,22 +233,22 @@ public final class Resolver {
   }
 
   /// Parentheses around the leading sources have no effect unless they have an alias.
-  private static boolean isPartOfList(Source first) {
+  private static boolean isRedundantGroup(Source first) {
     return first instanceof Source.Group group && group.alias() == null;
   }
 
   /// Merges the columns that `USING` or `NATURAL` equates.
-  private static void merge(Join join, List<Visible> left, List<Visible> right) {
-    for (String column : shared(join, left, right)) {
-      List<Visible> partners = having(column, left);
-      List<Visible> added = having(column, right);
-      if (partners.isEmpty() || added.isEmpty()) {
+  private static void merge(Join join, List<VisibleSource> left, List<VisibleSource> right) {
+    for (String column : joinColumns(join, left, right)) {
+      List<VisibleSource> leftMatches = sourcesWithColumn(column, left);
+      List<VisibleSource> rightMatches = sourcesWithColumn(column, right);
+      if (leftMatches.isEmpty() || rightMatches.isEmpty()) {
         throw new UnknownName(
             "cannot join using column " + column + " - column not present in both tables",
             join.span());
       }
-      partners.forEach(visible -> visible.use(column));
-      added.forEach(
+      leftMatches.forEach(visible -> visible.use(column));
+      rightMatches.forEach(
           visible -> {
             visible.use(column);
             visible.merged().add(column);
@@ -253,7 +256,8 @@ public final class Resolver {
     }
   }
 
-  private static List<String> shared(Join join, List<Visible> left, List<Visible> right) {
+  private static List<String> joinColumns(
+      Join join, List<VisibleSource> left, List<VisibleSource> right) {
     if (join.condition() instanceof Join.Using using) {
       return using.columns().stream().map(Name::folded).toList();
     }
@@ -267,13 +271,13 @@ public final class Resolver {
             .toList();
   }
 
-  private static List<Visible> having(String column, List<Visible> sources) {
+  private static List<VisibleSource> sourcesWithColumn(String column, List<VisibleSource> sources) {
     return sources.stream().filter(visible -> visible.column(column) != null).toList();
   }
 
   /// Resolves join conditions and function arguments, which can reference any of the sources.
   private void conditions(From from, Context context) {
-    if (isPartOfList(from.first())) {
+    if (isRedundantGroup(from.first())) {
       conditions(((Source.Group) from.first()).from(), context);
     }
     for (Source source : from.sources()) {
@@ -288,31 +292,33 @@ public final class Resolver {
     }
   }
 
-  private void source(Source source, Select.Plain query, Context around, Scope scope) {
+  private void source(Source source, Select.Plain query, Context outerContext, Scope scope) {
     switch (source) {
       case Source.Table table -> {
         CommonTables found =
-            table.schema() == null ? tablesWith(table.name(), around.commonTables) : null;
+            table.schema() == null ? tablesWith(table.name(), outerContext.commonTables) : null;
         if (found == null) {
-          relation(source, table.schema(), table.name(), query, around, scope);
+          relation(source, table.schema(), table.name(), query, outerContext, scope);
         } else {
-          see(source, table.calledAs(), commonTable(table.name(), found, around), scope);
+          addDerivedTable(
+              source, table.exposedName(), commonTable(table.name(), found, outerContext), scope);
         }
       }
       case Source.Function function ->
-          relation(source, function.schema(), function.name(), query, around, scope);
+          relation(source, function.schema(), function.name(), query, outerContext, scope);
       case Source.Subselect subselect ->
-          see(source, subselect.alias(), select(subselect.select(), around, null), scope);
-      case Source.Group group -> group(group, query, around, scope);
+          addDerivedTable(
+              source, subselect.alias(), select(subselect.select(), outerContext, null), scope);
+      case Source.Group group -> group(group, query, outerContext, scope);
     }
   }
 
   /// Resolves a parenthesized join, whose conditions see only its own sources. From outside, each
   /// source is visible under its own name and under the group's alias.
-  private void group(Source.Group group, Select.Plain query, Context around, Scope scope) {
-    var inner = new Scope(around.scope);
-    from(group.from(), query, around, inner);
-    conditions(group.from(), around.in(inner));
+  private void group(Source.Group group, Select.Plain query, Context outerContext, Scope scope) {
+    var inner = new Scope(outerContext.scope);
+    from(group.from(), query, outerContext, inner);
+    conditions(group.from(), outerContext.in(inner));
     if (group.alias() != null) {
       inner.sources().forEach(visible -> visible.groups().add(group.alias().folded()));
     }
@@ -332,11 +338,11 @@ public final class Resolver {
   ///
   ///
   /// @return the names of its columns
-  private List<String> commonTable(Name name, CommonTables tables, Context around) {
+  private List<String> commonTable(Name name, CommonTables tables, Context outerContext) {
     CommonTable common = Objects.requireNonNull(tables.tables.get(name.folded()));
-    if (!common.begun) {
-      common.begun = true;
-      select(common.table.select(), around.with(tables), common);
+    if (!common.started) {
+      common.started = true;
+      select(common.table.select(), outerContext.with(tables), common);
     }
     if (common.columns == null) {
       throw new UnknownName("circular reference: " + name.text(), name.span());
@@ -345,14 +351,14 @@ public final class Resolver {
   }
 
   /// Adds the result of a subquery, view or CTE to the scope.
-  private static void see(
-      Source source, @Nullable Name calledAs, List<String> columns, Scope scope) {
+  private static void addDerivedTable(
+      Source source, @Nullable Name exposedName, List<String> columns, Scope scope) {
     scope
         .sources()
         .add(
-            new Visible(
+            new VisibleSource(
                 source,
-                calledAs == null ? null : calledAs.folded(),
+                exposedName == null ? null : exposedName.folded(),
                 new HashSet<>(),
                 null,
                 Scope.byFoldedName(columns),
@@ -367,19 +373,19 @@ public final class Resolver {
       @Nullable Name schema,
       Name name,
       Select.Plain query,
-      Context around,
+      Context outerContext,
       Scope scope) {
-    Name calledAs = source.alias() == null ? name : source.alias();
-    switch (find(schema, name, around)) {
+    Name exposedName = source.alias() == null ? name : source.alias();
+    switch (find(schema, name, outerContext)) {
       case Catalog.Table table -> {
         var read = new LinkedHashSet<String>();
-        tables.add(new Use(table, source, query, around.view, read));
+        tables.add(new Use(table, source, query, outerContext.view, read));
         scope
             .sources()
             .add(
-                new Visible(
+                new VisibleSource(
                     source,
-                    calledAs.folded(),
+                    exposedName.folded(),
                     new HashSet<>(),
                     table.schema(),
                     Scope.byFoldedName(table.columns()),
@@ -389,18 +395,18 @@ public final class Resolver {
                     read));
       }
       case Catalog.View view -> {
-        view(view, around);
-        see(source, calledAs, view.columns(), scope);
+        view(view, outerContext);
+        addDerivedTable(source, exposedName, view.columns(), scope);
       }
     }
   }
 
-  private Relation find(@Nullable Name schema, Name name, Context around) {
-    if (++found > TABLES_MAX) {
+  private Relation find(@Nullable Name schema, Name name, Context outerContext) {
+    if (++relationCount > TABLES_MAX) {
       throw tooLarge("query and its views read more than " + TABLES_MAX + " tables", name);
     }
     Relation relation =
-        catalog.relation(schema == null ? around.schema : schema.text(), name.text());
+        catalog.relation(schema == null ? outerContext.schema : schema.text(), name.text());
     if (relation == null) {
       throw new UnknownName(
           "no such table: " + (schema == null ? "" : schema.text() + ".") + name.text(),
@@ -413,7 +419,7 @@ public final class Resolver {
     return new MalformedSql(MalformedSql.Code.TOO_LARGE, message, name.span().start());
   }
 
-  private void view(Catalog.View view, Context around) {
+  private void view(Catalog.View view, Context outerContext) {
     if (!(Sql.parse(view.sql()) instanceof Command.CreateView create)) {
       throw new IllegalArgumentException("not a CREATE VIEW statement: " + view.sql());
     }
@@ -421,7 +427,8 @@ public final class Resolver {
     String schema = view.schema().equals("temp") ? null : view.schema();
     select(
         create.select(),
-        new Context(null, null, around.view == null ? view.name() : around.view, schema),
+        new Context(
+            null, null, outerContext.view == null ? view.name() : outerContext.view, schema),
         null);
   }
 
@@ -454,7 +461,7 @@ public final class Resolver {
 
   private void star(ResultColumn star, @Nullable Name table, Scope scope, List<String> names) {
     var expanded = new ArrayList<ResultColumn.Single>();
-    for (Visible visible : scope.called(table, _ -> true)) {
+    for (VisibleSource visible : scope.matchingSources(table, _ -> true)) {
       visible
           .columns()
           .forEach(
@@ -484,7 +491,7 @@ public final class Resolver {
   /// Returns the qualifier for a column expanded from `*`. A column merged by `USING` stays
   /// unqualified, because only then does it evaluate to the first non-NULL value.
   private static @Nullable Name qualifier(
-      Visible visible, String column, @Nullable Name table, Scope scope) {
+      VisibleSource visible, String column, @Nullable Name table, Scope scope) {
     boolean merged =
         table == null
             && scope.sources().stream().anyMatch(other -> other.merged().contains(column));
@@ -492,7 +499,7 @@ public final class Resolver {
       return null;
     }
     return switch (visible.source()) {
-      case Source.Table source -> source.calledAs();
+      case Source.Table source -> source.exposedName();
       case Source.Function source -> source.alias() == null ? source.name() : source.alias();
       case Source.Subselect source -> source.alias();
       case Source.Group group -> group.alias();

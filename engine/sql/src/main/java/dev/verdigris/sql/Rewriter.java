@@ -144,7 +144,7 @@ public class Rewriter {
           new Expression.Subquery(select(subquery.select()), subquery.span());
       case Expression.Row row ->
           new Expression.Row(all(row.values(), this::expression), row.span());
-      case Expression.Case choice -> choice(choice);
+      case Expression.Case caseExpression -> caseExpression(caseExpression);
       case Expression.Cast cast ->
           new Expression.Cast(expression(cast.operand()), cast.type(), cast.span());
       case Expression.Collate collate ->
@@ -203,12 +203,12 @@ public class Rewriter {
         in.span());
   }
 
-  private Expression choice(Expression.Case choice) {
+  private Expression caseExpression(Expression.Case caseExpression) {
     return new Expression.Case(
-        optional(choice.operand()),
-        all(choice.whens(), this::when),
-        optional(choice.otherwise()),
-        choice.span());
+        optional(caseExpression.operand()),
+        all(caseExpression.whens(), this::when),
+        optional(caseExpression.otherwise()),
+        caseExpression.span());
   }
 
   private Expression call(Expression.Call call) {

@@ -18,7 +18,7 @@ final class Scope {
   private static final Set<String> ROWID_NAMES = Set.of("rowid", "_rowid_", "oid");
 
   private final @Nullable Scope outer;
-  private final List<Visible> sources = new ArrayList<>();
+  private final List<VisibleSource> sources = new ArrayList<>();
   private final Set<String> aliases = new HashSet<>();
 
   /// @param outer the scope of the enclosing query, or null
@@ -36,7 +36,7 @@ final class Scope {
   /// @param hidden the columns that must be named explicitly, by folded name
   /// @param merged the folded names of the columns that `USING` merged with columns to their left
   /// @param read collects the columns that are referenced
-  record Visible(
+  record VisibleSource(
       Source source,
       @Nullable String name,
       Set<String> groups,
@@ -69,7 +69,7 @@ final class Scope {
     return folded;
   }
 
-  List<Visible> sources() {
+  List<VisibleSource> sources() {
     return sources;
   }
 
@@ -79,33 +79,35 @@ final class Scope {
   ///
   /// @param table the qualifier, or null for all sources
   /// @param filter selects the candidate sources
-  List<Visible> called(@Nullable Name table, Predicate<Visible> having) {
-    List<Visible> all = sources.stream().filter(having).toList();
+  List<VisibleSource> matchingSources(@Nullable Name table, Predicate<VisibleSource> filter) {
+    List<VisibleSource> all = sources.stream().filter(filter).toList();
     if (table == null) {
       return all;
     }
     String folded = table.folded();
-    List<Visible> called = all.stream().filter(visible -> folded.equals(visible.name)).toList();
-    return !called.isEmpty()
-        ? called
+    List<VisibleSource> matches =
+        all.stream().filter(visible -> folded.equals(visible.name)).toList();
+    return !matches.isEmpty()
+        ? matches
         : all.stream().filter(visible -> visible.groups.contains(folded)).toList();
   }
 
   /// If a parenthesized join has several columns of one name, its alias refers to the first.
-  private List<Visible> called(Expression.Column column, Predicate<Visible> having) {
+  private List<VisibleSource> matchingSources(
+      Expression.Column column, Predicate<VisibleSource> filter) {
     Name table = column.table();
     Name schema = column.schema();
-    List<Visible> called =
-        called(
+    List<VisibleSource> matches =
+        matchingSources(
             table,
-            having.and(
+            filter.and(
                 visible -> schema == null || visible.schema != null && schema.is(visible.schema)));
-    boolean ofGroup = table != null && !called.isEmpty() && !table.is(called.getFirst().name);
-    return ofGroup ? called.subList(0, 1) : called;
+    boolean ofGroup = table != null && !matches.isEmpty() && !table.is(matches.getFirst().name);
+    return ofGroup ? matches.subList(0, 1) : matches;
   }
 
   /// Makes a result alias visible to every expression outside the select list.
-  void show(Name alias) {
+  void addAlias(Name alias) {
     aliases.add(alias.folded());
   }
 
@@ -130,32 +132,32 @@ final class Scope {
     if (isConstant(column)) {
       return null;
     }
-    throw new UnknownName("no such column: " + written(column), column.span());
+    throw new UnknownName("no such column: " + qualifiedName(column), column.span());
   }
 
   private @Nullable ColumnUse findHere(Expression.Column column, boolean correlated) {
     String folded = column.name().folded();
-    List<Visible> found = called(column, visible -> visible.column(folded) != null);
+    List<VisibleSource> found = matchingSources(column, visible -> visible.column(folded) != null);
     if (found.stream().skip(1).anyMatch(visible -> !visible.merged.contains(folded))) {
       throw ambiguous(column);
     }
     if (!found.isEmpty()) {
       List<String> names = found.stream().map(visible -> visible.use(folded)).toList();
       return new ColumnUse(
-          found.stream().map(Visible::source).toList(), names.getFirst(), correlated);
+          found.stream().map(VisibleSource::source).toList(), names.getFirst(), correlated);
     }
     return ROWID_NAMES.contains(folded) ? findRowid(column, correlated) : null;
   }
 
   private @Nullable ColumnUse findRowid(Expression.Column column, boolean correlated) {
-    List<Visible> found = called(column, visible -> visible.rowid != null);
+    List<VisibleSource> found = matchingSources(column, visible -> visible.rowid != null);
     if (found.size() > 1) {
       throw ambiguous(column);
     }
     if (found.isEmpty()) {
       return null;
     }
-    Visible visible = found.getFirst();
+    VisibleSource visible = found.getFirst();
     String name = Objects.requireNonNull(visible.rowid);
     visible.read.add(name);
     return new ColumnUse(List.of(visible.source), name, correlated);
@@ -170,10 +172,10 @@ final class Scope {
   }
 
   private static UnknownName ambiguous(Expression.Column column) {
-    return new UnknownName("ambiguous column name: " + written(column), column.span());
+    return new UnknownName("ambiguous column name: " + qualifiedName(column), column.span());
   }
 
-  private static String written(Expression.Column column) {
+  private static String qualifiedName(Expression.Column column) {
     return (column.schema() == null ? "" : column.schema().text() + ".")
         + (column.table() == null ? "" : column.table().text() + ".")
         + column.name().text();

@@ -18,7 +18,7 @@ public final class Script {
   }
 
   public boolean hasNext() {
-    return !tokens.is(Kind.EOF);
+    return !tokens.is(TokenKind.EOF);
   }
 
   /// Returns the offset of the next statement, in chars.

@@ -12,18 +12,18 @@ final class SelectParser {
   private final ExpressionParser expressions;
   private final WindowParser windows;
   private final FromParser sources;
-  private final @Nullable PostgresSources postgres;
+  private final @Nullable PostgresClauses postgres;
 
   SelectParser(Tokens tokens) {
     this.tokens = tokens;
     this.expressions = new ExpressionParser(tokens, this);
     this.windows = new WindowParser(tokens, this);
     this.sources = new FromParser(tokens, this);
-    this.postgres = tokens.isPostgres() ? new PostgresSources(tokens, this) : null;
+    this.postgres = tokens.isPostgres() ? new PostgresClauses(tokens, this) : null;
   }
 
   /// Returns the parser for PostgreSQL-only clauses, or null in the SQLite dialect.
-  @Nullable PostgresSources postgres() {
+  @Nullable PostgresClauses postgres() {
     return postgres;
   }
 
@@ -41,14 +41,14 @@ final class SelectParser {
 
   /// Parses `(SELECT ...)`.
   Select inParentheses() {
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     Select select = select();
-    tokens.expect(Kind.RIGHT_PAREN);
+    tokens.expect(TokenKind.RIGHT_PAREN);
     return select;
   }
 
   Select select() {
-    return select(tokens.is(Kind.WITH) ? with() : null);
+    return select(tokens.is(TokenKind.WITH) ? with() : null);
   }
 
   /// @param with the already parsed `WITH` clause, or null
@@ -65,65 +65,65 @@ final class SelectParser {
         orderBy = orderBy();
         limit = limit();
       }
-      Combination next = combination();
+      Combination next = setOperator();
       if (next == null) {
         break;
       }
       int armStart = tokens.start();
       if (!orderBy.isEmpty() || limit != null) {
-        tokens.refuse(
+        tokens.deferError(
             (limit == null ? "ORDER BY" : "LIMIT")
                 + " clause should come after "
                 + next.sql
                 + " not before",
             armStart);
       }
-      combine(next);
+      skipSetOperator(next);
       last = core();
       arms.add(new Select.Arm(next, last, tokens.since(armStart)));
     }
-    tokens.grow();
+    tokens.addLevel();
     tokens.leave(outer);
     return new Select(with, core, arms, orderBy, limit, tokens.since(start));
   }
 
-  private @Nullable Combination combination() {
+  private @Nullable Combination setOperator() {
     return switch (tokens.kind()) {
-      case UNION -> tokens.kind(1) == Kind.ALL ? Combination.UNION_ALL : Combination.UNION;
+      case UNION -> tokens.kind(1) == TokenKind.ALL ? Combination.UNION_ALL : Combination.UNION;
       case EXCEPT -> Combination.EXCEPT;
       case INTERSECT -> Combination.INTERSECT;
       default -> null;
     };
   }
 
-  private void combine(Combination combination) {
-    tokens.take();
-    if (combination == Combination.UNION_ALL) {
-      tokens.take();
+  private void skipSetOperator(Combination operator) {
+    tokens.consume();
+    if (operator == Combination.UNION_ALL) {
+      tokens.consume();
     }
   }
 
   With with() {
     int start = tokens.start();
-    tokens.expect(Kind.WITH);
-    boolean recursive = tokens.accept(Kind.RECURSIVE);
+    tokens.expect(TokenKind.WITH);
+    boolean recursive = tokens.accept(TokenKind.RECURSIVE);
     var tables = new ArrayList<With.Table>();
     do {
       tables.add(commonTable());
-    } while (tokens.accept(Kind.COMMA));
+    } while (tokens.accept(TokenKind.COMMA));
     return new With(recursive, tables, tokens.since(start));
   }
 
   private With.Table commonTable() {
     int start = tokens.start();
     Name name = tokens.name();
-    List<Name> columns = tokens.is(Kind.LEFT_PAREN) ? names() : List.of();
-    tokens.expect(Kind.AS);
+    List<Name> columns = tokens.is(TokenKind.LEFT_PAREN) ? names() : List.of();
+    tokens.expect(TokenKind.AS);
     var materialized = With.Materialized.DEFAULT;
-    if (tokens.accept(Kind.MATERIALIZED)) {
+    if (tokens.accept(TokenKind.MATERIALIZED)) {
       materialized = With.Materialized.YES;
-    } else if (tokens.accept(Kind.NOT)) {
-      tokens.expect(Kind.MATERIALIZED);
+    } else if (tokens.accept(TokenKind.NOT)) {
+      tokens.expect(TokenKind.MATERIALIZED);
       materialized = With.Materialized.NO;
     }
     Select select = inParentheses();
@@ -132,43 +132,43 @@ final class SelectParser {
 
   /// Parses `(a, b)`.
   List<Name> names() {
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     var names = new ArrayList<Name>();
     do {
       names.add(tokens.name());
-    } while (tokens.accept(Kind.COMMA));
-    tokens.expect(Kind.RIGHT_PAREN);
+    } while (tokens.accept(TokenKind.COMMA));
+    tokens.expect(TokenKind.RIGHT_PAREN);
     return names;
   }
 
   private Select.Core core() {
     Select.Core other = postgres == null ? null : postgres.core();
-    return other != null ? other : tokens.is(Kind.VALUES) ? values() : plain();
+    return other != null ? other : tokens.is(TokenKind.VALUES) ? values() : plain();
   }
 
   private Select.Values values() {
     int start = tokens.start();
-    tokens.expect(Kind.VALUES);
+    tokens.expect(TokenKind.VALUES);
     var tuples = new ArrayList<Select.Tuple>();
     do {
       int tupleStart = tokens.start();
-      tokens.expect(Kind.LEFT_PAREN);
+      tokens.expect(TokenKind.LEFT_PAREN);
       List<Expression> values = expressions.list();
-      tokens.expect(Kind.RIGHT_PAREN);
+      tokens.expect(TokenKind.RIGHT_PAREN);
       if (!tuples.isEmpty() && values.size() != tuples.getFirst().values().size()) {
-        tokens.refuse("all VALUES must have the same number of terms", tupleStart);
+        tokens.deferError("all VALUES must have the same number of terms", tupleStart);
       }
       tuples.add(new Select.Tuple(values, tokens.since(tupleStart)));
-    } while (tokens.accept(Kind.COMMA));
+    } while (tokens.accept(TokenKind.COMMA));
     return new Select.Values(tuples, tokens.since(start));
   }
 
   private Select.Plain plain() {
     int start = tokens.start();
-    tokens.expect(Kind.SELECT);
-    boolean distinct = tokens.accept(Kind.DISTINCT);
+    tokens.expect(TokenKind.SELECT);
+    boolean distinct = tokens.accept(TokenKind.DISTINCT);
     if (!distinct) {
-      tokens.accept(Kind.ALL);
+      tokens.accept(TokenKind.ALL);
     }
     ResultColumn distinctOn = distinct && postgres != null ? postgres.distinctOn() : null;
     List<ResultColumn> columns = resultColumns();
@@ -176,15 +176,15 @@ final class SelectParser {
       columns.addFirst(distinctOn);
       distinct = false;
     }
-    From from = tokens.accept(Kind.FROM) ? sources.from() : null;
-    Expression where = tokens.accept(Kind.WHERE) ? expressions.expression() : null;
+    From from = tokens.accept(TokenKind.FROM) ? sources.from() : null;
+    Expression where = tokens.accept(TokenKind.WHERE) ? expressions.expression() : null;
     List<Expression> groupBy = List.of();
-    if (tokens.accept(Kind.GROUP)) {
-      tokens.expect(Kind.BY);
+    if (tokens.accept(TokenKind.GROUP)) {
+      tokens.expect(TokenKind.BY);
       groupBy = expressions.list();
     }
-    Expression having = tokens.accept(Kind.HAVING) ? expressions.expression() : null;
-    List<Select.NamedWindow> named = tokens.is(Kind.WINDOW) ? windows.clause() : List.of();
+    Expression having = tokens.accept(TokenKind.HAVING) ? expressions.expression() : null;
+    List<Select.NamedWindow> named = tokens.is(TokenKind.WINDOW) ? windows.clause() : List.of();
     return new Select.Plain(
         distinct, columns, from, where, groupBy, having, named, tokens.since(start));
   }
@@ -192,28 +192,30 @@ final class SelectParser {
   List<ResultColumn> resultColumns() {
     int outer = tokens.enter();
     var columns = new ArrayList<ResultColumn>();
-    if (postgres != null && tokens.is(Kind.FROM)) {
-      tokens.noteForeign();
+    if (postgres != null && tokens.is(TokenKind.FROM)) {
+      tokens.markPostgresOnly();
       columns.add(new ResultColumn.Single(Expression.Literal.NULL, null));
       tokens.leave(outer);
       return columns;
     }
     do {
       columns.add(resultColumn());
-    } while (tokens.accept(Kind.COMMA));
+    } while (tokens.accept(TokenKind.COMMA));
     tokens.leave(outer);
     return columns;
   }
 
   private ResultColumn resultColumn() {
     int start = tokens.start();
-    if (tokens.accept(Kind.STAR)) {
+    if (tokens.accept(TokenKind.STAR)) {
       return new ResultColumn.All(tokens.since(start));
     }
-    if (tokens.kind().isName() && tokens.kind(1) == Kind.DOT && tokens.kind(2) == Kind.STAR) {
+    if (tokens.kind().isName()
+        && tokens.kind(1) == TokenKind.DOT
+        && tokens.kind(2) == TokenKind.STAR) {
       Name table = tokens.name();
-      tokens.expect(Kind.DOT);
-      tokens.expect(Kind.STAR);
+      tokens.expect(TokenKind.DOT);
+      tokens.expect(TokenKind.STAR);
       return new ResultColumn.AllOf(table, tokens.since(start));
     }
     Expression expression = expressions.expression();
@@ -223,8 +225,8 @@ final class SelectParser {
 
   /// Parses an optional alias, with or without `AS`.
   @Nullable Name alias() {
-    if (tokens.accept(Kind.AS)) {
-      return tokens.part();
+    if (tokens.accept(TokenKind.AS)) {
+      return tokens.nameOrLabel();
     }
     boolean clause = postgres != null && postgres.isClause();
     return !clause && tokens.kind().isAlias() ? tokens.name() : null;
@@ -232,10 +234,10 @@ final class SelectParser {
 
   /// Parses an optional `ORDER BY` clause.
   List<OrderTerm> orderBy() {
-    if (!tokens.accept(Kind.ORDER)) {
+    if (!tokens.accept(TokenKind.ORDER)) {
       return List.of();
     }
-    tokens.expect(Kind.BY);
+    tokens.expect(TokenKind.BY);
     return orderTerms();
   }
 
@@ -245,26 +247,26 @@ final class SelectParser {
       int start = tokens.start();
       Expression expression = expressions.expression();
       if (tokens.isPostgres() && tokens.text(0).endsWith("_ops")) {
-        tokens.take(); // skip the index's operator class
-        tokens.noteForeign();
+        tokens.consume(); // skip the index's operator class
+        tokens.markPostgresOnly();
       }
-      boolean descending = tokens.accept(Kind.DESC);
+      boolean descending = tokens.accept(TokenKind.DESC);
       if (!descending) {
-        tokens.accept(Kind.ASC);
+        tokens.accept(TokenKind.ASC);
       }
       terms.add(new OrderTerm(expression, descending, nulls(), tokens.since(start)));
-    } while (tokens.accept(Kind.COMMA));
+    } while (tokens.accept(TokenKind.COMMA));
     return terms;
   }
 
   private Nulls nulls() {
-    if (!tokens.accept(Kind.NULLS)) {
+    if (!tokens.accept(TokenKind.NULLS)) {
       return Nulls.DEFAULT;
     }
-    if (tokens.accept(Kind.FIRST)) {
+    if (tokens.accept(TokenKind.FIRST)) {
       return Nulls.FIRST;
     }
-    tokens.expect(Kind.LAST);
+    tokens.expect(TokenKind.LAST);
     return Nulls.LAST;
   }
 
@@ -274,12 +276,13 @@ final class SelectParser {
       return postgres.limit();
     }
     int start = tokens.start();
-    if (!tokens.accept(Kind.LIMIT)) {
+    if (!tokens.accept(TokenKind.LIMIT)) {
       return null;
     }
     Expression first = expressions.expression();
-    boolean offsetFirst = tokens.accept(Kind.COMMA);
-    Expression second = offsetFirst || tokens.accept(Kind.OFFSET) ? expressions.expression() : null;
+    boolean offsetFirst = tokens.accept(TokenKind.COMMA);
+    Expression second =
+        offsetFirst || tokens.accept(TokenKind.OFFSET) ? expressions.expression() : null;
     return offsetFirst && second != null
         ? new Select.Limit(second, first, true, tokens.since(start))
         : new Select.Limit(first, second, false, tokens.since(start));

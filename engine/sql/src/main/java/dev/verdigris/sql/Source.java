@@ -16,7 +16,7 @@ public sealed interface Source extends Node {
     }
 
     /// Returns the alias, or the table's name if there is no alias.
-    public Name calledAs() {
+    public Name exposedName() {
       return alias == null ? name : alias;
     }
 

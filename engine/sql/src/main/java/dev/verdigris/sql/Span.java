@@ -54,6 +54,6 @@ public final class Span {
 
   @Override
   public String toString() {
-    return isMade() ? "made" : start + ".." + end;
+    return isMade() ? "synthetic" : start + ".." + end;
   }
 }

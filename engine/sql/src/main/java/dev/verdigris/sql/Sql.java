@@ -59,7 +59,7 @@ public final class Sql {
   }
 
   private static void end(Tokens tokens) {
-    if (!tokens.is(Kind.EOF)) {
+    if (!tokens.is(TokenKind.EOF)) {
       throw tokens.unexpected();
     }
   }

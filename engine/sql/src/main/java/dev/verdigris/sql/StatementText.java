@@ -25,52 +25,52 @@ public record StatementText(String text, String verb, List<String> parameters, b
   public static List<StatementText> split(String sql) {
     var found = new ArrayList<StatementText>();
     var lexer = new Lexer(sql);
-    for (Kind kind = lexer.read(); kind != Kind.EOF; kind = lexer.read()) {
-      if (kind != Kind.SEMICOLON) {
+    for (TokenKind kind = lexer.read(); kind != TokenKind.EOF; kind = lexer.read()) {
+      if (kind != TokenKind.SEMICOLON) {
         found.add(read(sql, lexer, kind));
       }
     }
     return found;
   }
 
-  private static StatementText read(String sql, Lexer lexer, Kind first) {
+  private static StatementText read(String sql, Lexer lexer, TokenKind first) {
     int start = lexer.start();
     int end = start;
     var parameters = new ArrayList<String>();
     var verb = new Verb();
     var trigger = new Trigger();
-    Kind kind = first;
-    while (kind != Kind.EOF && !(kind == Kind.SEMICOLON && trigger.mayEnd())) {
+    TokenKind kind = first;
+    while (kind != TokenKind.EOF && !(kind == TokenKind.SEMICOLON && trigger.mayEnd())) {
       end = lexer.end();
-      if (kind == Kind.PARAMETER) {
+      if (kind == TokenKind.PARAMETER) {
         parameters.add(sql.substring(lexer.start(), end));
       }
-      verb.take(kind);
-      trigger.take(kind);
+      verb.accept(kind);
+      trigger.accept(kind);
       kind = lexer.read();
     }
     return new StatementText(
-        sql.substring(start, end), verb.name(), parameters, kind == Kind.SEMICOLON);
+        sql.substring(start, end), verb.name(), parameters, kind == TokenKind.SEMICOLON);
   }
 
   /// Finds a statement's main keyword.
   private static final class Verb {
-    private Kind before = Kind.EOF;
-    private Kind found = Kind.EOF;
+    private TokenKind previous = TokenKind.EOF;
+    private TokenKind found = TokenKind.EOF;
     private int depth;
 
-    void take(Kind kind) {
-      if (before == Kind.EOF) {
+    void accept(TokenKind kind) {
+      if (previous == TokenKind.EOF) {
         found = kind;
-      } else if (found == Kind.WITH && depth == 0 && before == Kind.RIGHT_PAREN) {
+      } else if (found == TokenKind.WITH && depth == 0 && previous == TokenKind.RIGHT_PAREN) {
         found =
             switch (kind) {
               case SELECT, VALUES, INSERT, REPLACE, UPDATE, DELETE -> kind;
               default -> found;
             };
       }
-      depth += kind == Kind.LEFT_PAREN ? 1 : kind == Kind.RIGHT_PAREN ? -1 : 0;
-      before = kind;
+      depth += kind == TokenKind.LEFT_PAREN ? 1 : kind == TokenKind.RIGHT_PAREN ? -1 : 0;
+      previous = kind;
     }
 
     String name() {
@@ -80,7 +80,7 @@ public record StatementText(String text, String verb, List<String> parameters, b
 
   /// Tracks whether a semicolon is inside a trigger body, which ends with `; END`.
   private static final class Trigger {
-    private enum Place {
+    private enum State {
       START,
       CREATE,
       INSIDE,
@@ -89,33 +89,33 @@ public record StatementText(String text, String verb, List<String> parameters, b
       ELSEWHERE
     }
 
-    private Place place = Place.START;
+    private State state = State.START;
 
-    void take(Kind kind) {
-      place =
-          switch (place) {
+    void accept(TokenKind kind) {
+      state =
+          switch (state) {
             case START ->
                 switch (kind) {
-                  case EXPLAIN, QUERY, PLAN -> Place.START;
-                  case CREATE -> Place.CREATE;
-                  default -> Place.ELSEWHERE;
+                  case EXPLAIN, QUERY, PLAN -> State.START;
+                  case CREATE -> State.CREATE;
+                  default -> State.ELSEWHERE;
                 };
             case CREATE ->
                 switch (kind) {
-                  case TEMP, TEMPORARY -> Place.CREATE;
-                  case TRIGGER -> Place.INSIDE;
-                  default -> Place.ELSEWHERE;
+                  case TEMP, TEMPORARY -> State.CREATE;
+                  case TRIGGER -> State.INSIDE;
+                  default -> State.ELSEWHERE;
                 };
             case INSIDE, SEMICOLON, END ->
-                kind == Kind.SEMICOLON
-                    ? Place.SEMICOLON
-                    : place == Place.SEMICOLON && kind == Kind.END ? Place.END : Place.INSIDE;
-            case ELSEWHERE -> Place.ELSEWHERE;
+                kind == TokenKind.SEMICOLON
+                    ? State.SEMICOLON
+                    : state == State.SEMICOLON && kind == TokenKind.END ? State.END : State.INSIDE;
+            case ELSEWHERE -> State.ELSEWHERE;
           };
     }
 
     boolean mayEnd() {
-      return place != Place.INSIDE && place != Place.SEMICOLON;
+      return state != State.INSIDE && state != State.SEMICOLON;
     }
   }
 }

@@ -5,4 +5,4 @@ package dev.verdigris.sql;
 ///
 /// @param start the start offset, inclusive
 /// @param end the end offset, exclusive
-record Token(Kind kind, int start, int end) {}
+record Token(TokenKind kind, int start, int end) {}

@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
 /// The parser's cursor over the tokens, together with per-statement state such as parameter numbers.
 ///
 /// An arbitrarily deep tree would overflow the stack of any code that walks it, so depth is limited
-/// during parsing. Parsers call [#enter] when one grammar rule nests in another, and [#grow] when
+/// during parsing. Parsers call [#enter] when one grammar rule nests in another, and [#addLevel] when
 /// they add a parent above the nodes parsed since.
 final class Tokens {
   private final String sql;
   private final List<Token> tokens;
   private final boolean postgres;
   private final Map<String, Integer> parameters = new HashMap<>();
-  private int at;
+  private int position;
   private int nesting;
   private int height;
   private int parameterCount;
-  private @Nullable MalformedSql refusal;
+  private @Nullable MalformedSql deferredError;
   private boolean numbered;
-  private boolean foreign;
+  private boolean postgresOnly;
 
   Tokens(String sql) {
     this(sql, false);
@@ -46,41 +46,42 @@ final class Tokens {
     return postgres;
   }
 
-  Kind kind() {
-    return tokens.get(at).kind();
+  TokenKind kind() {
+    return tokens.get(position).kind();
   }
 
   /// Returns the kind of the token `ahead` positions further on.
-  Kind kind(int ahead) {
-    return tokens.get(Math.min(at + ahead, tokens.size() - 1)).kind();
+  TokenKind kind(int ahead) {
+    return tokens.get(Math.min(position + ahead, tokens.size() - 1)).kind();
   }
 
-  boolean is(Kind kind) {
+  boolean is(TokenKind kind) {
     return kind() == kind;
   }
 
   /// Returns whether a query starts `ahead` positions further on.
   boolean isSelect(int ahead) {
-    Kind kind = kind(ahead);
-    return kind == Kind.SELECT
-        || kind == Kind.VALUES
-        || kind == Kind.WITH
-        || postgres && kind == Kind.LEFT_PAREN && isCombined(ahead);
+    TokenKind kind = kind(ahead);
+    return kind == TokenKind.SELECT
+        || kind == TokenKind.VALUES
+        || kind == TokenKind.WITH
+        || postgres && kind == TokenKind.LEFT_PAREN && isParenthesizedCompound(ahead);
   }
 
   /// Returns whether `(SELECT ...) UNION` follows, where SQLite does not allow the parentheses.
-  private boolean isCombined(int ahead) {
-    int first = at + ahead;
-    while (kindAt(first) == Kind.LEFT_PAREN) {
+  private boolean isParenthesizedCompound(int ahead) {
+    int first = position + ahead;
+    while (kindAt(first) == TokenKind.LEFT_PAREN) {
       first++;
     }
-    if (kindAt(first) != Kind.SELECT && kindAt(first) != Kind.VALUES) {
+    if (kindAt(first) != TokenKind.SELECT && kindAt(first) != TokenKind.VALUES) {
       return false;
     }
-    int open = first - at - ahead;
+    int open = first - position - ahead;
     int end = first;
-    while (open > 0 && kindAt(end) != Kind.EOF) {
-      open += kindAt(end) == Kind.LEFT_PAREN ? 1 : kindAt(end) == Kind.RIGHT_PAREN ? -1 : 0;
+    while (open > 0 && kindAt(end) != TokenKind.EOF) {
+      open +=
+          kindAt(end) == TokenKind.LEFT_PAREN ? 1 : kindAt(end) == TokenKind.RIGHT_PAREN ? -1 : 0;
       end++;
     }
     return switch (kindAt(end)) {
@@ -90,20 +91,20 @@ final class Tokens {
   }
 
   /// Consumes the name that follows a dot or `AS`.
-  Name part() {
+  Name nameOrLabel() {
     return postgres ? label() : name();
   }
 
   /// Consumes the next token if it has this kind.
-  boolean accept(Kind kind) {
+  boolean accept(TokenKind kind) {
     if (kind() != kind) {
       return false;
     }
-    at++;
+    position++;
     return true;
   }
 
-  void expect(Kind kind) {
+  void expect(TokenKind kind) {
     if (!accept(kind)) {
       throw unexpected();
     }
@@ -113,12 +114,12 @@ final class Tokens {
   ///
   ///
   /// @return its text
-  String take() {
-    Token token = tokens.get(at);
-    if (token.kind() == Kind.EOF || token.kind() == Kind.UNKNOWN) {
+  String consume() {
+    Token token = tokens.get(position);
+    if (token.kind() == TokenKind.EOF || token.kind() == TokenKind.UNKNOWN) {
       throw unexpected();
     }
-    at++;
+    position++;
     return text(token);
   }
 
@@ -128,7 +129,7 @@ final class Tokens {
       throw unexpected();
     }
     int start = start();
-    String text = take();
+    String text = consume();
     return Name.read(text, since(start));
   }
 
@@ -138,32 +139,33 @@ final class Tokens {
       throw unexpected();
     }
     int start = start();
-    Name name = Name.read(take(), since(start));
+    Name name = Name.read(consume(), since(start));
     if (name.quotes() != Name.Quotes.NONE || !Keywords.isReserved(name.text())) {
       return name;
     }
-    noteForeign();
+    markPostgresOnly();
     return new Name(name.text(), Name.Quotes.DOUBLE, name.span());
   }
 
   /// Skips the next token, even an invalid one.
-  void pass() {
-    at++;
+  void skip() {
+    position++;
   }
 
   /// Returns the text of the token `ahead` positions further on.
   String text(int ahead) {
-    return text(tokens.get(Math.min(at + ahead, tokens.size() - 1)));
+    return text(tokens.get(Math.min(position + ahead, tokens.size() - 1)));
   }
 
   /// Returns the offset of the next token.
   int start() {
-    return tokens.get(at).start();
+    return tokens.get(position).start();
   }
 
   /// Returns the span from `start` to the end of the last consumed token.
   Span since(int start) {
-    return new Span(sql, start, Math.max(start, at == 0 ? 0 : tokens.get(at - 1).end()));
+    return new Span(
+        sql, start, Math.max(start, position == 0 ? 0 : tokens.get(position - 1).end()));
   }
 
   /// Returns the span from `start` to the next token, without trailing whitespace.
@@ -177,46 +179,47 @@ final class Tokens {
 
   /// Consumes an optionally signed number that has no `_` separators.
   String signedNumber() {
-    String sign = is(Kind.MINUS) || is(Kind.PLUS) ? take() : "";
-    boolean plain = (is(Kind.INTEGER) || is(Kind.REAL)) && !text(tokens.get(at)).contains("_");
+    String sign = is(TokenKind.MINUS) || is(TokenKind.PLUS) ? consume() : "";
+    boolean plain =
+        (is(TokenKind.INTEGER) || is(TokenKind.REAL)) && !text(tokens.get(position)).contains("_");
     if (!plain) {
       throw unexpected();
     }
-    return sign + take();
+    return sign + consume();
   }
 
   /// Returns the span from the next token to the last one before a semicolon.
   Span untilSemicolon() {
-    int last = at;
+    int last = position;
     while (last + 1 < tokens.size()
-        && tokens.get(last + 1).kind() != Kind.SEMICOLON
-        && tokens.get(last + 1).kind() != Kind.EOF) {
+        && tokens.get(last + 1).kind() != TokenKind.SEMICOLON
+        && tokens.get(last + 1).kind() != TokenKind.EOF) {
       last++;
     }
     return new Span(sql, start(), tokens.get(last).end());
   }
 
   /// Records that the statement uses syntax that SQLite rejects or interprets differently.
-  void noteForeign() {
-    foreign = true;
+  void markPostgresOnly() {
+    postgresOnly = true;
   }
 
-  /// Returns whether [#noteForeign] was called for this statement.
-  boolean isForeign() {
-    return foreign;
+  /// Returns whether [#markPostgresOnly] was called for this statement.
+  boolean isPostgresOnly() {
+    return postgresOnly;
   }
 
   /// Starts a statement from a PostgreSQL client. If every parameter is `$1` or higher, they are
   /// numbered as in PostgreSQL. Otherwise SQLite's rules apply, which treat `$1` as a name.
   void beginStatement() {
-    foreign = false;
+    postgresOnly = false;
     numbered = postgres;
-    for (int i = at; kindAt(i) != Kind.SEMICOLON && kindAt(i) != Kind.EOF; i++) {
-      numbered &= kindAt(i) != Kind.PARAMETER || isNumbered(text(tokens.get(i)));
+    for (int i = position; kindAt(i) != TokenKind.SEMICOLON && kindAt(i) != TokenKind.EOF; i++) {
+      numbered &= kindAt(i) != TokenKind.PARAMETER || isNumbered(text(tokens.get(i)));
     }
   }
 
-  private Kind kindAt(int index) {
+  private TokenKind kindAt(int index) {
     return tokens.get(index).kind();
   }
 
@@ -228,7 +231,7 @@ final class Tokens {
   }
 
   /// Returns whether this statement's `$n` parameters are positional rather than named.
-  boolean hasNumbers() {
+  boolean hasNumberedParameters() {
     return numbered;
   }
 
@@ -244,7 +247,7 @@ final class Tokens {
       number = parameters.computeIfAbsent(text, _ -> parameterCount + 1);
     }
     if (number < 1 || number > Sql.PARAMETERS_MAX) {
-      refuse(
+      deferError(
           text.length() > 1 && (text.charAt(0) == '?' || numbered)
               ? "variable number must be between ?1 and ?" + Sql.PARAMETERS_MAX
               : "too many SQL variables",
@@ -273,7 +276,7 @@ final class Tokens {
   }
 
   /// Records a new parent node above everything parsed since [#enter].
-  void grow() {
+  void addLevel() {
     if (++height > Sql.DEPTH_MAX) {
       throw tooDeep("expression is", Sql.DEPTH_MAX);
     }
@@ -285,7 +288,7 @@ final class Tokens {
 
   /// Creates the syntax error for an unexpected next token.
   MalformedSql unexpected() {
-    Token token = tokens.get(at);
+    Token token = tokens.get(position);
     return switch (token.kind()) {
       case EOF -> new MalformedSql(Code.INCOMPLETE, "incomplete input", token.start());
       case UNKNOWN -> malformed("unrecognized token: \"" + text(token) + "\"", token.start());
@@ -299,26 +302,26 @@ final class Tokens {
 
   /// Records an error in grammatically valid input, to be thrown at the end of the statement. As in
   /// SQLite, a later syntax error in the same statement takes precedence.
-  void refuse(String message, int offset) {
-    if (refusal == null) {
-      refusal = malformed(message, offset);
+  void deferError(String message, int offset) {
+    if (deferredError == null) {
+      deferredError = malformed(message, offset);
     }
   }
 
   /// Ends the statement, throws any deferred error and resets the parameter numbering.
   void endStatement() {
-    if (!is(Kind.EOF)) {
-      expect(Kind.SEMICOLON);
+    if (!is(TokenKind.EOF)) {
+      expect(TokenKind.SEMICOLON);
     }
-    if (refusal != null) {
-      throw refusal;
+    if (deferredError != null) {
+      throw deferredError;
     }
     parameters.clear();
     parameterCount = 0;
   }
 
   void skipSemicolons() {
-    while (accept(Kind.SEMICOLON)) {
+    while (accept(TokenKind.SEMICOLON)) {
       // Skip empty statements.
     }
   }
@@ -326,7 +329,7 @@ final class Tokens {
   /// Returns whether the token `ahead` positions further on has this text, ignoring case and token
   /// kind.
   boolean is(int ahead, String word) {
-    Token token = tokens.get(Math.min(at + ahead, tokens.size() - 1));
+    Token token = tokens.get(Math.min(position + ahead, tokens.size() - 1));
     return token.end() - token.start() == word.length()
         && sql.regionMatches(true, token.start(), word, 0, word.length());
   }
@@ -338,7 +341,7 @@ final class Tokens {
         return false;
       }
     }
-    at += words.length;
+    position += words.length;
     return true;
   }
 

@@ -18,8 +18,8 @@ final class WindowParser {
   /// Parses `OVER ...`.
   Over over() {
     int start = tokens.start();
-    tokens.expect(Kind.OVER);
-    if (tokens.is(Kind.LEFT_PAREN)) {
+    tokens.expect(TokenKind.OVER);
+    if (tokens.is(TokenKind.LEFT_PAREN)) {
       return window();
     }
     return new Over.Named(tokens.name(), tokens.since(start));
@@ -27,34 +27,34 @@ final class WindowParser {
 
   /// Parses `WINDOW name AS (...), ...`.
   List<Select.NamedWindow> clause() {
-    tokens.expect(Kind.WINDOW);
+    tokens.expect(TokenKind.WINDOW);
     var windows = new ArrayList<Select.NamedWindow>();
     do {
       int start = tokens.start();
       Name name = tokens.name();
-      tokens.expect(Kind.AS);
+      tokens.expect(TokenKind.AS);
       windows.add(new Select.NamedWindow(name, window(), tokens.since(start)));
-    } while (tokens.accept(Kind.COMMA));
+    } while (tokens.accept(TokenKind.COMMA));
     return windows;
   }
 
   private Over.Window window() {
     int outer = tokens.enter();
     int start = tokens.start();
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     Name base = null;
-    if (tokens.kind().isName() && !isFrame() && !tokens.is(Kind.PARTITION)) {
+    if (tokens.kind().isName() && !isFrame() && !tokens.is(TokenKind.PARTITION)) {
       base = tokens.name();
     }
     List<Expression> partitionBy = List.of();
-    if (tokens.accept(Kind.PARTITION)) {
-      tokens.expect(Kind.BY);
+    if (tokens.accept(TokenKind.PARTITION)) {
+      tokens.expect(TokenKind.BY);
       partitionBy = selects.expressions().list();
     }
     List<OrderTerm> orderBy = selects.orderBy();
     Frame frame = isFrame() ? frame() : null;
-    tokens.expect(Kind.RIGHT_PAREN);
-    tokens.grow();
+    tokens.expect(TokenKind.RIGHT_PAREN);
+    tokens.addLevel();
     tokens.leave(outer);
     return new Over.Window(base, partitionBy, orderBy, frame, tokens.since(start));
   }
@@ -74,60 +74,60 @@ final class WindowParser {
           case RANGE -> Frame.Unit.RANGE;
           default -> Frame.Unit.GROUPS;
         };
-    tokens.take();
+    tokens.consume();
     Bound first;
     Bound last = null;
-    if (tokens.accept(Kind.BETWEEN)) {
-      first = bound(Kind.PRECEDING);
-      tokens.expect(Kind.AND);
-      last = bound(Kind.FOLLOWING);
+    if (tokens.accept(TokenKind.BETWEEN)) {
+      first = bound(TokenKind.PRECEDING);
+      tokens.expect(TokenKind.AND);
+      last = bound(TokenKind.FOLLOWING);
     } else {
-      first = bound(Kind.PRECEDING);
+      first = bound(TokenKind.PRECEDING);
     }
     return new Frame(unit, first, last, exclude(), tokens.since(start));
   }
 
   /// @param unbounded the only direction in which this end of the frame may be unbounded
-  private Bound bound(Kind unbounded) {
+  private Bound bound(TokenKind unbounded) {
     int start = tokens.start();
-    if (tokens.accept(Kind.CURRENT)) {
-      tokens.expect(Kind.ROW);
+    if (tokens.accept(TokenKind.CURRENT)) {
+      tokens.expect(TokenKind.ROW);
       return new Bound(Bound.Kind.CURRENT_ROW, null, tokens.since(start));
     }
-    if (tokens.accept(Kind.UNBOUNDED)) {
+    if (tokens.accept(TokenKind.UNBOUNDED)) {
       tokens.expect(unbounded);
       return new Bound(
-          unbounded == Kind.PRECEDING
+          unbounded == TokenKind.PRECEDING
               ? Bound.Kind.UNBOUNDED_PRECEDING
               : Bound.Kind.UNBOUNDED_FOLLOWING,
           null,
           tokens.since(start));
     }
     Expression distance = selects.expressions().expression();
-    boolean preceding = tokens.accept(Kind.PRECEDING);
+    boolean preceding = tokens.accept(TokenKind.PRECEDING);
     if (!preceding) {
-      tokens.expect(Kind.FOLLOWING);
+      tokens.expect(TokenKind.FOLLOWING);
     }
     return new Bound(
         preceding ? Bound.Kind.PRECEDING : Bound.Kind.FOLLOWING, distance, tokens.since(start));
   }
 
   private Frame.Exclude exclude() {
-    if (!tokens.accept(Kind.EXCLUDE)) {
+    if (!tokens.accept(TokenKind.EXCLUDE)) {
       return Frame.Exclude.DEFAULT;
     }
-    if (tokens.accept(Kind.NO)) {
-      tokens.expect(Kind.OTHERS);
+    if (tokens.accept(TokenKind.NO)) {
+      tokens.expect(TokenKind.OTHERS);
       return Frame.Exclude.NO_OTHERS;
     }
-    if (tokens.accept(Kind.CURRENT)) {
-      tokens.expect(Kind.ROW);
+    if (tokens.accept(TokenKind.CURRENT)) {
+      tokens.expect(TokenKind.ROW);
       return Frame.Exclude.CURRENT_ROW;
     }
-    if (tokens.accept(Kind.GROUP)) {
+    if (tokens.accept(TokenKind.GROUP)) {
       return Frame.Exclude.GROUP;
     }
-    tokens.expect(Kind.TIES);
+    tokens.expect(TokenKind.TIES);
     return Frame.Exclude.TIES;
   }
 }

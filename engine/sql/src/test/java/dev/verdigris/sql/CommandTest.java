@@ -22,22 +22,22 @@ class CommandTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void whatIsWrittenMeansWhatWasRead(String sql) {
+  void printedStatementCompilesToSameBytecode(String sql) {
     try (Connection connection = Bytecode.openWithTables()) {
       connection.exec("ATTACH ':memory:' AS attached");
-      String written = Sql.parse(sql).sql();
-      assertThat(Bytecode.of(connection, written))
-          .as(written)
+      String printed = Sql.parse(sql).sql();
+      assertThat(Bytecode.of(connection, printed))
+          .as(printed)
           .isEqualTo(Bytecode.of(connection, sql));
     }
   }
 
   @ParameterizedTest
   @MethodSource("definitions")
-  void definitionsMakeTheSameSchema(String sql) {
-    String written = Sql.parse(sql).sql();
-    assertThat(schemaAfter(written)).as(written).isEqualTo(schemaAfter(sql));
-    assertThat(Sql.parse(written).sql()).isEqualTo(written);
+  void printedDefinitionCreatesSameSchema(String sql) {
+    String printed = Sql.parse(sql).sql();
+    assertThat(schemaAfter(printed)).as(printed).isEqualTo(schemaAfter(sql));
+    assertThat(Sql.parse(printed).sql()).isEqualTo(printed);
   }
 
   /// Describes the schema by its pragmas and by the bytecode of writes to each table. The bytecode
@@ -118,8 +118,8 @@ class CommandTest {
   private static List<String> program(Connection connection, String sql) {
     try {
       return Bytecode.of(connection, sql);
-    } catch (SqliteException refused) {
-      return List.of(refused.message());
+    } catch (SqliteException rejected) {
+      return List.of(rejected.message());
     }
   }
 
@@ -154,7 +154,7 @@ class CommandTest {
   }
 
   @Test
-  void aScriptIsReadStatementByStatement() {
+  void parsesScriptStatementByStatement() {
     assertThat(read("; CREATE TABLE a1(x);; CREATE INDEX a1x ON a1(x); -- end"))
         .containsExactly("2 CREATE TABLE a1 (x)", "23 CREATE INDEX a1x ON a1 (x)");
     assertThat(read(" BEGIN; COMMIT oops; END"))
@@ -163,7 +163,7 @@ class CommandTest {
   }
 
   @Test
-  void parametersAreCountedInEachStatement() {
+  void numbersParametersPerStatement() {
     assertThat(read("SELECT ?, :a; SELECT :a, ?"))
         .containsExactly("0 SELECT ?1 AS \"?\", :a", "14 SELECT :a, ?2 AS \"?\"");
   }

@@ -28,17 +28,17 @@ final class DatabaseCatalog implements Catalog {
       if (!rows.step()) {
         return computed(schema, name);
       }
-      String found = Objects.requireNonNull(rows.columnText(0));
-      String called = Objects.requireNonNull(rows.columnText(1));
+      String actualSchema = Objects.requireNonNull(rows.columnText(0));
+      String actualName = Objects.requireNonNull(rows.columnText(1));
       return switch (Objects.requireNonNull(rows.columnText(2))) {
         case "view" ->
             new View(
-                found,
-                called,
-                table(found, called, Kind.COMPUTED, false).columns(),
-                definition(found, called));
-        case "virtual" -> table(found, called, Kind.COMPUTED, rows.columnLong(3) == 0);
-        default -> table(found, called, Kind.STORED, rows.columnLong(3) == 0);
+                actualSchema,
+                actualName,
+                table(actualSchema, actualName, Kind.COMPUTED, false).columns(),
+                definition(actualSchema, actualName));
+        case "virtual" -> table(actualSchema, actualName, Kind.COMPUTED, rows.columnLong(3) == 0);
+        default -> table(actualSchema, actualName, Kind.STORED, rows.columnLong(3) == 0);
       };
     }
   }

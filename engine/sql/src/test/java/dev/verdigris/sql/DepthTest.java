@@ -47,18 +47,18 @@ class DepthTest {
 
   @ParameterizedTest
   @MethodSource("nests")
-  void whatIsTooDeepIsRefused(Nest nest) {
+  void rejectsExcessiveNesting(Nest nest) {
     for (int times : List.of(Sql.DEPTH_MAX + 1, 20 * Sql.DEPTH_MAX)) {
-      var refused = catchThrowableOfType(MalformedSql.class, () -> Sql.parse(nest.deep(times)));
-      assertThat(refused.code()).isEqualTo(MalformedSql.Code.TOO_LARGE);
+      var failure = catchThrowableOfType(MalformedSql.class, () -> Sql.parse(nest.deep(times)));
+      assertThat(failure.code()).isEqualTo(MalformedSql.Code.TOO_LARGE);
     }
   }
 
   @ParameterizedTest
   @MethodSource("nests")
-  void whatIsReadIsWalkedWithoutOverflowingTheStack(Nest nest) throws InterruptedException {
+  void deepestAcceptedTreeDoesNotOverflowStack(Nest nest) throws InterruptedException {
     int times = Sql.DEPTH_MAX;
-    while (!isRead(nest.deep(times))) {
+    while (!parses(nest.deep(times))) {
       times -= 10;
     }
     String sql = nest.deep(times);
@@ -80,7 +80,7 @@ class DepthTest {
         });
   }
 
-  private static boolean isRead(String sql) {
+  private static boolean parses(String sql) {
     try {
       Sql.parse(sql);
       return true;

@@ -47,20 +47,20 @@ class KeylessInsertsTest {
 
   @ParameterizedTest
   @MethodSource("completed")
-  void rowsWithoutAKeyGetOne(String sql, String expected) {
+  void addsGeneratorForMissingKeys(String sql, String expected) {
     assertThat(complete(sql).sql()).isEqualTo(expected);
     assertThat(complete(expected).sql()).isSameAs(expected);
   }
 
   @ParameterizedTest
   @MethodSource("untouched")
-  void whatGivesItsKeysStaysAsItIs(String sql) {
+  void leavesStatementWithExplicitKeysUnchanged(String sql) {
     assertThat(complete(sql).sql()).isSameAs(sql);
   }
 
   @ParameterizedTest
   @MethodSource("parameters")
-  void aKeyThatIsAParameterIsLeftToWhoRunsTheStatement(String sql, List<Integer> parameters) {
+  void reportsKeyParametersWithoutRewriting(String sql, List<Integer> parameters) {
     assertThat(complete(sql)).isEqualTo(new Completed(sql, parameters));
   }
 

@@ -52,7 +52,7 @@ class MalformedSqlTest {
 
   /// Returns SQLite's syntax error for a statement, an empty string for any other error, or null if
   /// it compiles.
-  private static @Nullable String refusal(Connection connection, String sql) {
+  private static @Nullable String sqliteError(Connection connection, String sql) {
     try {
       connection.prepare(sql).close();
       return null;
@@ -67,7 +67,7 @@ class MalformedSqlTest {
     }
   }
 
-  private static @Nullable String ours(String sql) {
+  private static @Nullable String parserError(String sql) {
     try {
       Sql.parse(sql);
       return null;
@@ -93,19 +93,19 @@ class MalformedSqlTest {
   }
 
   @Test
-  void brokenStatementsAreRefusedWhereAndAsSqliteRefusesThem() {
+  void syntaxErrorsMatchSqliteInMessageAndOffset() {
     var statements = new ArrayList<>(Bytecode.statements("selects.txt"));
     statements.addAll(Bytecode.statements("commands.txt"));
     statements.addAll(Bytecode.statements("definitions.txt"));
     var differences = new ArrayList<String>();
-    int refusals = 0;
+    int rejections = 0;
     try (Connection connection = Bytecode.openWithTables()) {
       for (long seed = 0; seed < 3_000; seed++) {
         var random = new Random(seed);
         String sql = mutated(statements.get(random.nextInt(statements.size())), random);
-        String expected = refusal(connection, sql);
-        String actual = ours(sql);
-        refusals += expected != null && !expected.isEmpty() ? 1 : 0;
+        String expected = sqliteError(connection, sql);
+        String actual = parserError(sql);
+        rejections += expected != null && !expected.isEmpty() ? 1 : 0;
         // An empty string means a non-syntax error, in which case the syntax may or may not be
         // valid.
         if (expected == null
@@ -117,6 +117,6 @@ class MalformedSqlTest {
       }
     }
     assertThat(differences).isEmpty();
-    assertThat(refusals).isGreaterThan(500);
+    assertThat(rejections).isGreaterThan(500);
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class PrinterTest {
   @Test
-  void everyTreeReadsAsItIsWritten() {
+  void randomTreesRoundTripThroughPrinterAndParser() {
     for (long seed = 0; seed < 1_000; seed++) {
       Select select = new RandomTrees(new Random(seed)).select(3);
       String sql = select.sql();
@@ -19,7 +19,7 @@ class PrinterTest {
 
   /// Compares with a fully parenthesized form, which does not depend on any precedence rule.
   @Test
-  void sqliteNeedsNoMoreParenthesesThanAreWritten() {
+  void minimalParenthesesPreserveMeaningInSqlite() {
     int compared = 0;
     try (Connection connection = Connection.openMemory()) {
       connection.exec("CREATE TABLE t (id, name, age)");
@@ -34,8 +34,8 @@ class PrinterTest {
           assertThat(Bytecode.of(connection, "SELECT " + expression.sql() + from))
               .as("seed " + seed + ": " + expression.sql() + "\n is " + explicit)
               .isEqualTo(expected);
-        } catch (SqliteException refused) {
-          assertThat(refused.message()).as("seed " + seed).contains("row value");
+        } catch (SqliteException rejected) {
+          assertThat(rejected.message()).as("seed " + seed).contains("row value");
         }
       }
     }

@@ -23,37 +23,37 @@ final class RandomQueries {
   }
 
   Select select(int depth) {
-    boolean compound = depth > 0 && chance(8);
+    boolean compound = depth > 0 && oneIn(8);
     int width = compound ? 1 : 0;
     Select.Plain plain = plain(depth, width);
     List<Select.Arm> arms =
         compound
             ? List.of(new Select.Arm(Select.Combination.UNION_ALL, plain(depth, width), Span.MADE))
             : List.of();
-    With with = depth > 0 && chance(4) ? with(depth - 1) : null;
+    With with = depth > 0 && oneIn(4) ? with(depth - 1) : null;
     List<OrderTerm> orderBy =
-        arms.isEmpty() && chance(4) ? List.of(new OrderTerm(expression(depth - 1))) : List.of();
+        arms.isEmpty() && oneIn(4) ? List.of(new OrderTerm(expression(depth - 1))) : List.of();
     return new Select(
         with,
         plain,
         arms,
         orderBy,
-        chance(8) ? new Select.Limit(Literal.integer(1), null) : null,
+        oneIn(8) ? new Select.Limit(Literal.integer(1), null) : null,
         Span.MADE);
   }
 
   private With with(int depth) {
     var tables = new ArrayList<With.Table>();
-    for (String name : chance(2) ? List.of("a") : List.of("a", "b")) {
+    for (String name : oneIn(2) ? List.of("a") : List.of("a", "b")) {
       tables.add(
           new With.Table(
               Name.of(name),
-              chance(4) ? List.of(Name.of("k")) : List.of(),
+              oneIn(4) ? List.of(Name.of("k")) : List.of(),
               With.Materialized.DEFAULT,
               select(depth),
               Span.MADE));
     }
-    return new With(chance(2), tables, Span.MADE);
+    return new With(oneIn(2), tables, Span.MADE);
   }
 
   /// @param width the number of result columns; 0 for any
@@ -61,52 +61,52 @@ final class RandomQueries {
     var columns = new ArrayList<ResultColumn>();
     for (int i = width == 0 ? 1 + random.nextInt(2) : width; i > 0; i--) {
       columns.add(
-          width == 0 && chance(4)
+          width == 0 && oneIn(4)
               ? star()
               : new ResultColumn.Single(expression(depth - 1), alias()));
     }
     var joins = new ArrayList<Join>();
-    while (chance(3)) {
+    while (oneIn(3)) {
       joins.add(join(depth));
     }
     return new Select.Plain(
         false,
         columns,
         new From(source(depth), joins, Span.MADE),
-        chance(2) ? expression(depth - 1) : null,
-        chance(8) ? List.of(expression(0)) : List.of(),
+        oneIn(2) ? expression(depth - 1) : null,
+        oneIn(8) ? List.of(expression(0)) : List.of(),
         null,
         List.of(),
         Span.MADE);
   }
 
   private ResultColumn star() {
-    return chance(2)
+    return oneIn(2)
         ? new ResultColumn.All(Span.MADE)
         : new ResultColumn.AllOf(any(ALIASES), Span.MADE);
   }
 
   private Join join(int depth) {
     Join.Kind kind = List.of(Join.Kind.values()).get(random.nextInt(5));
-    boolean natural = chance(6);
+    boolean natural = oneIn(6);
     Join.Condition condition =
-        natural || chance(3)
+        natural || oneIn(3)
             ? null
-            : chance(2)
+            : oneIn(2)
                 ? new Join.On(expression(depth - 1))
                 : new Join.Using(List.of(Name.of("id")), Span.MADE);
     return new Join(kind, natural, source(depth), condition, Span.MADE);
   }
 
   private Source source(int depth) {
-    if (depth > 0 && chance(4)) {
+    if (depth > 0 && oneIn(4)) {
       return new Source.Subselect(select(depth - 1), alias());
     }
-    if (depth > 0 && chance(8)) {
+    if (depth > 0 && oneIn(8)) {
       var from = new From(source(depth - 1), List.of(join(depth - 1)), Span.MADE);
       return new Source.Group(from, alias(), Span.MADE);
     }
-    return new Source.Table(chance(8) ? Name.of("main") : null, any(TABLES), alias());
+    return new Source.Table(oneIn(8) ? Name.of("main") : null, any(TABLES), alias());
   }
 
   private Expression expression(int depth) {
@@ -123,14 +123,14 @@ final class RandomQueries {
   }
 
   private @Nullable Name alias() {
-    return chance(2) ? any(ALIASES) : null;
+    return oneIn(2) ? any(ALIASES) : null;
   }
 
   private Name any(List<String> names) {
     return Name.of(names.get(random.nextInt(names.size())));
   }
 
-  private boolean chance(int oneOf) {
-    return random.nextInt(oneOf) == 0;
+  private boolean oneIn(int n) {
+    return random.nextInt(n) == 0;
   }
 }

@@ -32,11 +32,11 @@ final class RandomTrees {
     Select.Core last = arms.isEmpty() ? core : arms.getLast().core();
     boolean ordered = last instanceof Select.Plain;
     return new Select(
-        chance(6) && depth > 0 ? with(depth - 1) : null,
+        oneIn(6) && depth > 0 ? with(depth - 1) : null,
         core,
         arms,
         ordered ? some(depth, 3, () -> term(depth - 1)) : List.of(),
-        ordered && chance(4) ? limit(depth - 1) : null,
+        ordered && oneIn(4) ? limit(depth - 1) : null,
         Span.MADE);
   }
 
@@ -52,37 +52,37 @@ final class RandomTrees {
       case 7 ->
           new Expression.Like(
               expression(below),
-              chance(2),
+              oneIn(2),
               any(Expression.Like.Matcher.values()),
               expression(below),
-              chance(3) ? expression(below) : null,
+              oneIn(3) ? expression(below) : null,
               Span.MADE);
       case 8 ->
           new Expression.Between(
-              expression(below), chance(2), expression(below), expression(below), Span.MADE);
+              expression(below), oneIn(2), expression(below), expression(below), Span.MADE);
       case 9 ->
           new Expression.InList(
-              expression(below), chance(2), some(depth, 2, () -> expression(below)), Span.MADE);
+              expression(below), oneIn(2), some(depth, 2, () -> expression(below)), Span.MADE);
       case 10 -> new Expression.Collate(expression(below), name(), Span.MADE);
       case 11 -> new Expression.Cast(expression(below), "DECIMAL(10, 2)", Span.MADE);
       case 12 -> new Expression.Row(List.of(expression(below), expression(below)), Span.MADE);
       case 13 ->
           new Expression.Case(
-              chance(2) ? expression(below) : null,
+              oneIn(2) ? expression(below) : null,
               List.of(new Expression.When(expression(below), expression(below), Span.MADE)),
-              chance(2) ? expression(below) : null,
+              oneIn(2) ? expression(below) : null,
               Span.MADE);
       case 14 -> call(below);
-      case 15 -> new Expression.InSelect(expression(below), chance(2), select(below), Span.MADE);
+      case 15 -> new Expression.InSelect(expression(below), oneIn(2), select(below), Span.MADE);
       case 16 ->
-          chance(2) ? new Expression.Exists(select(below)) : new Expression.Subquery(select(below));
+          oneIn(2) ? new Expression.Exists(select(below)) : new Expression.Subquery(select(below));
       default ->
           new Expression.InTable(
               expression(below),
-              chance(2),
-              chance(2) ? Name.of("main") : null,
+              oneIn(2),
+              oneIn(2) ? Name.of("main") : null,
               name(),
-              chance(2) ? some(depth, 2, () -> expression(below)) : null,
+              oneIn(2) ? some(depth, 2, () -> expression(below)) : null,
               Span.MADE);
     };
   }
@@ -101,15 +101,15 @@ final class RandomTrees {
   }
 
   private Expression call(int depth) {
-    boolean star = chance(4);
+    boolean star = oneIn(4);
     return new Expression.Call(
         any(Name.of("count"), Name.of("max"), Name.of("my fun")),
         star,
-        !star && chance(4),
+        !star && oneIn(4),
         star ? List.of() : some(depth, 2, () -> expression(depth)),
         star ? List.of() : some(depth, 6, () -> term(depth)),
-        chance(5) ? expression(depth) : null,
-        chance(5) ? window(depth) : chance(6) ? new Over.Named(name(), Span.MADE) : null,
+        oneIn(5) ? expression(depth) : null,
+        oneIn(5) ? window(depth) : oneIn(6) ? new Over.Named(name(), Span.MADE) : null,
         Span.MADE);
   }
 
@@ -118,30 +118,30 @@ final class RandomTrees {
         new Over.Frame(
             any(Over.Frame.Unit.values()),
             new Over.Bound(Over.Bound.Kind.PRECEDING, expression(depth), Span.MADE),
-            chance(2) ? new Over.Bound(Over.Bound.Kind.CURRENT_ROW, null, Span.MADE) : null,
+            oneIn(2) ? new Over.Bound(Over.Bound.Kind.CURRENT_ROW, null, Span.MADE) : null,
             any(Over.Frame.Exclude.values()),
             Span.MADE);
     return new Over.Window(
-        chance(3) ? name() : null,
+        oneIn(3) ? name() : null,
         some(depth, 3, () -> expression(depth)),
         some(depth, 3, () -> term(depth)),
-        chance(2) ? frame : null,
+        oneIn(2) ? frame : null,
         Span.MADE);
   }
 
   private OrderTerm term(int depth) {
-    return new OrderTerm(expression(depth), chance(2), any(OrderTerm.Nulls.values()), Span.MADE);
+    return new OrderTerm(expression(depth), oneIn(2), any(OrderTerm.Nulls.values()), Span.MADE);
   }
 
   private Select.Limit limit(int depth) {
-    boolean offset = chance(2);
+    boolean offset = oneIn(2);
     return new Select.Limit(
-        expression(depth), offset ? expression(depth) : null, offset && chance(2), Span.MADE);
+        expression(depth), offset ? expression(depth) : null, offset && oneIn(2), Span.MADE);
   }
 
   private With with(int depth) {
     return new With(
-        chance(2),
+        oneIn(2),
         List.of(
             new With.Table(
                 name(),
@@ -153,7 +153,7 @@ final class RandomTrees {
   }
 
   private Select.Core core(int depth) {
-    if (chance(8)) {
+    if (oneIn(8)) {
       return new Select.Values(
           List.of(
               new Select.Tuple(List.of(expression(depth - 1)), Span.MADE),
@@ -163,12 +163,12 @@ final class RandomTrees {
     var columns = new ArrayList<>(some(depth, 2, () -> column(depth - 1)));
     columns.add(column(depth - 1));
     return new Select.Plain(
-        chance(5),
+        oneIn(5),
         columns,
-        chance(4) ? null : from(depth - 1),
-        chance(2) ? expression(depth - 1) : null,
+        oneIn(4) ? null : from(depth - 1),
+        oneIn(2) ? expression(depth - 1) : null,
         some(depth, 4, () -> expression(depth - 1)),
-        chance(6) ? expression(depth - 1) : null,
+        oneIn(6) ? expression(depth - 1) : null,
         some(depth, 8, () -> new Select.NamedWindow(name(), window(depth - 1), Span.MADE)),
         Span.MADE);
   }
@@ -177,7 +177,7 @@ final class RandomTrees {
     return switch (random.nextInt(6)) {
       case 0 -> new ResultColumn.All(Span.MADE);
       case 1 -> new ResultColumn.AllOf(name(), Span.MADE);
-      default -> new ResultColumn.Single(expression(depth), chance(2) ? name() : null);
+      default -> new ResultColumn.Single(expression(depth), oneIn(2) ? name() : null);
     };
   }
 
@@ -186,19 +186,19 @@ final class RandomTrees {
   }
 
   private Join join(int depth) {
-    boolean natural = chance(4);
+    boolean natural = oneIn(4);
     Join.Condition condition =
-        natural || chance(3)
+        natural || oneIn(3)
             ? null
-            : chance(2)
+            : oneIn(2)
                 ? new Join.On(expression(depth))
                 : new Join.Using(List.of(name(), name()), Span.MADE);
     return new Join(any(Join.Kind.values()), natural, source(depth), condition, Span.MADE);
   }
 
   private Source source(int depth) {
-    Name alias = chance(2) ? name() : null;
-    Name schema = chance(4) ? Name.of("main") : null;
+    Name alias = oneIn(2) ? name() : null;
+    Name schema = oneIn(4) ? Name.of("main") : null;
     return switch (depth <= 0 ? 0 : random.nextInt(5)) {
       case 1 -> new Source.Subselect(select(depth - 1), alias);
       case 2 -> new Source.Group(from(depth - 1), alias, Span.MADE);
@@ -222,15 +222,15 @@ final class RandomTrees {
     return Name.of(any(NAMES.toArray(new String[0])));
   }
 
-  private boolean chance(int oneOf) {
-    return random.nextInt(oneOf) == 0;
+  private boolean oneIn(int n) {
+    return random.nextInt(n) == 0;
   }
 
   /// Returns up to two generated items, usually none.
-  private <T> List<T> some(int depth, int oneOf, Supplier<T> maker) {
+  private <T> List<T> some(int depth, int n, Supplier<T> generator) {
     var list = new ArrayList<T>();
-    while (depth > 0 && list.size() < 2 && chance(oneOf)) {
-      list.add(maker.get());
+    while (depth > 0 && list.size() < 2 && oneIn(n)) {
+      list.add(generator.get());
     }
     return list;
   }

@@ -34,15 +34,15 @@ class ResolverTest {
   ///
   ///
   /// @param reads entries of the form `table.column` or `table.`
-  private record Asked(Set<String> reads, Set<String> functions) {
-    static Asked of(String sql) {
-      var asked = new Asked(new TreeSet<>(), new TreeSet<>());
+  private record AuthorizerCalls(Set<String> reads, Set<String> functions) {
+    static AuthorizerCalls of(String sql) {
+      var authorized = new AuthorizerCalls(new TreeSet<>(), new TreeSet<>());
       CONNECTION.authorizer(
           (action, first, second, _, _) -> {
             switch (action) {
               case READ ->
-                  asked.reads.add(first + "." + ("ROWID".equals(second) ? "rowid" : second));
-              case FUNCTION -> asked.functions.add(String.valueOf(second));
+                  authorized.reads.add(first + "." + ("ROWID".equals(second) ? "rowid" : second));
+              case FUNCTION -> authorized.functions.add(String.valueOf(second));
               default -> {}
             }
             return Verdict.ALLOW;
@@ -52,7 +52,7 @@ class ResolverTest {
       } finally {
         CONNECTION.authorizer(null);
       }
-      return asked;
+      return authorized;
     }
   }
 
@@ -81,7 +81,7 @@ class ResolverTest {
     Select select = Sql.parseSelect(sql);
     Resolution resolution = Resolver.resolve(select, CATALOG);
     Set<String> reads = reads(resolution);
-    Asked asked = Asked.of(sql);
+    AuthorizerCalls authorized = AuthorizerCalls.of(sql);
     // SQLite also reports views, CTEs and the function that merges columns in outer joins.
     var others = new TreeSet<>(Set.of("adults"));
     select.walk(
@@ -91,18 +91,18 @@ class ResolverTest {
           }
           return true;
         });
-    asked.reads().removeIf(read -> others.contains(read.substring(0, read.indexOf('.'))));
-    asked.functions().remove("coalesce");
-    asked
+    authorized.reads().removeIf(read -> others.contains(read.substring(0, read.indexOf('.'))));
+    authorized.functions().remove("coalesce");
+    authorized
         .reads()
-        .addAll(asked.reads().stream().map(read -> read.replaceFirst("\\..*", ".")).toList());
+        .addAll(authorized.reads().stream().map(read -> read.replaceFirst("\\..*", ".")).toList());
     if (hasGroup(select)) { // SQLite reads all columns of a parenthesized join
-      asked.reads().removeIf(read -> !read.endsWith("."));
+      authorized.reads().removeIf(read -> !read.endsWith("."));
     }
-    assertThat(resolution.functions()).isEqualTo(asked.functions());
-    assertThat(reads).containsAll(asked.reads());
+    assertThat(resolution.functions()).isEqualTo(authorized.functions());
+    assertThat(reads).containsAll(authorized.reads());
     if (!sql.contains("USING") && !sql.contains("NATURAL") && !hasGroup(select)) {
-      assertThat(reads).isEqualTo(asked.reads());
+      assertThat(reads).isEqualTo(authorized.reads());
     }
   }
 
@@ -112,13 +112,13 @@ class ResolverTest {
   }
 
   @Test
-  void randomNamesStandForWhatTheyStandForInSqlite() {
+  void resolvesRandomQueriesLikeSqlite() {
     int compared = 0;
     for (long seed = 0; seed < 8_000; seed++) {
       String sql = new RandomQueries(new Random(seed)).select(2).sql();
       try {
         CONNECTION.prepare(sql).close();
-      } catch (SqliteException refused) {
+      } catch (SqliteException rejected) {
         continue;
       }
       compared++;
@@ -149,7 +149,9 @@ class ResolverTest {
                 use == null
                     ? column.sql()
                     : (use.correlated() ? "^" : "")
-                        + use.sources().stream().map(ResolverTest::called).collect(joining("+"))
+                        + use.sources().stream()
+                            .map(ResolverTest::exposedName)
+                            .collect(joining("+"))
                         + "."
                         + use.name());
           }
@@ -158,9 +160,9 @@ class ResolverTest {
     return columns;
   }
 
-  private static String called(Source source) {
+  private static String exposedName(Source source) {
     return source instanceof Source.Table table
-        ? table.calledAs().text()
+        ? table.exposedName().text()
         : Objects.requireNonNull(source.alias()).text();
   }
 
@@ -170,7 +172,7 @@ class ResolverTest {
       quoteCharacter = '~',
       value = {
         "SELECT NAME, U.\"Age\" FROM Users u | u.name, u.age",
-        "SELECT name, \"nobody\", true FROM users | users.name, \"nobody\", true",
+        "SELECT name, \"missing\", true FROM users | users.name, \"missing\", true",
         "SELECT oid, u.rowid FROM users u | u.id, u.id",
         "SELECT rowid FROM orgs JOIN kv | orgs.id",
         "SELECT _rowid_ FROM checked | checked.rowid",
@@ -194,21 +196,21 @@ class ResolverTest {
   }
 
   @Test
-  void everyOccurrenceOfATableIsOfItsOwn() {
+  void tracksEachTableOccurrenceSeparately() {
     Select select = Sql.parseSelect("SELECT a.name FROM users a JOIN users b ON a.id = b.age");
     Resolution resolution = Resolver.resolve(select, CATALOG);
     From from = Objects.requireNonNull(((Select.Plain) select.core()).from());
     assertThat(resolution.tables())
-        .extracting(TableUse::place)
+        .extracting(TableUse::reference)
         .hasSize(2)
-        .allMatch(place -> from.sources().stream().anyMatch(source -> source == place));
+        .allMatch(reference -> from.sources().stream().anyMatch(source -> source == reference));
     assertThat(resolution.tables())
         .extracting(TableUse::columns)
         .containsExactly(Set.of("id", "name"), Set.of("age"));
   }
 
   @Test
-  void tablesOfViewsNameTheViewThatTheQueryNames() {
+  void tableReadThroughViewsReportsOutermostView() {
     CONNECTION.exec("CREATE TEMP VIEW named AS SELECT called FROM main.adults");
     assertThat(resolve("SELECT * FROM named JOIN ids").tables())
         .extracting(use -> use.view() + " " + use.table().name() + " " + use.columns().size())
@@ -225,7 +227,7 @@ class ResolverTest {
         "SELECT * FROM ids JOIN checked ON 1 JOIN (SELECT 1 AS id) USING (id) | id, checked.a",
         "SELECT * FROM generate_series(1, 2) | generate_series.value",
       })
-  void aStarIsExpandedAsSqliteDoes(String sql, String expected) {
+  void expandsStarLikeSqlite(String sql, String expected) {
     Select select = Sql.parseSelect(sql);
     ResultColumn star = ((Select.Plain) select.core()).columns().getFirst();
     assertThat(Resolver.resolve(select, CATALOG).expanded(star).stream().map(Node::sql))
@@ -252,15 +254,17 @@ class ResolverTest {
         "SELECT id FROM (SELECT id FROM users WHERE u.age = 1), users u",
         "WITH a AS (SELECT * FROM b), b AS (SELECT * FROM a) SELECT * FROM a",
       })
-  void namesThatStandForNothingAreRefusedAsSqliteRefusesThem(String sql) {
-    String refusal =
+  void rejectsUnresolvedNamesWithSqliteMessage(String sql) {
+    String sqliteMessage =
         org.assertj.core.api.Assertions.catchThrowable(() -> CONNECTION.prepare(sql).close())
             .getMessage();
-    assertThatThrownBy(() -> resolve(sql)).isInstanceOf(UnknownName.class).hasMessage(refusal);
+    assertThatThrownBy(() -> resolve(sql))
+        .isInstanceOf(UnknownName.class)
+        .hasMessage(sqliteMessage);
   }
 
   @Test
-  void whatDoublesWithEveryStepIsRefused() {
+  void rejectsExponentialGrowthOfColumnsAndViews() {
     var columns = new StringBuilder("WITH t0 AS (SELECT 1 AS a, 2 AS a)");
     for (int i = 1; i < 40; i++) {
       columns.append(", t%d AS (SELECT * FROM t%d, t%2$d)".formatted(i, i - 1));

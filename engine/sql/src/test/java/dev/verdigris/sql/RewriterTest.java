@@ -18,21 +18,21 @@ class RewriterTest {
 
   @ParameterizedTest
   @MethodSource("selects")
-  void withoutChangesItCopies(String sql) {
+  void defaultRewriterCopiesTree(String sql) {
     Select select = Sql.parseSelect(sql);
     assertThat(new Rewriter().select(select)).isEqualTo(select);
   }
 
   @Test
   void literalsBecomeParametersAndColumnsKeepTheirNames() {
-    var taken = new ArrayList<String>();
+    var literals = new ArrayList<String>();
     var rewriter =
         new Rewriter() {
           @Override
           public Expression expression(Expression expression) {
             if (expression instanceof Literal literal) {
-              taken.add(literal.text());
-              return new Parameter(taken.size());
+              literals.add(literal.text());
+              return new Parameter(literals.size());
             }
             return super.expression(expression);
           }
@@ -44,11 +44,11 @@ class RewriterTest {
         .isEqualTo(
             "SELECT age + ?1 AS \"age+1\""
                 + " FROM users AS u LEFT JOIN orders AS o ON total > ?2 WHERE name = ?3");
-    assertThat(taken).containsExactly("1", "5", "'a'");
+    assertThat(literals).containsExactly("1", "5", "'a'");
   }
 
   @Test
-  void aQueryIsEditedByItsParts() {
+  void withMethodsEditQuery() {
     Select select =
         Sql.parseSelect(
             "SELECT a FROM t LEFT JOIN u ON t.id = u.t WHERE a = 1 OR b = 2 ORDER BY a");

@@ -22,10 +22,10 @@ class SelectTest {
 
   @ParameterizedTest
   @MethodSource("selects")
-  void whatIsWrittenMeansWhatWasRead(String sql) {
-    String written = Sql.parseSelect(sql).sql();
-    assertThat(Bytecode.of(CONNECTION, written))
-        .as(written)
+  void printedQueryCompilesToSameBytecode(String sql) {
+    String printed = Sql.parseSelect(sql).sql();
+    assertThat(Bytecode.of(CONNECTION, printed))
+        .as(printed)
         .isEqualTo(Bytecode.of(CONNECTION, sql));
   }
 }

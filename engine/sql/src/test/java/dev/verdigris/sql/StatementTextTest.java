@@ -15,7 +15,7 @@ class StatementTextTest {
       """;
 
   @Test
-  void onlyTheSemicolonsBetweenStatementsPartThem() {
+  void splitsOnlyAtSemicolonsBetweenStatements() {
     assertThat(
             texts(
                 "SELECT ';' AS \"a;b\", [c;d], `e;f` /* ; */ -- ;\nFROM t; ;\n"
@@ -29,7 +29,7 @@ class StatementTextTest {
   }
 
   @Test
-  void aStatementIsClosedByItsSemicolonAlone() {
+  void statementIsClosedOnlyByTerminatingSemicolon() {
     assertThat(closed("SELECT 1")).isFalse();
     assertThat(closed("SELECT 1;")).isTrue();
     assertThat(closed("SELECT 'it;")).isFalse();
@@ -40,7 +40,7 @@ class StatementTextTest {
   }
 
   @Test
-  void theVerbSaysWhatAStatementDoes() {
+  void verbIsMainKeyword() {
     assertThat(verb("select 1")).isEqualTo("SELECT");
     assertThat(verb("WITH a(x) AS (SELECT 1), b AS (VALUES (1)) DELETE FROM c"))
         .isEqualTo("DELETE");
@@ -50,7 +50,7 @@ class StatementTextTest {
   }
 
   @Test
-  void parametersAreThoseThatSqliteSees() {
+  void findsParametersOutsideStringsAndComments() {
     assertThat(
             StatementText.split("SELECT ?, '?', ?2, :a, @b, $c::d(e), :a -- ?")
                 .getFirst()

@@ -21,27 +21,27 @@ final class Calls {
   /// @param name the lowercase function name
   /// @param call the call, with its arguments already translated
   Expression call(String name, Expression.Call call) {
-    Expression special = special(name, call);
+    Expression special = specialForm(name, call);
     if (special != null) {
-      translator.noteChange();
+      translator.markChanged();
       return special;
     }
     KnownFunction known = KnownFunction.of(name);
     if (known == null) {
-      return name.equals("sum") ? types.note(call, ofSum(call)) : call;
+      return name.equals("sum") ? types.record(call, sumType(call)) : call;
     }
-    if (known.ofCatalogs()) {
-      translator.noteCatalogs();
+    if (known.usesCatalogs()) {
+      translator.markUsesCatalogs();
     }
     TypeHint type = expectArguments(call.arguments(), known);
     if (known.sql() == null) {
-      return types.note(call, type);
+      return types.record(call, type);
     }
-    translator.noteChange();
-    return types.note(renamed(call, known.sql(), call.arguments()), type);
+    translator.markChanged();
+    return types.record(renamed(call, known.sql(), call.arguments()), type);
   }
 
-  private TypeHint ofSum(Expression.Call call) {
+  private TypeHint sumType(Expression.Call call) {
     if (call.arguments().isEmpty()) {
       return TypeHint.UNKNOWN;
     }
@@ -69,14 +69,14 @@ final class Calls {
     for (int i = 0; i < arguments.size(); i++) {
       String type = known.argument(i);
       if (type.equals("=")) {
-        types.alike(arguments);
+        types.unify(arguments);
       } else if (!type.equals("-")) {
         types.expect(arguments.get(i), Types.named(type));
       }
     }
     String result = known.result();
     return switch (result) {
-      case "=" -> types.alike(arguments);
+      case "=" -> types.unify(arguments);
       case "-" -> TypeHint.UNKNOWN;
       case "1", "2" -> {
         int index = result.charAt(0) - '1';
@@ -87,12 +87,12 @@ final class Calls {
   }
 
   /// Translates calls that need more than a rename. Returns null for all others.
-  private @Nullable Expression special(String name, Expression.Call call) {
+  private @Nullable Expression specialForm(String name, Expression.Call call) {
     List<Expression> arguments = call.arguments();
     int count = arguments.size();
     return switch (name) {
       case "array_agg" ->
-          types.note(
+          types.record(
               Casts.call(
                   "nullif", renamed(call, "json_group_array", arguments), Literal.text("[]")),
               new TypeHint.ArrayOf(types.of(arguments.getFirst())));
@@ -103,23 +103,23 @@ final class Calls {
                 Casts.call("json_array_length", arguments.getFirst()),
                 Literal.integer(0));
         boolean fromZero = name.equals("array_upper") && types.isVector(arguments.getFirst());
-        yield types.note(
+        yield types.record(
             !fromZero
                 ? length
                 : new Expression.Binary(length, BinaryOperator.MINUS, Literal.integer(1)),
             Types.INT4);
       }
       case "array_lower" ->
-          types.note(Literal.integer(types.isVector(arguments.getFirst()) ? 0 : 1), Types.INT4);
+          types.record(Literal.integer(types.isVector(arguments.getFirst()) ? 0 : 1), Types.INT4);
       case "array_append" ->
-          types.note(
+          types.record(
               Casts.call(
                   "json_insert", arguments.getFirst(), Literal.text("$[#]"), arguments.getLast()),
               types.of(arguments.getFirst()));
       case "string_agg" ->
           !call.distinct() || count < 2
               ? null
-              : types.note(
+              : types.record(
                   Casts.call(
                       "pg_array_to_string",
                       renamed(call, "json_group_array", arguments.subList(0, 1)),
@@ -128,48 +128,48 @@ final class Calls {
       case "position" -> {
         types.expect(arguments.getFirst(), Types.TEXT);
         types.expect(arguments.getLast(), Types.TEXT);
-        yield types.note(
+        yield types.record(
             Casts.call("instr", arguments.getLast(), arguments.getFirst()), Types.INT4);
       }
       case "substring" -> {
         types.expect(arguments.getFirst(), Types.TEXT);
         boolean pattern = count == 2 && types.of(arguments.getLast()).equals(Types.TEXT);
-        yield types.note(
+        yield types.record(
             renamed(call, pattern ? "pg_regexp_part" : "substr", arguments), Types.TEXT);
       }
       case "format" ->
           count > 0
                   && arguments.getFirst() instanceof Literal literal
-                  && isOfPostgres(literal.text())
-              ? types.note(renamed(call, "pg_format", arguments), Types.TEXT)
+                  && isPostgresFormat(literal.text())
+              ? types.record(renamed(call, "pg_format", arguments), Types.TEXT)
               : null;
       case "date_trunc" ->
           !types.name(types.of(arguments.get(Math.min(1, count - 1)))).equals("date")
               ? null
-              : types.note(
+              : types.record(
                   renamed(call, "pg_date_trunc", arguments), new TypeHint.Named("timestamptz"));
-      case "timezone" -> zoned(arguments.getFirst(), arguments.getLast());
+      case "timezone" -> atTimeZone(arguments.getFirst(), arguments.getLast());
       case "jsonb_set" ->
           arguments.get(Math.min(1, count - 1)) instanceof Literal literal
                   && literal.text().startsWith("'$")
               ? null
-              : types.note(renamed(call, "pg_json_set", arguments), Types.JSONB);
+              : types.record(renamed(call, "pg_json_set", arguments), Types.JSONB);
       default -> null;
     };
   }
 
   /// Returns whether a format string uses PostgreSQL's specifiers. SQLite's `format` uses those of
   /// C.
-  private static boolean isOfPostgres(String format) {
+  private static boolean isPostgresFormat(String format) {
     return format.contains("%I") || format.contains("%L") || format.contains("$s");
   }
 
   /// Translates `x AT TIME ZONE zone`, which converts from UTC to the zone, or from the zone to UTC
   /// if `x` has no time zone.
-  private Expression zoned(Expression zone, Expression time) {
+  private Expression atTimeZone(Expression zone, Expression time) {
     types.expect(zone, Types.TEXT);
     boolean fromZone = types.name(types.of(time)).equals("timestamp");
-    return types.note(
+    return types.record(
         Casts.call(fromZone ? "pg_from_zone" : "pg_to_zone", time, zone),
         fromZone ? new TypeHint.Named("timestamptz") : Types.TIMESTAMP);
   }

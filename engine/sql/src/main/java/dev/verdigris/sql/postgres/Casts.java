@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 /// Translates casts to preserve PostgreSQL's semantics. In SQLite, `CAST('a' AS JSON)` is the number
 /// 0.
 final class Casts {
-  private static final Set<String> TEXTS =
+  private static final Set<String> TEXT_TYPES =
       Set.of("text", "varchar", "bpchar", "name", "\"char\"", "citext", "xml");
-  private static final Set<String> INTEGERS = Set.of("int2", "int4", "int8", "oid", "xid");
-  private static final Set<String> CHECKED =
+  private static final Set<String> INTEGER_TYPES = Set.of("int2", "int4", "int8", "oid", "xid");
+  private static final Set<String> VALIDATED_TYPES =
       Set.of(
           "bool",
           "float4",
@@ -34,14 +34,14 @@ final class Casts {
           "macaddr");
 
   /// Types whose names mean the same in SQLite as in PostgreSQL.
-  private static final Set<String> OF_SQLITE =
+  private static final Set<String> SQLITE_TYPES =
       Set.of(
           "int2", "int4", "int8", "text", "varchar", "bpchar", "float4", "float8", "numeric",
           "blob");
 
   /// Object identifier types. Each has an `in` and an `out` function that convert between name and
   /// OID.
-  private static final Set<String> CATALOGS =
+  private static final Set<String> OID_TYPES =
       Set.of("regclass", "regtype", "regproc", "regnamespace", "regrole");
 
   private static final Pattern INTEGER = Pattern.compile("'\\s*(-?\\d{1,18})\\s*'");
@@ -56,13 +56,13 @@ final class Casts {
   }
 
   /// Returns whether SQLite can run `CAST(x AS type)` without translation.
-  static boolean isOfSqlite(String written) {
+  static boolean isNativeToSqlite(String written) {
     String name = Types.name(written);
-    return OF_SQLITE.contains(name)
-        || !INTEGERS.contains(name)
-            && !TEXTS.contains(name)
-            && !CHECKED.contains(name)
-            && !CATALOGS.contains(name)
+    return SQLITE_TYPES.contains(name)
+        || !INTEGER_TYPES.contains(name)
+            && !TEXT_TYPES.contains(name)
+            && !VALIDATED_TYPES.contains(name)
+            && !OID_TYPES.contains(name)
             && !name.endsWith("]")
             && !name.equals("json")
             && !name.equals("jsonb");
@@ -73,41 +73,41 @@ final class Casts {
   Expression cast(Expression operand, String written) {
     String name = Types.name(written);
     TypeHint type = Types.named(written);
-    if (CATALOGS.contains(name)) {
-      translator.noteCatalogs();
+    if (OID_TYPES.contains(name)) {
+      translator.markUsesCatalogs();
       types.expect(operand, Types.TEXT);
-      return types.note(number(operand, name), type);
+      return types.record(toOid(operand, name), type);
     }
     types.expect(operand, type);
     if (name.endsWith("]")) {
       // Catalog vectors have their own type and are indexed from 0, so they are left unchanged.
       return types.isVector(operand) || operand instanceof Expression.Parameter
           ? operand
-          : types.note(
+          : types.record(
               types.isArray(types.of(operand))
                   ? operand
                   : call("pg_cast", operand, Literal.text(name)),
               type);
     }
-    if (TEXTS.contains(name)) {
-      return types.note(text(operand, written), type);
+    if (TEXT_TYPES.contains(name)) {
+      return types.record(text(operand, written), type);
     }
-    if (INTEGERS.contains(name)) {
-      return types.note(integer(operand, name), type);
+    if (INTEGER_TYPES.contains(name)) {
+      return types.record(integer(operand, name), type);
     }
     if (name.equals("json") || name.equals("jsonb")) {
-      return types.note(call("json", operand), type);
+      return types.record(call("json", operand), type);
     }
-    if (!CHECKED.contains(name)) {
+    if (!VALIDATED_TYPES.contains(name)) {
       return operand; // a user-defined type, such as an enum or domain
     }
-    Expression made = call("pg_cast", operand, Literal.text(name));
+    Expression translated = call("pg_cast", operand, Literal.text(name));
     Matcher lengths = LENGTHS.matcher(written);
     if (name.equals("numeric") && lengths.find()) {
       String scale = lengths.group(2) == null ? "0" : lengths.group(2);
-      made = call("round", made, Literal.integer(Integer.parseInt(scale)));
+      translated = call("round", translated, Literal.integer(Integer.parseInt(scale)));
     }
-    return types.note(made, type);
+    return types.record(translated, type);
   }
 
   private Expression integer(Expression operand, String name) {
@@ -119,7 +119,7 @@ final class Casts {
     }
     TypeHint from = types.of(operand);
     boolean narrower = name.equals("int2") || name.equals("int4") && !from.equals(Types.INT4);
-    boolean integer = !narrower && (types.isInteger(from) || CATALOGS.contains(types.name(from)));
+    boolean integer = !narrower && (types.isInteger(from) || OID_TYPES.contains(types.name(from)));
     boolean decimal =
         operand instanceof Literal literal && literal.kind() == Literal.Kind.REAL
             || from.equals(Types.NUMERIC); // floats are instead rounded half to even
@@ -135,13 +135,13 @@ final class Casts {
     TypeHint from = types.of(operand);
     String name = types.name(from);
     Expression text =
-        CATALOGS.contains(name)
-            ? named(operand)
+        OID_TYPES.contains(name)
+            ? oidToName(operand)
             : operand instanceof Literal literal && literal.kind() == Literal.Kind.TEXT
                 ? operand
                 : name.isEmpty()
-                        || TEXTS.contains(name)
-                        || INTEGERS.contains(name)
+                        || TEXT_TYPES.contains(name)
+                        || INTEGER_TYPES.contains(name)
                         || operand instanceof Expression.Parameter
                     ? new Expression.Cast(operand, "TEXT", operand.span())
                     : call(
@@ -157,9 +157,9 @@ final class Casts {
   }
 
   /// Returns the OID that a cast such as `'name'::regclass` evaluates to.
-  private Expression number(Expression operand, String name) {
+  private Expression toOid(Expression operand, String name) {
     String from = types.name(types.of(operand));
-    boolean text = operand instanceof Expression.Parameter || TEXTS.contains(from);
+    boolean text = operand instanceof Expression.Parameter || TEXT_TYPES.contains(from);
     if (operand instanceof Literal literal) {
       Matcher digits = INTEGER.matcher(literal.text());
       return digits.matches()
@@ -171,13 +171,13 @@ final class Casts {
 
   /// Converts an object identifier to the name that clients see. Other values are returned
   /// unchanged.
-  Expression named(Expression value) {
+  Expression oidToName(Expression value) {
     String name = types.name(types.of(value));
-    if (!CATALOGS.contains(name)) {
+    if (!OID_TYPES.contains(name)) {
       return value;
     }
-    translator.noteCatalogs();
-    return types.note(call(name + "out", value), Types.TEXT);
+    translator.markUsesCatalogs();
+    return types.record(call(name + "out", value), Types.TEXT);
   }
 
   static Expression.Call call(String function, Expression... arguments) {

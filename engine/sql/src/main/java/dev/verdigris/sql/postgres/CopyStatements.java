@@ -34,10 +34,11 @@ final class CopyStatements {
   PostgresCommand copy() {
     script.skip(1);
     if (script.accept("(")) {
-      Run query = PostgresSql.run(script.part(), script.wasForeign(), schema);
+      Run query =
+          PostgresSql.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), schema);
       script.expect(")");
       script.expect("TO");
-      requireClient("STDOUT");
+      requireStandardStream("STDOUT");
       return new CopyOut(query, options());
     }
     boolean binary = script.accept("BINARY");
@@ -50,7 +51,7 @@ final class CopyStatements {
     if (!in) {
       script.expect("TO");
     }
-    requireClient(in ? "STDIN" : "STDOUT");
+    requireStandardStream(in ? "STDIN" : "STDOUT");
     Map<String, String> options = options();
     if (binary) {
       options.put("format", "binary");
@@ -60,9 +61,9 @@ final class CopyStatements {
         : new CopyOut(PostgresSql.run(rows(table, columns), true, schema), options);
   }
 
-  private void requireClient(String word) {
+  private void requireStandardStream(String word) {
     if (!script.accept(word)) {
-      throw new UnsupportedSql(
+      throw new UnsupportedSqlException(
           "COPY supports only STDIN and STDOUT; in psql, use" + " \\copy for local files");
     }
   }
@@ -111,7 +112,7 @@ final class CopyStatements {
       script.expect(")");
     }
     while (!script.atEnd()) {
-      former(options);
+      legacyOption(options);
     }
     return options;
   }
@@ -133,9 +134,9 @@ final class CopyStatements {
         .collect(Collectors.joining(","));
   }
 
-  private void former(Map<String, String> options) {
+  private void legacyOption(Map<String, String> options) {
     if (script.is("WHERE")) {
-      throw new UnsupportedSql("COPY ... WHERE is not supported; delete rows afterwards");
+      throw new UnsupportedSqlException("COPY ... WHERE is not supported; delete rows afterwards");
     }
     if (script.is("CSV") || script.is("BINARY")) {
       options.put("format", script.name());

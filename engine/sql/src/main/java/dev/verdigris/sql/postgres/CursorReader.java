@@ -40,8 +40,8 @@ final class CursorReader {
   }
 
   /// Parses and translates a statement that is embedded in another.
-  private Run part() {
-    return PostgresSql.run(script.part(), script.wasForeign(), schema);
+  private Run embeddedCommand() {
+    return PostgresSql.run(script.embeddedCommand(), script.usedPostgresOnlySyntax(), schema);
   }
 
   private PostgresCommand prepare() {
@@ -55,7 +55,7 @@ final class CursorReader {
       script.expect(")");
     }
     script.expect("AS");
-    return new Prepare(name, types, part());
+    return new Prepare(name, types, embeddedCommand());
   }
 
   private PostgresCommand execute() {
@@ -74,13 +74,14 @@ final class CursorReader {
     boolean hold = script.accept("WITH", "HOLD");
     script.accept("WITHOUT", "HOLD");
     script.expect("FOR");
-    return new Declare(name, hold, part());
+    return new Declare(name, hold, embeddedCommand());
   }
 
   private PostgresCommand fetch(boolean move) {
     script.skip(1);
     if (BACKWARDS.contains(script.word(0))) {
-      throw new UnsupportedSql("cursors are forward-only; use NEXT, FORWARD or a row count");
+      throw new UnsupportedSqlException(
+          "cursors are forward-only; use NEXT, FORWARD or a row count");
     }
     script.accept("FORWARD");
     long count = 1;
@@ -95,7 +96,7 @@ final class CursorReader {
 
   private static long count(String number) {
     if (!number.matches("\\d{1,18}")) {
-      throw new UnsupportedSql(
+      throw new UnsupportedSqlException(
           "cursors are forward-only; the row count must be a non-negative integer");
     }
     return Long.parseLong(number);

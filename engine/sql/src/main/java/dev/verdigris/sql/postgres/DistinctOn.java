@@ -57,25 +57,25 @@ final class DistinctOn {
   /// @param select the translation of [#rest]
   /// @param outputs its result columns
   /// @param translate translates a `DISTINCT ON` term
-  Select apply(Select select, List<Output> outputs, UnaryOperator<Expression> translated) {
+  Select apply(Select select, List<Output> outputs, UnaryOperator<Expression> translate) {
     var plain = (Select.Plain) select.core();
-    var shown = new ArrayList<ResultColumn>();
+    var resultColumns = new ArrayList<ResultColumn>();
     for (ResultColumn column : plain.columns()) {
       if (!(column instanceof ResultColumn.Single single)) {
-        throw new UnsupportedSql(
+        throw new UnsupportedSqlException(
             "DISTINCT ON with * is not supported; list the columns explicitly");
       }
-      String name = String.valueOf(outputs.get(shown.size()).name());
-      shown.add(new ResultColumn.Single(column(single.expression()), Name.of(name)));
+      String name = String.valueOf(outputs.get(resultColumns.size()).name());
+      resultColumns.add(new ResultColumn.Single(column(single.expression()), Name.of(name)));
     }
     List<Expression> partition = new ArrayList<>();
     for (Expression term : terms) {
-      Column column = ofResult(term);
-      partition.add(column != null ? column : column(translated.apply(term)));
+      Column column = resultColumnFor(term);
+      partition.add(column != null ? column : column(translate.apply(term)));
     }
     List<OrderTerm> orderBy = new ArrayList<>();
     for (OrderTerm term : select.orderBy()) {
-      Column column = ofResult(term.expression());
+      Column column = resultColumnFor(term.expression());
       orderBy.add(
           new OrderTerm(
               column != null ? column : column(term.expression()),
@@ -94,17 +94,19 @@ final class DistinctOn {
             new Over.Window(null, partition, orderBy, null, Span.MADE),
             Span.MADE);
     Select ranked =
-        reading(
+        selectFrom(
             plain.withColumns(computed),
             List.of(new ResultColumn.All(Span.MADE), new ResultColumn.Single(rank, RANK)),
             null);
     var isFirst =
         new Expression.Binary(
             new Column(null, null, RANK), BinaryOperator.EQUAL, Literal.integer(1));
-    return select.withCore(reading(ranked.core(), shown, isFirst).core()).withOrderBy(orderBy);
+    return select
+        .withCore(selectFrom(ranked.core(), resultColumns, isFirst).core())
+        .withOrderBy(orderBy);
   }
 
-  private static Select reading(
+  private static Select selectFrom(
       Select.Core inner, List<ResultColumn> columns, @Nullable Expression where) {
     var source = new Source.Subselect(new Select(inner), null);
     return new Select(new Select.Plain(columns, new From(source), where));
@@ -115,24 +117,24 @@ final class DistinctOn {
   ///
   /// @return the column by which the outer queries reference it
   private Column column(Expression expression) {
-    Column column = RowSets.column(null, computed.size());
+    Column column = SetReturningFunctions.column(null, computed.size());
     computed.add(new ResultColumn.Single(expression, column.name()));
     return column;
   }
 
   /// Returns the result column that a term references by position, alias or name, or null.
-  private @Nullable Column ofResult(Expression term) {
+  private @Nullable Column resultColumnFor(Expression term) {
     List<ResultColumn> columns = rest.columns();
     for (int i = 0; i < columns.size(); i++) {
       var single = (ResultColumn.Single) columns.get(i);
-      boolean meant =
+      boolean matches =
           term instanceof Literal literal && literal.text().equals(Integer.toString(i + 1))
               || term instanceof Column column
                   && column.table() == null
                   && column.name().is(single.alias())
               || term instanceof Column && term.equals(single.expression());
-      if (meant) {
-        return RowSets.column(null, i);
+      if (matches) {
+        return SetReturningFunctions.column(null, i);
       }
     }
     return null;

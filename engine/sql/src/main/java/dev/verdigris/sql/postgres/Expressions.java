@@ -12,7 +12,7 @@ import dev.verdigris.sql.Select;
 import dev.verdigris.sql.Source;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.Scope.Known;
+import dev.verdigris.sql.postgres.Scope.KnownColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -50,23 +50,23 @@ final class Expressions {
   }
 
   /// Converts a value to the form that clients see in a result.
-  Expression shown(Expression value) {
-    Expression shown = casts.named(value);
-    if (shown != value) {
-      translator.noteChange();
+  Expression forClient(Expression value) {
+    Expression converted = casts.oidToName(value);
+    if (converted != value) {
+      translator.markChanged();
     }
-    return shown;
+    return converted;
   }
 
-  Expression translated(Expression expression) {
+  Expression translate(Expression expression) {
     return switch (expression) {
       case Expression.Parameter parameter -> {
-        types.see(parameter);
+        types.registerParameter(parameter);
         yield parameter;
       }
       case Column column -> column(column);
       case Expression.Call call -> call(call);
-      default -> typed(translator.below(expression));
+      default -> inferType(translator.translateChildren(expression));
     };
   }
 
@@ -76,7 +76,7 @@ final class Expressions {
     Name name = column.name();
     boolean bare = column.table() == null && name.quotes() == Name.Quotes.NONE;
     if (bare && (name.is("true") || name.is("false"))) {
-      return types.note(column, Types.BOOL);
+      return types.record(column, Types.BOOL);
     }
     if (bare
         && BARE_FUNCTIONS.contains(name.folded())
@@ -86,17 +86,17 @@ final class Expressions {
             || translator.scope().relations().isEmpty())) {
       return call(new Expression.Call(Name.of(name.folded()), List.of()));
     }
-    Known known = translator.scope().find(column);
-    if (known != null && known.instead() != null) {
-      translator.noteChange();
-      return types.note(known.instead(), known.type());
+    KnownColumn known = translator.scope().find(column);
+    if (known != null && known.replacement() != null) {
+      translator.markChanged();
+      return types.record(known.replacement(), known.type());
     }
-    Expression made = column;
+    Expression translated = column;
     if (column.schema() != null && column.schema().is("public")) {
-      translator.noteChange();
-      made = new Column(null, column.table(), name, column.span());
+      translator.markChanged();
+      translated = new Column(null, column.table(), name, column.span());
     }
-    return known == null ? made : types.note(made, known.type());
+    return known == null ? translated : types.record(translated, known.type());
   }
 
   // Calls.
@@ -107,27 +107,27 @@ final class Expressions {
       return arrayOfRows(((Expression.Subquery) call.arguments().getFirst()).select());
     }
     if (name.equals("default")) {
-      throw new UnsupportedSql(
+      throw new UnsupportedSqlException(
           "DEFAULT is supported only in VALUES, for a column that is DEFAULT in every row; omit the"
               + " column instead");
     }
-    var made = (Expression.Call) translator.below(call);
+    var translated = (Expression.Call) translator.translateChildren(call);
     if (translator.sets() != null && call.over() == null) {
-      Expression array = RowSets.array(name, made.arguments(), types);
+      Expression array = SetReturningFunctions.array(name, translated.arguments(), types);
       if (array != null) {
-        translator.noteChange();
+        translator.markChanged();
         return translator.sets().add(array);
       }
     }
     if (Operators.isOperator(name)) {
-      translator.noteChange();
-      return operators.of(name, made.arguments());
+      translator.markChanged();
+      return operators.of(name, translated.arguments());
     }
-    return calls.call(name, made);
+    return calls.call(name, translated);
   }
 
   /// Translates a call whose arguments are already translated.
-  Expression called(Expression.Call call) {
+  Expression translateCall(Expression.Call call) {
     return calls.call(call.function().folded(), call);
   }
 
@@ -144,15 +144,15 @@ final class Expressions {
               ? single.alias()
               : single.expression() instanceof Column column
                   ? column.name()
-                  : RowSets.column(null, 0).name();
+                  : SetReturningFunctions.column(null, 0).name();
       var columns = new ArrayList<>(plain.columns());
       columns.set(0, new ResultColumn.Single(single.expression(), name));
       select = select.withCore(plain.withColumns(columns));
     }
     var rows = new Source.Subselect(select, null);
     var array = Casts.call("json_group_array", new Column(null, null, name));
-    translator.noteChange();
-    return types.note(
+    translator.markChanged();
+    return types.record(
         new Expression.Subquery(
             new Select(
                 new Select.Plain(
@@ -162,11 +162,11 @@ final class Expressions {
 
   // Types.
 
-  private Expression typed(Expression made) {
-    return switch (made) {
-      case Literal literal -> types.note(literal, ofLiteral(literal));
+  private Expression inferType(Expression translated) {
+    return switch (translated) {
+      case Literal literal -> types.record(literal, ofLiteral(literal));
       case Expression.CurrentTime now ->
-          types.note(
+          types.record(
               now,
               switch (now.part()) {
                 case DATE -> Types.DATE;
@@ -174,7 +174,7 @@ final class Expressions {
                 case TIMESTAMP -> new TypeHint.Named("timestamptz");
               });
       case Expression.Unary unary ->
-          types.note(
+          types.record(
               unary,
               switch (unary.operator()) {
                 case NOT -> Types.BOOL;
@@ -183,25 +183,25 @@ final class Expressions {
       case Expression.Binary binary -> binary(binary);
       case Expression.Like like -> like(like);
       case Expression.Between between -> {
-        types.alike(List.of(between.left(), between.low(), between.high()));
+        types.unify(List.of(between.left(), between.low(), between.high()));
         TypeHint type = types.of(between.left());
-        yield types.note(
+        yield types.record(
             new Expression.Between(
                 between.left(),
                 between.not(),
-                literals.fitted(between.low(), type),
-                literals.fitted(between.high(), type),
+                literals.coerce(between.low(), type),
+                literals.coerce(between.high(), type),
                 between.span()),
             Types.BOOL);
       }
       case Expression.InList in -> {
         in.items().forEach(item -> compare(in.left(), item));
         TypeHint type = types.of(in.left());
-        yield types.note(
+        yield types.record(
             new Expression.InList(
                 in.left(),
                 in.not(),
-                in.items().stream().map(item -> literals.fitted(item, type)).toList(),
+                in.items().stream().map(item -> literals.coerce(item, type)).toList(),
                 in.span()),
             Types.BOOL);
       }
@@ -210,18 +210,18 @@ final class Expressions {
         if (!outputs.isEmpty()) {
           types.expect(in.left(), outputs.getFirst().type());
         }
-        yield types.note(in, Types.BOOL);
+        yield types.record(in, Types.BOOL);
       }
-      case Expression.InTable in -> types.note(in, Types.BOOL);
-      case Expression.Exists exists -> types.note(exists, Types.BOOL);
+      case Expression.InTable in -> types.record(in, Types.BOOL);
+      case Expression.Exists exists -> types.record(exists, Types.BOOL);
       case Expression.Subquery subquery -> {
         List<Output> outputs = translator.outputs(subquery.select());
-        yield outputs.isEmpty() ? subquery : types.note(subquery, outputs.getFirst().type());
+        yield outputs.isEmpty() ? subquery : types.record(subquery, outputs.getFirst().type());
       }
-      case Expression.Case choice -> choice(choice);
+      case Expression.Case caseExpression -> caseExpression(caseExpression);
       case Expression.Cast cast -> cast(cast);
       case Expression.Collate collate ->
-          types.note(
+          types.record(
               BYTEWISE.contains(collate.collation().folded()) ? bytewise(collate) : collate,
               types.of(collate.left()));
       case Expression.Row _,
@@ -229,12 +229,12 @@ final class Expressions {
           Expression.Parameter _,
           Column _,
           Expression.Call _ ->
-          made;
+          translated;
     };
   }
 
   private Expression bytewise(Expression.Collate collate) {
-    translator.noteChange();
+    translator.markChanged();
     return new Expression.Collate(collate.left(), Name.of("BINARY"), collate.span());
   }
 
@@ -255,32 +255,32 @@ final class Expressions {
         compare(one.values().get(i), other.values().get(i));
       }
     } else {
-      types.alike(List.of(left, right));
+      types.unify(List.of(left, right));
     }
   }
 
   private Expression binary(Expression.Binary binary) {
-    Expression more = operators.binary(binary);
-    if (more != null) {
-      translator.noteChange();
-      return more;
+    Expression translated = operators.binary(binary);
+    if (translated != null) {
+      translator.markChanged();
+      return translated;
     }
     Expression left = binary.left();
     Expression right = binary.right();
     return switch (binary.operator()) {
       case EQUAL, NOT_EQUAL, IS, IS_NOT, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL -> {
         compare(left, right);
-        yield types.note(
+        yield types.record(
             new Expression.Binary(
-                literals.fitted(left, types.of(right)), binary.operator(),
-                literals.fitted(right, types.of(left)), binary.span()),
+                literals.coerce(left, types.of(right)), binary.operator(),
+                literals.coerce(right, types.of(left)), binary.span()),
             Types.BOOL);
       }
-      default -> types.note(binary, computed(binary.operator(), left, right));
+      default -> types.record(binary, resultType(binary.operator(), left, right));
     };
   }
 
-  private TypeHint computed(BinaryOperator operator, Expression left, Expression right) {
+  private TypeHint resultType(BinaryOperator operator, Expression left, Expression right) {
     return switch (operator) {
       case OR, AND -> {
         types.expect(left, Types.BOOL);
@@ -291,7 +291,7 @@ final class Expressions {
           Types.BOOL;
       case PLUS, MINUS, TIMES, DIVIDE, REMAINDER, BIT_AND, BIT_OR -> {
         compare(left, right);
-        yield types.ofNumbers(types.of(left), types.of(right));
+        yield types.arithmeticType(types.of(left), types.of(right));
       }
       case SHIFT_LEFT, SHIFT_RIGHT -> Types.INT8;
       case CONCAT -> {
@@ -314,10 +314,10 @@ final class Expressions {
             && like.escape() == null
             && !(like.pattern() instanceof Literal text && text.text().indexOf('\\') < 0);
     if (!escapes) {
-      return types.note(like, Types.BOOL);
+      return types.record(like, Types.BOOL);
     }
-    translator.noteChange();
-    return types.note(
+    translator.markChanged();
+    return types.record(
         new Expression.Like(
             like.left(),
             like.not(),
@@ -328,26 +328,26 @@ final class Expressions {
         Types.BOOL);
   }
 
-  private Expression choice(Expression.Case choice) {
+  private Expression caseExpression(Expression.Case caseExpression) {
     var results = new ArrayList<Expression>();
-    for (Expression.When when : choice.whens()) {
+    for (Expression.When when : caseExpression.whens()) {
       results.add(when.result());
-      if (choice.operand() != null) {
-        compare(choice.operand(), when.condition());
+      if (caseExpression.operand() != null) {
+        compare(caseExpression.operand(), when.condition());
       }
     }
-    if (choice.otherwise() != null) {
-      results.add(choice.otherwise());
+    if (caseExpression.otherwise() != null) {
+      results.add(caseExpression.otherwise());
     }
-    return types.note(choice, types.alike(results));
+    return types.record(caseExpression, types.unify(results));
   }
 
   private Expression cast(Expression.Cast cast) {
-    if (Casts.isOfSqlite(cast.type())) {
+    if (Casts.isNativeToSqlite(cast.type())) {
       types.expect(cast.operand(), Types.named(cast.type()));
-      return types.note(cast, Types.named(cast.type()));
+      return types.record(cast, Types.named(cast.type()));
     }
-    translator.noteChange();
+    translator.markChanged();
     return casts.cast(cast.operand(), cast.type());
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param arguments the argument types or symbols; the last one applies to all further arguments
 /// @param usesCatalogs whether it returns information about the database or the session
 record KnownFunction(
-    @Nullable String sql, String result, List<String> arguments, boolean ofCatalogs) {
+    @Nullable String sql, String result, List<String> arguments, boolean usesCatalogs) {
   /// Each line has the PostgreSQL name, the SQLite name (`.` if it is the same), the result type and
   /// the argument types. `=` is the common type of the arguments, `1` and `2` are the type of that
   /// argument, and `-` is unknown.
@@ -170,7 +170,7 @@ record KnownFunction(
       """;
 
   /// Database and session information functions, which keep their names, with their result types.
-  private static final String CATALOGS =
+  private static final String CATALOG_FUNCTIONS =
       """
       version text            current_setting text      set_config text
       current_schema text     current_schemas text[]    current_database text
@@ -207,7 +207,7 @@ record KnownFunction(
                       List.of(parts[3].split(",")),
                       false));
             });
-    String[] words = CATALOGS.strip().split("\\s+");
+    String[] words = CATALOG_FUNCTIONS.strip().split("\\s+");
     for (int i = 0; i < words.length; i += 2) {
       functions.put(words[i], new KnownFunction(null, words[i + 1], List.of("-"), true));
     }

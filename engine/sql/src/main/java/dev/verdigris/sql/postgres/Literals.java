@@ -20,7 +20,7 @@ final class Literals {
   private static final Pattern INTEGER = Pattern.compile("\\s*[+-]?\\d{1,18}\\s*");
   private static final Pattern NUMBER =
       Pattern.compile("\\s*[+-]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d{1,2})?\\s*");
-  private static final Pattern MOMENT =
+  private static final Pattern TIMESTAMP =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(?:\\.\\d{0,5}[1-9])?");
   private static final Pattern UUID =
       Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}");
@@ -33,23 +33,23 @@ final class Literals {
 
   /// Converts a string literal to the form stored in a column of this type. Other expressions are
   /// returned unchanged.
-  Expression fitted(Expression value, TypeHint type) {
+  Expression coerce(Expression value, TypeHint type) {
     if (!(value instanceof Literal literal) || literal.kind() != Literal.Kind.TEXT) {
       return value;
     }
     String text = literal.text().substring(1, literal.text().length() - 1);
     String name = translator.types.name(type);
     boolean isColumn = type instanceof TypeHint.Like;
-    Expression fitted =
+    Expression coerced =
         switch (name) {
-          case "bool" -> truth(literal, text.toLowerCase(Locale.ROOT));
+          case "bool" -> booleanValue(literal, text.toLowerCase(Locale.ROOT));
           case "blob", "bytea", "binary" -> bytes(literal, text);
           case "int8", "int4", "int2" ->
               !isColumn || INTEGER.matcher(text).matches() ? literal : cast(literal, name);
           case "float8", "float4", "numeric" ->
               !isColumn || NUMBER.matcher(text).matches() ? literal : cast(literal, name);
           case "date" -> isDate(text) ? literal : cast(literal, name);
-          case "timestamp", "timestamptz" -> isMoment(text) ? literal : cast(literal, name);
+          case "timestamp", "timestamptz" -> isTimestamp(text) ? literal : cast(literal, name);
           case "time", "timetz", "interval" -> cast(literal, name);
           case "uuid" -> UUID.matcher(text).matches() ? literal : cast(literal, name);
           case "json", "jsonb" -> isColumn ? cast(literal, name) : literal;
@@ -59,18 +59,18 @@ final class Literals {
                   : literal;
           default -> literal;
         };
-    if (fitted != literal) {
-      translator.noteChange();
-      translator.types.note(fitted, type);
+    if (coerced != literal) {
+      translator.markChanged();
+      translator.types.record(coerced, type);
     }
-    return fitted;
+    return coerced;
   }
 
   private static Expression cast(Literal literal, String type) {
     return Casts.call("pg_cast", literal, Literal.text(type));
   }
 
-  private static Expression truth(Literal literal, String word) {
+  private static Expression booleanValue(Literal literal, String word) {
     return TRUE.contains(word)
         ? Literal.integer(1)
         : FALSE.contains(word) ? Literal.integer(0) : cast(literal, "bool");
@@ -91,8 +91,8 @@ final class Literals {
     }
   }
 
-  private static boolean isMoment(String text) {
-    if (!MOMENT.matcher(text).matches()) {
+  private static boolean isTimestamp(String text) {
+    if (!TIMESTAMP.matcher(text).matches()) {
       return false;
     }
     try {

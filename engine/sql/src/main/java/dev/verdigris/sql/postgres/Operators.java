@@ -46,7 +46,7 @@ final class Operators {
     Expression right = arguments.getLast();
     return switch (operator) {
       case "::" -> casts.cast(left, text(right));
-      case "^" -> types.note(call("power", left, right), Types.FLOAT8);
+      case "^" -> types.record(call("power", left, right), Types.FLOAT8);
       case "[]" -> element(left, right);
       case "." -> new Expression.Binary(left, BinaryOperator.JSON_VALUE, right);
       case "~", "~*" -> matches(left, right, operator.endsWith("*"));
@@ -60,8 +60,8 @@ final class Operators {
       case "<@" -> contains(right, left);
       case "&&" -> bool(call("pg_overlaps", left, right));
       case "?" -> bool(call("pg_has_key", left, right));
-      case "#>" -> types.note(call("pg_path", left, right), Types.JSON);
-      case "#>>" -> types.note(call("pg_path_text", left, right), Types.TEXT);
+      case "#>" -> types.record(call("pg_path", left, right), Types.JSON);
+      case "#>>" -> types.record(call("pg_path_text", left, right), Types.TEXT);
       default -> quantified(operator, left, right);
     };
   }
@@ -72,18 +72,18 @@ final class Operators {
   }
 
   private Expression bool(Expression expression) {
-    return types.note(expression, Types.BOOL);
+    return types.record(expression, Types.BOOL);
   }
 
   private Expression not(Expression condition) {
     return bool(new Expression.Unary(UnaryOperator.NOT, condition));
   }
 
-  private Expression matches(Expression text, Expression pattern, boolean anyCase) {
+  private Expression matches(Expression text, Expression pattern, boolean ignoreCase) {
     types.expect(text, Types.TEXT);
     types.expect(pattern, Types.TEXT);
     return bool(
-        anyCase
+        ignoreCase
             ? call("pg_matches", text, pattern, Literal.text("i"))
             : call("pg_matches", text, pattern));
   }
@@ -110,30 +110,30 @@ final class Operators {
     return plain ? like(arguments) : bool(call("pg_ilike", arguments.toArray(Expression[]::new)));
   }
 
-  private Expression contains(Expression whole, Expression part) {
-    types.alike(List.of(whole, part));
-    return bool(call("pg_contains", whole, part));
+  private Expression contains(Expression container, Expression part) {
+    types.unify(List.of(container, part));
+    return bool(call("pg_contains", container, part));
   }
 
   // Arrays.
 
   private Expression array(List<Expression> elements) {
-    TypeHint element = types.alike(elements);
-    return types.note(
+    TypeHint element = types.unify(elements);
+    return types.record(
         call("json_array", elements.toArray(Expression[]::new)), new TypeHint.ArrayOf(element));
   }
 
   private Expression element(Expression array, Expression index) {
     types.expect(index, Types.INT4);
-    Expression place = types.isVector(array) ? index : before(index);
-    return types.note(
-        new Expression.Binary(array, BinaryOperator.JSON_VALUE, place),
-        Types.shownElement(types.of(array)));
+    Expression zeroBased = types.isVector(array) ? index : toZeroBased(index);
+    return types.record(
+        new Expression.Binary(array, BinaryOperator.JSON_VALUE, zeroBased),
+        Types.reportedElement(types.of(array)));
   }
 
   /// Converts PostgreSQL's 1-based index to a 0-based one. Index 0 becomes NULL, because -1 would
   /// select the last element in SQLite.
-  private static Expression before(Expression index) {
+  private static Expression toZeroBased(Expression index) {
     if (index instanceof Literal literal && literal.text().matches("[1-9]\\d{0,8}")) {
       return Literal.integer(Integer.parseInt(literal.text()) - 1);
     }
@@ -147,14 +147,14 @@ final class Operators {
   private Expression quantified(String operator, Expression left, Expression array) {
     boolean any = operator.endsWith(" any");
     if (!any && !operator.endsWith(" all")) {
-      throw new UnsupportedSql("the operator " + operator + " is not supported");
+      throw new UnsupportedSqlException("the operator " + operator + " is not supported");
     }
-    String sign = operator.substring(0, operator.length() - 4);
+    String comparison = operator.substring(0, operator.length() - 4);
     types.expect(array, new TypeHint.ArrayOf(types.of(left)));
     types.expect(left, Types.element(types.of(array)));
-    boolean in = any && sign.equals("=");
-    if (!in && (any || !sign.equals("<>"))) {
-      return bool(call(any ? "pg_any" : "pg_all", left, Literal.text(sign), array));
+    boolean in = any && comparison.equals("=");
+    if (!in && (any || !comparison.equals("<>"))) {
+      return bool(call(any ? "pg_any" : "pg_all", left, Literal.text(comparison), array));
     }
     if (array instanceof Expression.Call call && call.function().is("json_array")) {
       return bool(new Expression.InList(left, !in, call.arguments(), Span.MADE));
@@ -164,10 +164,13 @@ final class Operators {
 
   private static Select elements(Expression array) {
     var rows =
-        new Source.Function(null, Name.of(RowSets.FUNCTION), List.of(array), null, Span.MADE);
+        new Source.Function(
+            null, Name.of(SetReturningFunctions.FUNCTION), List.of(array), null, Span.MADE);
     return new Select(
         new Select.Plain(
-            List.of(new ResultColumn.Single(RowSets.column(null, 0), null)), new From(rows), null));
+            List.of(new ResultColumn.Single(SetReturningFunctions.column(null, 0), null)),
+            new From(rows),
+            null));
   }
 
   // SQLite operators with additional meanings in PostgreSQL.
@@ -178,28 +181,29 @@ final class Operators {
     Expression right = binary.right();
     TypeHint leftType = types.of(left);
     TypeHint rightType = types.of(right);
-    boolean times = types.isTime(leftType) || types.isTime(rightType);
+    boolean temporal = types.isTime(leftType) || types.isTime(rightType);
     return switch (binary.operator()) {
-      case PLUS -> times ? plus(left, right) : null;
+      case PLUS -> temporal ? plus(left, right) : null;
       case MINUS ->
-          times
+          temporal
               ? minus(left, right)
               : types.isJsonb(leftType)
-                  ? types.note(call("pg_json_remove", left, right), leftType)
+                  ? types.record(call("pg_json_remove", left, right), leftType)
                   : null;
-      case TIMES -> !times ? null : types.note(call("pg_multiply", left, right), Types.INTERVAL);
+      case TIMES ->
+          !temporal ? null : types.record(call("pg_multiply", left, right), Types.INTERVAL);
       case DIVIDE ->
-          times
-              ? types.note(call("pg_divide", left, right), Types.INTERVAL)
+          temporal
+              ? types.record(call("pg_divide", left, right), Types.INTERVAL)
               : leftType.equals(Types.NUMERIC) || rightType.equals(Types.NUMERIC)
                   ? quotient(left, right)
                   : null;
       case CONCAT ->
           types.isArray(leftType) || types.isArray(rightType)
-              ? types.note(
+              ? types.record(
                   call("pg_array_cat", left, right), types.isArray(leftType) ? leftType : rightType)
               : types.isJsonb(leftType) || types.isJsonb(rightType)
-                  ? types.note(call("pg_json_concat", left, right), Types.JSONB)
+                  ? types.record(call("pg_json_concat", left, right), Types.JSONB)
                   : null;
       default -> null;
     };
@@ -207,7 +211,7 @@ final class Operators {
 
   /// Forces real division for `numeric` operands, which SQLite may store as integers.
   private Expression quotient(Expression left, Expression right) {
-    return types.note(
+    return types.record(
         new Expression.Binary(
             new Expression.Cast(left, "REAL", left.span()), BinaryOperator.DIVIDE, right),
         Types.FLOAT8);
@@ -217,7 +221,7 @@ final class Operators {
     types.expect(left, types.isTime(types.of(right)) ? Types.INTERVAL : types.of(right));
     boolean date = types.name(types.of(left)).equals("date");
     types.expect(right, date ? Types.INT4 : Types.INTERVAL);
-    return types.note(call("pg_add", left, right), moved(left, right));
+    return types.record(call("pg_add", left, right), shiftedType(left, right));
   }
 
   private Expression minus(Expression left, Expression right) {
@@ -229,22 +233,22 @@ final class Operators {
         !from.equals("interval") && types.isTime(types.of(right)) && !by.equals("interval");
     TypeHint type =
         !between
-            ? moved(left, right)
+            ? shiftedType(left, right)
             : from.equals("date") && by.equals("date") ? Types.INT4 : Types.INTERVAL;
-    return types.note(call("pg_subtract", left, right), type);
+    return types.record(call("pg_subtract", left, right), type);
   }
 
   /// Returns the type of a date or time after adding an interval or a number of days.
-  private TypeHint moved(Expression left, Expression right) {
+  private TypeHint shiftedType(Expression left, Expression right) {
     TypeHint leftType = types.of(left);
     TypeHint rightType = types.of(right);
-    boolean isBy =
+    boolean leftIsOffset =
         !types.isTime(leftType)
             || types.name(leftType).equals("interval") && types.isTime(rightType);
-    TypeHint moment = isBy ? rightType : leftType;
-    TypeHint by = isBy ? leftType : rightType;
-    return types.name(moment).equals("date") && types.name(by).equals("interval")
+    TypeHint base = leftIsOffset ? rightType : leftType;
+    TypeHint by = leftIsOffset ? leftType : rightType;
+    return types.name(base).equals("date") && types.name(by).equals("interval")
         ? Types.TIMESTAMP
-        : moment;
+        : base;
   }
 }

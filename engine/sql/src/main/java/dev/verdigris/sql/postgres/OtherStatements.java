@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class OtherStatements {
   /// The object types that SQLite can create, alter and drop, and the modifiers that may precede
   /// them.
-  private static final Set<String> OF_SQLITE =
+  private static final Set<String> SQLITE_OBJECT_WORDS =
       Set.of("TABLE", "INDEX", "VIEW", "TRIGGER", "TEMP", "TEMPORARY", "UNIQUE", "VIRTUAL");
 
-  private static final List<String[]> OF_STORAGE =
+  private static final List<String[]> STORAGE_CLAUSES =
       Stream.of(
               "SET STATISTICS",
               "SET STORAGE",
@@ -45,9 +45,9 @@ final class OtherStatements {
   /// @return null, without consuming any token, if the next statement is of another kind
   @Nullable PostgresCommand command() {
     return switch (script.word(0)) {
-      case "UNLISTEN", "CHECKPOINT" -> nothing(script.word(0));
-      case "COMMENT" -> nothing("COMMENT", "comments are not stored");
-      case "LOCK" -> nothing("LOCK TABLE");
+      case "UNLISTEN", "CHECKPOINT" -> noOp(script.word(0));
+      case "COMMENT" -> noOp("COMMENT", "comments are not stored");
+      case "LOCK" -> noOp("LOCK TABLE");
       case "TRUNCATE" -> truncate();
       case "LISTEN", "NOTIFY" ->
           unsupported(
@@ -62,7 +62,9 @@ final class OtherStatements {
       case "CREATE" -> create();
       case "ALTER" -> alter();
       case "DROP" ->
-          isSequence() ? sequence() : OF_SQLITE.contains(script.word(1)) ? null : noSuch();
+          isSequence()
+              ? sequence()
+              : SQLITE_OBJECT_WORDS.contains(script.word(1)) ? null : unsupportedObjectType();
       default -> null;
     };
   }
@@ -78,14 +80,14 @@ final class OtherStatements {
     int change = name + (script.is(name + 1, ".") ? 3 : 1);
     String tag = "ALTER " + script.word(1);
     if (script.is(change, "OWNER", "TO")) {
-      return nothing(tag, "permissions are defined in the node configuration");
+      return noOp(tag, "permissions are defined in the node configuration");
     }
-    int ofColumn = change + (script.is(change, "ALTER", "COLUMN") ? 3 : 2);
-    int words = script.is(change, "ALTER") ? ofColumn : change;
-    if (OF_STORAGE.stream().anyMatch(known -> script.is(words, known))) {
-      return nothing(tag, "storage parameters do not apply to SQLite tables");
+    int columnChange = change + (script.is(change, "ALTER", "COLUMN") ? 3 : 2);
+    int words = script.is(change, "ALTER") ? columnChange : change;
+    if (STORAGE_CLAUSES.stream().anyMatch(known -> script.is(words, known))) {
+      return noOp(tag, "storage parameters do not apply to SQLite tables");
     }
-    return OF_SQLITE.contains(script.word(1)) ? null : noSuch();
+    return SQLITE_OBJECT_WORDS.contains(script.word(1)) ? null : unsupportedObjectType();
   }
 
   private boolean isSequence() {
@@ -93,17 +95,17 @@ final class OtherStatements {
   }
 
   private PostgresCommand sequence() {
-    return nothing(
+    return noOp(
         script.word(0) + " SEQUENCE",
         "sequences are not supported; nodes generate the omitted values of SERIAL and IDENTITY"
             + " columns and of columns whose DEFAULT is nextval()");
   }
 
-  private PostgresCommand nothing(String tag) {
-    return nothing(tag, null);
+  private PostgresCommand noOp(String tag) {
+    return noOp(tag, null);
   }
 
-  private PostgresCommand nothing(String tag, @Nullable String remark) {
+  private PostgresCommand noOp(String tag, @Nullable String remark) {
     script.rest();
     return new Nothing(tag, remark);
   }
@@ -113,7 +115,7 @@ final class OtherStatements {
     return new Unsupported(message);
   }
 
-  private PostgresCommand noSuch() {
+  private PostgresCommand unsupportedObjectType() {
     return unsupported(
         script.word(0)
             + " "
@@ -123,21 +125,21 @@ final class OtherStatements {
   }
 
   private @Nullable PostgresCommand create() {
-    String what = script.word(1);
-    if (what.equals("EXTENSION")) {
+    String objectType = script.word(1);
+    if (objectType.equals("EXTENSION")) {
       // its functions are either built in or reported as unknown when called
-      return nothing("CREATE EXTENSION");
+      return noOp("CREATE EXTENSION");
     }
     if (isSequence()) {
       return sequence();
     }
-    if (what.equals("SCHEMA")) {
+    if (objectType.equals("SCHEMA")) {
       boolean isPublic =
           script.is("CREATE", "SCHEMA", "public")
               || script.is("CREATE", "SCHEMA", "IF", "NOT", "EXISTS", "public");
-      return isPublic ? nothing("CREATE SCHEMA") : noSuch();
+      return isPublic ? noOp("CREATE SCHEMA") : unsupportedObjectType();
     }
-    return OF_SQLITE.contains(what) ? null : noSuch();
+    return SQLITE_OBJECT_WORDS.contains(objectType) ? null : unsupportedObjectType();
   }
 
   /// `TRUNCATE TABLE t RESTART IDENTITY`
@@ -152,7 +154,7 @@ final class OtherStatements {
     boolean _ = script.accept("RESTART", "IDENTITY") || script.accept("CONTINUE", "IDENTITY");
     boolean _ = script.accept("CASCADE") || script.accept("RESTRICT");
     if (!script.atEnd()) {
-      throw new UnsupportedSql("TRUNCATE supports only one table per statement");
+      throw new UnsupportedSqlException("TRUNCATE supports only one table per statement");
     }
     String sql = "DELETE FROM \"" + table.replace("\"", "\"\"") + '"';
     return new Run("TRUNCATE TABLE", sql, List.<TypeHint>of(), List.of(), false, _ -> -1);

@@ -51,7 +51,7 @@ public final class PostgresSql {
       if (command == null && script.is("COPY")) {
         command = new CopyStatements(script, schema).copy();
       }
-    } catch (UnsupportedSql e) {
+    } catch (UnsupportedSqlException e) {
       script.rest();
       command = new Unsupported(String.valueOf(e.getMessage()));
     }
@@ -64,28 +64,31 @@ public final class PostgresSql {
   private static PostgresCommand withTree(PostgresScript script, @Nullable Schema schema) {
     Command command = script.command();
     try {
-      return run(command, script.wasForeign(), schema);
-    } catch (UnsupportedSql e) {
+      return run(command, script.usedPostgresOnlySyntax(), schema);
+    } catch (UnsupportedSqlException e) {
       return new Unsupported(String.valueOf(e.getMessage()));
     }
   }
 
   /// @param postgresOnly whether SQLite cannot parse the original text
-  /// @throws UnsupportedSql if the statement has no SQLite equivalent
-  static Run run(Command command, boolean foreign, @Nullable Schema schema) {
-    boolean ofRows =
+  /// @throws UnsupportedSqlException if the statement has no SQLite equivalent
+  static Run run(Command command, boolean postgresOnly, @Nullable Schema schema) {
+    boolean isQueryOrDml =
         switch (command) {
           case Select _, Insert _, Update _, Delete _, Command.Explain _ -> true;
           default -> false;
         };
     var translator = new Translator(schema, () -> columns(command));
-    var changes = new Changes(translator);
-    Command made =
-        ofRows ? changes.command(command) : Definitions.inSqlite(command, foreign, translator);
+    var dml = new DmlTranslator(translator);
+    Command translated =
+        isQueryOrDml
+            ? dml.command(command)
+            : DdlTranslator.translate(command, postgresOnly, translator);
     List<Output> outputs =
-        made instanceof Select select ? translator.outputs(select) : changes.outputs();
-    boolean changed = foreign || translator.hasChanged() || !ofRows && !made.equals(command);
-    String sql = changed ? Definitions.withoutSchema(made).sql() : written(command);
+        translated instanceof Select select ? translator.outputs(select) : dml.outputs();
+    boolean changed =
+        postgresOnly || translator.hasChanged() || !isQueryOrDml && !translated.equals(command);
+    String sql = changed ? DdlTranslator.withoutSchema(translated).sql() : originalText(command);
     int offset = command.span().start();
     return new Run(
         Tags.of(command),
@@ -99,8 +102,8 @@ public final class PostgresSql {
   private static Set<String> columns(Node node) {
     var names = new HashSet<String>();
     node.walk(
-        below -> {
-          if (below instanceof Expression.Column column) {
+        child -> {
+          if (child instanceof Expression.Column column) {
             names.add(column.name().folded());
           }
           return true;
@@ -109,7 +112,7 @@ public final class PostgresSql {
   }
 
   /// Returns the original text, with `?1` for `$1` and, in DDL, `t` for `public.t`.
-  private static String written(Command command) {
+  private static String originalText(Command command) {
     int offset = command.span().start();
     String text = command.span().text();
     var sql = new StringBuilder(text);
@@ -122,7 +125,7 @@ public final class PostgresSql {
             return true;
           });
     }
-    Name schema = Definitions.schema(command);
+    Name schema = DdlTranslator.schema(command);
     if (schema != null && schema.is("public")) {
       int start = schema.span().start() - offset;
       sql.delete(start, sql.indexOf(".", start) + 1);

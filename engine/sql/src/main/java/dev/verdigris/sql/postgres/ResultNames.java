@@ -15,11 +15,11 @@ final class ResultNames {
   private ResultNames() {}
 
   /// @param isWeak whether the type name of an enclosing cast overrides this name
-  private record Found(String name, boolean isWeak) {
-    static final Found NOTHING = new Found(NONE, true);
+  private record DerivedName(String name, boolean isWeak) {
+    static final DerivedName NOTHING = new DerivedName(NONE, true);
 
-    static Found strong(String name) {
-      return new Found(name, false);
+    static DerivedName strong(String name) {
+      return new DerivedName(name, false);
     }
   }
 
@@ -27,23 +27,26 @@ final class ResultNames {
     return column.alias() != null ? column.alias().text() : of(column.expression()).name;
   }
 
-  private static Found of(Expression expression) {
+  private static DerivedName of(Expression expression) {
     return switch (expression) {
       case Expression.Column column ->
           column.table() == null && (column.name().is("true") || column.name().is("false"))
-              ? new Found("bool", true)
-              : Found.strong(column.name().text());
+              ? new DerivedName("bool", true)
+              : DerivedName.strong(column.name().text());
       case Expression.CurrentTime now ->
-          Found.strong("current_" + now.part().name().toLowerCase(Locale.ROOT));
+          DerivedName.strong("current_" + now.part().name().toLowerCase(Locale.ROOT));
       case Expression.Call call -> of(call);
       case Expression.Cast cast -> ofCast(cast.operand(), cast.type());
       case Expression.Collate collate -> of(collate.left());
-      case Expression.Case choice -> {
-        Found otherwise = choice.otherwise() == null ? Found.NOTHING : of(choice.otherwise());
-        yield otherwise.isWeak ? new Found("case", true) : otherwise;
+      case Expression.Case caseExpression -> {
+        DerivedName otherwise =
+            caseExpression.otherwise() == null
+                ? DerivedName.NOTHING
+                : of(caseExpression.otherwise());
+        yield otherwise.isWeak ? new DerivedName("case", true) : otherwise;
       }
-      case Expression.Exists _ -> Found.strong("exists");
-      case Expression.Row _ -> Found.strong("row");
+      case Expression.Exists _ -> DerivedName.strong("exists");
+      case Expression.Row _ -> DerivedName.strong("row");
       case Expression.Subquery subquery -> ofFirst(subquery.select());
       case Literal _,
           Expression.Parameter _,
@@ -55,19 +58,19 @@ final class ResultNames {
           Expression.InSelect _,
           Expression.InTable _,
           Expression.Raise _ ->
-          Found.NOTHING;
+          DerivedName.NOTHING;
     };
   }
 
-  private static Found of(Expression.Call call) {
+  private static DerivedName of(Expression.Call call) {
     String name = call.function().folded();
     return switch (name) {
       case "::" -> ofCast(call.arguments().getFirst(), text(call));
       case "[]" -> of(call.arguments().getFirst());
-      case "." -> Found.strong(text(call));
-      case "array[]", "array()" -> Found.strong("array");
-      case "trim" -> Found.strong("btrim");
-      default -> Operators.isOperator(name) ? Found.NOTHING : Found.strong(name);
+      case "." -> DerivedName.strong(text(call));
+      case "array[]", "array()" -> DerivedName.strong("array");
+      case "trim" -> DerivedName.strong("btrim");
+      default -> Operators.isOperator(name) ? DerivedName.NOTHING : DerivedName.strong(name);
     };
   }
 
@@ -75,15 +78,15 @@ final class ResultNames {
     return ((Literal) call.arguments().getLast()).text().replace("'", "");
   }
 
-  private static Found ofCast(Expression operand, String type) {
-    Found found = of(operand);
-    return found.isWeak ? new Found(Types.name(type.replace("[]", "")), true) : found;
+  private static DerivedName ofCast(Expression operand, String type) {
+    DerivedName found = of(operand);
+    return found.isWeak ? new DerivedName(Types.name(type.replace("[]", "")), true) : found;
   }
 
-  private static Found ofFirst(Select select) {
+  private static DerivedName ofFirst(Select select) {
     return select.core() instanceof Select.Plain plain
             && plain.columns().getFirst() instanceof ResultColumn.Single single
-        ? Found.strong(of(single))
-        : Found.NOTHING;
+        ? DerivedName.strong(of(single))
+        : DerivedName.NOTHING;
   }
 }

@@ -19,7 +19,7 @@ final class Scope {
 
   private final @Nullable Scope outer;
   private final List<Relation> relations = new ArrayList<>();
-  private final Map<String, Relation> queries = new HashMap<>();
+  private final Map<String, Relation> ctes = new HashMap<>();
   private boolean merged;
   private int uses;
 
@@ -31,15 +31,15 @@ final class Scope {
   ///
   ///
   /// @param names the column aliases; empty to keep the original names
-  static @Nullable List<Known> columns(List<Output> outputs, List<Name> names) {
-    var columns = new ArrayList<Known>();
+  static @Nullable List<KnownColumn> columns(List<Output> outputs, List<Name> names) {
+    var columns = new ArrayList<KnownColumn>();
     for (Output output : outputs) {
       String name =
           columns.size() < names.size() ? names.get(columns.size()).text() : output.name();
       if (output.name() == null || name == null) {
         return null;
       }
-      columns.add(new Known(name, output.type()));
+      columns.add(new KnownColumn(name, output.type()));
     }
     return columns;
   }
@@ -47,14 +47,15 @@ final class Scope {
   /// A row source under its name in this scope.
   ///
   ///
-  /// @param name null if it has no name
+  /// @param addCte null if it has no name
   /// @param table the database table; null for a query or function
   /// @param columns null if they are unknown
-  record Relation(@Nullable Name name, @Nullable String table, @Nullable List<Known> columns) {
-    @Nullable Known column(Name column) {
+  record Relation(
+      @Nullable Name addCte, @Nullable String table, @Nullable List<KnownColumn> columns) {
+    @Nullable KnownColumn column(Name column) {
       if (columns != null) {
-        for (Known known : columns) {
-          if (column.is(known.name)) {
+        for (KnownColumn known : columns) {
+          if (column.is(known.addCte)) {
             return known;
           }
         }
@@ -67,14 +68,14 @@ final class Scope {
   ///
   ///
   /// @param replacement the expression to use for it in SQLite; null to use its name
-  record Known(String name, TypeHint type, @Nullable Expression instead) {
-    Known(String name, TypeHint type) {
+  record KnownColumn(String addCte, TypeHint type, @Nullable Expression replacement) {
+    KnownColumn(String name, TypeHint type) {
       this(name, type, null);
     }
   }
 
   /// Returns the enclosing scope, or this scope if it is the outermost.
-  Scope around() {
+  Scope enclosing() {
     return outer == null ? this : outer;
   }
 
@@ -90,14 +91,14 @@ final class Scope {
   ///
   ///
   /// @param columns null if they are unknown
-  void name(Name query, @Nullable List<Known> columns) {
-    queries.put(query.folded(), new Relation(query, null, columns));
+  void addCte(Name query, @Nullable List<KnownColumn> columns) {
+    ctes.put(query.folded(), new Relation(query, null, columns));
   }
 
   /// Returns the CTE with this name, or null.
-  @Nullable Relation query(Name name) {
+  @Nullable Relation findCte(Name name) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
-      Relation found = scope.queries.get(name.folded());
+      Relation found = scope.ctes.get(name.folded());
       if (found != null) {
         return found;
       }
@@ -109,19 +110,19 @@ final class Scope {
   List<Output> all(ResultColumn star) {
     var all = new ArrayList<Output>();
     for (Relation relation : relations) {
-      if (star instanceof ResultColumn.AllOf of && !of.table().is(relation.name)) {
+      if (star instanceof ResultColumn.AllOf of && !of.table().is(relation.addCte)) {
         continue;
       }
       if (relation.columns == null) {
         return List.of(ANY);
       }
-      relation.columns.forEach(known -> all.add(new Output(known.name, known.type)));
+      relation.columns.forEach(known -> all.add(new Output(known.addCte, known.type)));
     }
     return merged || all.isEmpty() ? List.of(ANY) : all;
   }
 
   /// Records a `USING` or `NATURAL` join, which merges columns of the same name.
-  void merge() {
+  void markMergedColumns() {
     merged = true;
   }
 
@@ -149,54 +150,54 @@ final class Scope {
   }
 
   /// @return null if the column is unknown
-  @Nullable Known find(Expression.Column column) {
+  @Nullable KnownColumn find(Expression.Column column) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
-      Known found =
+      KnownColumn found =
           column.table() == null ? scope.unqualified(column.name()) : scope.qualified(column);
       if (found != null) {
         scope.uses++;
         return found;
       }
     }
-    return column.table() == null ? whole(column.name()) : null;
+    return column.table() == null ? singleColumnOf(column.name()) : null;
   }
 
   /// Resolves the name of a single-column source to that column.
-  private @Nullable Known whole(Name source) {
+  private @Nullable KnownColumn singleColumnOf(Name source) {
     for (Scope scope = this; scope != null; scope = scope.outer) {
       for (Relation relation : scope.relations) {
-        if (relation.name != null
-            && relation.name.is(source)
+        if (relation.addCte != null
+            && relation.addCte.is(source)
             && relation.columns != null
             && relation.columns.size() == 1) {
           scope.uses++;
-          Known only = relation.columns.getFirst();
-          return only.instead != null
+          KnownColumn only = relation.columns.getFirst();
+          return only.replacement != null
               ? only
-              : new Known(
+              : new KnownColumn(
                   source.text(),
                   only.type,
-                  new Expression.Column(null, relation.name, Name.of(only.name)));
+                  new Expression.Column(null, relation.addCte, Name.of(only.addCte)));
         }
       }
     }
     return null;
   }
 
-  private @Nullable Known qualified(Expression.Column column) {
+  private @Nullable KnownColumn qualified(Expression.Column column) {
     for (Relation relation : relations) {
-      if (relation.name != null && relation.name.is(column.table())) {
-        return named(relation, column.name());
+      if (relation.addCte != null && relation.addCte.is(column.table())) {
+        return columnOf(relation, column.name());
       }
     }
     return null;
   }
 
-  private @Nullable Known unqualified(Name name) {
+  private @Nullable KnownColumn unqualified(Name name) {
     Relation unknown = null;
     int unknowns = 0;
     for (Relation relation : relations) {
-      Known known = relation.column(name);
+      KnownColumn known = relation.column(name);
       if (known != null) {
         return known;
       }
@@ -207,15 +208,15 @@ final class Scope {
     }
     return unknown == null
         ? null
-        : unknowns == 1 ? named(unknown, name) : new Known(name.text(), TypeHint.UNKNOWN);
+        : unknowns == 1 ? columnOf(unknown, name) : new KnownColumn(name.text(), TypeHint.UNKNOWN);
   }
 
-  private static Known named(Relation relation, Name name) {
-    Known known = relation.column(name);
+  private static KnownColumn columnOf(Relation relation, Name name) {
+    KnownColumn known = relation.column(name);
     if (known != null) {
       return known;
     }
-    return new Known(
+    return new KnownColumn(
         name.text(),
         relation.table == null ? TypeHint.UNKNOWN : new TypeHint.Like(relation.table, name.text()));
   }

@@ -35,18 +35,18 @@ final class SessionReader {
       case "BEGIN", "START" -> begin();
       case "COMMIT", "END" -> commit();
       case "ROLLBACK", "ABORT" -> rollback();
-      case "SAVEPOINT" -> new PostgresCommand.Savepoint(nameBehind(1));
-      case "RELEASE" -> new Release(nameBehind(script.is("RELEASE", "SAVEPOINT") ? 2 : 1));
+      case "SAVEPOINT" -> new PostgresCommand.Savepoint(nameAfter(1));
+      case "RELEASE" -> new Release(nameAfter(script.is("RELEASE", "SAVEPOINT") ? 2 : 1));
       case "SET" -> set();
-      case "SHOW" -> new Show(settingBehind());
+      case "SHOW" -> new Show(settingAfterKeyword());
       case "RESET" -> reset();
-      case "DISCARD" -> new PostgresCommand.Discard(nameBehind(1).toUpperCase(Locale.ROOT));
+      case "DISCARD" -> new PostgresCommand.Discard(nameAfter(1).toUpperCase(Locale.ROOT));
       case "DEALLOCATE" -> deallocate();
       default -> null;
     };
   }
 
-  private String nameBehind(int words) {
+  private String nameAfter(int words) {
     script.skip(words);
     return script.name();
   }
@@ -114,7 +114,7 @@ final class SessionReader {
     script.skip(1);
     boolean chain = chain();
     return !chain && script.accept("TO")
-        ? new RollbackTo(nameBehind(script.is("SAVEPOINT") ? 1 : 0))
+        ? new RollbackTo(nameAfter(script.is("SAVEPOINT") ? 1 : 0))
         : new Rollback(chain);
   }
 
@@ -166,7 +166,7 @@ final class SessionReader {
     return name.toString();
   }
 
-  private String settingBehind() {
+  private String settingAfterKeyword() {
     script.skip(1);
     return setting();
   }
@@ -188,12 +188,12 @@ final class SessionReader {
   }
 
   private PostgresCommand reset() {
-    String name = settingBehind();
+    String name = settingAfterKeyword();
     return new Reset(name.equals("all") ? null : name);
   }
 
   private PostgresCommand deallocate() {
-    String name = nameBehind(script.is("DEALLOCATE", "PREPARE") ? 2 : 1);
+    String name = nameAfter(script.is("DEALLOCATE", "PREPARE") ? 2 : 1);
     return new PostgresCommand.Deallocate(name.equals("all") ? null : name);
   }
 }

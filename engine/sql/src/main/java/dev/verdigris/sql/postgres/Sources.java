@@ -14,7 +14,7 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.Span;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.Scope.Known;
+import dev.verdigris.sql.postgres.Scope.KnownColumn;
 import dev.verdigris.sql.postgres.Scope.Relation;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// because SQLite does not let a subquery there reference its siblings. Its columns are then
 /// replaced by expressions.
 final class Sources {
-  private static final Set<String> CATALOGS = Set.of("pg_catalog", "information_schema");
+  private static final Set<String> CATALOG_SCHEMAS = Set.of("pg_catalog", "information_schema");
 
-  private static final Set<String> RECORDS =
+  private static final Set<String> RECORD_FUNCTIONS =
       Set.of("json_to_record", "jsonb_to_record", "json_to_recordset", "jsonb_to_recordset");
 
   /// Variants of PostgreSQL's `json_each`. SQLite's `json_each` has a superset of their columns.
-  private static final Set<String> PAIRS =
+  private static final Set<String> JSON_EACH_FUNCTIONS =
       Set.of("jsonb_each", "json_each_text", "jsonb_each_text");
 
   private final Translator translator;
@@ -58,28 +58,28 @@ final class Sources {
   Source.Table table(Source.Table table) {
     Name schema = table.schema();
     String name = table.name().text();
-    Relation query = schema == null ? translator.scope().query(table.name()) : null;
-    List<Known> columns = query != null ? query.columns() : translator.columns(name);
+    Relation query = schema == null ? translator.scope().findCte(table.name()) : null;
+    List<KnownColumn> columns = query != null ? query.columns() : translator.columns(name);
     boolean unknown = query == null && columns == null;
-    if (schema != null && CATALOGS.contains(schema.folded())
+    if (schema != null && CATALOG_SCHEMAS.contains(schema.folded())
         || unknown && name.toLowerCase(Locale.ROOT).startsWith("pg_")) {
-      translator.noteCatalogs();
+      translator.markUsesCatalogs();
     }
-    translator.scope().add(new Relation(table.calledAs(), query == null ? name : null, columns));
+    translator.scope().add(new Relation(table.exposedName(), query == null ? name : null, columns));
     if (schema == null || !schema.is("public")) {
       return table;
     }
-    translator.noteChange();
+    translator.markChanged();
     return new Source.Table(null, table.name(), table.alias(), table.indexing(), table.span());
   }
 
   /// Translates a subquery, which cannot reference its sibling sources.
   private Source subselect(Source.Subselect written) {
-    Scope here = translator.scope();
-    translator.enter(here.around());
+    Scope scope = translator.scope();
+    translator.enter(scope.enclosing());
     Select select = translator.select(written.select());
-    translator.enter(here);
-    here.add(
+    translator.enter(scope);
+    scope.add(
         new Relation(written.alias(), null, Scope.columns(translator.outputs(select), List.of())));
     return new Source.Subselect(select, written.alias(), written.span());
   }
@@ -87,13 +87,13 @@ final class Sources {
   // Functions.
 
   /// A function call in `FROM` with its trailing clauses: `WITH ORDINALITY AS t (a, b int)`.
-  private record Called(
+  private record FunctionCall(
       String name,
       List<Expression> arguments,
       boolean ordinality,
       List<Name> columns,
       List<TypeHint> types) {
-    static Called of(Source.Function function) {
+    static FunctionCall of(Source.Function function) {
       var arguments = new ArrayList<Expression>();
       var columns = new ArrayList<Name>();
       var types = new ArrayList<TypeHint>();
@@ -118,7 +118,7 @@ final class Sources {
           default -> arguments.add(argument);
         }
       }
-      return new Called(function.name().folded(), arguments, ordinality, columns, types);
+      return new FunctionCall(function.name().folded(), arguments, ordinality, columns, types);
     }
 
     boolean isPlain() {
@@ -127,46 +127,47 @@ final class Sources {
   }
 
   private Source function(Source.Function function) {
-    Called called = Called.of(function);
-    Scope here = translator.scope();
-    int usesBefore = here.uses();
-    if (called.name.equals("lateral")) {
-      return lateral(function, called);
+    FunctionCall invocation = FunctionCall.of(function);
+    Scope scope = translator.scope();
+    int usesBefore = scope.uses();
+    if (invocation.name.equals("lateral")) {
+      return lateral(function, invocation);
     }
-    List<Expression> arguments = called.arguments.stream().map(translator::expression).toList();
-    boolean correlated = here.uses() != usesBefore;
-    if (RECORDS.contains(called.name) && called.types.size() == called.columns.size()) {
-      return records(function, called, arguments.getFirst(), correlated);
+    List<Expression> arguments = invocation.arguments.stream().map(translator::expression).toList();
+    boolean correlated = scope.uses() != usesBefore;
+    if (RECORD_FUNCTIONS.contains(invocation.name)
+        && invocation.types.size() == invocation.columns.size()) {
+      return records(function, invocation, arguments.getFirst(), correlated);
     }
-    if (PAIRS.contains(called.name)) {
-      return pairs(function, called, arguments, correlated);
+    if (JSON_EACH_FUNCTIONS.contains(invocation.name)) {
+      return pairs(function, invocation, arguments, correlated);
     }
-    boolean series = called.name.equals("generate_series");
-    if (series && !correlated && !called.ordinality && areIntegers(arguments)) {
-      return called.isPlain() && translator.names("value")
-          ? ofSqlite(function, arguments)
-          : series(function.alias(), called, arguments);
+    boolean series = invocation.name.equals("generate_series");
+    if (series && !correlated && !invocation.ordinality && areIntegers(arguments)) {
+      return invocation.isPlain() && translator.referencesColumn("value")
+          ? nativeFunction(function, arguments)
+          : series(function.alias(), invocation, arguments);
     }
-    List<Expression> arrays = arrays(called.name, arguments);
+    List<Expression> arrays = arrays(invocation.name, arguments);
     if (arrays != null) {
-      translator.noteChange();
-      return rows(function.alias(), called, arrays, correlated);
+      translator.markChanged();
+      return rows(function.alias(), invocation, arrays, correlated);
     }
-    KnownFunction known = KnownFunction.of(called.name);
-    boolean ofCatalogs = known != null && known.ofCatalogs();
-    if (known == null || ofCatalogs && arguments.isEmpty() && called.isPlain()) {
-      if (ofCatalogs) {
-        translator.noteCatalogs();
+    KnownFunction known = KnownFunction.of(invocation.name);
+    boolean usesCatalogs = known != null && known.usesCatalogs();
+    if (known == null || usesCatalogs && arguments.isEmpty() && invocation.isPlain()) {
+      if (usesCatalogs) {
+        translator.markUsesCatalogs();
       }
-      return ofSqlite(function, arguments);
+      return nativeFunction(function, arguments);
     }
-    translator.noteChange();
-    return value(function, called, arguments);
+    translator.markChanged();
+    return value(function, invocation, arguments);
   }
 
-  private Source ofSqlite(Source.Function function, List<Expression> arguments) {
-    Scope here = translator.scope();
-    here.add(
+  private Source nativeFunction(Source.Function function, List<Expression> arguments) {
+    Scope scope = translator.scope();
+    scope.add(
         new Relation(function.alias() == null ? function.name() : function.alias(), null, null));
     return new Source.Function(null, function.name(), arguments, function.alias(), function.span());
   }
@@ -180,33 +181,35 @@ final class Sources {
 
   /// Translates `generate_series(1, 3) AS i`. SQLite has the function but names the column
   /// differently.
-  private Source series(@Nullable Name alias, Called called, List<Expression> arguments) {
-    translator.noteChange();
-    Name name = !called.columns.isEmpty() ? called.columns.getFirst() : called(alias, called);
-    TypeHint type = types.alike(arguments);
+  private Source series(@Nullable Name alias, FunctionCall invocation, List<Expression> arguments) {
+    translator.markChanged();
+    Name name =
+        !invocation.columns.isEmpty() ? invocation.columns.getFirst() : aliasOf(alias, invocation);
+    TypeHint type = types.unify(arguments);
     Expression value =
-        types.note(
+        types.record(
             new Column(null, null, Name.of("value")), type == TypeHint.UNKNOWN ? Types.INT8 : type);
     return subselect(
         List.of(new ResultColumn.Single(value, name)),
-        new Source.Function(null, Name.of(called.name), arguments, null, Span.MADE),
-        called(alias, called));
+        new Source.Function(null, Name.of(invocation.name), arguments, null, Span.MADE),
+        aliasOf(alias, invocation));
   }
 
   private @Nullable List<Expression> arrays(String name, List<Expression> arguments) {
     if (name.equals("unnest") || name.equals("corro_unnest")) {
       return arguments;
     }
-    Expression array = RowSets.array(name, arguments, types);
+    Expression array = SetReturningFunctions.array(name, arguments, types);
     return array == null ? null : List.of(array);
   }
 
   /// Translates a scalar function in `FROM` to a one-row table.
-  private Source value(Source.Function function, Called called, List<Expression> arguments) {
-    Expression value = translator.called(new Expression.Call(function.name(), arguments));
+  private Source value(
+      Source.Function function, FunctionCall invocation, List<Expression> arguments) {
+    Expression value = translator.translateCall(new Expression.Call(function.name(), arguments));
     Name name =
-        !called.columns.isEmpty()
-            ? called.columns.getFirst()
+        !invocation.columns.isEmpty()
+            ? invocation.columns.getFirst()
             : function.alias() == null ? function.name() : function.alias();
     return subselect(
         List.of(new ResultColumn.Single(value, name)),
@@ -216,11 +219,11 @@ final class Sources {
 
   private Source.Subselect subselect(
       List<ResultColumn> columns, @Nullable Source from, Name alias) {
-    var known = new ArrayList<Known>();
+    var known = new ArrayList<KnownColumn>();
     for (ResultColumn column : columns) {
       var single = (ResultColumn.Single) column;
       known.add(
-          new Known(
+          new KnownColumn(
               String.valueOf(single.alias() == null ? null : single.alias().text()),
               types.of(single.expression())));
     }
@@ -230,99 +233,115 @@ final class Sources {
   }
 
   private Source rows(
-      @Nullable Name alias, Called called, List<Expression> arrays, boolean correlated) {
-    boolean numbered = translator.names("value0");
+      @Nullable Name alias, FunctionCall invocation, List<Expression> arrays, boolean correlated) {
+    boolean numbered = translator.referencesColumn("value0");
     var columns = new ArrayList<ResultColumn>();
     for (int i = 0; i < arrays.size(); i++) {
       Name name =
-          i < called.columns.size()
-              ? called.columns.get(i)
+          i < invocation.columns.size()
+              ? invocation.columns.get(i)
               : numbered
                   ? Name.of("value" + i)
-                  : called.name.contains("_array_elements")
+                  : invocation.name.contains("_array_elements")
                       ? Name.of("value")
-                      : alias != null && arrays.size() == 1 ? alias : Name.of(called.name);
-      TypeHint type = Types.shownElement(types.of(arrays.get(i)));
-      Expression value = RowSets.column(correlated ? called(alias, called) : null, i);
-      columns.add(new ResultColumn.Single(types.note(value, type), name));
+                      : alias != null && arrays.size() == 1 ? alias : Name.of(invocation.name);
+      TypeHint type = Types.reportedElement(types.of(arrays.get(i)));
+      Expression value =
+          SetReturningFunctions.column(correlated ? aliasOf(alias, invocation) : null, i);
+      columns.add(new ResultColumn.Single(types.record(value, type), name));
     }
-    if (called.ordinality) {
+    if (invocation.ordinality) {
       Name name =
-          columns.size() < called.columns.size()
-              ? called.columns.get(columns.size())
+          columns.size() < invocation.columns.size()
+              ? invocation.columns.get(columns.size())
               : Name.of("ordinality");
       columns.add(
           new ResultColumn.Single(
-              types.note(
-                  new Column(null, correlated ? called(alias, called) : null, Name.of("pg_n")),
+              types.record(
+                  new Column(null, correlated ? aliasOf(alias, invocation) : null, Name.of("pg_n")),
                   Types.INT8),
               name));
     }
     Source source =
         new Source.Function(
             null,
-            Name.of(RowSets.FUNCTION),
+            Name.of(SetReturningFunctions.FUNCTION),
             arrays,
-            correlated ? called(alias, called) : null,
+            correlated ? aliasOf(alias, invocation) : null,
             Span.MADE);
     return correlated
-        ? beside(called(alias, called), columns, source)
-        : subselect(columns, source, called(alias, called));
+        ? addCorrelatedSource(aliasOf(alias, invocation), columns, source)
+        : subselect(columns, source, aliasOf(alias, invocation));
   }
 
   /// `jsonb_each(x) AS t (key, value)`
   private Source pairs(
-      Source.Function function, Called called, List<Expression> arguments, boolean correlated) {
-    translator.noteChange();
-    Name alias = called(function.alias(), called);
+      Source.Function function,
+      FunctionCall invocation,
+      List<Expression> arguments,
+      boolean correlated) {
+    translator.markChanged();
+    Name alias = aliasOf(function.alias(), invocation);
     var columns = new ArrayList<ResultColumn>();
     for (Name column : List.of(Name.of("key"), Name.of("value"))) {
       Name name =
-          columns.size() < called.columns.size() ? called.columns.get(columns.size()) : column;
-      TypeHint type = columns.isEmpty() || called.name.endsWith("text") ? Types.TEXT : Types.JSONB;
+          columns.size() < invocation.columns.size()
+              ? invocation.columns.get(columns.size())
+              : column;
+      TypeHint type =
+          columns.isEmpty() || invocation.name.endsWith("text") ? Types.TEXT : Types.JSONB;
       columns.add(
           new ResultColumn.Single(
-              types.note(new Column(null, correlated ? alias : null, column), type), name));
+              types.record(new Column(null, correlated ? alias : null, column), type), name));
     }
     Source source =
         new Source.Function(
             null, Name.of("json_each"), arguments, correlated ? alias : null, Span.MADE);
-    return correlated ? beside(alias, columns, source) : subselect(columns, source, alias);
+    return correlated
+        ? addCorrelatedSource(alias, columns, source)
+        : subselect(columns, source, alias);
   }
 
   /// `json_to_recordset(x) AS t (a int, b text)`
   private Source records(
-      Source.Function function, Called called, Expression document, boolean correlated) {
-    translator.noteChange();
+      Source.Function function, FunctionCall invocation, Expression document, boolean correlated) {
+    translator.markChanged();
     Expression array =
-        called.name.endsWith("set") ? document : call("json_array", call("json", document));
-    Name alias = called(function.alias(), called);
-    Column record = RowSets.column(correlated ? alias : null, 0);
+        invocation.name.endsWith("set") ? document : call("json_array", call("json", document));
+    Name alias = aliasOf(function.alias(), invocation);
+    Column record = SetReturningFunctions.column(correlated ? alias : null, 0);
     var columns = new ArrayList<ResultColumn>();
-    for (Name column : called.columns) {
+    for (Name column : invocation.columns) {
       Expression member =
           new Expression.Binary(record, BinaryOperator.JSON_VALUE, Literal.text(column.text()));
       columns.add(
-          new ResultColumn.Single(types.note(member, called.types.get(columns.size())), column));
+          new ResultColumn.Single(
+              types.record(member, invocation.types.get(columns.size())), column));
     }
     Source source =
         new Source.Function(
-            null, Name.of(RowSets.FUNCTION), List.of(array), correlated ? alias : null, Span.MADE);
-    return correlated ? beside(alias, columns, source) : subselect(columns, source, alias);
+            null,
+            Name.of(SetReturningFunctions.FUNCTION),
+            List.of(array),
+            correlated ? alias : null,
+            Span.MADE);
+    return correlated
+        ? addCorrelatedSource(alias, columns, source)
+        : subselect(columns, source, alias);
   }
 
-  private static Name called(@Nullable Name alias, Called called) {
-    return alias == null ? Name.of(called.name) : alias;
+  private static Name aliasOf(@Nullable Name alias, FunctionCall invocation) {
+    return alias == null ? Name.of(invocation.name) : alias;
   }
 
   /// Adds a correlated source to the scope, so that references to its columns are replaced by
   /// expressions.
-  private Source beside(Name alias, List<ResultColumn> columns, Source source) {
-    var known = new ArrayList<Known>();
+  private Source addCorrelatedSource(Name alias, List<ResultColumn> columns, Source source) {
+    var known = new ArrayList<KnownColumn>();
     for (ResultColumn column : columns) {
       var single = (ResultColumn.Single) column;
       known.add(
-          new Known(
+          new KnownColumn(
               String.valueOf(single.alias() == null ? null : single.alias().text()),
               types.of(single.expression()),
               single.expression()));
@@ -333,39 +352,40 @@ final class Sources {
 
   // LATERAL.
 
-  private Source lateral(Source.Function function, Called called) {
-    Scope here = translator.scope();
-    int usesBefore = here.uses();
-    var written = (Expression.Subquery) called.arguments.getFirst();
+  private Source lateral(Source.Function function, FunctionCall invocation) {
+    Scope scope = translator.scope();
+    int usesBefore = scope.uses();
+    var written = (Expression.Subquery) invocation.arguments.getFirst();
     Select select = translator.select(written.select());
     Name alias = function.alias() == null ? Name.of("pg_lateral") : function.alias();
-    List<Known> columns = Scope.columns(translator.outputs(select), called.columns);
-    translator.noteChange();
-    if (here.uses() == usesBefore) {
-      here.add(new Relation(alias, null, columns));
+    List<KnownColumn> columns = Scope.columns(translator.outputs(select), invocation.columns);
+    translator.markChanged();
+    if (scope.uses() == usesBefore) {
+      scope.add(new Relation(alias, null, columns));
       return new Source.Subselect(select, alias);
     }
     if (columns == null) {
-      throw new UnsupportedSql("LATERAL with * is not supported; list the columns explicitly");
+      throw new UnsupportedSqlException(
+          "LATERAL with * is not supported; list the columns explicitly");
     }
     var results = new ArrayList<ResultColumn>();
-    for (Known column : columns) {
+    for (KnownColumn column : columns) {
       results.add(
           new ResultColumn.Single(
-              types.note(
+              types.record(
                   new Expression.Binary(
-                      RowSets.column(alias, 0),
+                      SetReturningFunctions.column(alias, 0),
                       BinaryOperator.JSON_VALUE,
                       Literal.integer(results.size())),
                   column.type()),
-              Name.of(column.name())));
+              Name.of(column.addCte())));
     }
-    return beside(
+    return addCorrelatedSource(
         alias,
         results,
         new Source.Function(
             null,
-            Name.of(RowSets.FUNCTION),
+            Name.of(SetReturningFunctions.FUNCTION),
             List.of(asArray(select, columns.size())),
             alias,
             Span.MADE));
@@ -377,7 +397,7 @@ final class Sources {
     var names = new ArrayList<Name>();
     var values = new Expression[columns];
     for (int i = 0; i < columns; i++) {
-      Column column = RowSets.column(null, i);
+      Column column = SetReturningFunctions.column(null, i);
       names.add(column.name());
       values[i] = column;
     }
@@ -396,7 +416,7 @@ final class Sources {
 
   /// Expands each `*` that covers columns which are replaced by expressions.
   List<ResultColumn> expanded(List<ResultColumn> columns) {
-    boolean plain = translator.scope().relations().stream().noneMatch(Sources::isMade);
+    boolean plain = translator.scope().relations().stream().noneMatch(Sources::hasReplacedColumns);
     if (plain || columns.stream().allMatch(ResultColumn.Single.class::isInstance)) {
       return columns;
     }
@@ -407,9 +427,9 @@ final class Sources {
         continue;
       }
       for (Relation relation : translator.scope().relations()) {
-        Name name = relation.name();
+        Name name = relation.addCte();
         if (name == null) {
-          throw new UnsupportedSql(
+          throw new UnsupportedSqlException(
               "cannot expand * because a subquery in FROM has no alias; add one");
         }
         if (!(column instanceof ResultColumn.AllOf of && !of.table().is(name))) {
@@ -417,25 +437,25 @@ final class Sources {
         }
       }
     }
-    translator.noteChange();
+    translator.markChanged();
     return expanded;
   }
 
-  private static boolean isMade(Relation relation) {
+  private static boolean hasReplacedColumns(Relation relation) {
     return relation.columns() != null
         && !relation.columns().isEmpty()
-        && relation.columns().getFirst().instead() != null;
+        && relation.columns().getFirst().replacement() != null;
   }
 
   private static List<ResultColumn> all(Relation relation, Name name) {
-    if (!isMade(relation) || relation.columns() == null) {
+    if (!hasReplacedColumns(relation) || relation.columns() == null) {
       return List.of(new ResultColumn.AllOf(name, Span.MADE));
     }
     return relation.columns().stream()
         .<ResultColumn>map(
             known ->
                 new ResultColumn.Single(
-                    new Column(null, name, Name.of(known.name())), Name.of(known.name())))
+                    new Column(null, name, Name.of(known.addCte())), Name.of(known.addCte())))
         .toList();
   }
 }

@@ -14,7 +14,7 @@ import dev.verdigris.sql.Source;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.Scope.Known;
+import dev.verdigris.sql.postgres.Scope.KnownColumn;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -29,22 +29,22 @@ final class Translator extends Rewriter {
   final Types types;
 
   private final @Nullable Schema schema;
-  private final Supplier<Set<String>> naming;
-  private @Nullable Set<String> named;
+  private final Supplier<Set<String>> columnNameFinder;
+  private @Nullable Set<String> referencedColumns;
   private final Expressions expressions;
   private final Sources sources;
   private final IdentityHashMap<Select, List<Output>> outputs = new IdentityHashMap<>();
   private Scope scope = new Scope(null);
-  private List<Output> ofCore = List.of();
-  private @Nullable RowSets sets;
+  private List<Output> coreOutputs = List.of();
+  private @Nullable SetReturningFunctions sets;
   private int depth;
   private boolean changed;
   private boolean usesCatalogs;
 
   /// @param columnNameFinder returns the folded names of all columns that the statement references
-  Translator(@Nullable Schema schema, Supplier<Set<String>> naming) {
+  Translator(@Nullable Schema schema, Supplier<Set<String>> columnNameFinder) {
     this.schema = schema;
-    this.naming = naming;
+    this.columnNameFinder = columnNameFinder;
     this.types = new Types(schema);
     this.expressions = new Expressions(this);
     this.sources = new Sources(this);
@@ -55,7 +55,7 @@ final class Translator extends Rewriter {
     return changed;
   }
 
-  void noteChange() {
+  void markChanged() {
     changed = true;
   }
 
@@ -63,16 +63,16 @@ final class Translator extends Rewriter {
     return usesCatalogs;
   }
 
-  void noteCatalogs() {
+  void markUsesCatalogs() {
     usesCatalogs = true;
   }
 
   /// Returns whether the statement references a column of this name anywhere.
-  boolean names(String folded) {
-    if (named == null) {
-      named = naming.get();
+  boolean referencesColumn(String folded) {
+    if (referencedColumns == null) {
+      referencedColumns = columnNameFinder.get();
     }
-    return named.contains(folded);
+    return referencedColumns.contains(folded);
   }
 
   Scope scope() {
@@ -91,7 +91,7 @@ final class Translator extends Rewriter {
 
   /// Returns the collector for set-returning functions while a select list is translated; otherwise
   /// null.
-  @Nullable RowSets sets() {
+  @Nullable SetReturningFunctions sets() {
     return sets;
   }
 
@@ -101,12 +101,12 @@ final class Translator extends Rewriter {
   }
 
   /// Returns a table's columns, or null if no schema is available or the table does not exist.
-  @Nullable List<Known> columns(String table) {
+  @Nullable List<KnownColumn> columns(String table) {
     List<Schema.Column> columns = schema == null ? null : schema.columns(table);
     return columns == null
         ? null
         : columns.stream()
-            .map(column -> new Known(column.name(), new TypeHint.Like(table, column.name())))
+            .map(column -> new KnownColumn(column.name(), new TypeHint.Like(table, column.name())))
             .toList();
   }
 
@@ -118,40 +118,40 @@ final class Translator extends Rewriter {
 
   @Override
   public Select select(Select select) {
-    RowSets setsAround = sets;
+    SetReturningFunctions outerSets = sets;
     sets = null;
     depth++;
-    Scope ofQuery = new Scope(scope);
-    Scope around = enter(ofQuery);
+    Scope queryScope = new Scope(scope);
+    Scope outerScope = enter(queryScope);
     With with = select.with() == null ? null : with(select.with());
     DistinctOn distinctOn = DistinctOn.of(select.core());
     Select.Core core = core(distinctOn == null ? select.core() : distinctOn.rest());
     Scope inner = scope;
-    List<Output> columns = ofCore;
+    List<Output> columns = coreOutputs;
     var arms = new ArrayList<Select.Arm>();
     for (Select.Arm arm : select.arms()) {
-      scope = ofQuery;
+      scope = queryScope;
       Select.Core next = core(arm.core());
-      alike(values(core), values(next));
+      unify(values(core), values(next));
       arms.add(new Select.Arm(arm.combination(), next, arm.span()));
     }
     scope = inner;
     List<OrderTerm> orderBy =
-        select.orderBy().stream().map(term -> orderTerm(numbered(term, columns))).toList();
+        select.orderBy().stream().map(term -> orderTerm(byPosition(term, columns))).toList();
     Select.Limit limit = select.limit() == null ? null : limit(select.limit());
-    var made = new Select(with, core, arms, orderBy, limit, select.span());
+    var translated = new Select(with, core, arms, orderBy, limit, select.span());
     if (distinctOn != null) {
-      made = distinctOn.apply(made, columns, this::expression);
+      translated = distinctOn.apply(translated, columns, this::expression);
     }
-    scope = around;
-    sets = setsAround;
+    scope = outerScope;
+    sets = outerSets;
     depth--;
-    outputs.put(made, columns);
-    return made;
+    outputs.put(translated, columns);
+    return translated;
   }
 
   /// Replaces a term that uses PostgreSQL's name for a result column with the column's position.
-  private OrderTerm numbered(OrderTerm term, List<Output> columns) {
+  private OrderTerm byPosition(OrderTerm term, List<Output> columns) {
     if (!(term.expression() instanceof Column column)
         || column.table() != null
         || scope.mayHave(column.name())) {
@@ -159,7 +159,7 @@ final class Translator extends Rewriter {
     }
     for (int i = 0; i < columns.size() && columns.get(i).name() != null; i++) {
       if (column.name().is(columns.get(i).name())) {
-        noteChange();
+        markChanged();
         return new OrderTerm(Literal.integer(i + 1), term.descending(), term.nulls(), term.span());
       }
     }
@@ -167,9 +167,9 @@ final class Translator extends Rewriter {
   }
 
   /// Unifies the types of corresponding values in two rows, which infers the types of parameters.
-  private void alike(List<Expression> left, List<Expression> right) {
+  private void unify(List<Expression> left, List<Expression> right) {
     for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
-      types.alike(List.of(left.get(i), right.get(i)));
+      types.unify(List.of(left.get(i), right.get(i)));
     }
   }
 
@@ -192,15 +192,15 @@ final class Translator extends Rewriter {
   public With with(With with) {
     var tables = new ArrayList<With.Table>();
     for (With.Table table : with.tables()) {
-      scope.name(
+      scope.addCte(
           table.name(),
           table.columns().isEmpty()
               ? null
               : table.columns().stream()
-                  .map(name -> new Known(name.text(), TypeHint.UNKNOWN))
+                  .map(name -> new KnownColumn(name.text(), TypeHint.UNKNOWN))
                   .toList()); // for recursive references
       Select select = select(table.select());
-      scope.name(table.name(), Scope.columns(outputs(select), table.columns()));
+      scope.addCte(table.name(), Scope.columns(outputs(select), table.columns()));
       tables.add(
           new With.Table(
               table.name(), table.columns(), table.materialized(), select, table.span()));
@@ -221,26 +221,26 @@ final class Translator extends Rewriter {
     var values = (Select.Values) super.core(written);
     List<Expression> first = values.tuples().getFirst().values();
     for (Select.Tuple tuple : values.tuples()) {
-      alike(first, tuple.values());
+      unify(first, tuple.values());
     }
     var columns = new ArrayList<Output>();
     for (Expression value : first) {
       columns.add(new Output("column" + (columns.size() + 1), types.of(value)));
     }
-    ofCore = columns;
+    coreOutputs = columns;
     return values;
   }
 
   private Select.Core plain(Select.Plain plain) {
     scope = new Scope(scope);
     From from = plain.from() == null ? null : from(plain.from());
-    RowSets found = new RowSets(types);
+    SetReturningFunctions found = new SetReturningFunctions(types);
     sets = found;
     List<ResultColumn> written = sources.expanded(plain.columns());
     List<ResultColumn> columns = written.stream().map(this::resultColumn).toList();
     sets = null;
     var rest = (Select.Plain) super.core(plain.withColumns(List.of()).withFrom(null));
-    ofCore = outputs(written, columns);
+    coreOutputs = outputs(written, columns);
     if (!found.isEmpty()) {
       from = found.joined(from);
     }
@@ -248,11 +248,11 @@ final class Translator extends Rewriter {
   }
 
   /// Returns the result columns of a select list or `RETURNING` clause.
-  List<Output> outputs(List<ResultColumn> written, List<ResultColumn> made) {
+  List<Output> outputs(List<ResultColumn> written, List<ResultColumn> translated) {
     var columns = new ArrayList<Output>();
     for (int i = 0; i < written.size(); i++) {
       if (written.get(i) instanceof ResultColumn.Single single) {
-        Expression expression = ((ResultColumn.Single) made.get(i)).expression();
+        Expression expression = ((ResultColumn.Single) translated.get(i)).expression();
         TypeHint type =
             expression instanceof Expression.Parameter parameter
                 ? new TypeHint.OfParameter(parameter.number())
@@ -272,28 +272,29 @@ final class Translator extends Rewriter {
       return column;
     }
     Expression expression = expression(single.expression());
-    Expression made = depth > 1 ? expression : expressions.shown(expression);
+    Expression translated = depth > 1 ? expression : expressions.forClient(expression);
     if (single.alias() != null) {
-      return new ResultColumn.Single(made, single.alias());
+      return new ResultColumn.Single(translated, single.alias());
     }
     Name name = Name.of(ResultNames.of(single));
-    boolean isCalledSo =
+    boolean needsNoAlias =
         single.expression() instanceof Column
-            ? made == single.expression() || made instanceof Column same && same.name().is(name)
-            : depth == 1 || !names(name.folded()) || scope.has(name);
-    if (isCalledSo) {
-      return new ResultColumn.Single(made, null); // clients receive the names separately
+            ? translated == single.expression()
+                || translated instanceof Column same && same.name().is(name)
+            : depth == 1 || !referencesColumn(name.folded()) || scope.has(name);
+    if (needsNoAlias) {
+      return new ResultColumn.Single(translated, null); // clients receive the names separately
     }
-    noteChange();
-    return new ResultColumn.Single(made, name);
+    markChanged();
+    return new ResultColumn.Single(translated, name);
   }
 
   @Override
   public Select.Limit limit(Select.Limit limit) {
-    Select.Limit made = super.limit(limit);
-    types.expect(made.count(), Types.INT8);
-    types.expect(made.offset(), Types.INT8);
-    return made;
+    Select.Limit translated = super.limit(limit);
+    types.expect(translated.count(), Types.INT8);
+    types.expect(translated.offset(), Types.INT8);
+    return translated;
   }
 
   // The FROM clause.
@@ -301,7 +302,7 @@ final class Translator extends Rewriter {
   @Override
   public Join join(Join join) {
     if (join.natural() || join.condition() instanceof Join.Using) {
-      scope.merge();
+      scope.markMergedColumns();
     }
     return super.join(join);
   }
@@ -315,16 +316,16 @@ final class Translator extends Rewriter {
 
   @Override
   public Expression expression(Expression expression) {
-    return expressions.translated(expression);
+    return expressions.translate(expression);
   }
 
   /// Translates a call whose arguments are already translated.
-  Expression called(Expression.Call call) {
-    return expressions.called(call);
+  Expression translateCall(Expression.Call call) {
+    return expressions.translateCall(call);
   }
 
   /// Translates the children of an expression but not the expression itself.
-  Expression below(Expression expression) {
+  Expression translateChildren(Expression expression) {
     return super.expression(expression);
   }
 }

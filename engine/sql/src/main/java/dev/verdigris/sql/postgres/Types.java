@@ -26,7 +26,7 @@ final class Types {
 
   private static final Set<String> TIMES =
       Set.of("date", "time", "timetz", "timestamp", "timestamptz", "interval");
-  private static final Set<String> FRACTIONS = Set.of("float4", "float8", "numeric");
+  private static final Set<String> FRACTIONAL_TYPES = Set.of("float4", "float8", "numeric");
   private static final Set<String> VECTORS =
       Set.of(
           "indkey",
@@ -41,7 +41,7 @@ final class Types {
   private static final Set<String> INTEGERS = Set.of("int2", "int4", "int8", "oid");
 
   /// Maps the long names of PostgreSQL's types, without type modifiers, to their short names.
-  private static final Map<String, String> SHORT =
+  private static final Map<String, String> SHORT_NAMES =
       Map.ofEntries(
           Map.entry("int", "int4"),
           Map.entry("integer", "int4"),
@@ -80,7 +80,7 @@ final class Types {
   ///
   ///
   /// @return the expression
-  <E extends Expression> E note(E expression, TypeHint type) {
+  <E extends Expression> E record(E expression, TypeHint type) {
     if (type != TypeHint.UNKNOWN) {
       known.put(expression, type);
     }
@@ -94,7 +94,7 @@ final class Types {
   }
 
   /// Registers a parameter whose type is not yet known.
-  void see(Expression.Parameter parameter) {
+  void registerParameter(Expression.Parameter parameter) {
     while (parameters.size() < parameter.number()) {
       parameters.add(TypeHint.UNKNOWN);
     }
@@ -119,7 +119,7 @@ final class Types {
   ///
   ///
   /// @return the common type
-  TypeHint alike(List<? extends @Nullable Expression> values) {
+  TypeHint unify(List<? extends @Nullable Expression> values) {
     TypeHint common = TypeHint.UNKNOWN;
     for (Expression value : values) {
       common = value == null ? common : common(common, of(value));
@@ -136,11 +136,11 @@ final class Types {
       return other;
     }
     boolean numbers = isNumber(one) && isNumber(other);
-    return numbers && !one.equals(other) ? ofNumbers(one, other) : one;
+    return numbers && !one.equals(other) ? arithmeticType(one, other) : one;
   }
 
   private boolean isNumber(TypeHint type) {
-    return isInteger(type) || FRACTIONS.contains(name(type));
+    return isInteger(type) || FRACTIONAL_TYPES.contains(name(type));
   }
 
   // Type names.
@@ -153,7 +153,7 @@ final class Types {
       int close = name.indexOf(')', open);
       name = name.substring(0, open).strip() + name.substring(close + 1);
     }
-    return SHORT.getOrDefault(name, name);
+    return SHORT_NAMES.getOrDefault(name, name);
   }
 
   /// @param written the type as written in a cast, with `[]` for an array
@@ -167,7 +167,7 @@ final class Types {
   String name(TypeHint type) {
     return switch (type) {
       case TypeHint.Named named -> named.type();
-      case TypeHint.Like like -> declared(like);
+      case TypeHint.Like columnType -> declared(columnType);
       case TypeHint.ArrayOf _ -> "[]";
       case TypeHint.OfParameter(int number) -> name(parameters.get(number - 1));
       case TypeHint.Unknown _ -> "";
@@ -176,21 +176,21 @@ final class Types {
 
   /// Returns the full name of an array type, such as `int4[]`.
   String arrayName(TypeHint type) {
-    return type instanceof TypeHint.Like like
-        ? declaration(like).toLowerCase(Locale.ROOT)
+    return type instanceof TypeHint.Like columnType
+        ? declaration(columnType).toLowerCase(Locale.ROOT)
         : name(element(type)) + "[]";
   }
 
-  private String declared(TypeHint.Like like) {
-    return ofDeclared(declaration(like));
+  private String declared(TypeHint.Like columnType) {
+    return ofDeclared(declaration(columnType));
   }
 
   /// Returns a column's declared type as written, or an empty string if it is unknown.
-  private String declaration(TypeHint.Like like) {
-    List<Schema.Column> columns = schema == null ? null : schema.columns(like.table());
+  private String declaration(TypeHint.Like columnType) {
+    List<Schema.Column> columns = schema == null ? null : schema.columns(columnType.table());
     if (columns != null) {
       for (Schema.Column column : columns) {
-        if (column.name().equalsIgnoreCase(like.column())) {
+        if (column.name().equalsIgnoreCase(columnType.column())) {
           return column.type();
         }
       }
@@ -235,13 +235,13 @@ final class Types {
 
   /// Returns whether the expression is a catalog vector, an array that is indexed from 0.
   boolean isVector(Expression expression) {
-    return of(expression) instanceof TypeHint.Like like
-        && VECTORS.contains(like.column().toLowerCase(Locale.ROOT))
-        && like.table().toLowerCase(Locale.ROOT).startsWith("pg_");
+    return of(expression) instanceof TypeHint.Like columnType
+        && VECTORS.contains(columnType.column().toLowerCase(Locale.ROOT))
+        && columnType.table().toLowerCase(Locale.ROOT).startsWith("pg_");
   }
 
   /// Returns the element type to report to clients, which is text if it is unknown.
-  static TypeHint shownElement(TypeHint array) {
+  static TypeHint reportedElement(TypeHint array) {
     TypeHint element = element(array);
     return element == TypeHint.UNKNOWN ? TEXT : element;
   }
@@ -252,7 +252,7 @@ final class Types {
   }
 
   /// Returns the result type of an arithmetic operation.
-  TypeHint ofNumbers(TypeHint left, TypeHint right) {
+  TypeHint arithmeticType(TypeHint left, TypeHint right) {
     if (isInteger(left) && isInteger(right)) {
       return left.equals(INT4) && right.equals(INT4) ? INT4 : INT8;
     }

@@ -21,20 +21,20 @@ class CursorReaderTest {
     return PostgresSql.read(sql, Translations.SCHEMA).getFirst();
   }
 
-  private static void copiesIn(String sql, String insert, Map<String, String> options) {
+  private static void assertCopyIn(String sql, String insert, Map<String, String> options) {
     var copy = (CopyIn) read(sql);
     assertThat(copy.insert()).isEqualTo(insert);
     assertThat(copy.options()).isEqualTo(options);
   }
 
-  private static void copiesOut(String sql, String query, Map<String, String> options) {
+  private static void assertCopyOut(String sql, String query, Map<String, String> options) {
     var copy = (CopyOut) read(sql);
     assertThat(copy.query().sql()).isEqualTo(query);
     assertThat(copy.options()).isEqualTo(options);
   }
 
   @Test
-  void aStatementIsPreparedAndExecutedByName() {
+  void parsesPrepareAndExecute() {
     var prepare = (Prepare) read("PREPARE Find (int, text[]) AS SELECT 1 WHERE $1 = 2");
     assertThat(prepare.name()).isEqualTo("find");
     assertThat(prepare.types()).containsExactly("int", "text[]");
@@ -45,7 +45,7 @@ class CursorReaderTest {
   }
 
   @Test
-  void cursorsGoForwards() {
+  void supportsOnlyForwardCursors() {
     var declare = (Declare) read("DECLARE \"C\" NO SCROLL CURSOR WITH HOLD FOR SELECT 1");
     assertThat(declare.name()).isEqualTo("C");
     assertThat(declare.hold()).isTrue();
@@ -60,15 +60,15 @@ class CursorReaderTest {
   }
 
   @Test
-  void whatIsWrongInOneStatementDoesNotHideTheNext() {
+  void continuesAfterUnsupportedStatement() {
     List<PostgresCommand> read = PostgresSql.read("FETCH PRIOR FROM c; CLOSE c", null);
     assertThat(read.getLast()).isEqualTo(new CloseCursor("c"));
   }
 
   @Test
-  void rowsAreCopiedWithOptionsOfAllAges() {
-    copiesIn("COPY public.users (id, \"Name\") FROM STDIN", "users (id, Name)", Map.of());
-    copiesIn(
+  void parsesCurrentAndLegacyCopyOptions() {
+    assertCopyIn("COPY public.users (id, \"Name\") FROM STDIN", "users (id, Name)", Map.of());
+    assertCopyIn(
         "COPY users FROM stdin WITH (FORMAT csv, HEADER, DELIMITER ';', NULL 'x',"
             + " FORCE_NOT_NULL (a, \"B\"))",
         "users",
@@ -83,15 +83,15 @@ class CursorReaderTest {
             "x",
             "force_not_null",
             "a,\"B\""));
-    copiesIn("COPY users FROM STDIN BINARY", "users", Map.of("format", "binary"));
-    copiesOut(
+    assertCopyIn("COPY users FROM STDIN BINARY", "users", Map.of("format", "binary"));
+    assertCopyOut(
         "COPY users TO STDOUT CSV HEADER DELIMITER AS ',' FORCE QUOTE *",
         "SELECT * FROM users",
         Map.of("format", "csv", "header", "", "delimiter", ",", "force_quote", "*"));
-    copiesOut(
+    assertCopyOut(
         "COPY (SELECT id::text FROM users) TO STDOUT (FORMAT binary)",
         "SELECT CAST(id AS TEXT) FROM users",
         Map.of("format", "binary"));
-    copiesOut("COPY users (id) TO STDOUT", "SELECT id FROM users", Map.of());
+    assertCopyOut("COPY users (id) TO STDOUT", "SELECT id FROM users", Map.of());
   }
 }

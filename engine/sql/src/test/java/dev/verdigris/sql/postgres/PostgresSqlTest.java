@@ -18,12 +18,12 @@ class PostgresSqlTest {
     return PostgresSql.read(text, null).stream().map(command -> ((Run) command).sql()).toList();
   }
 
-  private static String refusal(String text) {
+  private static String unsupportedMessage(String text) {
     return ((Unsupported) PostgresSql.read(text, null).getFirst()).message();
   }
 
   @Test
-  void whatSqliteReadsStaysAsItIsWritten() {
+  void keepsTextOfSqliteStatements() {
     assertThat(sql("select  1; ;INSERT INTO t VALUES ( 'a;b' ) ; -- end"))
         .containsExactly("select  1", "INSERT INTO t VALUES ( 'a;b' )");
     assertThat(sql("SELECT [a b], `c`, x'00' FROM \"t\" WHERE a GLOB '*'"))
@@ -32,7 +32,7 @@ class PostgresSqlTest {
   }
 
   @Test
-  void numbersOfParametersAreThoseOfPostgresWhereAllAreNumbers() {
+  void usesPostgresNumberingOnlyIfAllParametersAreNumbered() {
     assertThat(sql("UPDATE t SET x = $2 WHERE id = $1"))
         .containsExactly("UPDATE t SET x = ?2 WHERE id = ?1");
     assertThat(sql("UPDATE t SET x = $ts, y = $1 WHERE id = ?"))
@@ -41,17 +41,18 @@ class PostgresSqlTest {
   }
 
   @Test
-  void aStatementThatDefinesSomethingKeepsItsText() {
+  void ddlKeepsItsTextOrIsRejectedAsPostgresOnly() {
     assertThat(sql("CREATE TABLE IF NOT EXISTS public.t (a text[], b  INT DEFAULT 1)"))
         .containsExactly("CREATE TABLE IF NOT EXISTS t (a text[], b  INT DEFAULT 1)");
-    assertThat(refusal("CREATE VIEW v AS SELECT now()::date")).contains("must use SQLite syntax");
-    assertThat(refusal("CREATE TABLE t (a text CHECK (a ~ 'x'))"))
+    assertThat(unsupportedMessage("CREATE VIEW v AS SELECT now()::date"))
+        .contains("must use SQLite syntax");
+    assertThat(unsupportedMessage("CREATE TABLE t (a text CHECK (a ~ 'x'))"))
         .contains("must use SQLite syntax");
   }
 
   @Test
-  void whatIsAboutOwnersSequencesAndStorageIsPassedOver() {
-    for (String nothing :
+  void ownershipSequenceAndStorageCommandsAreNoOps() {
+    for (String statement :
         List.of(
             "ALTER TABLE public.t OWNER TO app",
             "ALTER TABLE IF EXISTS ONLY \"T\" OWNER TO app",
@@ -64,7 +65,7 @@ class PostgresSqlTest {
             "ALTER SEQUENCE public.t_id_seq OWNED BY public.t.id",
             "DROP SEQUENCE IF EXISTS public.t_id_seq",
             "COMMENT ON TABLE t IS 'a; b'")) {
-      assertThat(PostgresSql.read(nothing, null))
+      assertThat(PostgresSql.read(statement, null))
           .singleElement()
           .isInstanceOfSatisfying(
               PostgresCommand.Nothing.class, command -> assertThat(command.remark()).isNotNull());
@@ -73,17 +74,20 @@ class PostgresSqlTest {
   }
 
   @Test
-  void whatIsNotSupportedIsRefusedInASentence() {
-    assertThat(refusal("LISTEN changes")).contains("POST /v1/subscriptions");
-    assertThat(refusal("COPY users FROM '/etc/users'")).contains("STDIN");
-    assertThat(refusal("CREATE TYPE mood AS ENUM ('sad')")).startsWith("CREATE TYPE is not");
-    assertThat(refusal("CREATE TEMP TABLE t (a int)")).contains("create a regular table");
-    assertThat(refusal("UPDATE users SET name = DEFAULT")).contains("DEFAULT");
-    assertThat(refusal("DO $$ BEGIN END $$")).contains("procedural languages are not supported");
+  void rejectsUnsupportedStatementsWithExplanation() {
+    assertThat(unsupportedMessage("LISTEN changes")).contains("POST /v1/subscriptions");
+    assertThat(unsupportedMessage("COPY users FROM '/etc/users'")).contains("STDIN");
+    assertThat(unsupportedMessage("CREATE TYPE mood AS ENUM ('sad')"))
+        .startsWith("CREATE TYPE is not");
+    assertThat(unsupportedMessage("CREATE TEMP TABLE t (a int)"))
+        .contains("create a regular table");
+    assertThat(unsupportedMessage("UPDATE users SET name = DEFAULT")).contains("DEFAULT");
+    assertThat(unsupportedMessage("DO $$ BEGIN END $$"))
+        .contains("procedural languages are not supported");
   }
 
   @Test
-  void tagsSayWhatWasDone() {
+  void derivesCommandTags() {
     assertThat(run("WITH a AS (SELECT 1) SELECT * FROM a").tag()).isEqualTo("SELECT");
     assertThat(run("WITH a AS (SELECT 1) DELETE FROM t").tag()).isEqualTo("DELETE");
     assertThat(run("REPLACE INTO t VALUES (1)").tag()).isEqualTo("INSERT");
@@ -94,27 +98,27 @@ class PostgresSqlTest {
   }
 
   @Test
-  void errorsPointIntoTheTextOfTheClient() {
-    var refused =
+  void errorOffsetsReferToClientText() {
+    var failure =
         catchThrowableOfType(
             MalformedSql.class, () -> PostgresSql.read("SELECT 1; SELECT x::int FRO t", null));
-    assertThat(refused.message()).isEqualTo("near \"t\": syntax error");
-    assertThat(refused.offset()).isEqualTo(28);
+    assertThat(failure.message()).isEqualTo("near \"t\": syntax error");
+    assertThat(failure.offset()).isEqualTo(28);
 
     String plain = "SELECT 1; SELECT nope FROM t";
     Run untouched = (Run) PostgresSql.read(plain, null).getLast();
     assertThat(untouched.offsets().original(untouched.sql().indexOf("nope")))
         .isEqualTo(plain.indexOf("nope"));
 
-    String foreign = "SELECT 1; SELECT a::text, nope FROM t";
-    Run translated = (Run) PostgresSql.read(foreign, null).getLast();
+    String postgresOnly = "SELECT 1; SELECT a::text, nope FROM t";
+    Run translated = (Run) PostgresSql.read(postgresOnly, null).getLast();
     assertThat(translated.offsets().original(translated.sql().indexOf("nope")))
-        .isEqualTo(foreign.indexOf("nope"));
+        .isEqualTo(postgresOnly.indexOf("nope"));
     assertThat(translated.offsets().original(translated.sql().indexOf("CAST"))).isEqualTo(-1);
   }
 
   @Test
-  void aStatementSaysWhetherItNeedsTheCatalogs() {
+  void reportsWhetherStatementUsesCatalogs() {
     assertThat(run("SELECT * FROM users").usesCatalogs()).isFalse();
     assertThat(run("SELECT lower(name), now() FROM users").usesCatalogs()).isFalse();
     assertThat(run("SELECT * FROM pg_class").usesCatalogs()).isTrue();

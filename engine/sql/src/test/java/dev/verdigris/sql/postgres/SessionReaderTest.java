@@ -17,28 +17,29 @@ import dev.verdigris.sql.postgres.PostgresCommand.Show;
 import org.junit.jupiter.api.Test;
 
 class SessionReaderTest {
-  private static void reads(String sql, PostgresCommand... commands) {
+  private static void assertParses(String sql, PostgresCommand... commands) {
     assertThat(PostgresSql.read(sql, null)).as(sql).containsExactly(commands);
   }
 
   @Test
-  void transactionsBeginAndEndInAllTheirForms() {
-    reads("BEGIN", new Begin(null, null));
-    reads("begin immediate; START TRANSACTION", new Begin(null, null), new Begin(null, null));
-    reads("BEGIN READ ONLY", new Begin(true, null));
-    reads(
+  void parsesAllFormsOfBeginCommitAndRollback() {
+    assertParses("BEGIN", new Begin(null, null));
+    assertParses(
+        "begin immediate; START TRANSACTION", new Begin(null, null), new Begin(null, null));
+    assertParses("BEGIN READ ONLY", new Begin(true, null));
+    assertParses(
         "begin isolation level read committed read write not deferrable",
         new Begin(false, "read committed"));
-    reads(
+    assertParses(
         "START TRANSACTION ISOLATION LEVEL SERIALIZABLE, READ ONLY, DEFERRABLE",
         new Begin(true, "serializable"));
-    reads(
+    assertParses(
         "COMMIT; END; COMMIT WORK AND CHAIN; COMMIT AND NO CHAIN",
         new Commit(false),
         new Commit(false),
         new Commit(true),
         new Commit(false));
-    reads(
+    assertParses(
         "ROLLBACK; ABORT TRANSACTION; ROLLBACK AND CHAIN",
         new Rollback(false),
         new Rollback(false),
@@ -46,9 +47,10 @@ class SessionReaderTest {
   }
 
   @Test
-  void savepointsAreNamedAsPostgresFoldsThem() {
-    reads("SAVEPOINT \"_Pg3_1\"; SAVEPOINT Here", new Savepoint("_Pg3_1"), new Savepoint("here"));
-    reads(
+  void foldsSavepointNamesLikePostgres() {
+    assertParses(
+        "SAVEPOINT \"_Pg3_1\"; SAVEPOINT Here", new Savepoint("_Pg3_1"), new Savepoint("here"));
+    assertParses(
         "RELEASE a; RELEASE SAVEPOINT a; ROLLBACK TO a; ROLLBACK TO SAVEPOINT a",
         new Release("a"),
         new Release("a"),
@@ -57,38 +59,39 @@ class SessionReaderTest {
   }
 
   @Test
-  void settingsAreSetShownAndReset() {
-    reads(
+  void parsesSetShowAndReset() {
+    assertParses(
         "SET application_name = 'PostgreSQL JDBC Driver'",
         new Set("application_name", "PostgreSQL JDBC Driver", false));
-    reads(
+    assertParses(
         "SET client_min_messages TO warning;SET TIME ZONE INTERVAL '+00:00' HOUR TO MINUTE",
         new Set("client_min_messages", "warning", false),
         new Set("timezone", "+00:00", false));
-    reads(
+    assertParses(
         "SET LOCAL search_path TO \"$user\", public",
         new Set("search_path", "$user, public", true));
-    reads("SET SESSION my.Own = on", new Set("my.own", "on", false));
-    reads("SET extra_float_digits = -3", new Set("extra_float_digits", "-3", false));
-    reads("SET DateStyle TO DEFAULT", new Set("datestyle", null, false));
-    reads(
+    assertParses("SET SESSION my.Own = on", new Set("my.own", "on", false));
+    assertParses("SET extra_float_digits = -3", new Set("extra_float_digits", "-3", false));
+    assertParses("SET DateStyle TO DEFAULT", new Set("datestyle", null, false));
+    assertParses(
         "SHOW search_path; SHOW TRANSACTION ISOLATION LEVEL; show timezone; SHOW TIME ZONE",
         new Show("search_path"),
         new Show("transaction_isolation"),
         new Show("timezone"),
         new Show("timezone"));
-    reads("RESET ALL; RESET TimeZone", new Reset(null), new Reset("timezone"));
-    reads("DISCARD ALL", new Discard("ALL"));
-    reads("DEALLOCATE ALL; DEALLOCATE PREPARE s1", new Deallocate(null), new Deallocate("s1"));
+    assertParses("RESET ALL; RESET TimeZone", new Reset(null), new Reset("timezone"));
+    assertParses("DISCARD ALL", new Discard("ALL"));
+    assertParses(
+        "DEALLOCATE ALL; DEALLOCATE PREPARE s1", new Deallocate(null), new Deallocate("s1"));
   }
 
   @Test
-  void modesOfTransactionsAreSet() {
-    reads(
+  void parsesTransactionModes() {
+    assertParses(
         "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL READ UNCOMMITTED",
         new SetTransaction(true, null, "read uncommitted"));
-    reads("SET TRANSACTION READ ONLY", new SetTransaction(false, true, null));
-    reads(
+    assertParses("SET TRANSACTION READ ONLY", new SetTransaction(false, true, null));
+    assertParses(
         "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ WRITE",
         new SetTransaction(false, false, "repeatable read"));
   }

@@ -14,8 +14,8 @@ class TranslationTest {
 
   @ParameterizedTest
   @MethodSource("translations")
-  void whatPostgresMeansIsSaidInWordsOfSqlite(Translations each) {
-    var command = PostgresSql.read(each.written(), Translations.SCHEMA).getFirst();
-    assertThat(((Run) command).sql()).isEqualTo(each.translated());
+  void translatesPostgresStatementToSqlite(Translations testCase) {
+    var command = PostgresSql.read(testCase.written(), Translations.SCHEMA).getFirst();
+    assertThat(((Run) command).sql()).isEqualTo(testCase.translated());
   }
 }

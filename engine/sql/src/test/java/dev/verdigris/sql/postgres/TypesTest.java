@@ -23,37 +23,37 @@ class TypesTest {
     return (Run) PostgresSql.read(sql, Translations.SCHEMA).getFirst();
   }
 
-  private static String shown(TypeHint type) {
+  private static String describe(TypeHint type) {
     return switch (type) {
       case TypeHint.Named(String name) -> name;
       case TypeHint.Like(String table, String column) -> table + "." + column;
-      case TypeHint.ArrayOf(TypeHint element) -> shown(element) + "[]";
+      case TypeHint.ArrayOf(TypeHint element) -> describe(element) + "[]";
       case TypeHint.OfParameter(int number) -> "$" + number;
       case TypeHint.Unknown _ -> "?";
     };
   }
 
-  private static String shown(Output output) {
-    return (output.name() == null ? "*" : output.name()) + " " + shown(output.type());
+  private static String describe(Output output) {
+    return (output.name() == null ? "*" : output.name()) + " " + describe(output.type());
   }
 
   @ParameterizedTest
   @MethodSource("parameters")
-  void aParameterIsWhatStandsBesideIt(Translations each) {
+  void infersParameterTypesFromContext(Translations testCase) {
     assertThat(
-            run(each.written()).parameters().stream()
-                .map(TypesTest::shown)
+            run(testCase.written()).parameters().stream()
+                .map(TypesTest::describe)
                 .collect(Collectors.joining(", ")))
-        .isEqualTo(each.translated());
+        .isEqualTo(testCase.translated());
   }
 
   @ParameterizedTest
   @MethodSource("columns")
-  void resultsHaveTheNamesAndTypesOfPostgres(Translations each) {
+  void resultColumnsHavePostgresNamesAndTypes(Translations testCase) {
     assertThat(
-            run(each.written()).outputs().stream()
-                .map(TypesTest::shown)
+            run(testCase.written()).outputs().stream()
+                .map(TypesTest::describe)
                 .collect(Collectors.joining(", ")))
-        .isEqualTo(each.translated());
+        .isEqualTo(testCase.translated());
   }
 }

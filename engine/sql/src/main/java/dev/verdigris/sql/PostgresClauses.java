@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
 /// to a subquery.
 ///
 /// Sources: PostgreSQL's `gram.y`.
-final class PostgresSources {
+final class PostgresClauses {
   private final Tokens tokens;
   private final SelectParser selects;
 
-  PostgresSources(Tokens tokens, SelectParser selects) {
+  PostgresClauses(Tokens tokens, SelectParser selects) {
     this.tokens = tokens;
     this.selects = selects;
   }
 
   private Expression.Call call(String name, int start, List<Expression> arguments) {
-    tokens.noteForeign();
+    tokens.markPostgresOnly();
     return new Expression.Call(
         Name.of(name), false, false, arguments, List.of(), null, null, tokens.since(start));
   }
@@ -32,7 +32,7 @@ final class PostgresSources {
   /// Parses an optional `ON (a, b)` after `DISTINCT`.
   @Nullable ResultColumn distinctOn() {
     int start = tokens.start();
-    if (!tokens.accept(Kind.ON)) {
+    if (!tokens.accept(TokenKind.ON)) {
       return null;
     }
     List<Expression> terms = selects.expressions().arguments();
@@ -43,15 +43,15 @@ final class PostgresSources {
   Select.@Nullable Core core() {
     int start = tokens.start();
     Source source;
-    if (tokens.is(Kind.LEFT_PAREN)) {
+    if (tokens.is(TokenKind.LEFT_PAREN)) {
       source = new Source.Subselect(selects.inParentheses(), null, tokens.since(start));
-    } else if (tokens.accept(Kind.TABLE)) {
+    } else if (tokens.accept(TokenKind.TABLE)) {
       source = table(start);
     } else {
       return null;
     }
-    tokens.grow();
-    tokens.noteForeign();
+    tokens.addLevel();
+    tokens.markPostgresOnly();
     Span span = tokens.since(start);
     return new Select.Plain(
         false,
@@ -66,7 +66,7 @@ final class PostgresSources {
 
   private Source.Table table(int start) {
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.label() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.label() : null;
     return new Source.Table(
         second == null ? null : first,
         second == null ? first : second,
@@ -82,28 +82,28 @@ final class PostgresSources {
     Expression count = null;
     Expression offset = null;
     while (true) {
-      if (tokens.accept(Kind.LIMIT)) {
-        if (tokens.is(Kind.ALL) || offset != null) {
-          tokens.noteForeign();
+      if (tokens.accept(TokenKind.LIMIT)) {
+        if (tokens.is(TokenKind.ALL) || offset != null) {
+          tokens.markPostgresOnly();
         }
-        count = tokens.accept(Kind.ALL) ? Literal.integer(-1) : expression();
-        if (tokens.accept(Kind.COMMA)) {
+        count = tokens.accept(TokenKind.ALL) ? Literal.integer(-1) : expression();
+        if (tokens.accept(TokenKind.COMMA)) {
           return new Select.Limit(expression(), count, true, tokens.since(start));
         }
-      } else if (tokens.accept(Kind.OFFSET)) {
+      } else if (tokens.accept(TokenKind.OFFSET)) {
         offset = expression();
         if (tokens.accept("rows") || tokens.accept("row") || count == null) {
-          tokens.noteForeign();
+          tokens.markPostgresOnly();
         }
       } else if (tokens.accept("fetch")) {
-        tokens.noteForeign();
-        count = fetched();
+        tokens.markPostgresOnly();
+        count = fetchCount();
       } else {
         break;
       }
     }
     Span span = tokens.since(start);
-    locks();
+    skipLockingClauses();
     if (count == null && offset == null) {
       return null;
     }
@@ -115,7 +115,7 @@ final class PostgresSources {
   }
 
   /// Parses `FIRST 5 ROWS ONLY`.
-  private Expression fetched() {
+  private Expression fetchCount() {
     if (!tokens.accept("next")) {
       tokens.expect("first");
     }
@@ -128,22 +128,22 @@ final class PostgresSources {
     return count;
   }
 
-  private void locks() {
-    while (isLock()) {
-      tokens.noteForeign();
-      tokens.take();
-      while (!isLock()
+  private void skipLockingClauses() {
+    while (isLockingClause()) {
+      tokens.markPostgresOnly();
+      tokens.consume();
+      while (!isLockingClause()
           && switch (tokens.kind()) {
             case EOF, SEMICOLON, RIGHT_PAREN, LIMIT -> false;
             default -> true;
           }) {
-        tokens.take();
+        tokens.consume();
       }
     }
   }
 
-  private boolean isLock() {
-    return tokens.is(Kind.FOR)
+  private boolean isLockingClause() {
+    return tokens.is(TokenKind.FOR)
         && (tokens.is(1, "update")
             || tokens.is(1, "share")
             || tokens.is(1, "no")
@@ -152,21 +152,21 @@ final class PostgresSources {
 
   /// Returns whether the next word starts a clause, although SQLite could parse it as an alias.
   boolean isClause() {
-    return isLock()
+    return isLockingClause()
         || tokens.is(0, "fetch") && (tokens.is(1, "first") || tokens.is(1, "next"))
-        || tokens.is(Kind.OFFSET)
+        || tokens.is(TokenKind.OFFSET)
             && !tokens.kind(1).isKeyword()
-            && tokens.kind(1) != Kind.COMMA
-            && tokens.kind(1) != Kind.EOF
-        || tokens.is(Kind.WITH);
+            && tokens.kind(1) != TokenKind.COMMA
+            && tokens.kind(1) != TokenKind.EOF
+        || tokens.is(TokenKind.WITH);
   }
 
   // INSERT, UPDATE and DELETE.
 
   /// Returns whether `ON CONFLICT` follows, rather than a join condition.
   boolean isUpsert() {
-    return tokens.is(Kind.ON)
-        && tokens.kind(1) == Kind.CONFLICT
+    return tokens.is(TokenKind.ON)
+        && tokens.kind(1) == TokenKind.CONFLICT
         && switch (tokens.kind(2)) {
           case DO, ON, LEFT_PAREN -> true;
           default -> false;
@@ -176,10 +176,10 @@ final class PostgresSources {
   /// Parses an optional `ON CONSTRAINT name` after `ON CONFLICT`.
   List<OrderTerm> constraint() {
     int start = tokens.start();
-    if (!tokens.accept(Kind.ON)) {
+    if (!tokens.accept(TokenKind.ON)) {
       return List.of();
     }
-    tokens.expect(Kind.CONSTRAINT);
+    tokens.expect(TokenKind.CONSTRAINT);
     var name = new Column(null, null, tokens.name());
     return List.of(new OrderTerm(call("on constraint", start, List.of(name))));
   }
@@ -187,13 +187,13 @@ final class PostgresSources {
   /// Parses `USING a, b WHERE ...` in a `DELETE` and returns the equivalent `EXISTS` condition.
   @Nullable Expression using() {
     int start = tokens.start();
-    if (!tokens.accept(Kind.USING)) {
+    if (!tokens.accept(TokenKind.USING)) {
       return null;
     }
-    tokens.noteForeign();
+    tokens.markPostgresOnly();
     From from = selects.sources().from();
-    Expression where = tokens.accept(Kind.WHERE) ? expression() : null;
-    tokens.grow();
+    Expression where = tokens.accept(TokenKind.WHERE) ? expression() : null;
+    tokens.addLevel();
     return new Expression.Exists(
         new Select(
             new Select.Plain(
@@ -206,7 +206,7 @@ final class PostgresSources {
     if (!tokens.kind().isAlias()) {
       return null;
     }
-    tokens.noteForeign();
+    tokens.markPostgresOnly();
     return tokens.name();
   }
 
@@ -216,32 +216,32 @@ final class PostgresSources {
     int start = tokens.start();
     boolean lateral = tokens.accept("lateral");
     if (lateral) {
-      tokens.noteForeign();
+      tokens.markPostgresOnly();
     }
-    if (tokens.is(Kind.LEFT_PAREN) && !tokens.isSelect(1)) {
-      tokens.take();
+    if (tokens.is(TokenKind.LEFT_PAREN) && !tokens.isSelect(1)) {
+      tokens.consume();
       From from = selects.sources().from();
-      tokens.expect(Kind.RIGHT_PAREN);
+      tokens.expect(TokenKind.RIGHT_PAREN);
       return new Source.Group(from, selects.alias(), tokens.since(start));
     }
-    if (tokens.is(Kind.LEFT_PAREN)) {
+    if (tokens.is(TokenKind.LEFT_PAREN)) {
       return subselect(start, lateral);
     }
     if (tokens.is(0, "only") && tokens.kind(1).isName()) {
-      tokens.take();
-      tokens.noteForeign();
+      tokens.consume();
+      tokens.markPostgresOnly();
     }
     Source.Table table = table(start);
-    if (tokens.is(Kind.LEFT_PAREN)) {
+    if (tokens.is(TokenKind.LEFT_PAREN)) {
       return function(start, table);
     }
     Name alias = selects.alias();
-    if (alias != null && tokens.is(Kind.LEFT_PAREN)) {
+    if (alias != null && tokens.is(TokenKind.LEFT_PAREN)) {
       List<Name> columns = selects.names();
       var all =
           new Select(
               new Select.Plain(List.of(new ResultColumn.All(Span.MADE)), new From(table), null));
-      return renamed(all, alias, columns, start);
+      return withColumnAliases(all, alias, columns, start);
     }
     return new Source.Table(
         table.schema(), table.name(), alias, selects.sources().indexing(), tokens.since(start));
@@ -250,11 +250,12 @@ final class PostgresSources {
   private Source subselect(int start, boolean lateral) {
     Select select = selects.inParentheses();
     Name alias = selects.alias();
-    List<Name> columns = alias != null && tokens.is(Kind.LEFT_PAREN) ? selects.names() : List.of();
+    List<Name> columns =
+        alias != null && tokens.is(TokenKind.LEFT_PAREN) ? selects.names() : List.of();
     if (!lateral) {
       return columns.isEmpty()
           ? new Source.Subselect(select, alias, tokens.since(start))
-          : renamed(select, alias, columns, start);
+          : withColumnAliases(select, alias, columns, start);
     }
     var arguments = new ArrayList<Expression>();
     arguments.add(new Expression.Subquery(select, select.span()));
@@ -270,8 +271,9 @@ final class PostgresSources {
 
   /// Represents `(SELECT ...) AS t (a, b)` with a `WITH` clause, because SQLite has no column
   /// aliases in `FROM`.
-  private Source renamed(Select select, @Nullable Name alias, List<Name> columns, int start) {
-    tokens.noteForeign();
+  private Source withColumnAliases(
+      Select select, @Nullable Name alias, List<Name> columns, int start) {
+    tokens.markPostgresOnly();
     Name name = alias == null ? Name.of("t") : alias;
     Span span = tokens.since(start);
     var table = new With.Table(name, columns, With.Materialized.DEFAULT, select, span);
@@ -280,44 +282,44 @@ final class PostgresSources {
             List.of(new ResultColumn.All(Span.MADE)),
             new From(new Source.Table(null, name, null)),
             null);
-    tokens.grow();
+    tokens.addLevel();
     return new Source.Subselect(
         new Select(all).withWith(new With(false, List.of(table), span)), name, span);
   }
 
   /// `name(1, 2) WITH ORDINALITY AS t (a, b int)`
-  private Source function(int start, Source.Table called) {
+  private Source function(int start, Source.Table functionName) {
     var arguments = new ArrayList<>(selects.expressions().arguments());
     if (tokens.accept("with", "ordinality")) {
       arguments.add(call("with ordinality", start, List.of()));
     }
-    boolean unnamed = tokens.is(Kind.AS) && tokens.kind(1) == Kind.LEFT_PAREN;
+    boolean unnamed = tokens.is(TokenKind.AS) && tokens.kind(1) == TokenKind.LEFT_PAREN;
     Name alias = unnamed ? null : selects.alias();
     if (unnamed) {
-      tokens.take();
+      tokens.consume();
     }
-    if ((unnamed || alias != null) && tokens.is(Kind.LEFT_PAREN)) {
+    if ((unnamed || alias != null) && tokens.is(TokenKind.LEFT_PAREN)) {
       arguments.add(columns());
     }
     return new Source.Function(
-        called.schema(), called.name(), arguments, alias, tokens.since(start));
+        functionName.schema(), functionName.name(), arguments, alias, tokens.since(start));
   }
 
   /// Parses `(a, b)` or `(a int, b text)`.
   private Expression columns() {
     int start = tokens.start();
-    tokens.expect(Kind.LEFT_PAREN);
+    tokens.expect(TokenKind.LEFT_PAREN);
     var columns = new ArrayList<Expression>();
     do {
       Expression column = new Column(null, null, tokens.label());
-      boolean typed = !tokens.is(Kind.COMMA) && !tokens.is(Kind.RIGHT_PAREN);
+      boolean typed = !tokens.is(TokenKind.COMMA) && !tokens.is(TokenKind.RIGHT_PAREN);
       columns.add(
           !typed
               ? column
               : new Expression.Cast(
                   column, PostgresTypes.read(tokens, false), tokens.since(start)));
-    } while (tokens.accept(Kind.COMMA));
-    tokens.expect(Kind.RIGHT_PAREN);
+    } while (tokens.accept(TokenKind.COMMA));
+    tokens.expect(TokenKind.RIGHT_PAREN);
     return call("as", start, columns);
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class KindTest {
+class TokenKindTest {
   private static final Connection CONNECTION = Connection.openMemory();
 
   @AfterAll
@@ -19,7 +19,7 @@ class KindTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "EOF|UNKNOWN|QUOTED")
-  void wordsAreNamesWhereSqliteTakesThemForNames(Kind kind) {
+  void acceptsKeywordsAsIdentifiersWhereSqliteDoes(TokenKind kind) {
     for (String sql :
         List.of(
             "CREATE TABLE x (%s)",
@@ -31,11 +31,11 @@ class KindTest {
             "SELECT * FROM (SELECT 1) %s",
             "SELECT x.%s FROM (SELECT 1 AS %1$s) x")) {
       String text = sql.formatted(kind.name());
-      assertThat(isRead(text)).as(text).isEqualTo(hasNoSyntaxError(text));
+      assertThat(parses(text)).as(text).isEqualTo(hasNoSyntaxError(text));
     }
   }
 
-  private static boolean isRead(String sql) {
+  private static boolean parses(String sql) {
     try {
       Sql.parse(sql);
       return true;

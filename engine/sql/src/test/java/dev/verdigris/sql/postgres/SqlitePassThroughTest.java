@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that the translator leaves the SQLite statements of the parser tests unchanged.
-class UntouchedTest {
+class SqlitePassThroughTest {
   private static final Schema SCHEMA =
       new Schema() {
         @Override
@@ -41,7 +41,8 @@ class UntouchedTest {
   static List<String> statements() throws IOException {
     var statements = new ArrayList<String>();
     for (String file : List.of("selects", "commands", "definitions")) {
-      try (InputStream in = UntouchedTest.class.getResourceAsStream("/sql/" + file + ".txt")) {
+      try (InputStream in =
+          SqlitePassThroughTest.class.getResourceAsStream("/sql/" + file + ".txt")) {
         new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
             .lines()
             .filter(line -> !line.startsWith("-- "))
@@ -55,7 +56,7 @@ class UntouchedTest {
 
   @ParameterizedTest
   @MethodSource("statements")
-  void statementsOfSqliteAreRunAsTheyAreWritten(String sql) {
+  void sqliteStatementsPassThroughUnchanged(String sql) {
     String plain = sql.replace("$1", "?1").replace("$2", "?2").replaceFirst(" -- .*", "");
     for (Schema schema : new Schema[] {null, SCHEMA}) {
       if (PostgresSql.read(sql, schema).getFirst() instanceof Run run) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// `pg_0` and `pg_1`, and the 1-based row number `pg_n`.
 ///
 /// An instance collects the set-returning functions of one select list.
-final class RowSets {
+final class SetReturningFunctions {
   static final String FUNCTION = "pg_rows";
 
   private static final Name ALIAS = Name.of("pg_sets");
@@ -30,7 +30,7 @@ final class RowSets {
   private final Types types;
   private final List<Expression> arrays = new ArrayList<>();
 
-  RowSets(Types types) {
+  SetReturningFunctions(Types types) {
     this.types = types;
   }
 
@@ -47,28 +47,29 @@ final class RowSets {
     return switch (function) {
       case "unnest", "corro_unnest" -> first;
       case "json_array_elements_text", "jsonb_array_elements_text" ->
-          types.note(call("json", first), arrayOf(Types.TEXT));
+          types.record(call("json", first), arrayOf(Types.TEXT));
       case "json_array_elements", "jsonb_array_elements" ->
-          types.note(
+          types.record(
               call("pg_json_elements", first),
               arrayOf(function.startsWith("jsonb") ? Types.JSONB : Types.JSON));
       case "generate_series" -> {
-        TypeHint type = types.alike(arguments.subList(0, Math.min(2, arguments.size())));
-        yield types.note(call("pg_series", all), new TypeHint.ArrayOf(type));
+        TypeHint type = types.unify(arguments.subList(0, Math.min(2, arguments.size())));
+        yield types.record(call("pg_series", all), new TypeHint.ArrayOf(type));
       }
       case "generate_subscripts" ->
-          types.note(
+          types.record(
               call("pg_subscripts", first, Literal.integer(types.isVector(first) ? 0 : 1)),
               arrayOf(Types.INT4));
-      case "_pg_expandarray" -> types.note(call("pg_expand_array", first), arrayOf(Types.JSON));
-      case "regexp_split_to_table" -> types.note(call("pg_regexp_split", all), arrayOf(Types.TEXT));
-      case "string_to_table" -> types.note(call("pg_string_to_array", all), arrayOf(Types.TEXT));
+      case "_pg_expandarray" -> types.record(call("pg_expand_array", first), arrayOf(Types.JSON));
+      case "regexp_split_to_table" ->
+          types.record(call("pg_regexp_split", all), arrayOf(Types.TEXT));
+      case "string_to_table" -> types.record(call("pg_string_to_array", all), arrayOf(Types.TEXT));
       case "regexp_matches" ->
-          types.note(call("pg_regexp_matches", all), arrayOf(arrayOf(Types.TEXT)));
+          types.record(call("pg_regexp_matches", all), arrayOf(arrayOf(Types.TEXT)));
       case "json_object_keys", "jsonb_object_keys" ->
-          types.note(call("pg_json_keys", first), arrayOf(Types.TEXT));
+          types.record(call("pg_json_keys", first), arrayOf(Types.TEXT));
       // Partitioned tables are not supported, so the result is always empty.
-      case "pg_partition_ancestors" -> types.note(Literal.text("[]"), arrayOf(Types.TEXT));
+      case "pg_partition_ancestors" -> types.record(Literal.text("[]"), arrayOf(Types.TEXT));
       default -> null;
     };
   }
@@ -83,7 +84,7 @@ final class RowSets {
   /// @return the column that replaces the function call in the select list
   Expression add(Expression array) {
     arrays.add(array);
-    return types.note(column(ALIAS, arrays.size() - 1), Types.shownElement(types.of(array)));
+    return types.record(column(ALIAS, arrays.size() - 1), Types.reportedElement(types.of(array)));
   }
 
   boolean isEmpty() {

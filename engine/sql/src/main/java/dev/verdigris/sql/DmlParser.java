@@ -6,18 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Parses `INSERT`, `UPDATE` and `DELETE`, and queries that start with `WITH`.
-final class ChangeParser {
+final class DmlParser {
   private final Tokens tokens;
   private final SelectParser selects;
 
-  ChangeParser(Tokens tokens, SelectParser selects) {
+  DmlParser(Tokens tokens, SelectParser selects) {
     this.tokens = tokens;
     this.selects = selects;
   }
 
-  Command change() {
+  Command statement() {
     int start = tokens.start();
-    With with = tokens.is(Kind.WITH) ? selects.with() : null;
+    With with = tokens.is(TokenKind.WITH) ? selects.with() : null;
     return switch (tokens.kind()) {
       case SELECT, VALUES -> selects.select(with);
       case INSERT, REPLACE -> insert(with, start);
@@ -29,27 +29,28 @@ final class ChangeParser {
 
   private Insert insert(@Nullable With with, int start) {
     Conflict conflict = Conflict.REPLACE;
-    if (!tokens.accept(Kind.REPLACE)) {
-      tokens.expect(Kind.INSERT);
+    if (!tokens.accept(TokenKind.REPLACE)) {
+      tokens.expect(TokenKind.INSERT);
       conflict = orConflict();
     }
-    tokens.expect(Kind.INTO);
+    tokens.expect(TokenKind.INTO);
     Source.Table table = target(false);
     List<Name> columns =
-        tokens.is(Kind.LEFT_PAREN) && !tokens.isSelect(0) ? selects.names() : List.of();
+        tokens.is(TokenKind.LEFT_PAREN) && !tokens.isSelect(0) ? selects.names() : List.of();
     if (selects.postgres() != null
         && (tokens.accept("overriding", "system", "value")
             || tokens.accept("overriding", "user", "value"))) {
-      tokens.noteForeign();
+      tokens.markPostgresOnly();
     }
     Select rows = null;
     var upserts = new ArrayList<Insert.Upsert>();
-    if (tokens.accept(Kind.DEFAULT)) {
-      tokens.expect(Kind.VALUES);
+    if (tokens.accept(TokenKind.DEFAULT)) {
+      tokens.expect(TokenKind.VALUES);
     } else {
       rows = selects.select();
       // Only the last ON CONFLICT clause may omit its target.
-      while (tokens.is(Kind.ON) && (upserts.isEmpty() || !upserts.getLast().target().isEmpty())) {
+      while (tokens.is(TokenKind.ON)
+          && (upserts.isEmpty() || !upserts.getLast().target().isEmpty())) {
         upserts.add(upsert());
       }
     }
@@ -59,15 +60,15 @@ final class ChangeParser {
 
   /// Parses an optional clause such as `OR IGNORE`.
   private @Nullable Conflict orConflict() {
-    return tokens.accept(Kind.OR) ? resolution() : null;
+    return tokens.accept(TokenKind.OR) ? resolution() : null;
   }
 
   /// Parses an optional clause such as `ON CONFLICT IGNORE`.
   @Nullable Conflict onConflict() {
-    if (!tokens.accept(Kind.ON)) {
+    if (!tokens.accept(TokenKind.ON)) {
       return null;
     }
-    tokens.expect(Kind.CONFLICT);
+    tokens.expect(TokenKind.CONFLICT);
     return resolution();
   }
 
@@ -81,16 +82,16 @@ final class ChangeParser {
           case REPLACE -> Conflict.REPLACE;
           default -> throw tokens.unexpected();
         };
-    tokens.take();
+    tokens.consume();
     return conflict;
   }
 
   private Source.Table target(boolean withIndex) {
     int start = tokens.start();
     Name first = tokens.name();
-    Name second = tokens.accept(Kind.DOT) ? tokens.name() : null;
+    Name second = tokens.accept(TokenKind.DOT) ? tokens.name() : null;
     Name alias =
-        tokens.accept(Kind.AS)
+        tokens.accept(TokenKind.AS)
             ? tokens.name()
             : withIndex && selects.postgres() != null ? selects.postgres().targetAlias() : null;
     Source.Indexing indexing = withIndex ? selects.sources().indexing() : Source.Indexing.ANY;
@@ -104,21 +105,21 @@ final class ChangeParser {
 
   private Insert.Upsert upsert() {
     int start = tokens.start();
-    tokens.expect(Kind.ON);
-    tokens.expect(Kind.CONFLICT);
+    tokens.expect(TokenKind.ON);
+    tokens.expect(TokenKind.CONFLICT);
     List<OrderTerm> target =
         selects.postgres() == null ? List.of() : selects.postgres().constraint();
     Expression targetWhere = null;
-    if (tokens.accept(Kind.LEFT_PAREN)) {
+    if (tokens.accept(TokenKind.LEFT_PAREN)) {
       target = selects.orderTerms();
-      tokens.expect(Kind.RIGHT_PAREN);
+      tokens.expect(TokenKind.RIGHT_PAREN);
       targetWhere = where();
     }
-    tokens.expect(Kind.DO);
+    tokens.expect(TokenKind.DO);
     List<Assignment> assignments = List.of();
     Expression where = null;
-    if (!tokens.accept(Kind.NOTHING)) {
-      tokens.expect(Kind.UPDATE);
+    if (!tokens.accept(TokenKind.NOTHING)) {
+      tokens.expect(TokenKind.UPDATE);
       assignments = assignments();
       where = where();
     }
@@ -126,19 +127,19 @@ final class ChangeParser {
   }
 
   private @Nullable Expression where() {
-    return tokens.accept(Kind.WHERE) ? selects.expressions().expression() : null;
+    return tokens.accept(TokenKind.WHERE) ? selects.expressions().expression() : null;
   }
 
   private List<ResultColumn> returning() {
-    return tokens.accept(Kind.RETURNING) ? selects.resultColumns() : List.of();
+    return tokens.accept(TokenKind.RETURNING) ? selects.resultColumns() : List.of();
   }
 
   private Update update(@Nullable With with, int start) {
-    tokens.expect(Kind.UPDATE);
+    tokens.expect(TokenKind.UPDATE);
     Conflict conflict = orConflict();
     Source.Table table = target(true);
     List<Assignment> assignments = assignments();
-    From from = tokens.accept(Kind.FROM) ? selects.sources().from() : null;
+    From from = tokens.accept(TokenKind.FROM) ? selects.sources().from() : null;
     Expression where = where();
     return new Update(
         with,
@@ -154,21 +155,22 @@ final class ChangeParser {
   }
 
   private List<Assignment> assignments() {
-    tokens.expect(Kind.SET);
+    tokens.expect(TokenKind.SET);
     var assignments = new ArrayList<Assignment>();
     do {
       int start = tokens.start();
-      List<Name> columns = tokens.is(Kind.LEFT_PAREN) ? selects.names() : List.of(tokens.name());
-      tokens.expect(Kind.EQUAL);
+      List<Name> columns =
+          tokens.is(TokenKind.LEFT_PAREN) ? selects.names() : List.of(tokens.name());
+      tokens.expect(TokenKind.EQUAL);
       Expression value = selects.expressions().expression();
       assignments.add(new Assignment(columns, value, tokens.since(start)));
-    } while (tokens.accept(Kind.COMMA));
+    } while (tokens.accept(TokenKind.COMMA));
     return assignments;
   }
 
   private Delete delete(@Nullable With with, int start) {
-    tokens.expect(Kind.DELETE);
-    tokens.expect(Kind.FROM);
+    tokens.expect(TokenKind.DELETE);
+    tokens.expect(TokenKind.FROM);
     Source.Table table = target(true);
     Expression using = selects.postgres() == null ? null : selects.postgres().using();
     Expression where = using == null ? where() : using;

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 ///
 /// Sources: `sqlite.org/lang_keywords.html` for the keywords, and `%fallback` in `parse.y` for those
 /// that act as identifiers where the grammar does not expect the keyword.
-enum Kind {
+enum TokenKind {
   /// The end of the input.
   EOF,
   /// An invalid character or an unterminated token.
@@ -220,29 +220,29 @@ enum Kind {
     NAME
   }
 
-  private static final Map<String, Kind> WORDS =
+  private static final Map<String, TokenKind> WORDS =
       Arrays.stream(values())
           .filter(kind -> kind.use != Use.NONE && kind != WORD && kind != QUOTED)
-          .collect(Collectors.toUnmodifiableMap(Kind::name, Function.identity()));
+          .collect(Collectors.toUnmodifiableMap(TokenKind::name, Function.identity()));
 
   private static final int WORD_CHARS_MAX = "CURRENT_TIMESTAMP".length();
 
   private final Use use;
 
-  Kind() {
+  TokenKind() {
     this(Use.NONE);
   }
 
-  Kind(Use use) {
+  TokenKind(Use use) {
     this.use = use;
   }
 
   /// Returns the kind of an unquoted word.
-  static Kind ofWord(String word) {
+  static TokenKind ofWord(String word) {
     if (word.length() > WORD_CHARS_MAX) {
       return WORD;
     }
-    Kind keyword = WORDS.get(word.toUpperCase(Locale.ROOT));
+    TokenKind keyword = WORDS.get(word.toUpperCase(Locale.ROOT));
     return keyword == null ? WORD : keyword;
   }
 

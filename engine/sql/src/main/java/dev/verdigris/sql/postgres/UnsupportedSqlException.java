@@ -1,11 +1,11 @@
 package dev.verdigris.sql.postgres;
 
 /// Thrown for valid PostgreSQL syntax that cannot be translated to SQLite.
-final class UnsupportedSql extends RuntimeException {
+final class UnsupportedSqlException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /// @param message tells the user what to do instead
-  UnsupportedSql(String message) {
+  UnsupportedSqlException(String message) {
     super(message, null, false, false);
   }
 }

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Translates DDL into plain SQLite, because the resulting schema objects are shared by all clients.
-final class Definitions {
+final class DdlTranslator {
   private static final Pattern SERIAL = Pattern.compile("(?:big|small)?serial[248]?");
   private static final Set<String> NOW =
       Set.of(
@@ -49,19 +49,19 @@ final class Definitions {
 
   private final Translator translator;
 
-  private Definitions(Translator translator) {
+  private DdlTranslator(Translator translator) {
     this.translator = translator;
   }
 
   /// @param postgresOnly whether SQLite cannot parse the original text
   /// @return an equal statement if no translation is needed
-  /// @throws UnsupportedSql if the statement has no SQLite equivalent
-  static Command inSqlite(Command command, boolean foreign, Translator translator) {
+  /// @throws UnsupportedSqlException if the statement has no SQLite equivalent
+  static Command translate(Command command, boolean postgresOnly, Translator translator) {
     translator.enter(new Scope(translator.scope()));
-    var definitions = new Definitions(translator);
+    var definitions = new DdlTranslator(translator);
     return switch (command) {
       case CreateTable table when table.temporary() ->
-          throw new UnsupportedSql(
+          throw new UnsupportedSqlException(
               "temporary tables are not supported because all clients share one write connection;"
                   + " create a regular table and drop it in the same transaction");
       case CreateTable table when table.select() == null -> definitions.table(table);
@@ -74,8 +74,8 @@ final class Definitions {
                   .map(change -> definitions.change(change, alter.table()))
                   .toList(),
               alter.span());
-      case Command.CreateIndex index -> foreign ? definitions.index(index) : index;
-      case Command.CreateView view when foreign -> definitions.view(view);
+      case Command.CreateIndex index -> postgresOnly ? definitions.index(index) : index;
+      case Command.CreateView view when postgresOnly -> definitions.view(view);
       case Command.Drop _, Command.RenameIndex _ -> command;
       case Command.DropTables all ->
           new Command.DropTables(
@@ -94,16 +94,16 @@ final class Definitions {
               all.cascade(),
               all.span());
       default -> {
-        if (foreign) {
-          throw notOfSqlite();
+        if (postgresOnly) {
+          throw postgresOnlySyntax();
         }
         yield command;
       }
     };
   }
 
-  private static UnsupportedSql notOfSqlite() {
-    return new UnsupportedSql(
+  private static UnsupportedSqlException postgresOnlySyntax() {
+    return new UnsupportedSqlException(
         "schema definitions must use SQLite syntax because other clients also use them; remove"
             + " PostgreSQL-only syntax such as :: and ARRAY");
   }
@@ -141,35 +141,35 @@ final class Definitions {
             .map(
                 term ->
                     new OrderTerm(
-                        indexed(term.expression(), index.table()),
+                        indexExpression(term.expression(), index.table()),
                         term.descending(),
                         term.nulls(),
                         term.span()))
             .toList(),
-        where == null ? null : indexed(where, index.table()),
+        where == null ? null : indexExpression(where, index.table()),
         index.span());
   }
 
   private Command view(Command.CreateView view) {
-    Select select = translator.select(new Plainly().select(view.select()));
+    Select select = translator.select(new SqliteEquivalents().select(view.select()));
     return new Command.CreateView(
         view.temporary(),
         view.ifNotExists(),
         view.schema(),
         view.name(),
         view.columns(),
-        forAll(select),
+        requirePlainSqlite(select),
         view.span());
   }
 
   /// Translates an index expression without the casts that PostgreSQL adds to `varchar` columns.
   /// Queries lack those casts and would not match the index.
-  private Expression indexed(Expression written, Name table) {
+  private Expression indexExpression(Expression written, Name table) {
     return expression(
         new Rewriter() {
           @Override
-          public Expression expression(Expression part) {
-            return part instanceof Expression.Call call
+          public Expression expression(Expression node) {
+            return node instanceof Expression.Call call
                     && call.operandOfCast() instanceof Expression.Column column
                     && call.arguments().getLast().sql().equals("'text'")
                     && translator
@@ -177,7 +177,7 @@ final class Definitions {
                         .name(new TypeHint.Like(table.text(), column.name().text()))
                         .equals("text")
                 ? column
-                : super.expression(part);
+                : super.expression(node);
           }
         }.expression(written));
   }
@@ -210,19 +210,19 @@ final class Definitions {
     var constraints =
         new ArrayList<>(
             column.constraints().stream()
-                .filter(constraint -> !isPicked(constraint))
+                .filter(constraint -> !isGenerated(constraint))
                 .map(this::constraint)
                 .toList());
     String type = column.type().toLowerCase(Locale.ROOT);
     boolean isSerial = SERIAL.matcher(type).matches();
-    boolean isPicked = isSerial || constraints.size() < column.constraints().size();
+    boolean isGenerated = isSerial || constraints.size() < column.constraints().size();
     boolean isKey =
         keys.size() == 1 && keys.getFirst().is(column.name())
             || constraints.stream().anyMatch(Constraint.PrimaryKey.class::isInstance);
-    if (isPicked && isKey) {
+    if (isGenerated && isKey) {
       return GeneratedDefault.key(column, constraints);
     }
-    if (isPicked) {
+    if (isGenerated) {
       constraints.removeIf(Constraint.NotNull.class::isInstance);
       constraints.add(new Constraint.NotNull(null, Span.MADE));
       constraints.add(GeneratedDefault.of(table));
@@ -236,7 +236,7 @@ final class Definitions {
         column.span());
   }
 
-  private static boolean isPicked(Constraint constraint) {
+  private static boolean isGenerated(Constraint constraint) {
     return constraint instanceof Constraint.Identity || GeneratedDefault.is(constraint);
   }
 
@@ -253,42 +253,42 @@ final class Definitions {
   }
 
   private Expression expression(Expression written) {
-    return forAll(translator.expression(new Plainly().expression(written)));
+    return requirePlainSqlite(translator.expression(new SqliteEquivalents().expression(written)));
   }
 
   /// Replaces PostgreSQL functions and constant casts with plain SQLite where an equivalent exists.
-  private final class Plainly extends Rewriter {
+  private final class SqliteEquivalents extends Rewriter {
     @Override
-    public Expression expression(Expression part) {
-      Expression cast = part.operandOfCast();
+    public Expression expression(Expression node) {
+      Expression cast = node.operandOfCast();
       return cast != null && isConstant(cast)
-          ? constant(part, cast)
-          : switch (part) {
+          ? constant(node, cast)
+          : switch (node) {
             case Expression.Call call when NOW.contains(call.function().folded()) -> TIME_NOW;
             case Expression.Call call when RANDOM_UUID.contains(call.function().folded()) -> UUID;
-            default -> super.expression(part);
+            default -> super.expression(node);
           };
     }
   }
 
-  /// @throws UnsupportedSql if the tree calls a function that is available only to PostgreSQL
+  /// @throws UnsupportedSqlException if the tree calls a function that is available only to PostgreSQL
   ///     clients
-  private static <T extends Node> T forAll(T made) {
-    made.walk(
-        part -> {
-          if (part instanceof Expression.Call call && call.function().folded().startsWith("pg_")) {
-            throw notOfSqlite();
+  private static <T extends Node> T requirePlainSqlite(T translated) {
+    translated.walk(
+        node -> {
+          if (node instanceof Expression.Call call && call.function().folded().startsWith("pg_")) {
+            throw postgresOnlySyntax();
           }
           return true;
         });
-    return made;
+    return translated;
   }
 
   /// Folds a cast of a constant, or else drops it, because the column's affinity converts the value
   /// in the same way.
   private Expression constant(Expression cast, Expression operand) {
-    Expression made = translator.expression(cast);
-    return isConstant(made) ? made : operand;
+    Expression translated = translator.expression(cast);
+    return isConstant(translated) ? translated : operand;
   }
 
   private static boolean isConstant(Expression value) {

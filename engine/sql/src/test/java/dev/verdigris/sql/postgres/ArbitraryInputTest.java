@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that arbitrary client input is either parsed or rejected with a syntax error.
-class AnyTextTest {
+class ArbitraryInputTest {
   private static final int STACK_BYTES = 1 << 20;
   private static final int LONG_CHARS = 200_000;
   private static final List<String> PIECES =
@@ -66,8 +66,8 @@ class AnyTextTest {
     try {
       PostgresSql.read(sql, Translations.SCHEMA);
       return null;
-    } catch (MalformedSql refused) {
-      assertThat(refused.offset()).isBetween(0, sql.length());
+    } catch (MalformedSql rejected) {
+      assertThat(rejected.offset()).isBetween(0, sql.length());
       return null;
     } catch (Throwable e) {
       return e;
@@ -90,7 +90,7 @@ class AnyTextTest {
   }
 
   @Test
-  void brokenStatementsAreRefusedAndNothingWorse() {
+  void mutatedStatementsFailOnlyWithSyntaxErrors() {
     List<String> statements = Translations.all().stream().map(Translations::written).toList();
     var failures = new ArrayList<String>();
     for (long seed = 0; seed < 5_000; seed++) {
@@ -138,7 +138,7 @@ class AnyTextTest {
 
   @ParameterizedTest
   @MethodSource("repeated")
-  void longTextsAreReadOrRefusedSoon(String piece) {
+  void longInputIsParsedOrRejectedInTime(String piece) {
     String rest = piece.repeat(LONG_CHARS / piece.length());
     for (String start : List.of("", "SELECT ", "SELECT 1 ")) {
       Assertions.assertTimeout(
@@ -181,7 +181,7 @@ class AnyTextTest {
 
   @ParameterizedTest
   @MethodSource("nests")
-  void whatIsDeepIsTranslatedOnAnOrdinaryStack(Nest nest) throws InterruptedException {
+  void deepestAcceptedInputTranslatesOnDefaultStack(Nest nest) throws InterruptedException {
     int times = Sql.DEPTH_MAX;
     while (isMalformed(nest.deep(times))) {
       times -= 10;

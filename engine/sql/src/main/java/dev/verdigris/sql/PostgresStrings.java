@@ -3,25 +3,25 @@ package dev.verdigris.sql;
 /// Decodes PostgreSQL string literals, including the quoting styles that SQLite lacks.
 ///
 /// Sources: postgresql.org/docs/current/sql-syntax-lexical.html.
-final class PostgresText {
+final class PostgresStrings {
   private final String token;
   private final StringBuilder out = new StringBuilder();
   private int at;
 
-  private PostgresText(String token) {
+  private PostgresStrings(String token) {
     this.token = token;
   }
 
   /// Returns the value of `'x'`, `E'x'`, `U&'x'`, `N'x'` or `$$x$$`.
-  static String of(String token) {
+  static String decode(String token) {
     int quote = token.indexOf('\'');
     return switch (token.charAt(0)) {
       case '$' -> {
         int tag = token.indexOf('$', 1) + 1;
         yield token.substring(tag, token.length() - tag);
       }
-      case 'e', 'E' -> new PostgresText(token).escaped();
-      case 'u', 'U' -> new PostgresText(token).unicode();
+      case 'e', 'E' -> new PostgresStrings(token).escaped();
+      case 'u', 'U' -> new PostgresStrings(token).unicode();
       default -> token.substring(quote + 1, token.length() - 1).replace("''", "'");
     };
   }
@@ -45,12 +45,12 @@ final class PostgresText {
         case 'n' -> out.append('\n');
         case 'r' -> out.append('\r');
         case 't' -> out.append('\t');
-        case 'x' -> code(2, 16, escape);
-        case 'u' -> code(4, 16, escape);
-        case 'U' -> code(8, 16, escape);
+        case 'x' -> appendNumericEscape(2, 16, escape);
+        case 'u' -> appendNumericEscape(4, 16, escape);
+        case 'U' -> appendNumericEscape(8, 16, escape);
         case '0', '1', '2', '3', '4', '5', '6', '7' -> {
           at--;
-          code(3, 8, escape);
+          appendNumericEscape(3, 8, escape);
         }
         default -> out.append(escape);
       }
@@ -72,16 +72,16 @@ final class PostgresText {
         out.append(token.charAt(at++));
       } else if (token.charAt(at) == '+') {
         at++;
-        code(6, 16, '+');
+        appendNumericEscape(6, 16, '+');
       } else {
-        code(4, 16, '\\');
+        appendNumericEscape(4, 16, '\\');
       }
     }
     return out.toString();
   }
 
   /// Appends the character for a numeric escape, or `letter` itself if no digit follows.
-  private void code(int digitsMax, int radix, char letter) {
+  private void appendNumericEscape(int digitsMax, int radix, char letter) {
     int start = at;
     int code = 0;
     while (at < token.length() - 1

@@ -16,20 +16,20 @@ import dev.verdigris.sql.Update;
 import dev.verdigris.sql.With;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.TypeHint;
-import dev.verdigris.sql.postgres.Scope.Known;
+import dev.verdigris.sql.postgres.Scope.KnownColumn;
 import dev.verdigris.sql.postgres.Scope.Relation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Translates `INSERT`, `UPDATE` and `DELETE` statements.
-final class Changes {
+final class DmlTranslator {
   private final Translator translator;
   private final Types types;
   private final Literals literals;
   private List<Output> outputs = List.of();
 
-  Changes(Translator translator) {
+  DmlTranslator(Translator translator) {
     this.translator = translator;
     this.types = translator.types;
     this.literals = new Literals(translator);
@@ -63,21 +63,21 @@ final class Changes {
   }
 
   private List<ResultColumn> returning(List<ResultColumn> written, Source.Table table) {
-    List<ResultColumn> made =
+    List<ResultColumn> translated =
         written.stream()
             .map(
                 column -> {
                   if (column instanceof ResultColumn.AllOf all
-                      && all.table().is(table.calledAs())) {
-                    translator.noteChange();
+                      && all.table().is(table.exposedName())) {
+                    translator.markChanged();
                     // SQLite allows only an unqualified * here
                     return new ResultColumn.All(all.span());
                   }
                   return translator.resultColumn(column);
                 })
             .toList();
-    outputs = translator.outputs(written, made);
-    return made;
+    outputs = translator.outputs(written, translated);
+    return translated;
   }
 
   // INSERT.
@@ -90,11 +90,11 @@ final class Changes {
     var table = (Source.Table) translator.source(insert.table());
     List<String> targets = targets(plain);
     if (rows != null) {
-      rows = rows.withCore(fitted(rows.core(), insert.table(), targets));
-      rows.arms().forEach(arm -> fitted(arm.core(), insert.table(), targets));
+      rows = rows.withCore(coerce(rows.core(), insert.table(), targets));
+      rows.arms().forEach(arm -> coerce(arm.core(), insert.table(), targets));
     }
     if (rows != null && !insert.upserts().isEmpty()) {
-      rows = distinguished(rows);
+      rows = disambiguateUpsert(rows);
     }
     List<Insert.Upsert> upserts =
         insert.upserts().stream().map(upsert -> upsert(upsert, insert.table())).toList();
@@ -114,12 +114,12 @@ final class Changes {
     if (insert.rows() == null
         || !(insert.rows().core() instanceof Select.Values values)
         || values.tuples().stream()
-            .noneMatch(tuple -> tuple.values().stream().anyMatch(Changes::isDefault))) {
+            .noneMatch(tuple -> tuple.values().stream().anyMatch(DmlTranslator::isDefault))) {
       return insert;
     }
-    List<Name> named = insert.columns();
-    if (named.isEmpty()) {
-      named = targets(insert).stream().map(Name::of).toList();
+    List<Name> columnNames = insert.columns();
+    if (columnNames.isEmpty()) {
+      columnNames = targets(insert).stream().map(Name::of).toList();
     }
     var columns = new ArrayList<Name>();
     var kept = new ArrayList<Integer>();
@@ -127,8 +127,8 @@ final class Changes {
       int column = i;
       if (!values.tuples().stream().allMatch(tuple -> isDefault(tuple.values().get(column)))) {
         kept.add(i);
-        if (i < named.size()) {
-          columns.add(named.get(i));
+        if (i < columnNames.size()) {
+          columns.add(columnNames.get(i));
         }
       }
     }
@@ -148,11 +148,11 @@ final class Changes {
                             .toList(),
                         values.span()));
     if (rows == null && values.tuples().size() > 1 || columns.size() < kept.size()) {
-      throw new UnsupportedSql(
+      throw new UnsupportedSqlException(
           "DEFAULT in VALUES requires a column list, and only one row is allowed if every column is"
               + " DEFAULT");
     }
-    translator.noteChange();
+    translator.markChanged();
     return new Insert(
         insert.with(),
         insert.conflict(),
@@ -173,31 +173,31 @@ final class Changes {
     if (!insert.columns().isEmpty()) {
       return insert.columns().stream().map(Name::text).toList();
     }
-    List<Known> columns = translator.columns(insert.table().name().text());
-    return columns == null ? List.of() : columns.stream().map(Known::name).toList();
+    List<KnownColumn> columns = translator.columns(insert.table().name().text());
+    return columns == null ? List.of() : columns.stream().map(KnownColumn::addCte).toList();
   }
 
-  private Select.Core fitted(Select.Core rows, Source.Table table, List<String> targets) {
+  private Select.Core coerce(Select.Core rows, Source.Table table, List<String> targets) {
     if (!(rows instanceof Select.Values values)) {
-      fitted(Translator.values(rows), table, targets);
+      coerce(Translator.values(rows), table, targets);
       return rows;
     }
     return new Select.Values(
         values.tuples().stream()
-            .map(tuple -> new Select.Tuple(fitted(tuple.values(), table, targets), tuple.span()))
+            .map(tuple -> new Select.Tuple(coerce(tuple.values(), table, targets), tuple.span()))
             .toList(),
         values.span());
   }
 
   /// Coerces the values to the types of their target columns, and infers the types of parameters.
-  private List<Expression> fitted(List<Expression> row, Source.Table table, List<String> targets) {
-    var fitted = new ArrayList<>(row);
+  private List<Expression> coerce(List<Expression> row, Source.Table table, List<String> targets) {
+    var coerced = new ArrayList<>(row);
     for (int i = 0; i < Math.min(row.size(), targets.size()); i++) {
       TypeHint type = type(table, targets.get(i));
       types.expect(row.get(i), type);
-      fitted.set(i, literals.fitted(row.get(i), type));
+      coerced.set(i, literals.coerce(row.get(i), type));
     }
-    return fitted;
+    return coerced;
   }
 
   private static TypeHint type(Source.Table table, String column) {
@@ -206,7 +206,7 @@ final class Changes {
 
   /// Adds a `WHERE` clause if needed. Without one, SQLite parses the `ON` of `ON CONFLICT` as a join
   /// condition.
-  private Select distinguished(Select rows) {
+  private Select disambiguateUpsert(Select rows) {
     if (!rows.arms().isEmpty()
         || !(rows.core() instanceof Select.Plain plain)
         || plain.from() == null
@@ -216,7 +216,7 @@ final class Changes {
         || rows.limit() != null) {
       return rows;
     }
-    translator.noteChange();
+    translator.markChanged();
     return rows.withCore(plain.withWhere(Literal.integer(1)));
   }
 
@@ -257,11 +257,11 @@ final class Changes {
             assignment -> {
               Expression value = translator.expression(assignment.value());
               List<String> columns = assignment.columns().stream().map(Name::text).toList();
-              Expression fitted =
+              Expression coerced =
                   value instanceof Expression.Row row
-                      ? new Expression.Row(fitted(row.values(), table, columns), row.span())
-                      : fitted(List.of(value), table, columns).getFirst();
-              return new Update.Assignment(assignment.columns(), fitted, assignment.span());
+                      ? new Expression.Row(coerce(row.values(), table, columns), row.span())
+                      : coerce(List.of(value), table, columns).getFirst();
+              return new Update.Assignment(assignment.columns(), coerced, assignment.span());
             })
         .toList();
   }
