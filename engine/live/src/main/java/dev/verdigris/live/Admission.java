@@ -1,21 +1,22 @@
 package dev.verdigris.live;
 
-import dev.verdigris.live.plan.Rows;
+import dev.verdigris.live.plan.RowQuery;
 import dev.verdigris.model.SqlValue;
 import java.util.List;
 
-/// What becomes of a query that was compiled.
+/// The engine's decision about a compiled query.
 sealed interface Admission {
-  /// It is to be run.
+  /// The query should be evaluated.
   ///
-  /// @param number of the run: what an older one hands over is void
-  /// @param all the whole result
-  /// @param routes the parameters of `all`
-  record Run(LiveQuery query, int number, Rows all, List<SqlValue> routes) implements Admission {}
+  /// @param number the number of this run; output of earlier runs is ignored
+  /// @param all the query for the full result
+  /// @param routingValues the parameters of `all`
+  record Run(LiveQuery query, int number, RowQuery all, List<SqlValue> routingValues)
+      implements Admission {}
 
-  /// The schema has changed since: it is to be compiled again.
+  /// The schema has changed since compilation, so the query must be compiled again.
   record Outdated() implements Admission {}
 
-  /// It has ended.
+  /// The query has been removed.
   record Ended() implements Admission {}
 }

@@ -6,21 +6,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What another thread answers, waited for by one.
+/// A result that one thread produces and another thread waits for.
 final class BlockingReply<R extends @Nullable Object> {
-  /// How often whoever waits looks whether anybody is left to answer.
-  private static final int LOOK_MILLIS = 100;
+  /// How often a waiting thread checks whether the producer still exists.
+  private static final int POLL_MILLIS = 100;
 
   private final CountDownLatch done = new CountDownLatch(1);
   private @Nullable R value;
   private @Nullable Throwable thrown;
 
-  /// Nobody will answer: live queries end.
-  static final class Ended extends RuntimeException {
+  /// Thrown when no reply will arrive because live queries have stopped.
+  static final class StoppedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Ended() {
-      super("live queries have ended", null, false, false);
+    StoppedException() {
+      super("live queries have stopped", null, false, false);
     }
   }
 
@@ -42,22 +42,23 @@ final class BlockingReply<R extends @Nullable Object> {
     done.countDown();
   }
 
-  /// Waits, and throws what the work threw. An interrupt does not end the wait; it is kept.
+  /// Waits for the result and rethrows any failure. An interrupt does not end the wait, and the
+  /// interrupt status is restored afterwards.
   ///
-  /// @param abandoned whether nobody will answer any more
-  /// @throws Ended if so
-  @SuppressWarnings("NullAway") // null is a value if R allows it
+  /// @param abandoned whether the producer has stopped
+  /// @throws StoppedException if the producer stopped without replying
+  @SuppressWarnings("NullAway") // null is a valid result if R is nullable.
   R get(BooleanSupplier abandoned) {
     boolean interrupted = false;
     try {
       while (true) {
-        boolean last = abandoned.getAsBoolean();
+        boolean isLastAttempt = abandoned.getAsBoolean();
         try {
-          if (done.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+          if (done.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
             break;
           }
-          if (last) {
-            throw new Ended();
+          if (isLastAttempt) {
+            throw new StoppedException();
           }
         } catch (InterruptedException e) {
           interrupted = true;

@@ -2,7 +2,8 @@ package dev.verdigris.live;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What streams have left untaken in memory, of all channels together. For any thread.
+/// Counts the bytes, across all channels, that are buffered in memory because subscribers have not
+/// read them yet. Thread-safe.
 final class BufferedBytes {
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
@@ -11,13 +12,14 @@ final class BufferedBytes {
     this.bytesMax = bytesMax;
   }
 
-  /// @param more below 0 if it is less
-  void add(long more) {
-    bytes.addAndGet(more);
+  /// @param delta negative when bytes are released
+  void add(long delta) {
+    bytes.addAndGet(delta);
   }
 
-  /// Whether those that are behind have to give up their places in memory.
-  boolean isTooMuch() {
+  /// Returns whether the limit is exceeded, in which case lagging subscribers lose their in-memory
+  /// position.
+  boolean isOverLimit() {
     return bytes.get() > bytesMax;
   }
 }

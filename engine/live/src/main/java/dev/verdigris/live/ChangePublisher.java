@@ -8,30 +8,30 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes differences into the kept results, gives them their ids and has them told. The live
-/// thread's.
+/// Applies differences to the stored results, assigns change IDs, and publishes the changes.
+/// Confined to the live thread.
 final class ChangePublisher {
-  /// What is kept for the next lines.
-  private static final int BUFFER_BYTES_KEPT = 1 << 20;
+  /// The largest serialization buffer that is retained for reuse.
+  private static final int RETAINED_BUFFER_BYTES_MAX = 1 << 20;
 
-  private final Results results;
+  private final ResultWriter results;
   private final Consumer<Runnable> afterCommit;
   private JsonBytes json = new JsonBytes();
 
-  ChangePublisher(Results results, Consumer<Runnable> afterCommit) {
+  ChangePublisher(ResultWriter results, Consumer<Runnable> afterCommit) {
     this.results = results;
     this.afterCommit = afterCommit;
   }
 
-  /// What is to be told of one row.
-  private record Event(Lines.Change type, long row, byte[] cells) {}
+  /// A change to one row.
+  private record Event(EventJson.ChangeType type, long row, byte[] cells) {}
 
-  /// Writes what has changed in a result, and has it told once that is durable: first what is
-  /// there, then what is gone, each in the order of the rows.
+  /// Stores the changes to a result and publishes them after the commit. Inserts and updates come
+  /// before deletes, and each group is ordered by row ID.
   ///
-  /// @return false if the result did not have all rows that have changed: what is kept is not
-  ///     what the query gave before, and has to be compared with what it gives now
-  boolean tell(LiveQuery query, List<Difference> differences) {
+  /// @return false if a changed row was missing from the stored result, which is then inconsistent
+  ///     and needs a full re-evaluation
+  boolean publish(LiveQuery query, List<Difference> differences) {
     var events = new ArrayList<Event>(differences.size());
     for (Difference difference : differences) {
       Event event = write(query, difference);
@@ -45,14 +45,14 @@ final class ChangePublisher {
     return events.size() == differences.size();
   }
 
-  /// @return null if the row that has changed is not in the result
+  /// @return null if the changed row is not in the stored result
   private @Nullable Event write(LiveQuery query, Difference difference) {
     byte[] cells = difference.after();
-    if (!difference.wasThere()) {
+    if (!difference.existedBefore()) {
       byte[] first = Objects.requireNonNull(cells);
       long row = query.nextRow();
       results.insert(query.number(), row, difference.key(), first);
-      return new Event(Lines.Change.INSERT, row, first);
+      return new Event(EventJson.ChangeType.INSERT, row, first);
     }
     byte[] old = difference.before();
     long row = old == null ? difference.row() : results.find(query.number(), difference.key(), old);
@@ -61,28 +61,28 @@ final class ChangePublisher {
     }
     if (cells != null) {
       results.update(query.number(), row, cells);
-      return new Event(Lines.Change.UPDATE, row, cells);
+      return new Event(EventJson.ChangeType.UPDATE, row, cells);
     }
     byte[] last = old == null ? results.cells(query.number(), row) : old;
     results.delete(query.number(), row);
     query.countRows(-1);
-    return last == null ? null : new Event(Lines.Change.DELETE, row, last);
+    return last == null ? null : new Event(EventJson.ChangeType.DELETE, row, last);
   }
 
   private void log(LiveQuery query, List<Event> events) {
     events.sort(
-        Comparator.comparing((Event event) -> event.type() == Lines.Change.DELETE)
+        Comparator.comparing((Event event) -> event.type() == EventJson.ChangeType.DELETE)
             .thenComparingLong(Event::row));
     json.clear();
     for (Event event : events) {
       long id = query.nextChange();
-      results.log(query.number(), id, event.type(), event.row(), event.cells());
-      Lines.change(json, event.type(), event.row(), event.cells(), id);
+      results.appendChange(query.number(), id, event.type(), event.row(), event.cells());
+      EventJson.change(json, event.type(), event.row(), event.cells(), id);
     }
     byte[] lines = json.toByteArray();
     long last = query.lastChange();
-    afterCommit.accept(() -> query.channel().tell(lines, last));
-    if (json.array().length > BUFFER_BYTES_KEPT) {
+    afterCommit.accept(() -> query.channel().publish(lines, last));
+    if (json.array().length > RETAINED_BUFFER_BYTES_MAX) {
       json = new JsonBytes();
     }
   }

@@ -2,12 +2,12 @@ package dev.verdigris.live;
 
 import org.jspecify.annotations.Nullable;
 
-/// How one row of a result differs from before.
+/// A change to one row of a result.
 ///
-/// @param row the id it was given when it came in; 0 if it has none or has to be looked up
+/// @param row the row's ID in the result; 0 if it has none yet or must be looked up
 /// @param key see [ResultRow#key]
-/// @param before the cells it had; null if it was not there, or they have to be looked up by `row`
-/// @param after the cells it has; null if it is gone
+/// @param before the old cells; null if the row is new or the cells must be looked up by `row`
+/// @param after the new cells; null if the row was deleted
 record Difference(long row, long key, byte @Nullable [] before, byte @Nullable [] after) {
   static Difference inserted(long key, byte[] cells) {
     return new Difference(0, key, null, cells);
@@ -21,8 +21,8 @@ record Difference(long row, long key, byte @Nullable [] before, byte @Nullable [
     return new Difference(row, key, null, null);
   }
 
-  /// Whether the row was there before.
-  boolean wasThere() {
+  /// Returns whether the row was in the result before the change.
+  boolean existedBefore() {
     return row != 0 || before != null;
   }
 }

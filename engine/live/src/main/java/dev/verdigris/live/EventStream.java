@@ -2,32 +2,32 @@ package dev.verdigris.live;
 
 import org.jspecify.annotations.Nullable;
 
-/// A subscriber's place in what is told, from which it pulls. Used by one thread at a time; only
-/// [#close] may be called by any.
+/// A stream of events that a subscriber pulls from. Only one thread may use it at a time, but any
+/// thread may call [#close].
 ///
-/// Costs no thread while nothing happens. Whoever is slow is waited for: what it has not taken
-/// stays on disk, and if that is gone one day, the last line says so.
+/// An idle stream needs no thread. Unread changes stay on disk for a slow subscriber. If they have
+/// been removed by the time it reads, the stream ends with an error line.
 public interface EventStream extends AutoCloseable {
-  /// Bytes given at once, about; a line that is longer is given whole.
-  int BYTES_AT_ONCE = 64 * 1024;
+  /// The approximate size of a batch. A longer line is returned in one piece.
+  int BATCH_BYTES = 64 * 1024;
 
-  /// Told apart by being this very array.
-  byte[] WAIT = {};
+  /// The sentinel that [#tryNext] returns. Compare it by identity.
+  byte[] WOULD_BLOCK = {};
 
-  /// The next lines of JSON, whole ones. May wait for the disk. The array is shared with other
-  /// streams: nobody may change it.
+  /// Returns the next complete lines of JSON. May block on disk I/O. The array is shared with other
+  /// streams and must not be modified.
   ///
-  /// @param wake called once, from any thread, when there is more after this has returned null
-  ///     and the stream has not ended; it must be quick
-  /// @return null if there is nothing now
+  /// @param wake if this method returns null and the stream has not ended, called once, on any
+  ///     thread, when more events are available; it must not block
+  /// @return null if no events are available now
   byte @Nullable [] next(Runnable wake);
 
-  /// As [#next], but waits for nothing.
+  /// Like [#next], but never blocks.
   ///
-  /// @return [#WAIT], with nothing done, if [#next] might have to
-  byte @Nullable [] nextAtHand(Runnable wake);
+  /// @return [#WOULD_BLOCK], without side effects, if [#next] might block
+  byte @Nullable [] tryNext(Runnable wake);
 
-  /// True once the last line was given, or nothing will come: the subscription or the node ends.
+  /// Returns whether the last line has been returned, or the subscription or node has been closed.
   boolean isEnded();
 
   @Override

@@ -4,7 +4,7 @@ import dev.verdigris.json.JsonBytes;
 import dev.verdigris.live.plan.Plan;
 import dev.verdigris.live.plan.Probe;
 import dev.verdigris.live.plan.ResultPartition;
-import dev.verdigris.live.plan.Rows;
+import dev.verdigris.live.plan.RowQuery;
 import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
@@ -17,84 +17,87 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// Finds what touched rows have changed in the results of one [Plan], by the steps it describes.
+/// Computes how written rows changed the results of one [Plan], following the steps documented
+/// there.
 final class IncrementalEvaluator {
   private final Plan plan;
   private final Snapshot before;
   private final Snapshot after;
-  private final Predicate<List<SqlValue>> wanted;
+  private final Predicate<List<SqlValue>> hasSubscribers;
   private final List<Set<List<SqlValue>>> keys;
 
-  /// @param wanted whether anybody follows a query with these literals
+  /// @param hasSubscribers whether a live query with the given routing values exists
   IncrementalEvaluator(
-      Plan plan, Snapshot before, Snapshot after, Predicate<List<SqlValue>> wanted) {
+      Plan plan, Snapshot before, Snapshot after, Predicate<List<SqlValue>> hasSubscribers) {
     this.plan = plan;
     this.before = before;
     this.after = after;
-    this.wanted = wanted;
-    this.keys = new ArrayList<>(plan.parts().size());
-    for (int i = 0; i < plan.parts().size(); i++) {
+    this.hasSubscribers = hasSubscribers;
+    this.keys = new ArrayList<>(plan.partitions().size());
+    for (int i = 0; i < plan.partitions().size(); i++) {
       keys.add(new LinkedHashSet<>());
     }
   }
 
-  /// Looks up what rows of a table lead to.
-  void touched(String table, Collection<List<SqlValue>> rows) {
-    for (Probe probe : plan.touched().getOrDefault(table, List.of())) {
-      follow(probe, rows);
+  /// Runs the probes of a table for its written rows.
+  void addTouched(String table, Collection<List<SqlValue>> rows) {
+    for (Probe probe : plan.tableProbes().getOrDefault(table, List.of())) {
+      runProbe(probe, rows);
     }
   }
 
-  /// A piece of a result that may have changed.
-  record Piece(Rows rows, List<SqlValue> key) {}
+  /// A slice of a result that may have changed: the rows of one partition with one key.
+  record Slice(RowQuery rows, List<SqlValue> key) {}
 
-  /// What may have changed, by the literals of the queries that it concerns, once all that was
-  /// touched is known.
-  Map<List<SqlValue>, List<Piece>> concerned() {
-    var concerned = new LinkedHashMap<List<SqlValue>, List<Piece>>();
+  /// Returns the slices that may have changed, grouped by the routing values of the affected
+  /// queries. Call it after all written rows have been added.
+  Map<List<SqlValue>, List<Slice>> affectedSlices() {
+    var affected = new LinkedHashMap<List<SqlValue>, List<Slice>>();
     for (int i = 0; i < keys.size(); i++) {
-      ResultPartition part = plan.parts().get(i);
+      ResultPartition partition = plan.partitions().get(i);
       Set<List<SqlValue>> found = keys.get(i);
       if (!found.isEmpty()) {
-        part.onward().forEach(probe -> follow(probe, found));
+        partition.onward().forEach(probe -> runProbe(probe, found));
       }
-      Rows rows = part.rows();
+      RowQuery rows = partition.rows();
       if (rows != null) {
         for (List<SqlValue> key : found) {
-          List<SqlValue> routes = routes(key);
-          if (wanted.test(routes)) {
-            concerned.computeIfAbsent(routes, _ -> new ArrayList<>()).add(new Piece(rows, key));
+          List<SqlValue> routingValues = routingValues(key);
+          if (hasSubscribers.test(routingValues)) {
+            affected
+                .computeIfAbsent(routingValues, _ -> new ArrayList<>())
+                .add(new Slice(rows, key));
           }
         }
       }
     }
-    return concerned;
+    return affected;
   }
 
-  private void follow(Probe probe, Collection<List<SqlValue>> from) {
-    Set<List<SqlValue>> found = keys.get(probe.part());
+  private void runProbe(Probe probe, Collection<List<SqlValue>> from) {
+    Set<List<SqlValue>> found = keys.get(probe.partition());
     switch (probe) {
-      case Probe.Same(_, var range) -> {
+      case Probe.SameKey(_, var range) -> {
         for (List<SqlValue> key : from) {
-          if (range.mayHold(key)) {
+          if (range.mayContain(key)) {
             found.add(key);
           }
         }
       }
       case Probe.Always _ -> found.add(List.of());
-      case Probe.Ask(var sql, _) -> {
-        int columns = plan.parts().get(probe.part()).keyColumns();
+      case Probe.Lookup(var sql, _) -> {
+        int columns = plan.partitions().get(probe.partition()).keyColumns();
         for (List<SqlValue> key : from) {
-          ask(before, sql, key, columns, found);
-          ask(after, sql, key, columns, found);
+          lookUp(before, sql, key, columns, found);
+          lookUp(after, sql, key, columns, found);
         }
       }
     }
   }
 
-  private static void ask(
+  private static void lookUp(
       Snapshot snapshot, String sql, List<SqlValue> key, int columns, Set<List<SqlValue>> found) {
-    Statement rows = snapshot.ask(sql, key);
+    Statement rows = snapshot.query(sql, key);
     try {
       while (rows.step()) {
         found.add(Snapshot.values(rows, columns));
@@ -104,60 +107,62 @@ final class IncrementalEvaluator {
     }
   }
 
-  private List<SqlValue> routes(List<SqlValue> key) {
-    return key.size() == plan.routes() ? key : List.copyOf(key.subList(0, plan.routes()));
+  private List<SqlValue> routingValues(List<SqlValue> key) {
+    return key.size() == plan.routingValueCount()
+        ? key
+        : List.copyOf(key.subList(0, plan.routingValueCount()));
   }
 
-  /// The rows of pieces take more memory than they may.
-  static final class TooMuch extends RuntimeException {
+  /// Thrown when the rows of the slices exceed the memory budget.
+  static final class BudgetExceededException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    TooMuch() {
-      super("too much has changed at once", null, false, false);
+    BudgetExceededException() {
+      super("too many rows changed for incremental evaluation", null, false, false);
     }
   }
 
-  /// What has changed in these pieces.
+  /// Computes the changes in the given slices.
   ///
-  /// @throws TooMuch if the room does not do for their rows, before and after
-  List<Difference> differences(List<Piece> pieces, Room room) {
+  /// @throws BudgetExceededException if their old and new rows exceed the budget
+  List<Difference> differences(List<Slice> slices, MemoryBudget budget) {
     var json = new JsonBytes();
     var old = new LinkedHashMap<ResultRow.Bytes, ResultRow>();
-    var now = new LinkedHashMap<ResultRow.Bytes, ResultRow>();
-    for (Piece piece : pieces) {
-      read(before, piece, json, old, room);
-      read(after, piece, json, now, room);
+    var current = new LinkedHashMap<ResultRow.Bytes, ResultRow>();
+    for (Slice slice : slices) {
+      read(before, slice, json, old, budget);
+      read(after, slice, json, current, budget);
     }
-    return differences(old, now);
+    return differences(old, current);
   }
 
-  /// What rows that are read may take of memory.
-  static final class Room {
+  /// Limits the memory of the rows that are read.
+  static final class MemoryBudget {
     private long bytesLeft;
 
-    Room(long bytes) {
+    MemoryBudget(long bytes) {
       this.bytesLeft = bytes;
     }
 
-    private void take(ResultRow row) {
+    private void charge(ResultRow row) {
       bytesLeft -= row.cells().length;
       if (bytesLeft < 0) {
-        throw new TooMuch();
+        throw new BudgetExceededException();
       }
     }
   }
 
   private static void read(
       Snapshot snapshot,
-      Piece piece,
+      Slice slice,
       JsonBytes json,
       Map<ResultRow.Bytes, ResultRow> into,
-      Room room) {
-    Statement found = snapshot.ask(piece.rows().sql(), piece.key());
+      MemoryBudget budget) {
+    Statement found = snapshot.query(slice.rows().sql(), slice.key());
     try {
       while (found.step()) {
-        ResultRow row = ResultRow.read(piece.rows(), found, json);
-        room.take(row);
+        ResultRow row = ResultRow.read(slice.rows(), found, json);
+        budget.charge(row);
         into.put(row.identity(), row);
       }
     } finally {
@@ -166,15 +171,15 @@ final class IncrementalEvaluator {
   }
 
   private static List<Difference> differences(
-      Map<ResultRow.Bytes, ResultRow> old, Map<ResultRow.Bytes, ResultRow> now) {
+      Map<ResultRow.Bytes, ResultRow> old, Map<ResultRow.Bytes, ResultRow> current) {
     var differences = new ArrayList<Difference>();
-    now.forEach(
+    current.forEach(
         (identity, row) -> {
-          ResultRow was = old.remove(identity);
-          if (was == null) {
+          ResultRow previous = old.remove(identity);
+          if (previous == null) {
             differences.add(new Difference(0, row.key(), null, row.cells()));
-          } else if (!Arrays.equals(was.cells(), row.cells())) {
-            differences.add(new Difference(0, row.key(), was.cells(), row.cells()));
+          } else if (!Arrays.equals(previous.cells(), row.cells())) {
+            differences.add(new Difference(0, row.key(), previous.cells(), row.cells()));
           }
         });
     old.values().forEach(row -> differences.add(new Difference(0, row.key(), row.cells(), null)));

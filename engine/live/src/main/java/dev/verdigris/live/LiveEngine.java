@@ -26,84 +26,86 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the results of all live queries. The live thread's, which calls [#step] whenever something
-/// may have happened.
+/// Maintains the results of all live queries. Confined to the live thread, which calls [#step]
+/// whenever there may be work.
 ///
-/// Between two steps it holds a snapshot of the state that was told last. A step takes the newest
-/// one, asks both what the rows touched in between have changed, writes that to the results, and
-/// tells it once that is durable.
+/// Between steps, the engine holds a snapshot of the last published state. A step opens a new
+/// snapshot and evaluates the rows written in between against both snapshots. It then stores the
+/// differences and publishes them after the commit.
 final class LiveEngine implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LiveEngine.class.getName());
 
-  /// Between two looks at what grows old.
-  static final long UPKEEP_NANOS = 1_000_000_000;
+  /// The interval of periodic maintenance.
+  static final long MAINTENANCE_INTERVAL_NANOS = 1_000_000_000;
 
-  /// Between two attempts to have the writer's attention, if too many wait for it.
+  /// The delay between attempts to register with the writer while its queue is full.
   private static final long BUSY_PAUSE_NANOS = 5_000_000;
 
-  /// How long queries wait for a thread, while all are at long ones, until there is another.
-  static final long HELP_NANOS = 50_000_000;
+  /// How long queries wait, while all runners are busy with long queries, before a thread is added.
+  static final long POOL_GROWTH_NANOS = 50_000_000;
 
-  /// Pieces of results that are read in one step, which takes some tenths of a second then. After
-  /// a transaction that changes more, the queries that are left are run as wholes beside it, so
-  /// that nobody else waits for them.
-  static final int PIECES_AT_ONCE = 10_000;
+  /// The limit on result slices read in one step, which then takes a few tenths of a second. If a
+  /// transaction changes more, the remaining queries are fully re-evaluated on runner threads, so
+  /// that they do not delay other subscribers.
+  static final int SLICES_PER_STEP_MAX = 10_000;
 
-  /// What the rows in these pieces may take of memory, of which there are some copies until all
-  /// is told. Beyond it queries are run as wholes too.
-  private static final long BYTES_AT_ONCE = Runtime.getRuntime().maxMemory() / 32;
+  /// The memory limit for the rows of those slices, of which several copies exist until they are
+  /// published. Queries that exceed it are also fully re-evaluated.
+  private static final long BYTES_PER_STEP_MAX = Runtime.getRuntime().maxMemory() / 32;
 
-  /// A query that is run as a whole pauses for so many times as long as it took.
-  static final int PAUSE_PER_RUN = 4;
+  /// After a full re-evaluation, a query pauses for this multiple of its run time.
+  static final int PAUSE_FACTOR = 4;
 
-  /// The longest pause.
+  /// The upper limit of that pause.
   static final long PAUSE_NANOS_MAX = 10_000_000_000L;
 
-  /// Of each snapshot. SQLite forgets all of it when a newer state is taken, which takes the
-  /// longer the more it may hold.
+  /// The page cache size of each snapshot. SQLite clears the cache for each newer snapshot, which
+  /// takes longer for a larger cache.
   private static final int CACHE_KIB = 4 * 1024;
 
   private final ChangeSource store;
   private final LiveConfig config;
   private final LiveThread live;
-  private final Registry registry;
-  private final WorkerPool<Runner> runners;
-  private final Results results;
-  private final WorkerPool<ResultLog> log;
+  private final QueryRegistry registry;
+  private final WorkerPool<QueryRunner> runners;
+  private final ResultWriter results;
+  private final WorkerPool<ResultCheckpointer> checkpointer;
   private final List<Runnable> afterCommit = new ArrayList<>();
-  private final Shapes shapes = new Shapes();
-  private final ChangePublisher teller;
+  private final TemplateIndex templates = new TemplateIndex();
+  private final ChangePublisher publisher;
 
-  /// What was touched since queries that go by keys began to be run.
+  /// For each keyed query that is being fully evaluated, the rows written since the evaluation
+  /// started.
   private final Map<LiveQuery, TouchedRows> running = new LinkedHashMap<>();
 
-  private final List<Joining> joining = new ArrayList<>();
+  private final List<CatchUp> catchingUp = new ArrayList<>();
   private final PriorityQueue<LiveQuery> due =
       new PriorityQueue<>(Comparator.comparingLong(LiveQuery::dueNanos));
   private final Map<String, TableUpdates> updates = new HashMap<>();
-  private final ArrayDeque<LiveQuery> forgetting = new ArrayDeque<>();
+  private final ArrayDeque<LiveQuery> pruneQueue = new ArrayDeque<>();
   private final List<Waiter> waiters = new ArrayList<>();
   private final JsonBytes json = new JsonBytes();
   private Snapshot before;
   private Snapshot after;
   private @Nullable Feed feed;
-  private List<WriteSet> unsettled = List.of();
-  private long told;
-  private long upkeepNanos;
-  private long forgotNanos;
-  private long helpedNanos = System.nanoTime();
+  private List<WriteSet> unfinishedWrites = List.of();
+  private long lastPublished;
+  private long lastMaintenanceNanos;
+  private long lastPruneNanos;
+  private long lastPoolGrowthNanos = System.nanoTime();
   private boolean cleaning = true;
-  private int piecesLeft;
-  private IncrementalEvaluator.Room room = new IncrementalEvaluator.Room(BYTES_AT_ONCE);
+  private int slicesLeft;
+  private IncrementalEvaluator.MemoryBudget budget =
+      new IncrementalEvaluator.MemoryBudget(BYTES_PER_STEP_MAX);
 
-  /// Whether somebody has seen another schema than the snapshot has. Not every change of the
-  /// schema touches a row.
+  /// Whether a runner has seen a different schema than the held snapshot. Some schema changes write
+  /// no rows and would otherwise go unnoticed.
   private boolean outdated;
 
-  /// A query whose whole result is known, as of a snapshot that is still held.
-  private record Joining(LiveQuery query, Snapshot snapshot) {}
+  /// A fully evaluated query that must catch up from the snapshot it ran on, which is still held.
+  private record CatchUp(LiveQuery query, Snapshot snapshot) {}
 
-  /// Somebody who waits until all is told that was written before.
+  /// A caller that waits until all earlier commits have been published.
   private static final class Waiter {
     private final long number;
     private final Runnable done;
@@ -119,8 +121,8 @@ final class LiveEngine implements AutoCloseable {
       ChangeSource store,
       LiveConfig config,
       LiveThread live,
-      Registry registry,
-      WorkerPool<Runner> runners) {
+      QueryRegistry registry,
+      WorkerPool<QueryRunner> runners) {
     this.store = store;
     this.config = config;
     this.live = live;
@@ -128,14 +130,15 @@ final class LiveEngine implements AutoCloseable {
     this.runners = runners;
     this.before = snapshot(store);
     this.after = snapshot(store);
-    this.results = new Results(config.directory());
-    this.teller = new ChangePublisher(results, afterCommit::add);
-    this.log = new WorkerPool<>("live-log", 1, () -> new ResultLog(config.directory()));
-    this.upkeepNanos = now();
-    this.forgotNanos = upkeepNanos;
-    for (Results.Found found : results.load()) {
-      var query = new LiveQuery(found, registry.untaken());
-      query.idleSince(now());
+    this.results = new ResultWriter(config.directory());
+    this.publisher = new ChangePublisher(results, afterCommit::add);
+    this.checkpointer =
+        new WorkerPool<>("live-log", 1, () -> new ResultCheckpointer(config.directory()));
+    this.lastMaintenanceNanos = now();
+    this.lastPruneNanos = lastMaintenanceNanos;
+    for (ResultWriter.StoredQuery stored : results.load()) {
+      var query = new LiveQuery(stored, registry.bufferedBytes());
+      query.setIdleSince(now());
       registry.add(query);
       start(query);
     }
@@ -151,77 +154,78 @@ final class LiveEngine implements AutoCloseable {
     return config.nanoClock().getAsLong();
   }
 
-  /// Has something done when all that this step writes is durable.
+  /// Schedules an action for after the commit of the current step.
   void afterCommit(Runnable action) {
     afterCommit.add(action);
   }
 
-  /// Does what there is to do.
+  /// Performs all pending work.
   ///
-  /// @return for how many nanoseconds there will be nothing but what wakes the thread
+  /// @return how many nanoseconds the thread may sleep unless it is woken
   long step() {
     Feed source = feed;
-    if (source != null && (source.finished() > told || !joining.isEmpty() || outdated)) {
-      round(source);
+    if (source != null
+        && (source.finished() > lastPublished || !catchingUp.isEmpty() || outdated)) {
+      processWrites(source);
     }
     long now = now();
-    boolean upkeep = now - upkeepNanos >= UPKEEP_NANOS;
-    if (upkeep) {
-      keepUp(now);
-      upkeepNanos = now;
+    boolean isMaintenanceDue = now - lastMaintenanceNanos >= MAINTENANCE_INTERVAL_NANOS;
+    if (isMaintenanceDue) {
+      maintain(now);
+      lastMaintenanceNanos = now;
     }
     boolean cleaned = !cleanUp();
     results.commit();
-    if (results.isLogLong()) {
-      log.submit(
-          copier -> {
-            copier.copy();
-            live.submit(engine -> engine.results.restartLog());
+    if (results.isCheckpointDue()) {
+      checkpointer.submit(
+          worker -> {
+            worker.checkpoint();
+            live.submit(engine -> engine.results.restartWal());
           });
     }
-    settleWaiters();
+    completeWaiters();
     List<Runnable> actions = List.copyOf(afterCommit);
     afterCommit.clear();
     actions.forEach(Runnable::run);
-    long wait = Math.min(runDue(now), UPKEEP_NANOS);
-    if (runners.areBehind()) {
-      helpOut();
-      wait = Math.min(wait, HELP_NANOS);
+    long wait = Math.min(runDue(now), MAINTENANCE_INTERVAL_NANOS);
+    if (runners.hasQueuedJobs()) {
+      growRunnerPool();
+      wait = Math.min(wait, POOL_GROWTH_NANOS);
     }
     return cleaned ? wait : 0;
   }
 
-  /// Removes a little of what is not needed any more, so that nobody waits for it.
+  /// Deletes a small batch of obsolete data, so that cleanup does not delay publishing.
   ///
-  /// @return whether there is more
+  /// @return whether more remains
   private boolean cleanUp() {
-    LiveQuery oldest = forgetting.peek();
-    if (oldest != null && (!registry.has(oldest) || !results.forget(oldest))) {
-      forgetting.remove();
+    LiveQuery oldest = pruneQueue.peek();
+    if (oldest != null && (!registry.contains(oldest) || !results.pruneChanges(oldest))) {
+      pruneQueue.remove();
     }
-    cleaning = cleaning && results.clean();
-    return cleaning || !forgetting.isEmpty();
+    cleaning = cleaning && results.deleteOrphans();
+    return cleaning || !pruneQueue.isEmpty();
   }
 
-  private void helpOut() {
+  private void growRunnerPool() {
     long now = System.nanoTime();
-    if (now - helpedNanos >= HELP_NANOS) {
-      helpedNanos = now;
-      runners.helpOut(LiveQueries.RUNNERS_MAX);
+    if (now - lastPoolGrowthNanos >= POOL_GROWTH_NANOS) {
+      lastPoolGrowthNanos = now;
+      runners.growIfStalled(LiveQueries.RUNNERS_MAX);
     }
   }
 
-  // Queries come in.
+  // Query admission.
 
-  /// Has a query compiled and run, for the first time or anew.
+  /// Schedules the compilation and full evaluation of a new or existing query.
   void start(LiveQuery query) {
-    query.running(true);
+    query.setRunning(true);
     runners.submit(runner -> runner.start(query));
   }
 
-  /// Takes in a query that was compiled, before it is run.
-  Admission admit(LiveQuery query, Compiler.Compiled compiled) {
-    if (!registry.has(query)) {
+  /// Admits a compiled query before it is evaluated.
+  Admission admit(LiveQuery query, QueryCompiler.Compiled compiled) {
+    if (!registry.contains(query)) {
       return new Admission.Ended();
     }
     listen();
@@ -232,23 +236,21 @@ final class LiveEngine implements AutoCloseable {
     if (query.number() == 0) {
       query.admit(results.create(query.id(), query.sql(), compiled.columns()), compiled.columns());
     } else if (!Arrays.equals(query.columns(), compiled.columns())) {
-      end(
-          query,
-          "the schema has changed, and with it the columns of the result: subscribe" + " again");
+      end(query, "a schema change altered the columns of the result: subscribe again");
       return new Admission.Ended();
     }
-    QueryTemplate left = query.shape();
-    if (left != null) {
-      left.remove(query);
+    QueryTemplate previousTemplate = query.template();
+    if (previousTemplate != null) {
+      previousTemplate.remove(query);
     }
-    QueryTemplate shape = shapes.of(compiled.plan());
-    query.plan(shape, compiled.routes());
+    QueryTemplate template = templates.getOrCreate(compiled.plan());
+    query.setPlan(template, compiled.routingValues());
     Admission.Run run = beginRun(query);
-    if (compiled.plan() instanceof Plan.Whole) {
-      shape.add(query);
+    if (compiled.plan() instanceof Plan.Full) {
+      template.add(query);
     }
-    if (left != null) {
-      forgetIfEmpty(left);
+    if (previousTemplate != null) {
+      removeIfUnused(previousTemplate);
     }
     query.accepted().complete(true);
     return run;
@@ -258,54 +260,55 @@ final class LiveEngine implements AutoCloseable {
     while (feed == null) {
       try {
         feed = store.listen(live, _ -> before.begin());
-        told = 0;
-        unsettled = List.of();
+        lastPublished = 0;
+        unfinishedWrites = List.of();
       } catch (StoreException busy) {
         if (!busy.isRetryable() || live.isClosing()) {
           throw busy;
         }
-        LockSupport.parkNanos(this, BUSY_PAUSE_NANOS); // nobody is followed yet
+        // Blocking is harmless: no query is active yet.
+        LockSupport.parkNanos(this, BUSY_PAUSE_NANOS);
       }
     }
   }
 
   private Admission.Run beginRun(LiveQuery query) {
-    query.running(true);
-    query.stale(false);
+    query.setRunning(true);
+    query.setStale(false);
     if (plan(query) instanceof Plan.Keyed) {
       running.put(query, new TouchedRows());
     }
-    return new Admission.Run(query, query.nextRun(), plan(query).all(), query.routes());
+    return new Admission.Run(query, query.nextRun(), plan(query).all(), query.routingValues());
   }
 
-  private boolean counts(Admission.Run run) {
-    return run.query().run() == run.number() && registry.has(run.query());
+  private boolean isCurrent(Admission.Run run) {
+    return run.query().run() == run.number() && registry.contains(run.query());
   }
 
-  /// Takes in a part of what a run has found.
-  boolean takeIn(Admission.Run run, List<Difference> differences) {
-    if (counts(run)) {
-      tell(run.query(), differences);
+  /// Applies a batch of the differences that a run has found.
+  boolean applyBatch(Admission.Run run, List<Difference> differences) {
+    if (isCurrent(run)) {
+      publish(run.query(), differences);
     }
     return true;
   }
 
   private static Plan plan(LiveQuery query) {
-    return Objects.requireNonNull(query.shape()).plan();
+    return Objects.requireNonNull(query.template()).plan();
   }
 
-  /// Ends a run that has handed over all else.
+  /// Finishes a run whose earlier batches have been applied.
   ///
-  /// @param snapshot the one it saw, held until the caller is answered
+  /// @param snapshot the snapshot that the run read, which is held until the caller gets its reply
   boolean finishRun(Admission.Run run, List<Difference> rest, Snapshot snapshot, long nanos) {
     LiveQuery query = run.query();
-    if (counts(run)) {
-      tell(query, rest);
-      query.spend(nanos);
+    if (isCurrent(run)) {
+      publish(query, rest);
+      query.addCost(nanos);
       boolean awaited = !query.isOpen() && plan(query) instanceof Plan.Keyed;
-      query.pause(awaited ? 0 : Math.min(nanos * PAUSE_PER_RUN, PAUSE_NANOS_MAX), now());
+      query.pause(awaited ? 0 : Math.min(nanos * PAUSE_FACTOR, PAUSE_NANOS_MAX), now());
       if (plan(query) instanceof Plan.Keyed) {
-        joining.add(new Joining(query, snapshot));
+        catchingUp.add(new CatchUp(query, snapshot));
       } else {
         complete(query);
       }
@@ -314,7 +317,7 @@ final class LiveEngine implements AutoCloseable {
   }
 
   private void complete(LiveQuery query) {
-    query.running(false);
+    query.setRunning(false);
     if (!query.isOpen()) {
       query.open();
       results.complete(query.number());
@@ -325,39 +328,39 @@ final class LiveEngine implements AutoCloseable {
     }
   }
 
-  /// Refuses a query that cannot be followed.
-  void refuse(LiveQuery query, RuntimeException why) {
-    end(query, String.valueOf(why.getMessage()));
-    query.accepted().fail(why);
+  /// Rejects a query that cannot be a live query.
+  void reject(LiveQuery query, RuntimeException cause) {
+    end(query, String.valueOf(cause.getMessage()));
+    query.accepted().fail(cause);
   }
 
-  /// Ends a query because a run of it has failed.
+  /// Ends a query because its evaluation failed.
   void fail(Admission.Run run, String message) {
-    if (counts(run)) {
+    if (isCurrent(run)) {
       end(run.query(), message);
     }
   }
 
   private void end(LiveQuery query, String message) {
-    leave(query);
-    afterCommit(() -> query.channel().end(Lines.error(message)));
+    remove(query);
+    afterCommit(() -> query.channel().end(EventJson.error(message)));
   }
 
-  private void leave(LiveQuery query) {
+  private void remove(LiveQuery query) {
     registry.remove(query);
     running.remove(query);
     due.remove(query);
-    joining.removeIf(one -> one.query() == query);
+    catchingUp.removeIf(entry -> entry.query() == query);
     waiters.forEach(
         waiter -> {
           if (waiter.pending != null) {
             waiter.pending.remove(query);
           }
         });
-    QueryTemplate shape = query.shape();
-    if (shape != null) {
-      shape.remove(query);
-      forgetIfEmpty(shape);
+    QueryTemplate template = query.template();
+    if (template != null) {
+      template.remove(query);
+      removeIfUnused(template);
     }
     if (query.number() != 0) {
       results.drop(query.number());
@@ -365,181 +368,188 @@ final class LiveEngine implements AutoCloseable {
     }
   }
 
-  private void forgetIfEmpty(QueryTemplate shape) {
+  private void removeIfUnused(QueryTemplate template) {
     boolean used =
-        shape.size() > 0 || running.keySet().stream().anyMatch(query -> query.shape() == shape);
+        template.size() > 0
+            || running.keySet().stream().anyMatch(query -> query.template() == template);
     if (!used) {
-      shapes.remove(shape);
+      templates.remove(template);
     }
   }
 
-  /// Has a new stream follow a table.
+  /// Subscribes a new stream to the updates of a table.
   ///
-  /// @throws LiveRefused if there is no such table
-  Subscription follow(String table) {
+  /// @throws SubscriptionRejectedException if there is no such table
+  Subscription subscribeToTable(String table) {
     listen();
-    TableUpdates followed = updates.get(table);
-    if (followed == null) {
-      List<String> keys = before.keysOf(table);
+    TableUpdates tableUpdates = updates.get(table);
+    if (tableUpdates == null) {
+      List<String> keys = before.primaryKeyColumns(table);
       if (keys.isEmpty()) {
-        throw new LiveRefused(
-            LiveRefused.Reason.NOT_REPLICATED, "table not found in schema: " + table);
+        throw new SubscriptionRejectedException(
+            SubscriptionRejectedException.Reason.NOT_REPLICATED,
+            "table not found in schema: " + table);
       }
-      followed = new TableUpdates(UUID.randomUUID(), table, keys, registry.untaken());
-      updates.put(table, followed);
+      tableUpdates = new TableUpdates(UUID.randomUUID(), table, keys, registry.bufferedBytes());
+      updates.put(table, tableUpdates);
     }
-    var stream = new TableStream(followed.channel());
-    followed.channel().add(stream);
-    return new Subscription(followed.id(), null, stream);
+    var stream = new TableStream(tableUpdates.channel());
+    tableUpdates.channel().add(stream);
+    return new Subscription(tableUpdates.id(), null, stream);
   }
 
-  // Changes.
+  // Change processing.
 
-  private void round(Feed source) {
+  private void processWrites(Feed source) {
     long finished = source.finished();
     after.begin();
     outdated = false;
-    var touches = new ArrayList<WriteSet>(unsettled);
-    touches.addAll(source.take());
-    unsettled = touches.stream().filter(one -> one.number() > finished).toList();
+    var writeSets = new ArrayList<WriteSet>(unfinishedWrites);
+    writeSets.addAll(source.take());
+    unfinishedWrites = writeSets.stream().filter(entry -> entry.number() > finished).toList();
     if (after.schemaVersion() != before.schemaVersion()) {
       startAll();
       updates.values().removeIf(this::endIfKeyChanged);
     }
     var touched = new TouchedRows();
-    touches.forEach(touched::add);
-    running.values().forEach(meanwhile -> meanwhile.add(touched));
-    piecesLeft = PIECES_AT_ONCE;
-    room = new IncrementalEvaluator.Room(BYTES_AT_ONCE);
-    for (QueryTemplate shape : concerned(touched)) {
-      look(shape, touched);
+    writeSets.forEach(touched::add);
+    running.values().forEach(writtenDuringRun -> writtenDuringRun.add(touched));
+    slicesLeft = SLICES_PER_STEP_MAX;
+    budget = new IncrementalEvaluator.MemoryBudget(BYTES_PER_STEP_MAX);
+    for (QueryTemplate template : affectedTemplates(touched)) {
+      evaluate(template, touched);
     }
     if (!updates.isEmpty()) {
-      var known = new TouchedRows();
-      touches.stream()
-          .filter(one -> one.number() <= finished && !one.isUndone())
-          .forEach(known::add);
-      updates.values().removeIf(table -> !tell(table, known));
+      var committed = new TouchedRows();
+      writeSets.stream()
+          .filter(entry -> entry.number() <= finished && !entry.isUndone())
+          .forEach(committed::add);
+      updates.values().removeIf(table -> !publish(table, committed));
     }
-    for (Joining one : List.copyOf(joining)) {
-      // At the end runs are stopped in the middle; the next start begins them anew.
+    for (CatchUp entry : List.copyOf(catchingUp)) {
+      // Shutdown interrupts running statements. The queries are re-evaluated at the next start.
       if (!live.isClosing()) {
-        join(one);
+        catchUp(entry);
       }
     }
-    joining.clear();
+    catchingUp.clear();
     before.end();
     Snapshot free = before;
     before = after;
     after = free;
-    told = finished;
+    lastPublished = finished;
   }
 
-  /// The schema has changed: a table may be gone, or its rows have longer or shorter keys.
+  /// After a schema change, ends the streams of a table that was dropped or whose primary key
+  /// changed.
   private boolean endIfKeyChanged(TableUpdates table) {
-    boolean changed = !table.keys().equals(after.keysOf(table.table()));
+    boolean changed = !table.keys().equals(after.primaryKeyColumns(table.table()));
     if (changed) {
       afterCommit(
           () ->
               table
                   .channel()
                   .end(
-                      Lines.error(
-                          "the schema has changed, and with it"
-                              + " the key of the table: read the table again")));
+                      EventJson.error(
+                          "a schema change dropped the table or altered its primary key: read the"
+                              + " table again")));
     }
     return changed;
   }
 
-  /// @return false if the table's streams have ended
-  private boolean tell(TableUpdates table, TouchedRows touched) {
-    if (touched.whole().contains(table.table())) {
+  /// @return false if the table's streams were ended
+  private boolean publish(TableUpdates table, TouchedRows touched) {
+    if (touched.overflowedTables().contains(table.table())) {
       afterCommit(
           () ->
               table
                   .channel()
                   .end(
-                      Lines.error(
-                          "more rows were written at once than"
-                              + " are told one by one: read the table again")));
+                      EventJson.error(
+                          "too many rows were written at once to report them individually: read the"
+                              + " table again")));
       return false;
     }
     byte[] lines = table.lines(after, touched.keys(table.table()), json);
     if (lines != null) {
-      afterCommit(() -> table.tell(lines));
+      afterCommit(() -> table.publish(lines));
     }
     return true;
   }
 
-  private Set<QueryTemplate> concerned(TouchedRows touched) {
-    var concerned = new LinkedHashSet<QueryTemplate>();
+  private Set<QueryTemplate> affectedTemplates(TouchedRows touched) {
+    var affected = new LinkedHashSet<QueryTemplate>();
     for (String table : touched.tables()) {
-      concerned.addAll(shapes.reading(table, KeyRange.around(touched.keys(table))));
+      affected.addAll(templates.affectedBy(table, KeyRange.enclosing(touched.keys(table))));
     }
-    for (String table : touched.whole()) {
-      for (QueryTemplate shape : shapes.reading(table, KeyRange.ALL)) {
-        concerned.remove(shape);
-        shape.all().forEach(this::runAgain);
+    for (String table : touched.overflowedTables()) {
+      for (QueryTemplate template : templates.affectedBy(table, KeyRange.ALL)) {
+        affected.remove(template);
+        template.all().forEach(this::scheduleFullEvaluation);
       }
     }
-    return concerned;
+    return affected;
   }
 
-  /// Finds what has changed for the queries of one shape.
-  private void look(QueryTemplate shape, TouchedRows touched) {
+  /// Computes the changes for the queries of one template.
+  private void evaluate(QueryTemplate template, TouchedRows touched) {
     long started = System.nanoTime();
     try {
-      var search =
+      var evaluator =
           new IncrementalEvaluator(
-              shape.plan(), before, after, routes -> !shape.with(routes).isEmpty());
-      touched.tables().forEach(table -> search.touched(table, touched.keys(table)));
-      search
-          .concerned()
+              template.plan(),
+              before,
+              after,
+              routingValues -> !template.withRoutingValues(routingValues).isEmpty());
+      touched.tables().forEach(table -> evaluator.addTouched(table, touched.keys(table)));
+      evaluator
+          .affectedSlices()
           .forEach(
-              (routes, pieces) -> {
-                List<LiveQuery> queries = shape.with(routes);
-                piecesLeft -= pieces.size();
-                if (shape.plan() instanceof Plan.Whole || piecesLeft < 0) {
-                  queries.forEach(this::runAgain);
+              (routingValues, slices) -> {
+                List<LiveQuery> queries = template.withRoutingValues(routingValues);
+                slicesLeft -= slices.size();
+                if (template.plan() instanceof Plan.Full || slicesLeft < 0) {
+                  queries.forEach(this::scheduleFullEvaluation);
                 } else {
-                  differ(search, pieces, queries);
+                  publishSlices(evaluator, slices, queries);
                 }
               });
     } catch (SqliteException failure) {
-      requireSound(failure);
-      shape.all().forEach(this::runAgain); // those whose fault it is will fail
+      rethrowIfFatal(failure);
+      // Only the queries that caused the error will fail again.
+      template.all().forEach(this::scheduleFullEvaluation);
     }
-    shape.spend(System.nanoTime() - started);
+    template.addCost(System.nanoTime() - started);
   }
 
-  private void differ(
-      IncrementalEvaluator search,
-      List<IncrementalEvaluator.Piece> pieces,
+  private void publishSlices(
+      IncrementalEvaluator evaluator,
+      List<IncrementalEvaluator.Slice> slices,
       List<LiveQuery> queries) {
     try {
-      List<Difference> differences = search.differences(pieces, room);
-      queries.forEach(query -> tell(query, differences));
-    } catch (IncrementalEvaluator.TooMuch _) {
-      queries.forEach(this::runAgain);
+      List<Difference> differences = evaluator.differences(slices, budget);
+      queries.forEach(query -> publish(query, differences));
+    } catch (IncrementalEvaluator.BudgetExceededException _) {
+      queries.forEach(this::scheduleFullEvaluation);
     } catch (SqliteException | RowValues.Unsendable failure) {
-      requireSound(failure);
+      rethrowIfFatal(failure);
       queries.forEach(query -> end(query, String.valueOf(failure.getMessage())));
     }
   }
 
-  private static void requireSound(RuntimeException failure) {
-    if (failure instanceof SqliteException inSql && inSql.isFatal()) {
+  private static void rethrowIfFatal(RuntimeException failure) {
+    if (failure instanceof SqliteException sqliteFailure && sqliteFailure.isFatal()) {
       throw failure;
     }
   }
 
-  /// Has a query run as a whole, now or when its pause is over.
-  private void runAgain(LiveQuery query) {
+  /// Schedules a full re-evaluation, which starts when the query's pause has elapsed.
+  private void scheduleFullEvaluation(LiveQuery query) {
     if (!query.isStale()) {
-      query.stale(true);
+      query.setStale(true);
       if (plan(query) instanceof Plan.Keyed) {
-        // What comes after something that was left out would not fit what is kept.
-        Objects.requireNonNull(query.shape()).remove(query);
+        // Later incremental changes would not apply to a stored result that missed some.
+        Objects.requireNonNull(query.template()).remove(query);
       }
       if (!query.isRunning()) {
         due.add(query);
@@ -547,77 +557,84 @@ final class LiveEngine implements AutoCloseable {
     }
   }
 
-  /// Brings a result from the snapshot it was made of to the newest one. From then on the query
-  /// goes by keys with the others of its shape.
-  private void join(Joining one) {
-    LiveQuery query = one.query();
-    TouchedRows meanwhile = Objects.requireNonNull(running.remove(query));
-    QueryTemplate shape = Objects.requireNonNull(query.shape());
-    var tables = shape.plan().touched().keySet();
-    if (query.isStale() || meanwhile.whole().stream().anyMatch(tables::contains)) {
-      runOnceMore(query);
+  /// Advances a result from the snapshot it was evaluated on to the newest one. From then on, the
+  /// query is maintained incrementally with the other queries of its template.
+  private void catchUp(CatchUp entry) {
+    LiveQuery query = entry.query();
+    TouchedRows writtenDuringRun = Objects.requireNonNull(running.remove(query));
+    QueryTemplate template = Objects.requireNonNull(query.template());
+    var tables = template.plan().tableProbes().keySet();
+    if (query.isStale()
+        || writtenDuringRun.overflowedTables().stream().anyMatch(tables::contains)) {
+      rescheduleFullEvaluation(query);
       return;
     }
-    var search =
-        new IncrementalEvaluator(shape.plan(), one.snapshot(), after, query.routes()::equals);
+    var evaluator =
+        new IncrementalEvaluator(
+            template.plan(), entry.snapshot(), after, query.routingValues()::equals);
     var differences = new ArrayList<Difference>();
     try {
-      meanwhile.tables().forEach(table -> search.touched(table, meanwhile.keys(table)));
-      search
-          .concerned()
+      writtenDuringRun
+          .tables()
+          .forEach(table -> evaluator.addTouched(table, writtenDuringRun.keys(table)));
+      evaluator
+          .affectedSlices()
           .values()
-          .forEach(pieces -> differences.addAll(search.differences(pieces, room)));
-    } catch (IncrementalEvaluator.TooMuch _) {
-      runOnceMore(query);
+          .forEach(slices -> differences.addAll(evaluator.differences(slices, budget)));
+    } catch (IncrementalEvaluator.BudgetExceededException _) {
+      rescheduleFullEvaluation(query);
       return;
     } catch (SqliteException | RowValues.Unsendable failure) {
       if (!live.isClosing()) {
-        requireSound(failure);
+        rethrowIfFatal(failure);
         end(query, String.valueOf(failure.getMessage()));
       }
       return;
     }
-    tell(query, differences);
+    publish(query, differences);
     if (!query.isStale()) {
-      shape.add(query);
+      template.add(query);
     }
     complete(query);
   }
 
-  /// Too much has happened since the run that has just ended.
-  private void runOnceMore(LiveQuery query) {
-    query.running(false);
-    query.stale(true);
+  /// Schedules another full evaluation, because too much changed during the one that just finished.
+  private void rescheduleFullEvaluation(LiveQuery query) {
+    query.setRunning(false);
+    query.setStale(true);
     due.add(query);
   }
 
-  /// The schema has changed: all plans are void.
+  /// Recompiles all queries after a schema change has invalidated their plans.
   private void startAll() {
-    shapes.clear();
+    templates.clear();
     running.clear();
-    joining.clear();
+    catchingUp.clear();
     due.clear();
     for (LiveQuery query : registry.all()) {
-      if (query.shape() != null) {
-        query.plan(null, List.of());
+      if (query.template() != null) {
+        query.setPlan(null, List.of());
         query.nextRun();
         start(query);
       }
     }
   }
 
-  private void tell(LiveQuery query, List<Difference> differences) {
-    if (!teller.tell(query, differences)) {
-      LOG.log(System.Logger.Level.WARNING, "live.result-lost query={0}", query.id());
-      runAgain(query);
+  private void publish(LiveQuery query, List<Difference> differences) {
+    if (!publisher.publish(query, differences)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "stored live query result is inconsistent and will be re-evaluated query={0}",
+          query.id());
+      scheduleFullEvaluation(query);
     }
   }
 
-  // What comes with time.
+  // Timers and maintenance.
 
-  /// Has those run that are due.
+  /// Starts the re-evaluations that are due.
   ///
-  /// @return how long until the next one
+  /// @return the nanoseconds until the next one is due
   private long runDue(long now) {
     LiveQuery next = due.peek();
     while (next != null && (next.dueNanos() - now <= 0 || !waiters.isEmpty())) {
@@ -634,45 +651,45 @@ final class LiveEngine implements AutoCloseable {
     return next == null ? Long.MAX_VALUE : Math.max(next.dueNanos() - now, 1);
   }
 
-  private void keepUp(long now) {
-    updates.values().removeIf(table -> table.channel().followers() == 0);
-    updates.values().forEach(table -> table.channel().count());
-    boolean forget = now - forgotNanos >= config.logKept().toNanos();
-    forgotNanos = forget ? now : forgotNanos;
+  private void maintain(long now) {
+    updates.values().removeIf(table -> table.channel().subscriberCount() == 0);
+    updates.values().forEach(table -> table.channel().updateBufferedBytes());
+    boolean pruneByAge = now - lastPruneNanos >= config.changeRetention().toNanos();
+    lastPruneNanos = pruneByAge ? now : lastPruneNanos;
     for (LiveQuery query : registry.all()) {
-      QueryTemplate shape = query.shape();
-      if (shape != null && !query.isRunning()) {
-        query.spend(shape.share());
+      QueryTemplate template = query.template();
+      if (template != null && !query.isRunning()) {
+        query.addCost(template.costPerQuery());
       }
-      query.measure(now - upkeepNanos);
-      query.channel().count();
-      if (query.ageChanges(forget)) {
-        forgetting.add(query);
+      query.updateCost(now - lastMaintenanceNanos);
+      query.channel().updateBufferedBytes();
+      if (query.expireChanges(pruneByAge)) {
+        pruneQueue.add(query);
       }
-      if (query.channel().followers() > 0) {
-        query.idleSince(now);
-      } else if (now - query.idleSinceNanos() >= config.idle().toNanos()
+      if (query.channel().subscriberCount() > 0) {
+        query.setIdleSince(now);
+      } else if (now - query.idleSinceNanos() >= config.idleTimeout().toNanos()
           && registry.removeIdle(query)) {
-        leave(query);
+        remove(query);
         afterCommit(() -> query.channel().end(null));
       }
     }
-    shapes.all().forEach(QueryTemplate::settle);
+    templates.all().forEach(QueryTemplate::resetCost);
     if (feed != null && updates.isEmpty() && registry.size() == 0) {
-      feed.stop(); // writers have nothing to note any more
+      feed.stop(); // Writers no longer need to record written keys.
       feed = null;
       before.end();
     }
   }
 
-  /// Calls `done` once all is told that was written before this.
-  void whenTold(Runnable done) {
+  /// Calls `done` once all earlier commits have been published.
+  void whenPublished(Runnable done) {
     waiters.add(new Waiter(feed == null ? 0 : feed.lastOffered(), done));
   }
 
-  private void settleWaiters() {
+  private void completeWaiters() {
     for (Waiter waiter : List.copyOf(waiters)) {
-      if (feed == null || told >= waiter.number) {
+      if (feed == null || lastPublished >= waiter.number) {
         if (waiter.pending == null) {
           waiter.pending = new LinkedHashSet<>(registry.all());
         }
@@ -685,13 +702,13 @@ final class LiveEngine implements AutoCloseable {
     }
   }
 
-  // Snapshots and the end.
+  // Snapshot release and shutdown.
 
-  void letGo() {
+  void releaseSnapshot() {
     before.end();
   }
 
-  void holdAgain() {
+  void reacquireSnapshot() {
     if (feed != null) {
       before.begin();
     }
@@ -703,7 +720,7 @@ final class LiveEngine implements AutoCloseable {
       feed.stop();
     }
     updates.values().forEach(table -> table.channel().end(null));
-    log.close();
+    checkpointer.close();
     results.close();
     before.close();
     after.close();

@@ -3,18 +3,18 @@ package dev.verdigris.live;
 import java.util.List;
 import java.util.UUID;
 
-/// What a live query is and costs.
+/// The state and cost of a live query.
 ///
-/// @param sql with its parameters filled in
-/// @param hash of `sql`, 16 hexadecimal digits
-/// @param tables whose changes can change the result
-/// @param strategy how its changes are found
-/// @param reason why not by keys; empty if it is
-/// @param rows of the result
-/// @param lastChange id of the last change, 0 before the first
-/// @param followers streams
-/// @param costMillisPerSecond work for it during the last seconds, per second
-/// @param pauseMillis between two runs of a query that is run as a whole, as it costs so much
+/// @param sql the query with its parameters expanded
+/// @param hash the hash of `sql`, as 16 hexadecimal digits
+/// @param tables the tables whose changes can affect the result
+/// @param strategy how changes to the result are computed
+/// @param reason why the query cannot be evaluated incrementally; empty if it can
+/// @param rows the number of rows in the result
+/// @param lastChange the ID of the last change; 0 before the first
+/// @param subscribers the number of open streams
+/// @param costMillisPerSecond the evaluation time per second, averaged over the last few seconds
+/// @param pauseMillis the pause between full re-evaluations, which grows with their cost
 public record LiveInfo(
     UUID id,
     String hash,
@@ -27,13 +27,13 @@ public record LiveInfo(
     int followers,
     double costMillisPerSecond,
     long pauseMillis) {
-  /// How changes are found.
+  /// How changes to a result are computed.
   public enum Strategy {
-    /// Only rows that a change can concern are read.
+    /// Incremental evaluation: only the rows that a write can affect are read.
     KEYED,
-    /// The whole query is run again and compared.
+    /// Full re-evaluation: the query runs again and its result is compared with the stored one.
     WHOLE,
-    /// Not known yet: the query waits for its first run.
+    /// Not known yet, because the query is waiting for its first run.
     PENDING
   }
 }

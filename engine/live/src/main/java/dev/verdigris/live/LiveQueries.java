@@ -1,6 +1,6 @@
 package dev.verdigris.live;
 
-import dev.verdigris.live.LiveRefused.Reason;
+import dev.verdigris.live.SubscriptionRejectedException.Reason;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ChangeSource;
@@ -20,34 +20,35 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Queries whose results are kept equal to what a fresh SELECT would give, and the changes told to
-/// whoever follows.
+/// The entry point for live queries. Keeps each result equal to what a new `SELECT` would return,
+/// and publishes the changes to subscribers.
 ///
-/// Queries of equal text, with their parameters filled in, are one. Results, ids and changes
-/// outlive the process. The methods may be called from any thread, virtual ones too.
+/// Subscriptions with the same text, after parameter expansion, share one live query. Results, IDs
+/// and changes survive a restart. All methods may be called from any thread, including virtual
+/// threads.
 public final class LiveQueries implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LiveQueries.class.getName());
 
-  /// Threads that run whole queries.
+  /// The number of threads for full evaluations.
   static final int RUNNERS = 2;
 
-  /// The same while all are at long ones and others wait. Fewer where the heap is small: each may
-  /// hold a long row, and rows that have changed.
+  /// The limit to which that pool grows while all threads run long queries and others are waiting.
+  /// It is lower on a small heap, because each thread may hold a large row and the changed rows.
   static final int RUNNERS_MAX = Math.clamp(Runtime.getRuntime().maxMemory() >> 26, RUNNERS, 16);
 
-  /// Threads that read results back from disk for clients.
+  /// The number of threads that read stored results for clients.
   static final int READERS = 4;
 
-  /// Characters of all queries, with their parameters filled in.
+  /// The limit on the total length of all expanded queries, in characters.
   private static final long TEXT_CHARS_MAX = Runtime.getRuntime().maxMemory() / 32;
 
-  /// The same of one, which takes many times that while it is read.
+  /// The length limit of one query. Parsing needs many times that much memory.
   private static final long TEXT_CHARS_EACH_MAX = Runtime.getRuntime().maxMemory() / 256;
 
   /// How long a client's query may wait to be compiled.
   private static final Duration COMPILE_WAIT_MAX = Duration.ofSeconds(30);
 
-  /// How long after a failure all is opened again.
+  /// The delay before live queries are reopened after a failure.
   static final Duration REOPEN_AFTER = Duration.ofSeconds(1);
 
   private final ChangeSource store;
@@ -56,30 +57,30 @@ public final class LiveQueries implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition closing = lock.newCondition();
   private volatile Session session;
-  private boolean closed; // guarded by the lock
+  private boolean closed; // Guarded by lock.
 
-  /// All that works together from one opening to the next.
+  /// The components that are opened together, and replaced together after a failure.
   private final class Session implements AutoCloseable {
-    private final Registry registry = new Registry();
+    private final QueryRegistry registry = new QueryRegistry();
     private final LiveThread live;
-    private final WorkerPool<Runner> runners;
-    private final WorkerPool<StoredResults> readers;
+    private final WorkerPool<QueryRunner> runners;
+    private final WorkerPool<ResultReader> readers;
     private volatile boolean failed;
 
     private Session() {
       ResultTables.prepare(config.directory());
-      live = new LiveThread(this::engine, this::failed);
+      live = new LiveThread(this::engine, this::onFailure);
       var memory = new RunMemory(Runtime.getRuntime().maxMemory() / 4);
       runners =
           new WorkerPool<>(
               "live-runner",
               RUNNERS,
               () ->
-                  new Runner(
-                      live, store, new StoredResults(config.directory(), bytesInFiles), memory));
+                  new QueryRunner(
+                      live, store, new ResultReader(config.directory(), bytesInFiles), memory));
       readers =
           new WorkerPool<>(
-              "live-reader", READERS, () -> new StoredResults(config.directory(), bytesInFiles));
+              "live-reader", READERS, () -> new ResultReader(config.directory(), bytesInFiles));
       live.start();
     }
 
@@ -87,15 +88,17 @@ public final class LiveQueries implements AutoCloseable {
       return new LiveEngine(store, config, live, registry, runners);
     }
 
-    private void failed(Throwable why) {
+    private void onFailure(Throwable cause) {
       failed = true;
       for (LiveQuery query : registry.all()) {
-        query.accepted().fail(new BlockingReply.Ended());
+        query.accepted().fail(new BlockingReply.StoppedException());
         query
             .channel()
             .end(
-                Lines.error(
-                    "live queries had to stop: " + why + "; follow again from the last change"));
+                EventJson.error(
+                    "live queries stopped after an error: "
+                        + cause
+                        + "; subscribe again from the last change"));
       }
       Thread.ofPlatform().name("live-reopen").daemon().start(LiveQueries.this::reopen);
     }
@@ -118,21 +121,21 @@ public final class LiveQueries implements AutoCloseable {
     this.session = new Session();
   }
 
-  /// Removes the results that are in a folder, as the database that they are of is gone. No node
-  /// may use them.
+  /// Deletes the stored results in a directory, because their database no longer exists. No node may
+  /// be using them.
   public static void forget(Path directory) throws IOException {
     ResultTables.remove(directory);
   }
 
-  /// Opens what was kept in the directory, or begins there.
+  /// Opens the live queries stored in the configured directory, or starts with none.
   public static LiveQueries open(ChangeSource store, LiveConfig config) {
     try {
       Files.createDirectories(config.directory());
     } catch (IOException failure) {
       throw new UncheckedIOException(
-          "cannot keep live queries in "
+          "cannot store live queries in "
               + config.directory()
-              + ": set db.subscriptions_path to another folder ("
+              + ": set db.subscriptions_path to another directory ("
               + failure.getClass().getSimpleName()
               + ": "
               + failure.getMessage()
@@ -141,23 +144,23 @@ public final class LiveQueries implements AutoCloseable {
     }
     var opened = new LiveQueries(store, config);
     try {
-      opened.session.live.call(_ -> true); // now what was kept is known
+      opened.session.live.call(_ -> true); // Waits until the stored queries are loaded.
       return opened;
-    } catch (BlockingReply.Ended failure) {
+    } catch (BlockingReply.StoppedException failure) {
       opened.close();
       throw new IllegalStateException("live queries cannot be opened", failure);
     }
   }
 
-  /// Begins anew with what is on disk, as after a crash: results are compared with the database.
-  /// Whatever the reason is, a full disk or a bug, clients can come back with what they have.
+  /// Reopens from disk, as after a crash, and compares the stored results with the database. Whether
+  /// the cause was a full disk or a bug, clients can resume from their last change.
   private void reopen() {
     lock.lock();
     try {
       session.close();
-      long left = REOPEN_AFTER.toNanos();
-      while (left > 0 && !closed) {
-        left = closing.awaitNanos(left);
+      long remainingNanos = REOPEN_AFTER.toNanos();
+      while (remainingNanos > 0 && !closed) {
+        remainingNanos = closing.awaitNanos(remainingNanos);
       }
       if (!closed) {
         session = new Session();
@@ -165,130 +168,140 @@ public final class LiveQueries implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.ERROR, "live.reopen-failed", e);
+      LOG.log(System.Logger.Level.ERROR, "failed to reopen live queries", e);
       Thread.ofPlatform().name("live-reopen").daemon().start(this::reopen);
     } finally {
       lock.unlock();
     }
   }
 
-  /// Follows a query, which is taken in if nobody has asked for it before.
+  /// Subscribes to a query, creating the live query if it does not exist yet.
   ///
-  /// @param filling gives the text of the statement with values in the place of its parameters
-  /// @throws LiveRefused if it cannot be followed
-  /// @throws SqliteException if it does not compile, or does not take the values
-  public Subscription subscribe(String sql, Function<Statement, String> filling, Start start) {
-    String text = expanded(sql, filling);
+  /// @param expander returns the text of the statement with its parameters replaced by values
+  /// @throws SubscriptionRejectedException if the query cannot be a live query
+  /// @throws SqliteException if it does not compile or the values cannot be bound
+  public Subscription subscribe(String sql, Function<Statement, String> expander, Start start) {
+    String text = expanded(sql, expander);
     if (text.length() > TEXT_CHARS_EACH_MAX) {
-      throw new LiveRefused(
+      throw new SubscriptionRejectedException(
           Reason.TOO_LONG,
           "the query has "
               + text.length()
-              + " characters"
-              + " with its parameters, of which this node's heap allows "
+              + " characters after parameter expansion, but the limit for this node's heap size is "
               + TEXT_CHARS_EACH_MAX);
     }
-    Session now = session;
+    Session current = session;
     while (true) {
-      LiveQuery query = now.registry.find(text, () -> create(now, text, start));
-      var stream = new QueryStream(query, now.readers, start);
-      if (now.registry.follow(query, stream)) {
-        awaitAccepted(now, query, stream, start);
+      LiveQuery query = current.registry.find(text, () -> create(current, text, start));
+      var stream = new QueryStream(query, current.readers, start);
+      if (current.registry.addSubscriber(query, stream)) {
+        awaitAccepted(current, query, stream, start);
         return new Subscription(query.id(), query.hash(), stream);
       }
-      if (now.live.isEnded()) {
+      if (current.live.isEnded()) {
         throw unavailable();
       }
     }
   }
 
-  private LiveQuery create(Session now, String text, Start start) {
-    if (start.isReturn()) {
-      throw new LiveRefused(
-          Reason.NOT_FOLLOWED,
+  private LiveQuery create(Session current, String text, Start start) {
+    if (start.isResume()) {
+      throw new SubscriptionRejectedException(
+          Reason.NOT_FOUND,
           "a `from` query param was supplied, but no existing subscription found");
     }
-    if (now.registry.size() >= config.queriesMax()) {
-      throw new LiveRefused(
-          Reason.TOO_MANY, "there are " + config.queriesMax() + " live queries already");
+    if (current.registry.size() >= config.queriesMax()) {
+      throw new SubscriptionRejectedException(
+          Reason.TOO_MANY,
+          "the limit of " + config.queriesMax() + " live queries has been reached");
     }
-    if (now.registry.textChars() + text.length() > TEXT_CHARS_MAX) {
-      throw new LiveRefused(
-          Reason.TOO_MANY, "the texts of live queries take all memory there is for them");
+    if (current.registry.textChars() + text.length() > TEXT_CHARS_MAX) {
+      throw new SubscriptionRejectedException(
+          Reason.TOO_MANY, "the memory limit for the SQL text of live queries has been reached");
     }
     var query =
         new LiveQuery(
-            UUID.randomUUID(), text, config.nanoClock().getAsLong(), now.registry.untaken());
-    now.live.submit(engine -> engine.start(query));
+            UUID.randomUUID(),
+            text,
+            config.nanoClock().getAsLong(),
+            current.registry.bufferedBytes());
+    current.live.submit(engine -> engine.start(query));
     return query;
   }
 
-  private static LiveRefused unavailable() {
-    return new LiveRefused(Reason.UNAVAILABLE, "live queries are not available now");
+  private static SubscriptionRejectedException unavailable() {
+    return new SubscriptionRejectedException(
+        Reason.UNAVAILABLE, "live queries are temporarily unavailable");
   }
 
-  private static void awaitAccepted(Session now, LiveQuery query, QueryStream stream, Start start) {
-    BooleanSupplier ended = () -> query.channel().isEnded() || now.live.isEnded();
+  private static void awaitAccepted(
+      Session current, LiveQuery query, QueryStream stream, Start start) {
+    BooleanSupplier ended = () -> query.channel().isEnded() || current.live.isEnded();
     try {
       query.accepted().get(ended);
       if (start instanceof Start.Changes) {
-        stream.awaitBegin(ended); // what is written from now on is a change
+        stream.awaitStart(ended); // From here on, every write is reported as a change.
       }
-    } catch (BlockingReply.Ended _) {
+    } catch (BlockingReply.StoppedException _) {
       stream.close();
       throw unavailable();
-    } catch (RuntimeException refusal) {
+    } catch (RuntimeException rejection) {
       stream.close();
-      throw refusal;
+      throw rejection;
     }
   }
 
-  /// The query with its parameters filled in. Nothing of it is run.
-  private String expanded(String sql, Function<Statement, String> filling) {
+  /// Returns the query with its parameters expanded, without running it.
+  private String expanded(String sql, Function<Statement, String> expander) {
     return store.query(
         Deadline.after(COMPILE_WAIT_MAX),
         session -> {
           try (Statement statement = session.prepareFirst(sql)) {
             if (statement == null) {
-              throw new LiveRefused(Reason.NOT_A_QUERY, "could not expand sql statement");
+              throw new SubscriptionRejectedException(
+                  Reason.NOT_A_QUERY, "could not expand sql statement");
             }
             if (!statement.tail().isEmpty()) {
-              throw new LiveRefused(Reason.NOT_A_QUERY, "Multiple statements provided");
+              throw new SubscriptionRejectedException(
+                  Reason.NOT_A_QUERY, "Multiple statements provided");
             }
-            return filling.apply(statement);
+            return expander.apply(statement);
           } catch (SqliteException failure) {
-            String refusal = failure.isDenied() ? "unsupported statement" : session.refusal();
-            throw refusal == null ? failure : new LiveRefused(Reason.NOT_A_QUERY, refusal);
+            String rejection = failure.isDenied() ? "unsupported statement" : session.refusal();
+            throw rejection == null
+                ? failure
+                : new SubscriptionRejectedException(Reason.NOT_A_QUERY, rejection);
           }
         });
   }
 
-  /// Follows a query by its id; null if there is none.
-  public @Nullable Subscription follow(UUID id, Start start) {
-    Session now = session;
-    LiveQuery query = now.registry.find(id);
-    return query == null ? null : follow(now, query, start);
+  /// Subscribes to an existing query by its ID. Returns null if there is no such query.
+  public @Nullable Subscription subscribeExisting(UUID id, Start start) {
+    Session current = session;
+    LiveQuery query = current.registry.find(id);
+    return query == null ? null : subscribeExisting(current, query, start);
   }
 
-  private static @Nullable Subscription follow(Session now, LiveQuery query, Start start) {
-    var stream = new QueryStream(query, now.readers, start);
-    return now.registry.follow(query, stream)
+  private static @Nullable Subscription subscribeExisting(
+      Session current, LiveQuery query, Start start) {
+    var stream = new QueryStream(query, current.readers, start);
+    return current.registry.addSubscriber(query, stream)
         ? new Subscription(query.id(), query.hash(), stream)
         : null;
   }
 
-  /// Follows what is written to a replicated table.
+  /// Subscribes to the updates of a replicated table.
   ///
-  /// @throws LiveRefused if there is none of that name
+  /// @throws SubscriptionRejectedException if there is no such table
   public Subscription updates(String table) {
     try {
-      return session.live.call(engine -> engine.follow(table));
-    } catch (BlockingReply.Ended _) {
+      return session.live.call(engine -> engine.subscribeToTable(table));
+    } catch (BlockingReply.StoppedException _) {
       throw unavailable();
     }
   }
 
-  /// What is followed, in the order of the texts.
+  /// Returns all live queries, ordered by their text.
   public List<LiveInfo> list() {
     return session.registry.all().stream()
         .map(LiveQuery::info)
@@ -296,13 +309,13 @@ public final class LiveQueries implements AutoCloseable {
         .toList();
   }
 
-  /// Null if there is no such query.
+  /// Returns the query with this ID, or null if there is none.
   public @Nullable LiveInfo info(UUID id) {
     LiveQuery query = session.registry.find(id);
     return query == null ? null : query.info();
   }
 
-  /// By the hash of its text; null if there is no such query.
+  /// Returns the query whose text has this hash, or null if there is none.
   public @Nullable LiveInfo info(String hash) {
     return session.registry.all().stream()
         .filter(query -> query.hash().equals(hash))
@@ -311,16 +324,17 @@ public final class LiveQueries implements AutoCloseable {
         .orElse(null);
   }
 
-  /// Returns when all is told that was committed before. Queries that pause are run at once for
-  /// it; for tests, and for whoever stops writing and wants to see the end.
+  /// Blocks until all earlier commits have been published. Paused queries are re-evaluated
+  /// immediately. Intended for tests, and for callers that have stopped writing and need the final
+  /// results.
   public void awaitTold() {
-    var told = new BlockingReply<Boolean>();
+    var published = new BlockingReply<Boolean>();
     LiveThread live = session.live;
-    live.submit(engine -> engine.whenTold(() -> told.complete(true)));
-    told.get(live::isEnded);
+    live.submit(engine -> engine.whenPublished(() -> published.complete(true)));
+    published.get(live::isEnded);
   }
 
-  /// Ends all streams and keeps the results for the next time.
+  /// Ends all streams. The results stay on disk for the next start.
   @Override
   public void close() {
     lock.lock();

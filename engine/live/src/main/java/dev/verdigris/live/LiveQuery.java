@@ -9,25 +9,25 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// One query that is followed, as it is known in memory.
+/// The in-memory state of one live query.
 ///
-/// What is not said to be for any thread belongs to the live thread.
+/// Confined to the live thread, except for the members marked as thread-safe.
 final class LiveQuery {
   private static final HexFormat HEX = HexFormat.of();
 
   private final UUID id;
   private final String sql;
-  private final Channel channel;
+  private final EventChannel channel;
   private final BlockingReply<Boolean> accepted = new BlockingReply<>();
   private volatile long number;
   private volatile byte[] columns = new byte[0];
-  private volatile @Nullable QueryTemplate shape;
+  private volatile @Nullable QueryTemplate template;
   private volatile long lastChange;
   private volatile long rows;
   private volatile long pauseNanos;
   private volatile double cost;
 
-  private List<SqlValue> routes = List.of();
+  private List<SqlValue> routingValues = List.of();
   private long lastRow;
   private boolean open;
   private int run;
@@ -35,39 +35,40 @@ final class LiveQuery {
   private boolean stale;
   private long dueNanos;
   private long idleSinceNanos;
-  private long keptFrom = 1;
-  private long lastSeen;
+  private long firstRetainedChange = 1;
+  private long lastChangeAtPreviousExpiry;
   private long spentNanos;
 
-  /// One that nobody has followed before.
-  LiveQuery(UUID id, String sql, long nowNanos, BufferedBytes untaken) {
+  /// Creates a new query.
+  LiveQuery(UUID id, String sql, long nowNanos, BufferedBytes bufferedBytes) {
     this.id = id;
     this.sql = sql;
-    this.channel = new Channel(0, false, Channel.LAG_BYTES_MAX, untaken);
+    this.channel = new EventChannel(0, false, EventChannel.LAG_BYTES_MAX, bufferedBytes);
     this.idleSinceNanos = nowNanos;
   }
 
-  /// One that is found at the start.
-  LiveQuery(Results.Found found, BufferedBytes untaken) {
-    this.id = found.id();
-    this.sql = found.sql();
-    this.channel = new Channel(found.lastChange(), true, Channel.LAG_BYTES_MAX, untaken);
-    this.number = found.number();
-    this.columns = found.columns();
-    this.lastChange = found.lastChange();
-    this.lastRow = found.lastRow();
-    this.rows = found.rows();
+  /// Restores a query that was loaded from disk at startup.
+  LiveQuery(ResultWriter.StoredQuery stored, BufferedBytes bufferedBytes) {
+    this.id = stored.id();
+    this.sql = stored.sql();
+    this.channel =
+        new EventChannel(stored.lastChange(), true, EventChannel.LAG_BYTES_MAX, bufferedBytes);
+    this.number = stored.number();
+    this.columns = stored.columns();
+    this.lastChange = stored.lastChange();
+    this.lastRow = stored.lastRow();
+    this.rows = stored.rows();
     this.open = true;
     this.accepted.complete(true);
   }
 
-  // For any thread.
+  // Thread-safe members.
 
   UUID id() {
     return id;
   }
 
-  /// With its parameters filled in.
+  /// Returns the SQL text with its parameters expanded.
   String sql() {
     return sql;
   }
@@ -76,51 +77,51 @@ final class LiveQuery {
     return HEX.toHexDigits(SeaHash.of(sql.getBytes(StandardCharsets.UTF_8)));
   }
 
-  Channel channel() {
+  EventChannel channel() {
     return channel;
   }
 
-  /// Answered when it is clear whether it can be followed.
+  /// Returns a reply that completes when the query has been accepted or rejected.
   BlockingReply<Boolean> accepted() {
     return accepted;
   }
 
   LiveInfo info() {
-    QueryTemplate known = shape;
-    Plan plan = known == null ? null : known.plan();
+    QueryTemplate current = template;
+    Plan plan = current == null ? null : current.plan();
     LiveInfo.Strategy strategy =
         switch (plan) {
           case null -> LiveInfo.Strategy.PENDING;
           case Plan.Keyed _ -> LiveInfo.Strategy.KEYED;
-          case Plan.Whole _ -> LiveInfo.Strategy.WHOLE;
+          case Plan.Full _ -> LiveInfo.Strategy.WHOLE;
         };
     return new LiveInfo(
         id,
         hash(),
         sql,
-        plan == null ? List.of() : List.copyOf(plan.touched().keySet()),
+        plan == null ? List.of() : List.copyOf(plan.tableProbes().keySet()),
         strategy,
-        plan instanceof Plan.Whole whole ? whole.reason() : "",
+        plan instanceof Plan.Full full ? full.reason() : "",
         rows,
         lastChange,
-        channel.followers(),
+        channel.subscriberCount(),
         cost / 1e6,
-        plan instanceof Plan.Whole ? pauseNanos / 1_000_000 : 0);
+        plan instanceof Plan.Full ? pauseNanos / 1_000_000 : 0);
   }
 
-  /// Its number in the results; 0 before it has one.
+  /// Returns the query's number in the results database, or 0 if it has none yet.
   long number() {
     return number;
   }
 
-  /// The first line of its stream.
+  /// Returns the first line of the query's stream.
   byte[] columns() {
     return columns;
   }
 
-  /// Null until it is known how its changes are found.
-  @Nullable QueryTemplate shape() {
-    return shape;
+  /// Returns the query's template, or null until it has been planned.
+  @Nullable QueryTemplate template() {
+    return template;
   }
 
   long lastChange() {
@@ -135,26 +136,26 @@ final class LiveQuery {
     return pauseNanos;
   }
 
-  /// Nanoseconds of work per second.
+  /// Returns the evaluation cost, in nanoseconds per second.
   double cost() {
     return cost;
   }
 
-  // The live thread's.
+  // Members confined to the live thread.
 
   void admit(long givenNumber, byte[] givenColumns) {
     number = givenNumber;
     columns = givenColumns;
   }
 
-  void plan(@Nullable QueryTemplate found, List<SqlValue> literals) {
-    shape = found;
-    routes = literals;
+  void setPlan(@Nullable QueryTemplate found, List<SqlValue> literals) {
+    template = found;
+    routingValues = literals;
   }
 
-  /// Its literals, in the order in which its shape has them.
-  List<SqlValue> routes() {
-    return routes;
+  /// Returns the query's routing values, in the order of the template's parameters.
+  List<SqlValue> routingValues() {
+    return routingValues;
   }
 
   long lastRow() {
@@ -167,10 +168,10 @@ final class LiveQuery {
     return lastRow;
   }
 
-  /// Only this thread counts; others look.
-  void countRows(int more) {
+  /// Not atomic, because only the live thread writes the count.
+  void countRows(int delta) {
     long before = rows;
-    rows = before + more;
+    rows = before + delta;
   }
 
   long nextChange() {
@@ -179,7 +180,7 @@ final class LiveQuery {
     return next;
   }
 
-  /// Whether its first result is whole, so that changes are told.
+  /// Returns whether the initial result is complete, so that changes are published.
   boolean isOpen() {
     return open;
   }
@@ -188,7 +189,7 @@ final class LiveQuery {
     open = true;
   }
 
-  /// The number of the run that counts; what others hand over is void.
+  /// Returns the number of the current run. Output of other runs is ignored.
   int run() {
     return run;
   }
@@ -198,25 +199,25 @@ final class LiveQuery {
     return run;
   }
 
-  /// Whether all of it is being run.
+  /// Returns whether a full evaluation is in progress.
   boolean isRunning() {
     return running;
   }
 
-  void running(boolean now) {
-    running = now;
+  void setRunning(boolean value) {
+    running = value;
   }
 
-  /// Whether something was touched that its last run may not have seen.
+  /// Returns whether rows were written that the last run may not have seen.
   boolean isStale() {
     return stale;
   }
 
-  void stale(boolean now) {
-    stale = now;
+  void setStale(boolean value) {
+    stale = value;
   }
 
-  /// When it may be run again.
+  /// Returns the earliest time of the next full evaluation.
   long dueNanos() {
     return dueNanos;
   }
@@ -230,39 +231,41 @@ final class LiveQuery {
     return idleSinceNanos;
   }
 
-  void idleSince(long nanos) {
+  void setIdleSince(long nanos) {
     idleSinceNanos = nanos;
   }
 
-  /// Decides which changes go: more than [LiveConfig#CHANGES_MAX] in any case, and those that
-  /// were there when this was last asked with `old`, but for the last
-  /// [LiveConfig#CHANGES_KEPT].
+  /// Advances the ID of the first retained change. Changes beyond [LiveConfig#CHANGES_MAX] always
+  /// expire. If `byAge` is true, the changes that existed at the previous such call also expire,
+  /// except for the last [LiveConfig#CHANGES_MIN].
   ///
-  /// @return whether there are any
-  boolean ageChanges(boolean old) {
+  /// @return whether any changes expired
+  boolean expireChanges(boolean byAge) {
     long first = lastChange - LiveConfig.CHANGES_MAX + 1;
-    if (old) {
-      first = Math.max(first, Math.min(lastSeen, lastChange - LiveConfig.CHANGES_KEPT) + 1);
-      lastSeen = lastChange;
+    if (byAge) {
+      first =
+          Math.max(
+              first, Math.min(lastChangeAtPreviousExpiry, lastChange - LiveConfig.CHANGES_MIN) + 1);
+      lastChangeAtPreviousExpiry = lastChange;
     }
-    boolean some = first > keptFrom;
-    keptFrom = some ? first : keptFrom;
-    return some;
+    boolean hasExpired = first > firstRetainedChange;
+    firstRetainedChange = hasExpired ? first : firstRetainedChange;
+    return hasExpired;
   }
 
-  /// The first change that stays.
-  long keptFrom() {
-    return keptFrom;
+  /// Returns the ID of the first retained change.
+  long firstRetainedChange() {
+    return firstRetainedChange;
   }
 
-  void spend(long nanos) {
+  void addCost(long nanos) {
     spentNanos += nanos;
   }
 
-  /// Takes the work of the last `nanos` into its cost.
-  void measure(long nanos) {
-    double now = 1e9 * spentNanos / nanos;
-    cost = 0.7 * cost + 0.3 * now;
+  /// Folds the work of the last `nanos` into the moving average of the cost.
+  void updateCost(long nanos) {
+    double value = 1e9 * spentNanos / nanos;
+    cost = 0.7 * cost + 0.3 * value;
     spentNanos = 0;
   }
 }

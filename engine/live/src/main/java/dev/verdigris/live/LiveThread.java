@@ -13,27 +13,28 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The thread that owns the [LiveEngine], and the way to it for all others.
+/// The thread that owns the [LiveEngine]. Other threads use the engine by submitting tasks to it.
 final class LiveThread implements FeedListener, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LiveThread.class.getName());
 
-  /// Bounded by who asks: runners wait for their answers, and clients' requests are counted.
+  /// Bounded by its producers: runners wait for their replies, and the number of client requests is
+  /// limited.
   private final ConcurrentLinkedQueue<Consumer<LiveEngine>> tasks = new ConcurrentLinkedQueue<>();
 
   private final Thread thread;
   private volatile boolean closed;
-  private volatile @Nullable Truce truce;
+  private volatile @Nullable SnapshotRelease pendingRelease;
 
-  LiveThread(Supplier<LiveEngine> engine, Consumer<Throwable> failed) {
+  LiveThread(Supplier<LiveEngine> engine, Consumer<Throwable> onFailure) {
     this.thread =
-        Thread.ofPlatform().daemon(false).name("live").unstarted(() -> run(engine, failed));
+        Thread.ofPlatform().daemon(false).name("live").unstarted(() -> run(engine, onFailure));
   }
 
   void start() {
     thread.start();
   }
 
-  private void run(Supplier<LiveEngine> supplier, Consumer<Throwable> failed) {
+  private void run(Supplier<LiveEngine> supplier, Consumer<Throwable> onFailure) {
     try (LiveEngine engine = supplier.get()) {
       while (!closed) {
         Consumer<LiveEngine> task = tasks.poll();
@@ -47,9 +48,9 @@ final class LiveThread implements FeedListener, AutoCloseable {
         }
       }
       engine.step();
-    } catch (Throwable e) { // the root of the thread
-      LOG.log(System.Logger.Level.ERROR, "live.failed", e);
-      failed.accept(e);
+    } catch (Throwable e) { // The thread's top-level handler.
+      LOG.log(System.Logger.Level.ERROR, "live query thread failed", e);
+      onFailure.accept(e);
     }
   }
 
@@ -57,35 +58,35 @@ final class LiveThread implements FeedListener, AutoCloseable {
     return !thread.isAlive();
   }
 
-  /// Whether what takes long should be left.
+  /// Returns whether long-running work should be abandoned.
   boolean isClosing() {
     return closed;
   }
 
-  /// Has something done and does not wait.
+  /// Submits a task without waiting for it.
   void submit(Consumer<LiveEngine> task) {
     tasks.add(task);
     LockSupport.unpark(thread);
   }
 
-  /// Has something done and waits until what it has written is durable and told.
+  /// Runs a task and waits until its writes are committed and published.
   ///
-  /// @throws BlockingReply.Ended if the thread ends before
+  /// @throws BlockingReply.StoppedException if the thread stops first
   <R> R call(Function<LiveEngine, R> task) {
-    var answer = new BlockingReply<R>();
+    var reply = new BlockingReply<R>();
     submit(
         engine -> {
           try {
             R result = task.apply(engine);
-            engine.afterCommit(() -> answer.complete(result));
-          } catch (LiveRefused | StoreException refusal) {
-            answer.fail(refusal); // nothing was changed
+            engine.afterCommit(() -> reply.complete(result));
+          } catch (SubscriptionRejectedException | StoreException rejection) {
+            reply.fail(rejection); // Nothing was changed.
           } catch (RuntimeException | Error e) {
-            answer.fail(e);
+            reply.fail(e);
             throw e;
           }
         });
-    return answer.get(this::isEnded);
+    return reply.get(this::isEnded);
   }
 
   @Override
@@ -93,60 +94,61 @@ final class LiveThread implements FeedListener, AutoCloseable {
     LockSupport.unpark(thread);
   }
 
-  /// The writer stands still until the snapshots are held again.
-  private static final class Truce {
-    private final AtomicBoolean settled = new AtomicBoolean();
-    private final CountDownLatch free = new CountDownLatch(1);
-    private final CountDownLatch goOn = new CountDownLatch(1);
-    private final CountDownLatch held = new CountDownLatch(1);
+  /// The handshake that releases the engine's snapshots for a WAL restart. The writer is paused
+  /// until they have been reacquired.
+  private static final class SnapshotRelease {
+    private final AtomicBoolean decided = new AtomicBoolean();
+    private final CountDownLatch released = new CountDownLatch(1);
+    private final CountDownLatch resume = new CountDownLatch(1);
+    private final CountDownLatch reacquired = new CountDownLatch(1);
   }
 
   @Override
   public boolean letGo(Duration wait) {
-    var asked = new Truce();
+    var request = new SnapshotRelease();
     submit(
         engine -> {
-          engine.step(); // now all that was written is told
-          if (asked.settled.compareAndSet(false, true)) {
-            engine.letGo();
-            asked.free.countDown();
-            await(asked.goOn);
-            engine.holdAgain();
-            asked.held.countDown();
+          engine.step(); // Publishes all committed writes.
+          if (request.decided.compareAndSet(false, true)) {
+            engine.releaseSnapshot();
+            request.released.countDown();
+            await(request.resume);
+            engine.reacquireSnapshot();
+            request.reacquired.countDown();
           }
         });
     long until = System.nanoTime() + wait.toNanos();
     while (thread.isAlive()) {
-      if (await(asked.free, Duration.ofMillis(1))) {
-        truce = asked;
+      if (await(request.released, Duration.ofMillis(1))) {
+        pendingRelease = request;
         return true;
       }
-      if (System.nanoTime() - until >= 0 && asked.settled.compareAndSet(false, true)) {
+      if (System.nanoTime() - until >= 0 && request.decided.compareAndSet(false, true)) {
         return false;
       }
     }
-    return true; // nobody holds anything any more
+    return true; // The thread has stopped and holds no snapshot.
   }
 
   @Override
   public void holdAgain() {
-    Truce agreed = truce;
-    truce = null;
-    if (agreed != null) {
-      agreed.goOn.countDown();
-      while (thread.isAlive() && !await(agreed.held, Duration.ofMillis(1))) {
-        // it comes, or the thread ends
+    SnapshotRelease release = pendingRelease;
+    pendingRelease = null;
+    if (release != null) {
+      release.resume.countDown();
+      while (thread.isAlive() && !await(release.reacquired, Duration.ofMillis(1))) {
+        // Wait until the snapshots are reacquired or the thread stops.
       }
     }
   }
 
   private static void await(CountDownLatch latch) {
     while (!await(latch, Duration.ofSeconds(1))) {
-      // whoever asked for it is sure to go on
+      // The requesting thread always releases the latch.
     }
   }
 
-  /// Interrupts are kept for later.
+  /// Waits for the latch and preserves the interrupt status.
   private static boolean await(CountDownLatch latch, Duration wait) {
     boolean interrupted = Thread.interrupted();
     try {
@@ -161,7 +163,7 @@ final class LiveThread implements FeedListener, AutoCloseable {
     }
   }
 
-  /// Tells what is committed, and ends.
+  /// Publishes all committed writes and stops the thread.
   @Override
   public void close() {
     closed = true;

@@ -4,86 +4,91 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A stream of a live query: the rows if they are wanted, then changes, from memory or from disk.
-final class QueryStream extends Channel.Place {
+/// The stream of one subscriber to a live query: the initial rows if requested, then changes from
+/// memory or disk.
+final class QueryStream extends EventChannel.Cursor {
   private final LiveQuery query;
-  private final WorkerPool<StoredResults> readers;
+  private final WorkerPool<ResultReader> readers;
   private @Nullable Start start;
   private @Nullable ResultStreamBuffer rows;
-  private final ReentrantLock taking = new ReentrantLock();
+  private final ReentrantLock readLock = new ReentrantLock();
   private volatile boolean ended;
 
-  QueryStream(LiveQuery query, WorkerPool<StoredResults> readers, Start start) {
+  QueryStream(LiveQuery query, WorkerPool<ResultReader> readers, Start start) {
     this.query = query;
     this.readers = readers;
     this.start = start;
   }
 
-  /// Waits until changes are told, or never will be.
-  void awaitBegin(BooleanSupplier ended) {
-    var begun = new BlockingReply<Boolean>();
-    if (!query.channel().hasBegun(this, () -> begun.complete(true))) {
-      begun.get(ended);
+  /// Blocks until the query starts publishing changes or ends.
+  void awaitStart(BooleanSupplier ended) {
+    var started = new BlockingReply<Boolean>();
+    if (!query.channel().hasStarted(this, () -> started.complete(true))) {
+      started.get(ended);
     }
   }
 
   @Override
   public byte @Nullable [] next(Runnable wake) {
     byte[] lines;
-    taking.lock();
+    readLock.lock();
     try {
-      lines = ended ? null : take(wake);
+      lines = ended ? null : read(wake);
     } finally {
-      taking.unlock();
+      readLock.unlock();
     }
     if (ended) {
-      letGo();
+      releaseRows();
     }
     return lines;
   }
 
   @Override
-  public byte @Nullable [] nextAtHand(Runnable wake) {
-    if (!taking.tryLock()) {
-      return WAIT;
+  public byte @Nullable [] tryNext(Runnable wake) {
+    if (!readLock.tryLock()) {
+      return WOULD_BLOCK;
     }
     try {
-      return ended || start != null || rows != null ? WAIT : query.channel().takeAtHand(this, wake);
+      return ended || start != null || rows != null
+          ? WOULD_BLOCK
+          : query.channel().pollInMemory(this, wake);
     } finally {
-      taking.unlock();
+      readLock.unlock();
     }
   }
 
-  private byte @Nullable [] take(Runnable wake) {
+  private byte @Nullable [] read(Runnable wake) {
     try {
       if (start != null) {
-        if (!query.channel().hasBegun(this, wake)) {
+        if (!query.channel().hasStarted(this, wake)) {
           return null;
         }
-        begin(start);
+        seek(start);
         start = null;
       }
       byte[] lines = nextRows();
       return lines == null ? nextChanges(wake) : lines;
-    } catch (StoredResults.Gone | ResultStreamBuffer.NoRoom | Unknown failure) {
+    } catch (ResultReader.ChangesExpiredException
+        | ResultStreamBuffer.SpillLimitException
+        | UnknownChangeException failure) {
       close();
-      return Lines.error(String.valueOf(failure.getMessage()));
-    } catch (BlockingReply.Ended _) {
+      return EventJson.error(String.valueOf(failure.getMessage()));
+    } catch (BlockingReply.StoppedException _) {
       close();
       return null;
     }
   }
 
-  /// The client has a change that was never told here: it has followed the query at another node,
-  /// or this one has begun to count anew.
-  private static final class Unknown extends RuntimeException {
+  /// Thrown when a client resumes from a change that this node never published. The client was
+  /// subscribed on another node, or this node's change IDs were reset.
+  private static final class UnknownChangeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Unknown(long change, long last) {
+    UnknownChangeException(long change, long last) {
       super(
           "change "
               + change
-              + " was not told by this subscription, whose last one is "
+              + " is unknown to this subscription, whose last change is "
               + last
               + ": subscribe again without `from`",
           null,
@@ -92,8 +97,8 @@ final class QueryStream extends Channel.Place {
     }
   }
 
-  private void begin(Start from) {
-    Channel channel = query.channel();
+  private void seek(Start from) {
+    EventChannel channel = query.channel();
     switch (from) {
       case Start.Rows _ -> {
         if (!channel.isEnded()) {
@@ -105,9 +110,9 @@ final class QueryStream extends Channel.Place {
       case Start.Changes _ -> {}
       case Start.After(long change) -> {
         if (change > query.lastChange() && !channel.isEnded()) {
-          throw new Unknown(change, query.lastChange());
+          throw new UnknownChangeException(change, query.lastChange());
         }
-        if (change != channel.lastChange()) { // what is kept may not be told yet
+        if (change != channel.lastChange()) { // Stored changes may not have been published yet.
           channel.moveTo(this, change, false);
         }
       }
@@ -128,26 +133,26 @@ final class QueryStream extends Channel.Place {
 
   private byte @Nullable [] nextChanges(Runnable wake) {
     while (true) {
-      switch (query.channel().take(this, wake)) {
-        case Channel.Taken.Lines(var lines) -> {
+      switch (query.channel().poll(this, wake)) {
+        case EventChannel.PollResult.Lines(var lines) -> {
           return lines;
         }
-        case Channel.Taken.Nothing() -> {
+        case EventChannel.PollResult.Empty() -> {
           return null;
         }
-        case Channel.Taken.End(var line) -> {
+        case EventChannel.PollResult.End(var line) -> {
           close();
           return line;
         }
-        case Channel.Taken.NotHere(long after) -> {
-          StoredResults.Changes found =
+        case EventChannel.PollResult.Evicted(long after) -> {
+          ResultReader.Changes found =
               readers.call(results -> results.changes(query.number(), after));
-          query.channel().moveTo(this, found.last(), found.isAll());
+          query.channel().moveTo(this, found.last(), found.isLast());
           if (found.lines().length > 0) {
             return found.lines();
           }
           if (after < query.channel().lastChange()) {
-            throw new StoredResults.Gone(query.lastChange() + 1);
+            throw new ResultReader.ChangesExpiredException(query.lastChange() + 1);
           }
         }
       }
@@ -163,19 +168,20 @@ final class QueryStream extends Channel.Place {
   public void close() {
     ended = true;
     query.channel().remove(this);
-    letGo();
+    releaseRows();
   }
 
-  /// Gives back what it has of the disk, unless a thread is in [#next], which does so at its end.
-  private void letGo() {
-    if (taking.tryLock()) {
+  /// Releases the buffered rows and their spill file. If a thread is in [#next], that thread
+  /// releases them when it returns.
+  private void releaseRows() {
+    if (readLock.tryLock()) {
       try {
-        if (rows != null && taking.getHoldCount() == 1) {
+        if (rows != null && readLock.getHoldCount() == 1) {
           rows.close();
           rows = null;
         }
       } finally {
-        taking.unlock();
+        readLock.unlock();
       }
     }
   }

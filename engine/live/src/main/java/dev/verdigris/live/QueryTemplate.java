@@ -7,10 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// All live queries that differ in nothing but the literals a column must equal. What concerns none
-/// of them costs the same whether there is one or ten thousand.
+/// The live queries that differ only in their routing values, the literals that columns are compared
+/// with for equality. A write that affects none of them costs the same for one query as for ten
+/// thousand.
 ///
-/// The live thread's.
+/// Confined to the live thread.
 final class QueryTemplate {
   private final Plan plan;
   private final Map<List<SqlValue>, List<LiveQuery>> members = new HashMap<>();
@@ -26,24 +27,24 @@ final class QueryTemplate {
   }
 
   void add(LiveQuery query) {
-    members.merge(query.routes(), List.of(query), QueryTemplate::joined);
+    members.merge(query.routingValues(), List.of(query), QueryTemplate::concat);
     size++;
   }
 
-  private static List<LiveQuery> joined(List<LiveQuery> some, List<LiveQuery> one) {
-    var all = new ArrayList<LiveQuery>(some);
-    all.addAll(one);
+  private static List<LiveQuery> concat(List<LiveQuery> existing, List<LiveQuery> added) {
+    var all = new ArrayList<LiveQuery>(existing);
+    all.addAll(added);
     return all;
   }
 
-  /// Does nothing if it is no member.
+  /// Removes a query if it is a member.
   void remove(LiveQuery query) {
-    List<LiveQuery> before = members.getOrDefault(query.routes(), List.of());
-    List<LiveQuery> after = before.stream().filter(one -> one != query).toList();
+    List<LiveQuery> before = members.getOrDefault(query.routingValues(), List.of());
+    List<LiveQuery> after = before.stream().filter(member -> member != query).toList();
     if (after.isEmpty()) {
-      members.remove(query.routes());
+      members.remove(query.routingValues());
     } else {
-      members.put(query.routes(), after);
+      members.put(query.routingValues(), after);
     }
     size -= before.size() - after.size();
   }
@@ -52,22 +53,22 @@ final class QueryTemplate {
     return size;
   }
 
-  void spend(long nanos) {
+  void addCost(long nanos) {
     spentNanos += nanos;
   }
 
-  /// What each member has to bear of the work since the last [#settle].
-  long share() {
+  /// Returns each member's share of the work since the last [#resetCost].
+  long costPerQuery() {
     return size == 0 ? 0 : spentNanos / size;
   }
 
-  void settle() {
+  void resetCost() {
     spentNanos = 0;
   }
 
-  /// Those with these literals.
-  List<LiveQuery> with(List<SqlValue> routes) {
-    return members.getOrDefault(routes, List.of());
+  /// Returns the members with the given routing values.
+  List<LiveQuery> withRoutingValues(List<SqlValue> routingValues) {
+    return members.getOrDefault(routingValues, List.of());
   }
 
   List<LiveQuery> all() {

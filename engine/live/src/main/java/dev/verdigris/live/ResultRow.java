@@ -3,20 +3,21 @@ package dev.verdigris.live;
 import dev.verdigris.hash.SeaHash;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RowValues;
-import dev.verdigris.live.plan.Rows;
+import dev.verdigris.live.plan.RowQuery;
 import dev.verdigris.sqlite.Statement;
 import java.util.Arrays;
 
-/// A row of a result, as it is compared and kept.
+/// A result row in the form in which it is compared and stored.
 ///
-/// @param identity what tells it from others, as JSON; the cells themselves if nothing else does
-/// @param cells the values that clients get, as JSON with commas between them
+/// @param identity the JSON values that identify the row; the cells themselves if it has no other
+///     identity
+/// @param cells the values that clients receive, as comma-separated JSON
 record ResultRow(Bytes identity, byte[] cells) {
-  /// Bytes that are equal if their content is. Nobody may change them.
+  /// A byte array with value equality. The array must not be modified.
   record Bytes(byte[] bytes) {
     @Override
     public boolean equals(Object other) {
-      return other instanceof Bytes(var theirs) && Arrays.equals(bytes, theirs);
+      return other instanceof Bytes(var otherBytes) && Arrays.equals(bytes, otherBytes);
     }
 
     @Override
@@ -25,23 +26,24 @@ record ResultRow(Bytes identity, byte[] cells) {
     }
   }
 
-  /// Reads the current row of a statement that was made from `rows`.
+  /// Reads the current row of a statement that was prepared from `rows`.
   ///
-  /// @param json to be used and cleared
-  static ResultRow read(Rows rows, Statement row, JsonBytes json) {
+  /// @param json a scratch buffer, which is cleared
+  static ResultRow read(RowQuery rows, Statement row, JsonBytes json) {
     json.clear();
-    int front = rows.identityColumns();
-    RowValues.append(json, row, front);
+    int identityColumns = rows.identityColumns();
+    RowValues.append(json, row, identityColumns);
     byte[] cells = json.toByteArray();
-    if (front == 0) {
+    if (identityColumns == 0) {
       return new ResultRow(new Bytes(cells), cells);
     }
     json.clear();
-    RowValues.append(json, row, 0, front);
+    RowValues.append(json, row, 0, identityColumns);
     return new ResultRow(new Bytes(json.toByteArray()), cells);
   }
 
-  /// What the row is found by in the results: a hash of its identity. Two rows may share it.
+  /// Returns the hash of the row's identity, which is its lookup key in the stored results. Two rows
+  /// may have the same key.
   long key() {
     return SeaHash.of(identity.bytes());
   }

@@ -12,14 +12,15 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a result between the disk and a client that takes them at its own pace.
+/// Buffers the rows of a stored result for a client that reads them at its own pace.
 ///
-/// The first [#MEMORY_BYTES_MAX] stay in memory, the rest goes through a file that has no name once
-/// it is open. One thread fills it, then another takes.
+/// The first [#MEMORY_BYTES_MAX] bytes stay in memory. The rest spills to a file that is unlinked
+/// once it is open. One thread fills the buffer, and then another reads it.
 final class ResultStreamBuffer implements AutoCloseable {
-  static final int MEMORY_BYTES_MAX = 4 * EventStream.BYTES_AT_ONCE;
+  static final int MEMORY_BYTES_MAX = 4 * EventStream.BATCH_BYTES;
 
-  /// In the files of all results that are on their way. Beyond it a client is told to come later.
+  /// The limit for the spill files of all results being sent. Above it, clients are asked to retry
+  /// later.
   static final long FILE_BYTES_MAX = 8L << 30;
 
   private final Path directory;
@@ -32,26 +33,22 @@ final class ResultStreamBuffer implements AutoCloseable {
   private byte @Nullable [] end;
   private long lastChange;
 
-  /// @param bytesInFiles of all of them
+  /// @param bytesInFiles the total size of all spill files
   ResultStreamBuffer(Path directory, AtomicLong bytesInFiles) {
     this.directory = directory;
     this.bytesInFiles = bytesInFiles;
   }
 
-  /// There is no room for another result.
-  static final class NoRoom extends RuntimeException {
+  /// Thrown when the spill files have reached their limit.
+  static final class SpillLimitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    NoRoom() {
-      super(
-          "too many large results are on their way to clients: come back later",
-          null,
-          false,
-          false);
+    SpillLimitException() {
+      super("too many large results are being sent to clients: retry later", null, false, false);
     }
   }
 
-  /// @throws NoRoom if too much is in files already
+  /// @throws SpillLimitException if the spill files have reached their limit
   void add(byte[] lines) {
     if (file == null && chunkBytes + lines.length <= MEMORY_BYTES_MAX) {
       chunks.add(lines);
@@ -59,12 +56,12 @@ final class ResultStreamBuffer implements AutoCloseable {
       return;
     }
     if (bytesInFiles.get() > FILE_BYTES_MAX) {
-      throw new NoRoom();
+      throw new SpillLimitException();
     }
     try {
-      FileChannel to = file;
-      if (to == null) {
-        to =
+      FileChannel target = file;
+      if (target == null) {
+        target =
             FileChannel.open(
                 directory.resolve("rows-" + UUID.randomUUID()),
                 Set.of(
@@ -72,21 +69,21 @@ final class ResultStreamBuffer implements AutoCloseable {
                     StandardOpenOption.READ,
                     StandardOpenOption.WRITE,
                     StandardOpenOption.DELETE_ON_CLOSE));
-        file = to;
+        file = target;
       }
       var length = ByteBuffer.allocate(Integer.BYTES).putInt(lines.length).flip();
-      ByteBuffer[] both = {length, ByteBuffer.wrap(lines)};
-      while (both[1].hasRemaining()) {
-        long more = to.write(both);
-        written += more;
-        bytesInFiles.addAndGet(more);
+      ByteBuffer[] buffers = {length, ByteBuffer.wrap(lines)};
+      while (buffers[1].hasRemaining()) {
+        long count = target.write(buffers);
+        written += count;
+        bytesInFiles.addAndGet(count);
       }
     } catch (IOException failure) {
-      throw new UncheckedIOException("cannot keep a result for its client", failure);
+      throw new UncheckedIOException("cannot write to a spill file", failure);
     }
   }
 
-  /// @param change the last one that the rows contain
+  /// @param change the ID of the last change that the rows include
   void end(byte[] lines, long change) {
     end = lines;
     lastChange = change;
@@ -96,7 +93,7 @@ final class ResultStreamBuffer implements AutoCloseable {
     return lastChange;
   }
 
-  /// The next lines, as they were added; null at the end.
+  /// Returns the next lines, in the batches in which they were added, or null at the end.
   byte @Nullable [] next() {
     byte[] chunk = chunks.poll();
     if (chunk != null) {
@@ -110,25 +107,25 @@ final class ResultStreamBuffer implements AutoCloseable {
     return last;
   }
 
-  private byte[] fromFile(FileChannel from) {
+  private byte[] fromFile(FileChannel source) {
     try {
-      var bytes = new byte[read(from, Integer.BYTES).getInt()];
-      read(from, bytes.length).get(bytes);
+      var bytes = new byte[read(source, Integer.BYTES).getInt()];
+      read(source, bytes.length).get(bytes);
       return bytes;
     } catch (IOException failure) {
-      throw new UncheckedIOException("cannot read a result back", failure);
+      throw new UncheckedIOException("cannot read from a spill file", failure);
     }
   }
 
-  private ByteBuffer read(FileChannel from, int length) throws IOException {
-    ByteBuffer to = ByteBuffer.allocate(length);
-    while (to.hasRemaining()) {
-      if (from.read(to, read + to.position()) < 0) {
-        throw new IOException("the file ends early");
+  private ByteBuffer read(FileChannel source, int length) throws IOException {
+    ByteBuffer target = ByteBuffer.allocate(length);
+    while (target.hasRemaining()) {
+      if (source.read(target, read + target.position()) < 0) {
+        throw new IOException("unexpected end of file");
       }
     }
     read += length;
-    return to.flip();
+    return target.flip();
   }
 
   @Override
@@ -141,7 +138,7 @@ final class ResultStreamBuffer implements AutoCloseable {
         file = null;
       }
     } catch (IOException failure) {
-      throw new UncheckedIOException("cannot close the file of a result", failure);
+      throw new UncheckedIOException("cannot close a spill file", failure);
     }
   }
 }

@@ -12,16 +12,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// The database in which the results of all live queries are kept.
+/// The database that stores the results of all live queries.
 ///
-/// One for all, so that one commit does for whatever a transaction concerns. A row's `key` is a
-/// hash of its identity; `cells` are the values as they are sent. Of a query that is not `complete`
-/// nobody has heard yet. `last_change` and `last_row` say what was given out as of the last time
-/// changes were removed; what is in the tables may be higher.
+/// All queries share one database, so that one commit covers every result that a transaction
+/// affects. A row's `key` is a hash of its identity, and `cells` holds its values as they are sent.
+/// A query that is not `complete` has not been published to any client. `last_change` and `last_row`
+/// are the highest IDs assigned when changes were last pruned; the tables may contain higher ones.
 final class ResultTables {
   private static final System.Logger LOG = System.getLogger(LiveQueries.class.getName());
 
-  /// Raised when an older program could not read the file rightly. Then all begins anew.
+  /// The file format version. Increment it when an older release could not read the file correctly.
+  /// A file with a different version is reset.
   private static final long FORMAT = 1;
 
   private static final String CREATE =
@@ -39,13 +40,13 @@ final class ResultTables {
   static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
   private static final int CACHE_KIB = 16 * 1024;
 
-  /// What the file says once all of it is on disk.
+  /// The `application_id` of a file that was closed cleanly and is fully on disk.
   private static final int CLOSED = 0;
 
-  /// What it says while it is open. The disk is not waited for: if the process ends, all that was
-  /// written is there, and if the host goes down, the next start sees another number and knows
-  /// that the file may be damaged. Where hosts do not say when they were started, this is
-  /// [#CLOSED] and the disk is waited for.
+  /// The `application_id` while the file is open, derived from the host's boot ID. Writes are not
+  /// synced. They survive a process crash, and after a host crash the next start sees a different
+  /// boot ID and knows that the file may be corrupt. On hosts without a boot ID, this equals
+  /// [#CLOSED] and writes are synced.
   private static final int BOOT = boot();
 
   private ResultTables() {}
@@ -58,7 +59,7 @@ final class ResultTables {
     }
   }
 
-  static boolean waitsForDisk() {
+  static boolean syncsWrites() {
     return BOOT == CLOSED;
   }
 
@@ -66,11 +67,11 @@ final class ResultTables {
     return directory.resolve("live.db");
   }
 
-  /// Makes sure that there is a database that can be read. One that may be damaged is given up:
-  /// its subscriptions are gone, and clients that come back begin anew.
+  /// Ensures that a readable database exists. One that may be corrupt is discarded with its
+  /// subscriptions, and its clients must subscribe again from the start.
   static void prepare(Path directory) {
     try (Connection connection = writer(directory)) {
-      long boot = number(connection, "PRAGMA application_id");
+      long boot = queryLong(connection, "PRAGMA application_id");
       if (boot == CLOSED || boot == BOOT) {
         mark(connection, BOOT);
         connection.exec(
@@ -80,35 +81,39 @@ final class ResultTables {
       }
       LOG.log(
           System.Logger.Level.WARNING,
-          "live.results-given-up the host has gone down with" + " them open");
+          "discarded the stored live query results because the host went down while they were"
+              + " open");
     } catch (SqliteException failure) {
       if (failure.isOfDisk() || failure.isBusy()) {
         throw failure;
       }
-      LOG.log(System.Logger.Level.ERROR, "live.results-given-up", failure);
+      LOG.log(
+          System.Logger.Level.ERROR,
+          "discarded the stored live query results because they are unreadable",
+          failure);
     }
     try {
       remove(directory);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot begin anew", e);
+      throw new UncheckedIOException("cannot delete the stored live query results", e);
     }
     prepare(directory);
   }
 
   static void remove(Path directory) throws IOException {
-    for (String end : List.of("", "-wal", "-shm")) {
-      Files.deleteIfExists(Path.of(file(directory) + end));
+    for (String suffix : List.of("", "-wal", "-shm")) {
+      Files.deleteIfExists(Path.of(file(directory) + suffix));
     }
   }
 
-  /// Makes all of it durable and notes that it is: to be called last.
+  /// Syncs the database to disk and marks it as closed cleanly. Must be called last.
   static void close(Path directory) {
     try (Connection connection = writer(directory)) {
       mark(connection, CLOSED);
     }
   }
 
-  /// Durable in the file itself when this returns, as is all that was written before.
+  /// Records the state. On return, it and all earlier writes are durable in the main database file.
   private static void mark(Connection connection, int state) {
     connection.exec("PRAGMA synchronous = FULL");
     connection.exec("PRAGMA application_id = " + state);
@@ -119,11 +124,11 @@ final class ResultTables {
     Connection connection = Connection.open(file(directory), OpenMode.READ_WRITE_CREATE);
     try {
       connection.busyTimeout(BUSY_TIMEOUT);
-      connection.exec("PRAGMA synchronous = " + (waitsForDisk() ? "NORMAL" : "OFF"));
-      connection.exec("PRAGMA journal_mode = WAL"); // of a new file: [#mark] makes it durable
-      connection.exec("PRAGMA wal_autocheckpoint = 0"); // see [ResultLog]
+      connection.exec("PRAGMA synchronous = " + (syncsWrites() ? "NORMAL" : "OFF"));
+      connection.exec("PRAGMA journal_mode = WAL"); // For a new file, [#mark] makes this durable.
+      connection.exec("PRAGMA wal_autocheckpoint = 0"); // See [ResultCheckpointer].
       connection.exec("PRAGMA cache_size = -" + CACHE_KIB);
-      long format = number(connection, "PRAGMA user_version");
+      long format = queryLong(connection, "PRAGMA user_version");
       if (format != FORMAT) {
         create(connection, format != 0);
       }
@@ -134,16 +139,16 @@ final class ResultTables {
     }
   }
 
-  private static long number(Connection connection, String query) {
+  private static long queryLong(Connection connection, String query) {
     try (Statement row = connection.prepare(query)) {
       row.step();
       return row.columnLong(0);
     }
   }
 
-  private static void create(Connection connection, boolean anew) {
+  private static void create(Connection connection, boolean dropExisting) {
     connection.exec("BEGIN IMMEDIATE");
-    if (anew) {
+    if (dropExisting) {
       connection.exec(
           "DROP TABLE IF EXISTS query;" + "DROP TABLE IF EXISTS row; DROP TABLE IF EXISTS change");
     }
@@ -152,7 +157,7 @@ final class ResultTables {
     connection.exec("COMMIT");
   }
 
-  /// For what has been opened by [#writer] before.
+  /// Opens a read-only connection. [#writer] must have opened the database before.
   static Connection reader(Path directory) {
     Connection connection = Connection.open(file(directory), OpenMode.READ_ONLY);
     connection.busyTimeout(BUSY_TIMEOUT);

@@ -2,12 +2,12 @@ package dev.verdigris.live;
 
 import java.util.concurrent.Semaphore;
 
-/// The heap that runs of whole queries take: one budget for all, since a heap that is used up ends
-/// the process. A run that needs what others have waits for them.
+/// The heap budget for full evaluations. All of them share one budget, because running out of heap
+/// terminates the process. A run waits if other runs hold the memory it needs.
 ///
-/// Safe for any thread.
+/// Thread-safe.
 final class RunMemory {
-  /// A row in a [Comparison], twice while that grows.
+  /// The size of a row in a [ResultComparator], doubled to allow for array growth.
   static final int BYTES_PER_ROW = 80;
 
   private static final int UNIT_BYTES = 1024;
@@ -20,38 +20,38 @@ final class RunMemory {
     this.free = new Semaphore(units, true);
   }
 
-  /// A result that cannot be compared here.
-  static final class TooLarge extends RuntimeException {
+  /// Thrown when a result is too large to be compared within the budget.
+  static final class ResultTooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    TooLarge(long rows, long rowsMax) {
+    ResultTooLargeException(long rows, long rowsMax) {
       super(
           "the result has "
               + rows
-              + " rows, of which the heap of this node takes "
+              + " rows, but this node's heap can compare at most "
               + rowsMax
-              + " to find out what has changed: start it with a larger one (-Xmx),"
-              + " or follow less",
+              + ": increase the heap size (-Xmx), or subscribe to fewer rows",
           null,
           false,
           false);
     }
   }
 
-  /// Part of the memory, for as long as it is open.
-  interface Taken extends AutoCloseable {
+  /// Memory that is reserved until this is closed.
+  interface Reservation extends AutoCloseable {
     @Override
     void close();
   }
 
-  /// Takes what it needs to compare a result of so many rows.
+  /// Reserves the memory needed to compare a result with the given number of rows, waiting if
+  /// necessary.
   ///
-  /// @throws TooLarge if there is never as much
-  /// @throws InterruptedException if the node closes
-  Taken take(long rows) throws InterruptedException {
+  /// @throws ResultTooLargeException if the result exceeds the whole budget
+  /// @throws InterruptedException if the node is shutting down
+  Reservation reserve(long rows) throws InterruptedException {
     long needed = rows * BYTES_PER_ROW / UNIT_BYTES;
     if (needed > units) {
-      throw new TooLarge(rows, (long) units * UNIT_BYTES / BYTES_PER_ROW);
+      throw new ResultTooLargeException(rows, (long) units * UNIT_BYTES / BYTES_PER_ROW);
     }
     free.acquire((int) needed);
     return () -> free.release((int) needed);

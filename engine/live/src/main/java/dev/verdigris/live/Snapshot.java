@@ -12,18 +12,19 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A read-only connection to the main database that shows one state of it from [#begin] to [#end].
-/// One thread's at a time.
+/// A read-only connection to the main database that sees one consistent state from [#begin] to
+/// [#end]. Only one thread may use it at a time.
 final class Snapshot implements AutoCloseable {
-  /// Statements kept compiled for queries that go by keys, some for each shape. One takes some
-  /// kilobytes; beyond the limit the least recently used one is freed.
+  /// The size of the LRU cache of prepared statements for incremental evaluation. Each template
+  /// needs a few statements, and each statement uses a few kilobytes.
   static final int STATEMENTS_MAX = 8_192;
 
-  /// The same for whole queries, which take longer than to compile them.
-  static final int WHOLE_STATEMENTS_MAX = 64;
+  /// The cache size for full evaluations. It is small because they take much longer to run than to
+  /// compile.
+  static final int FULL_STATEMENTS_MAX = 64;
 
   private final Connection connection;
-  private final EngineSql own;
+  private final EngineSql internalSql;
   private final int statementsMax;
   private final Map<String, Statement> statements =
       new LinkedHashMap<>(64, 0.75f, true) {
@@ -44,7 +45,7 @@ final class Snapshot implements AutoCloseable {
   Snapshot(Connection connection, int statementsMax) {
     this.statementsMax = statementsMax;
     this.connection = connection;
-    this.own = new EngineSql(connection);
+    this.internalSql = new EngineSql(connection);
   }
 
   Connection connection() {
@@ -55,15 +56,16 @@ final class Snapshot implements AutoCloseable {
     return held;
   }
 
-  /// Takes the newest state there is.
+  /// Starts a read transaction on the latest state.
   void begin() {
-    own.control("BEGIN");
+    internalSql.control("BEGIN");
     held = true;
-    long version = own.number("PRAGMA schema_version"); // the first read takes the snapshot
+    long version =
+        internalSql.number("PRAGMA schema_version"); // The first read establishes the snapshot.
     if (version != schemaVersion) {
-      // What is compiled next must not be so by the schema this connection remembers, which
-      // SQLite only looks after when a statement runs.
-      own.number("SELECT count(*) FROM sqlite_schema");
+      // Run a statement to reload the schema. SQLite checks its cached schema only when a statement
+      // runs, so the next prepare would otherwise use the old one.
+      internalSql.number("SELECT count(*) FROM sqlite_schema");
       schemaVersion = version;
     }
   }
@@ -71,18 +73,18 @@ final class Snapshot implements AutoCloseable {
   void end() {
     if (held) {
       held = false;
-      own.control("COMMIT");
+      internalSql.control("COMMIT");
     }
   }
 
-  /// Changes with every table, index or view that is made, changed or dropped.
+  /// Returns a number that changes whenever a table, index or view is created, altered or dropped.
   long schemaVersion() {
     return schemaVersion;
   }
 
-  /// The first value that a query of ours gives; null if it gives none.
-  @Nullable String text(String sql, String parameter) {
-    Statement row = own.get(sql);
+  /// Runs an internal query and returns its first value, or null if it returns no row.
+  @Nullable String queryText(String sql, String parameter) {
+    Statement row = internalSql.get(sql);
     row.bindText(1, parameter);
     try {
       return row.step() ? row.columnText(0) : null;
@@ -91,11 +93,11 @@ final class Snapshot implements AutoCloseable {
     }
   }
 
-  /// The columns of a replicated table's primary key, in its order; none if there is no such
-  /// table.
-  List<String> keysOf(String table) {
+  /// Returns the primary key columns of a replicated table in key order, or an empty list if there
+  /// is no such table.
+  List<String> primaryKeyColumns(String table) {
     Statement rows =
-        own.get(
+        internalSql.get(
             "SELECT c.name FROM pragma_table_info(?1, 'main') c "
                 + "WHERE c.pk > 0 AND EXISTS "
                 + "(SELECT 1 FROM __vg_table WHERE name = ?1 AND present) ORDER BY c.pk");
@@ -108,8 +110,8 @@ final class Snapshot implements AutoCloseable {
     return keys;
   }
 
-  /// A query with these parameters, to be stepped and reset.
-  Statement ask(String sql, List<SqlValue> parameters) {
+  /// Returns a cached statement with the parameters bound. The caller must step and reset it.
+  Statement query(String sql, List<SqlValue> parameters) {
     Statement statement = statements.get(sql);
     if (statement == null) {
       statement = connection.prepare(sql);
@@ -121,7 +123,7 @@ final class Snapshot implements AutoCloseable {
     return statement;
   }
 
-  /// The first values of the current row.
+  /// Returns the leading values of the current row.
   static List<SqlValue> values(Statement row, int columns) {
     if (columns == 1) {
       return List.of(SqlValues.read(row, 0));
@@ -136,7 +138,7 @@ final class Snapshot implements AutoCloseable {
   @Override
   public void close() {
     statements.values().forEach(Statement::close);
-    own.close();
+    internalSql.close();
     connection.close();
   }
 }

@@ -2,36 +2,37 @@ package dev.verdigris.live;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where a stream of a live query begins.
+/// Where the stream of a live query starts.
 public sealed interface Start {
-  /// Whether the query must have been followed before; else it is taken in.
-  boolean isReturn();
+  /// Returns whether the live query must already exist. Otherwise it is created if needed.
+  boolean isResume();
 
-  /// With the columns, all rows and the id of the last change, then every change after it.
-  record Rows(boolean isReturn) implements Start {
+  /// Starts with the columns, all rows and the ID of the last change, followed by every later
+  /// change.
+  record Rows(boolean isResume) implements Start {
     public Rows() {
       this(false);
     }
   }
 
-  /// With the next change.
-  record Changes(boolean isReturn) implements Start {
+  /// Starts with the next change.
+  record Changes(boolean isResume) implements Start {
     public Changes() {
       this(false);
     }
   }
 
-  /// With the change after the one with this id, from 1, which must have been told.
+  /// Starts after the change with this ID. IDs start at 1, and the change must have been published.
   record After(long change) implements Start {
     @Override
-    public boolean isReturn() {
+    public boolean isResume() {
       return true;
     }
   }
 
-  /// What the parameters of a request mean.
+  /// Converts the parameters of a request to a start position.
   ///
-  /// @param from the last change the client has; 0 if it has none but has been here before
+  /// @param from the last change that the client received; 0 if it is resuming but has received none
   static Start of(@Nullable Long from, boolean skipRows) {
     if (from != null && from != 0) {
       return new After(from);

@@ -3,9 +3,9 @@ package dev.verdigris.live;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// A stream and what it follows.
+/// An event stream and the identity of its source.
 ///
-/// @param id names the live query for as long as it exists, also across restarts; that of a table
-///     while somebody follows it
-/// @param hash of the query's text, 16 hexadecimal digits; null for a table
+/// @param id identifies a live query for as long as it exists, including across restarts. The ID of
+///     a table stream lasts only while the table has subscribers
+/// @param hash the hash of the query's text, as 16 hexadecimal digits; null for a table
 public record Subscription(UUID id, @Nullable String hash, EventStream events) {}

@@ -2,12 +2,13 @@ package dev.verdigris.live;
 
 import org.jspecify.annotations.Nullable;
 
-/// A stream of what is written to a table. It has no past: who is too slow has to begin anew.
-final class TableStream extends Channel.Place {
-  private final Channel channel;
+/// The stream of one subscriber to a table's updates. No history is stored, so a subscriber that
+/// falls too far behind must read the table again.
+final class TableStream extends EventChannel.Cursor {
+  private final EventChannel channel;
   private volatile boolean ended;
 
-  TableStream(Channel channel) {
+  TableStream(EventChannel channel) {
     this.channel = channel;
   }
 
@@ -16,23 +17,24 @@ final class TableStream extends Channel.Place {
     if (ended) {
       return null;
     }
-    return switch (channel.take(this, wake)) {
-      case Channel.Taken.Lines(var lines) -> lines;
-      case Channel.Taken.Nothing() -> null;
-      case Channel.Taken.End(var line) -> {
+    return switch (channel.poll(this, wake)) {
+      case EventChannel.PollResult.Lines(var lines) -> lines;
+      case EventChannel.PollResult.Empty() -> null;
+      case EventChannel.PollResult.End(var line) -> {
         close();
         yield line;
       }
-      case Channel.Taken.NotHere _ -> {
+      case EventChannel.PollResult.Evicted _ -> {
         close();
-        yield Lines.error("updates were lost, as too many were waiting: read the table" + " again");
+        yield EventJson.error(
+            "updates were lost because the client read too slowly: read the table again");
       }
     };
   }
 
   @Override
-  public byte @Nullable [] nextAtHand(Runnable wake) {
-    return channel.takeAtHand(this, wake);
+  public byte @Nullable [] tryNext(Runnable wake) {
+    return channel.pollInMemory(this, wake);
   }
 
   @Override

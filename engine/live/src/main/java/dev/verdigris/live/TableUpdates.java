@@ -12,25 +12,25 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Tells which rows of a table were written or deleted.
+/// Publishes the keys of a table's rows that were written or deleted.
 ///
-/// What is told of a row is whether the newest snapshot has it. Snapshots only go forward, so what
-/// comes last of a key is how things are.
+/// An event reports whether the row exists in the newest snapshot. Snapshots only move forward, so
+/// the last event for a key reflects its current state.
 final class TableUpdates {
-  /// What a stream may leave untaken, as it cannot be had from disk: a hundred thousand keys or
-  /// more.
+  /// The most unread bytes that are buffered for a subscriber, enough for at least 100,000 keys. It
+  /// is large because these events cannot be read from disk.
   static final int LAG_BYTES_MAX = 8 << 20;
 
   private final UUID id;
   private final String table;
   private final List<String> keys;
-  private final Channel channel;
-  private final String question;
-  private long told;
+  private final EventChannel channel;
+  private final String existsSql;
+  private long publishedBatches;
 
-  /// @param keys the columns of the primary key, in its order
-  TableUpdates(UUID id, String table, List<String> keys, BufferedBytes untaken) {
-    this.channel = new Channel(0, true, LAG_BYTES_MAX, untaken);
+  /// @param keys the primary key columns, in key order
+  TableUpdates(UUID id, String table, List<String> keys, BufferedBytes bufferedBytes) {
+    this.channel = new EventChannel(0, true, LAG_BYTES_MAX, bufferedBytes);
     this.id = id;
     this.table = table;
     this.keys = List.copyOf(keys);
@@ -42,7 +42,7 @@ final class TableUpdates {
         IntStream.range(0, keys.size())
             .mapToObj(i -> "?" + (i + 1))
             .collect(Collectors.joining(", "));
-    this.question =
+    this.existsSql =
         "SELECT EXISTS (SELECT 1 FROM main."
             + Names.quoted(table)
             + " WHERE "
@@ -63,15 +63,15 @@ final class TableUpdates {
     return keys;
   }
 
-  Channel channel() {
+  EventChannel channel() {
     return channel;
   }
 
-  /// The lines for rows that were touched; null if there are none.
-  byte @Nullable [] lines(Snapshot now, Collection<List<SqlValue>> touched, JsonBytes json) {
+  /// Returns the event lines for the written rows, or null if there are none.
+  byte @Nullable [] lines(Snapshot snapshot, Collection<List<SqlValue>> touched, JsonBytes json) {
     json.clear();
     for (List<SqlValue> key : touched) {
-      Statement row = now.ask(question, key);
+      Statement row = snapshot.query(existsSql, key);
       try {
         row.step();
         json.raw(
@@ -85,8 +85,8 @@ final class TableUpdates {
     return json.length() == 0 ? null : json.toByteArray();
   }
 
-  void tell(byte[] lines) {
-    told++;
-    channel.tell(lines, told);
+  void publish(byte[] lines) {
+    publishedBatches++;
+    channel.publish(lines, publishedBatches);
   }
 }

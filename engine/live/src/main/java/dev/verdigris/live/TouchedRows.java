@@ -14,49 +14,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Keys of rows that were touched, by table; each once, in the order of the touches.
+/// The distinct keys of the rows that were inserted, updated or deleted, by table and in write
+/// order.
 final class TouchedRows {
-  /// Keys of one table for which memory is kept. Beyond it all of the table counts as touched.
+  /// The limit on tracked keys per table. Above it, every row of the table counts as written.
   static final int KEYS_MAX = Feed.KEYS_MAX;
 
   private final Map<String, Set<List<SqlValue>>> keys = new HashMap<>();
-  private final Set<String> whole = new HashSet<>();
+  private final Set<String> overflowedTables = new HashSet<>();
 
-  void add(WriteSet touches) {
-    touches
+  void add(WriteSet writeSet) {
+    writeSet
         .byTable()
         .forEach(
             (table, touched) -> {
               if (touched.isAll()) {
-                addAll(table);
-              } else if (!whole.contains(table)) {
-                Set<List<SqlValue>> known = keys.computeIfAbsent(table, _ -> new LinkedHashSet<>());
-                touched.forEach(key -> known.add(values(key)));
-                limit(table, known);
+                markOverflowed(table);
+              } else if (!overflowedTables.contains(table)) {
+                Set<List<SqlValue>> tracked =
+                    keys.computeIfAbsent(table, _ -> new LinkedHashSet<>());
+                touched.forEach(key -> tracked.add(values(key)));
+                limit(table, tracked);
               }
             });
   }
 
-  void add(TouchedRows more) {
-    more.whole.forEach(this::addAll);
-    more.keys.forEach(
+  void add(TouchedRows other) {
+    other.overflowedTables.forEach(this::markOverflowed);
+    other.keys.forEach(
         (table, touched) -> {
-          if (!whole.contains(table)) {
-            Set<List<SqlValue>> known = keys.computeIfAbsent(table, _ -> new LinkedHashSet<>());
-            known.addAll(touched);
-            limit(table, known);
+          if (!overflowedTables.contains(table)) {
+            Set<List<SqlValue>> tracked = keys.computeIfAbsent(table, _ -> new LinkedHashSet<>());
+            tracked.addAll(touched);
+            limit(table, tracked);
           }
         });
   }
 
-  private void limit(String table, Set<List<SqlValue>> known) {
-    if (known.size() > KEYS_MAX) {
-      addAll(table);
+  private void limit(String table, Set<List<SqlValue>> tracked) {
+    if (tracked.size() > KEYS_MAX) {
+      markOverflowed(table);
     }
   }
 
-  private void addAll(String table) {
-    whole.add(table);
+  private void markOverflowed(String table) {
+    overflowedTables.add(table);
     keys.remove(table);
   }
 
@@ -64,11 +66,11 @@ final class TouchedRows {
     try {
       return key.unpack();
     } catch (MalformedMessage e) {
-      throw new InvariantViolation("a key that was touched can be unpacked");
+      throw new InvariantViolation("the key of a written row cannot be unpacked");
     }
   }
 
-  /// Tables of which some keys are known.
+  /// Returns the tables whose written keys are tracked individually.
   Set<String> tables() {
     return keys.keySet();
   }
@@ -77,8 +79,8 @@ final class TouchedRows {
     return keys.getOrDefault(table, Set.of());
   }
 
-  /// Tables of which any row may have been touched.
-  Set<String> whole() {
-    return whole;
+  /// Returns the tables in which any row may have been written.
+  Set<String> overflowedTables() {
+    return overflowedTables;
   }
 }

@@ -12,36 +12,36 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Platform threads that do one job after the other, each with tools of its own.
+/// A pool of platform threads that run jobs from a queue. Each thread has its own resources.
 ///
-/// @param <T> the tools, made and closed on their thread
-final class WorkerPool<T extends WorkerPool.Tools> implements AutoCloseable {
-  /// What a thread works with.
-  interface Tools extends AutoCloseable {
+/// @param <T> the per-thread resources, which are created and closed on their thread
+final class WorkerPool<T extends WorkerPool.Resources> implements AutoCloseable {
+  /// The resources of one thread.
+  interface Resources extends AutoCloseable {
     @Override
     void close();
   }
 
   private static final System.Logger LOG = System.getLogger(WorkerPool.class.getName());
 
-  /// How long a thread that helped out waits for another job.
-  private static final int HELPER_STAYS_SECONDS = 10;
+  /// How long an extra thread waits for another job before it exits.
+  private static final int KEEP_ALIVE_SECONDS = 10;
 
-  /// How long a thread whose tools failed waits before it makes others.
-  private static final int REST_MILLIS = 1_000;
+  /// How long a thread waits after a failure before it recreates its resources.
+  private static final int RETRY_DELAY_MILLIS = 1_000;
 
-  /// Bounded by what asks: one job for each live query and for each stream.
+  /// Bounded by its producers: at most one job per live query and one per stream.
   private final BlockingQueue<Consumer<T>> jobs = new LinkedBlockingQueue<>();
 
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
-  private final AtomicLong begun = new AtomicLong();
+  private final AtomicLong startedJobs = new AtomicLong();
   private final String name;
   private final int count;
   private final Supplier<T> supplier;
-  private long begunBefore;
+  private long startedAtLastCheck;
   private volatile boolean closed;
 
-  /// @param count of threads that stay
+  /// @param count the number of core threads
   WorkerPool(String name, int count, Supplier<T> supplier) {
     this.name = name;
     this.count = count;
@@ -56,85 +56,85 @@ final class WorkerPool<T extends WorkerPool.Tools> implements AutoCloseable {
         Thread.ofPlatform()
             .daemon(false)
             .name(name + "-" + number)
-            .stackSize(Sql.STACK_BYTES) // some compare the queries of clients
+            .stackSize(Sql.STACK_BYTES) // Some workers compare the syntax trees of client queries.
             .unstarted(() -> loop(number < count));
     threads.add(thread);
     thread.start();
   }
 
-  /// One that stays begins anew after a failure, as when the disk was full: jobs wait for it.
-  private void loop(boolean stays) {
+  /// A core thread retries after a failure, such as a full disk, because jobs are waiting for it.
+  private void loop(boolean isCore) {
     try {
-      while (!work(stays) && stays) {
-        Thread.sleep(REST_MILLIS);
+      while (!work(isCore) && isCore) {
+        Thread.sleep(RETRY_DELAY_MILLIS);
       }
     } catch (InterruptedException _) {
-      // closing: nobody else interrupts them
+      // Only close() interrupts these threads.
     } finally {
       threads.remove(Thread.currentThread());
     }
   }
 
-  /// @return false if it failed
-  private boolean work(boolean stays) throws InterruptedException {
-    try (T tools = supplier.get()) {
+  /// @return false if the worker failed
+  private boolean work(boolean isCore) throws InterruptedException {
+    try (T resources = supplier.get()) {
       while (!closed) {
-        Consumer<T> job = stays ? jobs.take() : jobs.poll(HELPER_STAYS_SECONDS, TimeUnit.SECONDS);
+        Consumer<T> job = isCore ? jobs.take() : jobs.poll(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
         if (job == null) {
           break;
         }
-        begun.incrementAndGet();
-        run(job, tools);
+        startedJobs.incrementAndGet();
+        run(job, resources);
       }
       return true;
     } catch (InterruptedException e) {
       throw e;
-    } catch (Throwable e) { // the root of the thread
-      LOG.log(System.Logger.Level.ERROR, "live.crew-failed", e);
+    } catch (Throwable e) { // The thread's top-level handler.
+      LOG.log(System.Logger.Level.ERROR, "live query worker failed", e);
       return closed;
     }
   }
 
-  private void run(Consumer<T> job, T tools) {
+  private void run(Consumer<T> job, T resources) {
     try {
-      job.accept(tools);
-    } catch (RuntimeException e) { // a bug in one job is not the others' end
-      LOG.log(System.Logger.Level.ERROR, "live.job-failed", e);
+      job.accept(resources);
+    } catch (RuntimeException e) { // A bug in one job must not stop the others.
+      LOG.log(System.Logger.Level.ERROR, "live query job failed", e);
     }
   }
 
-  /// Whether jobs wait.
-  boolean areBehind() {
+  /// Returns whether jobs are waiting.
+  boolean hasQueuedJobs() {
     return !jobs.isEmpty();
   }
 
-  /// Takes on another thread if jobs wait and none was begun since the last call, as all are at
-  /// long ones. To be called now and then by one thread.
+  /// Adds a thread if jobs are waiting and none has started since the last call, which means that
+  /// all threads are busy with long jobs. Must be called periodically by one thread.
   ///
-  /// @param most threads in all
-  void helpOut(int most) {
-    long now = begun.get();
-    if (now == begunBefore && !jobs.isEmpty() && threads.size() < most) {
+  /// @param maxThreads the maximum pool size
+  void growIfStalled(int maxThreads) {
+    long started = startedJobs.get();
+    if (started == startedAtLastCheck && !jobs.isEmpty() && threads.size() < maxThreads) {
       start(Math.max(count, threads.size()));
     }
-    begunBefore = now;
+    startedAtLastCheck = started;
   }
 
-  /// Has a job done and does not wait. It must not throw.
+  /// Submits a job without waiting for it. The job must not throw.
   void submit(Consumer<T> job) {
     jobs.add(job);
   }
 
-  /// Has a job done and waits for what it returns, or throws.
+  /// Runs a job, waits for it, and returns its result or rethrows its failure.
   ///
-  /// @throws BlockingReply.Ended if the crew closes
+  /// @throws BlockingReply.StoppedException if the pool is closed
   <R> R call(Function<T, R> job) {
-    var answer = new BlockingReply<R>();
-    jobs.add(tools -> answer.run(() -> job.apply(tools)));
-    return answer.get(() -> closed && threads.isEmpty());
+    var reply = new BlockingReply<R>();
+    jobs.add(resources -> reply.run(() -> job.apply(resources)));
+    return reply.get(() -> closed && threads.isEmpty());
   }
 
-  /// Lets the jobs under way finish and does none of the others.
+  /// Waits for running jobs to finish and discards the queued ones.
   @Override
   public void close() {
     closed = true;

@@ -1,10 +1,9 @@
-/// Live queries: results that stay what a fresh SELECT would give, and what has changed in them.
+/// Live queries: keeps each result equal to what a new `SELECT` would return, and publishes its
+/// changes to subscribers. Start with `LiveQueries`, then read `LiveEngine.step`. The subpackage
+/// `plan` decides how the changes of a query are computed.
 ///
-/// - Not here: how changes of a query are found (`verdigris.live.plan`); HTTP (`verdigris.http`).
-/// - Imports: store, crr, sqlite, json, sql, live.plan. Imported by: http, the agent.
-/// - Thread: `LiveQueries` and its streams are for any; the rest says whose it is.
-/// - Start at: `LiveQueries`, then `LiveEngine.step`.
-/// - Sources: `docs/live-queries.md`; `docs/adr/0025-two-snapshots.md`.
+/// `LiveQueries` and its streams may be used from any thread. The other classes document their own
+/// threading rules. Sources: `docs/live-queries.md` and `docs/adr/0025-two-snapshots.md`.
 @NullMarked
 package dev.verdigris.live;
 

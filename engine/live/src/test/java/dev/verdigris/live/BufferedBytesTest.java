@@ -4,67 +4,67 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/// What streams leave untaken is bounded for all of them together.
+/// Tests the limit on unread bytes that all channels share.
 class BufferedBytesTest {
-  private static final Runnable NOBODY = () -> {};
+  private static final Runnable NO_OP = () -> {};
 
-  private final BufferedBytes untaken = new BufferedBytes(1_000);
+  private final BufferedBytes bufferedBytes = new BufferedBytes(1_000);
 
-  private Channel channel() {
-    return new Channel(0, true, 800, untaken);
+  private EventChannel channel() {
+    return new EventChannel(0, true, 800, bufferedBytes);
   }
 
-  private static TableStream follow(Channel channel) {
+  private static TableStream subscribe(EventChannel channel) {
     var stream = new TableStream(channel);
     assertThat(channel.add(stream)).isTrue();
     return stream;
   }
 
   @Test
-  void whoIsBehindLosesItsPlaceInMemoryWhenAllTogetherLeaveTooMuch() {
-    Channel one = channel();
-    Channel other = channel();
-    TableStream slow = follow(one);
-    TableStream alsoSlow = follow(other);
-    one.tell(new byte[600], 1);
-    other.tell(new byte[600], 1);
-    assertThat(untaken.isTooMuch()).isTrue();
-    one.tell(new byte[100], 2);
-    assertThat(one.take(slow, NOBODY)).isInstanceOf(Channel.Taken.NotHere.class);
-    assertThat(other.take(alsoSlow, NOBODY)).isInstanceOf(Channel.Taken.Lines.class);
-    assertThat(untaken.isTooMuch()).isFalse();
+  void evictsLaggingSubscriberWhenTotalExceedsLimit() {
+    EventChannel one = channel();
+    EventChannel other = channel();
+    TableStream slow = subscribe(one);
+    TableStream alsoSlow = subscribe(other);
+    one.publish(new byte[600], 1);
+    other.publish(new byte[600], 1);
+    assertThat(bufferedBytes.isOverLimit()).isTrue();
+    one.publish(new byte[100], 2);
+    assertThat(one.poll(slow, NO_OP)).isInstanceOf(EventChannel.PollResult.Evicted.class);
+    assertThat(other.poll(alsoSlow, NO_OP)).isInstanceOf(EventChannel.PollResult.Lines.class);
+    assertThat(bufferedBytes.isOverLimit()).isFalse();
   }
 
   @Test
-  void whoTakesAllAtOnceKeepsItsPlaceWhateverOthersLeave() {
-    Channel one = channel();
-    follow(one);
-    one.tell(new byte[700], 1);
-    Channel other = channel();
-    follow(other);
-    other.tell(new byte[700], 1);
-    Channel quick = channel();
-    TableStream stream = follow(quick);
+  void doesNotEvictSubscriberThatKeepsUp() {
+    EventChannel one = channel();
+    subscribe(one);
+    one.publish(new byte[700], 1);
+    EventChannel other = channel();
+    subscribe(other);
+    other.publish(new byte[700], 1);
+    EventChannel quick = channel();
+    TableStream stream = subscribe(quick);
     for (int i = 1; i <= 3; i++) {
-      quick.tell(new byte[700], i);
-      assertThat(quick.take(stream, NOBODY)).isInstanceOf(Channel.Taken.Lines.class);
+      quick.publish(new byte[700], i);
+      assertThat(quick.poll(stream, NO_OP)).isInstanceOf(EventChannel.PollResult.Lines.class);
     }
   }
 
   @Test
-  void whatWasTakenCountsNoMore() {
-    Channel one = channel();
-    TableStream stream = follow(one);
-    one.tell(new byte[700], 1);
-    Channel other = channel();
-    TableStream closed = follow(other);
-    other.tell(new byte[700], 1);
-    assertThat(untaken.isTooMuch()).isTrue();
-    one.take(stream, NOBODY);
-    one.count();
-    assertThat(untaken.isTooMuch()).isFalse();
+  void consumedBytesAreNoLongerCounted() {
+    EventChannel one = channel();
+    TableStream stream = subscribe(one);
+    one.publish(new byte[700], 1);
+    EventChannel other = channel();
+    TableStream closed = subscribe(other);
+    other.publish(new byte[700], 1);
+    assertThat(bufferedBytes.isOverLimit()).isTrue();
+    one.poll(stream, NO_OP);
+    one.updateBufferedBytes();
+    assertThat(bufferedBytes.isOverLimit()).isFalse();
     closed.close();
-    one.tell(new byte[700], 2);
-    assertThat(untaken.isTooMuch()).isFalse();
+    one.publish(new byte[700], 2);
+    assertThat(bufferedBytes.isOverLimit()).isFalse();
   }
 }

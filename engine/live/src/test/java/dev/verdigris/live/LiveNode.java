@@ -28,7 +28,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 
-/// A store with live queries over it, for tests. Time passes when it is told to.
+/// A store with live queries, for tests. Its clock advances only through [#advanceClock].
 final class LiveNode implements AutoCloseable {
   private static final String SCHEMA =
       """
@@ -63,17 +63,17 @@ final class LiveNode implements AutoCloseable {
             new LiveConfig(
                 results,
                 queriesMax,
-                LiveConfig.IDLE_DEFAULT,
-                LiveConfig.LOG_KEPT_DEFAULT,
+                LiveConfig.IDLE_TIMEOUT_DEFAULT,
+                LiveConfig.CHANGE_RETENTION_DEFAULT,
                 nanos::get));
   }
 
-  /// Waits as long as the busiest machine may need for what another thread does.
+  /// Returns a wait for another thread, with a timeout long enough for a heavily loaded machine.
   static ConditionFactory await() {
     return Awaitility.await().atMost(Duration.ofSeconds(60));
   }
 
-  /// Where the results are.
+  /// Returns the directory of the stored results.
   Path results() {
     return results;
   }
@@ -86,11 +86,11 @@ final class LiveNode implements AutoCloseable {
     return live;
   }
 
-  void pass(Duration time) {
+  void advanceClock(Duration time) {
     nanos.addAndGet(time.toNanos());
   }
 
-  /// Runs statements in one transaction.
+  /// Runs the statements in one transaction.
   LocalResult<Boolean> write(String... statements) {
     return store.transact(
         Deadline.NONE,
@@ -102,38 +102,38 @@ final class LiveNode implements AutoCloseable {
         });
   }
 
-  Follower subscribe(String sql) {
+  Subscriber subscribe(String sql) {
     return subscribe(sql, Statement::expandedSql, new Start.Rows());
   }
 
-  Follower subscribe(String sql, Function<Statement, String> filling, Start start) {
-    return new Follower(live.subscribe(sql, filling, start));
+  Subscriber subscribe(String sql, Function<Statement, String> expander, Start start) {
+    return new Subscriber(live.subscribe(sql, expander, start));
   }
 
-  Follower updates(String table) {
-    return new Follower(live.updates(table));
+  Subscriber updates(String table) {
+    return new Subscriber(live.updates(table));
   }
 
-  void schema(String text) {
+  void applySchema(String text) {
     store.applySchema(Deadline.NONE, List.of(text));
   }
 
-  /// Replaces the schema, whatever it takes away.
-  void onlySchema(String text) {
+  /// Replaces the schema, allowing destructive changes.
+  void replaceSchema(String text) {
     store.applySchema(
         Deadline.NONE, SchemaText.all("schema", List.of(text)), Permission.DESTRUCTIVE);
   }
 
-  Follower follow(UUID id, Start start) {
-    return new Follower(Objects.requireNonNull(live.follow(id, start)));
+  Subscriber subscribeExisting(UUID id, Start start) {
+    return new Subscriber(Objects.requireNonNull(live.subscribeExisting(id, start)));
   }
 
-  /// Sends all versions of our own to another node.
+  /// Sends all of this node's versions to another node.
   void replicateTo(LiveNode other) {
     other.apply(changes());
   }
 
-  /// All versions of our own, in their pieces.
+  /// Returns the changesets of all of this node's versions.
   List<Changeset> changes() {
     var changes = new ArrayList<Changeset>();
     long head = Objects.requireNonNull(store.books().get(store.actor())).head().value();
@@ -159,12 +159,12 @@ final class LiveNode implements AutoCloseable {
     store.close();
   }
 
-  /// A stream and the lines it has given.
-  final class Follower implements AutoCloseable {
+  /// A subscriber that reads its stream as lines.
+  final class Subscriber implements AutoCloseable {
     private final Subscription subscription;
     private final Semaphore woken = new Semaphore(1);
 
-    Follower(Subscription subscription) {
+    Subscriber(Subscription subscription) {
       this.subscription = subscription;
     }
 
@@ -176,7 +176,7 @@ final class LiveNode implements AutoCloseable {
       return subscription.events();
     }
 
-    /// The lines since the last call, once all is told that was committed before.
+    /// Waits until all earlier commits are published, then returns the lines since the last call.
     List<String> lines() {
       live.awaitTold();
       var lines = new ArrayList<String>();
@@ -186,8 +186,8 @@ final class LiveNode implements AutoCloseable {
       return lines;
     }
 
-    /// As [#lines], without the time that a query took.
-    List<String> timeless() {
+    /// Like [#lines], but with query durations replaced by 0.
+    List<String> linesWithoutTimes() {
       return lines().stream()
           .map(line -> line.replaceFirst("\"time\":[^,}]*", "\"time\":0"))
           .toList();
@@ -200,7 +200,7 @@ final class LiveNode implements AutoCloseable {
     private static Stream<String> split(byte[] lines) {
       String text = new String(lines, StandardCharsets.UTF_8);
       if (!text.endsWith("\n")) {
-        throw new AssertionError("a line is cut: " + text);
+        throw new AssertionError("incomplete line: " + text);
       }
       return text.lines();
     }

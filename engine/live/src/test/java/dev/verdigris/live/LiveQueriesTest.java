@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The protocol of subscriptions: ids, rows, changes, and where a stream begins.
+/// Tests the subscription protocol: IDs, rows, changes and start positions.
 class LiveQueriesTest {
   private static final String ALL = "SELECT * FROM tests";
 
@@ -46,10 +46,10 @@ class LiveQueriesTest {
   }
 
   @Test
-  void aNewSubscriptionGetsColumnsRowsAndTheirEnd() {
-    var follower = node.subscribe(ALL);
-    assertThat(follower.subscription().hash()).isEqualTo("76a5c52ec86779ce");
-    assertThat(follower.timeless())
+  void newSubscriptionReceivesColumnsRowsAndEndMarker() {
+    var subscriber = node.subscribe(ALL);
+    assertThat(subscriber.subscription().hash()).isEqualTo("76a5c52ec86779ce");
+    assertThat(subscriber.linesWithoutTimes())
         .containsExactly(
             "{\"columns\":[\"id\",\"text\"]}",
             "{\"row\":[1,[1,\"a\"]]}",
@@ -57,20 +57,20 @@ class LiveQueriesTest {
   }
 
   @Test
-  void changesFollowWithIdsWithoutGaps() {
-    var follower = node.subscribe(ALL);
-    follower.lines();
+  void changesHaveConsecutiveIds() {
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
     node.write("INSERT INTO tests VALUES (2, 'b')");
-    assertThat(follower.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
+    assertThat(subscriber.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
     node.write("UPDATE tests SET text = 'new' WHERE id = 1");
     node.write("DELETE FROM tests WHERE id = 2");
-    assertThat(follower.lines())
+    assertThat(subscriber.lines())
         .containsExactly(
             "{\"change\":[\"update\",1,[1,\"new\"],2]}", "{\"change\":[\"delete\",2,[2,\"b\"],3]}");
   }
 
   @Test
-  void theSameTextIsTheSameSubscriptionWithItsRowsAndIds() {
+  void identicalSqlSharesSubscriptionAndIds() {
     var first = node.subscribe(ALL);
     first.lines();
     node.write("INSERT INTO tests VALUES (2, 'b')", "DELETE FROM tests WHERE id = 1");
@@ -78,7 +78,7 @@ class LiveQueriesTest {
     node.write("INSERT INTO tests VALUES (3, 'c')");
     var second = node.subscribe(ALL);
     assertThat(second.subscription().id()).isEqualTo(first.subscription().id());
-    assertThat(second.timeless())
+    assertThat(second.linesWithoutTimes())
         .containsExactly(
             "{\"columns\":[\"id\",\"text\"]}",
             "{\"row\":[2,[2,\"b\"]]}",
@@ -89,7 +89,7 @@ class LiveQueriesTest {
   }
 
   @Test
-  void aParameterIsTheSameAsItsValueInTheText() {
+  void boundParameterAndLiteralShareSubscription() {
     var bound =
         node.subscribe(
             "SELECT * FROM tests WHERE id=?",
@@ -100,28 +100,29 @@ class LiveQueriesTest {
   }
 
   @Test
-  void changesOfAQueryThatNobodyFollowsAreRefusedAndNothingIsLeft() {
+  void resumingUnknownQueryIsRejectedWithoutCreatingIt() {
     assertThatThrownBy(() -> node.subscribe(ALL, Statement::expandedSql, new Start.After(5)))
         .isInstanceOfSatisfying(
-            LiveRefused.class,
-            refused ->
-                assertThat(refused.message())
+            SubscriptionRejectedException.class,
+            rejected ->
+                assertThat(rejected.message())
                     .isEqualTo(
                         "a `from` query param was supplied, but no existing "
                             + "subscription found"));
     assertThatThrownBy(() -> node.subscribe(ALL, Statement::expandedSql, Start.of(0L, false)))
-        .isInstanceOf(LiveRefused.class);
+        .isInstanceOf(SubscriptionRejectedException.class);
     assertThat(node.live().list()).isEmpty();
     assertThat(node.subscribe(ALL).lines()).hasSize(3);
   }
 
-  /// A query over the table sees the row that lost its value too, which nobody has written.
+  /// A query on the table also sees the row that lost its unique value, although no client wrote
+  /// that row.
   @Test
-  void conflictsCanBeFollowed() {
+  void publishesChangesToConflictsTable() {
     String schema = "CREATE TABLE one(id INTEGER PRIMARY KEY, name TEXT UNIQUE)";
     LiveNode other = open(2);
-    node.schema(schema);
-    other.schema(schema);
+    node.applySchema(schema);
+    other.applySchema(schema);
     other.write("INSERT INTO one VALUES (2, 'ida')");
     node.write("INSERT INTO one VALUES (3, 'ida')");
     var rows = node.subscribe("SELECT * FROM one");
@@ -146,35 +147,35 @@ class LiveQueriesTest {
   }
 
   @Test
-  void rowsCanBeLeftOut() {
-    var follower = node.subscribe(ALL, Statement::expandedSql, new Start.Changes());
+  void initialRowsCanBeSkipped() {
+    var subscriber = node.subscribe(ALL, Statement::expandedSql, new Start.Changes());
     node.write("INSERT INTO tests VALUES (2, 'b')");
-    assertThat(follower.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
+    assertThat(subscriber.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
   }
 
   @Test
-  void aClientThatComesBackGetsExactlyWhatItHasMissed() {
+  void resumingClientReceivesExactlyTheMissedChanges() {
     var first = node.subscribe(ALL);
     first.lines();
     for (int i = 2; i <= 4; i++) {
       node.write("INSERT INTO tests VALUES (" + i + ", 'x')");
       first.lines();
     }
-    var back = node.follow(first.subscription().id(), new Start.After(1));
-    var next = node.follow(first.subscription().id(), new Start.After(3));
-    assertThat(back.lines())
+    var resumed = node.subscribeExisting(first.subscription().id(), new Start.After(1));
+    var next = node.subscribeExisting(first.subscription().id(), new Start.After(3));
+    assertThat(resumed.lines())
         .containsExactly(
             "{\"change\":[\"insert\",3,[3,\"x\"],2]}", "{\"change\":[\"insert\",4,[4,\"x\"],3]}");
     assertThat(next.lines()).isEmpty();
     node.write("DELETE FROM tests WHERE id = 4");
     String deleted = "{\"change\":[\"delete\",4,[4,\"x\"],4]}";
-    assertThat(back.lines()).containsExactly(deleted);
+    assertThat(resumed.lines()).containsExactly(deleted);
     assertThat(next.lines()).containsExactly(deleted);
   }
 
   @Test
-  void anUnknownIdIsFollowedByNobody() {
-    assertThat(node.live().follow(UUID.randomUUID(), new Start.Rows())).isNull();
+  void subscribingToUnknownIdReturnsNull() {
+    assertThat(node.live().subscribeExisting(UUID.randomUUID(), new Start.Rows())).isNull();
   }
 
   @ParameterizedTest
@@ -192,10 +193,11 @@ class LiveQueriesTest {
         "SELECT * FROM tests; SELECT 1 | Multiple statements provided",
         "SELECT vg_nocase(text) FROM tests | function vg_nocase is internal"
       })
-  void whatIsNoQueryOfReplicatedTablesIsRefused(String sql, String message) {
+  void rejectsStatementsThatAreNotQueriesOnReplicatedTables(String sql, String message) {
     assertThatThrownBy(() -> node.subscribe(sql))
         .isInstanceOfSatisfying(
-            LiveRefused.class, refused -> assertThat(refused.message()).isEqualTo(message));
+            SubscriptionRejectedException.class,
+            rejected -> assertThat(rejected.message()).isEqualTo(message));
     assertThat(node.live().list()).isEmpty();
   }
 
@@ -206,26 +208,27 @@ class LiveQueriesTest {
         "SELECT id, CURRENT_TIMESTAMP FROM tests",
         "SELECT * FROM tests WHERE text < datetime('now')"
       })
-  void aResultThatChangesByItselfIsRefused(String sql) {
+  void rejectsNonDeterministicQuery(String sql) {
     assertThatThrownBy(() -> node.subscribe(sql))
         .isInstanceOfSatisfying(
-            LiveRefused.class,
-            refused ->
-                assertThat(refused.reason()).isEqualTo(LiveRefused.Reason.NOT_DETERMINISTIC));
+            SubscriptionRejectedException.class,
+            rejected ->
+                assertThat(rejected.reason())
+                    .isEqualTo(SubscriptionRejectedException.Reason.NOT_DETERMINISTIC));
   }
 
   @Test
-  void aColumnWhoseDefaultIsAnotherEachTimeCanBeFollowed() {
-    node.schema(
+  void allowsNonDeterministicColumnDefaultButNotView() {
+    node.applySchema(
         "CREATE TABLE made(id TEXT PRIMARY KEY NOT NULL DEFAULT (hex(randomblob(8))), "
             + "at TEXT DEFAULT CURRENT_TIMESTAMP, n DEFAULT (random()))");
-    var follower = node.subscribe("SELECT id, n FROM made WHERE at > '2'");
-    follower.lines();
+    var subscriber = node.subscribe("SELECT id, n FROM made WHERE at > '2'");
+    subscriber.lines();
     node.write("INSERT INTO made(id, n) VALUES ('a', 1)");
-    assertThat(follower.lines()).containsExactly("{\"change\":[\"insert\",1,[\"a\",1],1]}");
-    node.write("CREATE VIEW chance AS SELECT id, random() AS r FROM tests");
-    assertThatThrownBy(() -> node.subscribe("SELECT r FROM chance"))
-        .isInstanceOf(LiveRefused.class);
+    assertThat(subscriber.lines()).containsExactly("{\"change\":[\"insert\",1,[\"a\",1],1]}");
+    node.write("CREATE VIEW randomized AS SELECT id, random() AS r FROM tests");
+    assertThatThrownBy(() -> node.subscribe("SELECT r FROM randomized"))
+        .isInstanceOf(SubscriptionRejectedException.class);
   }
 
   @ParameterizedTest
@@ -235,56 +238,56 @@ class LiveQueriesTest {
         "SELECT * FROM nope | no such table: nope",
         "SELECT id FROM parent JOIN child ON child.parent_id = parent.id | ambiguous column name"
       })
-  void whatSqliteRefusesIsRefusedInItsWords(String sql, String message) {
+  void reportsSqliteErrorForInvalidQuery(String sql, String message) {
     assertThatThrownBy(() -> node.subscribe(sql))
         .isInstanceOf(SqliteException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void anErrorInTheResultEndsTheStreamWithIt() {
-    var follower = node.subscribe("SELECT abs(n) FROM wide");
-    follower.lines();
+  void evaluationErrorEndsStreamWithErrorLine() {
+    var subscriber = node.subscribe("SELECT abs(n) FROM wide");
+    subscriber.lines();
     node.write("INSERT INTO wide VALUES (x'01', 'k', -9223372036854775807 - 1)");
-    assertThat(follower.lines()).containsExactly("{\"error\":\"integer overflow\"}");
-    assertThat(follower.events().isEnded()).isTrue();
+    assertThat(subscriber.lines()).containsExactly("{\"error\":\"integer overflow\"}");
+    assertThat(subscriber.events().isEnded()).isTrue();
     assertThat(node.live().list()).isEmpty();
   }
 
   @Test
-  void whatAPeerWritesIsToldLikeAnythingElse() {
+  void publishesRemoteWrites() {
     LiveNode other = open(2);
-    var follower = node.subscribe(ALL);
-    follower.lines();
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
     other.write("INSERT INTO tests VALUES (2, 'b')");
     other.replicateTo(node);
-    assertThat(follower.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
+    assertThat(subscriber.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
   }
 
   @Test
-  void aVersionThatComesInPiecesIsToldOnceItIsWhole() {
+  void publishesChunkedVersionOnlyWhenComplete() {
     LiveNode other = open(2);
-    var follower = node.subscribe("SELECT count(*) FROM tests");
-    follower.lines();
+    var subscriber = node.subscribe("SELECT count(*) FROM tests");
+    subscriber.lines();
     other.write(
         "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < 2000) "
             + "INSERT INTO tests SELECT i, 'a text of some length ' || i FROM n");
-    List<Changeset> pieces = other.changes();
-    assertThat(pieces).hasSizeGreaterThan(2);
-    node.apply(pieces.subList(1, pieces.size()));
-    assertThat(follower.lines()).isEmpty();
-    node.apply(pieces.subList(0, 1));
-    assertThat(follower.lines()).containsExactly("{\"change\":[\"update\",1,[2000],1]}");
+    List<Changeset> chunks = other.changes();
+    assertThat(chunks).hasSizeGreaterThan(2);
+    node.apply(chunks.subList(1, chunks.size()));
+    assertThat(subscriber.lines()).isEmpty();
+    node.apply(chunks.subList(0, 1));
+    assertThat(subscriber.lines()).containsExactly("{\"change\":[\"update\",1,[2000],1]}");
   }
 
   @Test
-  void rowsOfOneTransactionComeInTheirOrder() {
-    var follower = node.subscribe(ALL);
-    follower.lines();
+  void publishesRowsOfTransactionInWriteOrder() {
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
     node.write(
         "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < 1001) "
             + "INSERT INTO tests SELECT i, 'x' FROM n");
-    assertThat(follower.lines())
+    assertThat(subscriber.lines())
         .containsExactlyElementsOf(
             IntStream.range(2, 1002)
                 .mapToObj(
@@ -293,14 +296,16 @@ class LiveQueriesTest {
   }
 
   @Test
-  void thereAreNotMoreQueriesThanAllowed() {
+  void rejectsNewQueryAtLimit() {
     var small = new LiveNode(directory, 3, 1);
     nodes.add(small);
     small.subscribe(ALL);
     assertThatThrownBy(() -> small.subscribe("SELECT id FROM tests"))
         .isInstanceOfSatisfying(
-            LiveRefused.class,
-            refused -> assertThat(refused.reason()).isEqualTo(LiveRefused.Reason.TOO_MANY));
+            SubscriptionRejectedException.class,
+            rejected ->
+                assertThat(rejected.reason())
+                    .isEqualTo(SubscriptionRejectedException.Reason.TOO_MANY));
     assertThat(small.subscribe(ALL).lines()).hasSize(3 - 1);
   }
 }

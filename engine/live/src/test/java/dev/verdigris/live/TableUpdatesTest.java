@@ -25,7 +25,7 @@ class TableUpdatesTest {
   }
 
   @Test
-  void rowsThatAreWrittenOrDeletedAreNamedByTheirKeys() {
+  void publishesKeysOfWrittenAndDeletedRows() {
     var tests = node.updates("tests");
     var wide = node.updates("wide");
     assertThat(tests.lines()).isEmpty();
@@ -40,22 +40,22 @@ class TableUpdatesTest {
   }
 
   @Test
-  void aWriteThatChangesNothingIsNotTold() {
+  void doesNotPublishNoOpWrite() {
     node.write("INSERT INTO tests VALUES (1, 'a')");
-    var follower = node.updates("tests");
+    var subscriber = node.updates("tests");
     node.write("UPDATE tests SET text = 'a'");
-    assertThat(follower.lines()).isEmpty();
+    assertThat(subscriber.lines()).isEmpty();
   }
 
   @Test
-  void aRowThatCameAndWentIsDeleted() {
-    var follower = node.updates("tests");
+  void rowInsertedAndDeletedTogetherIsPublishedAsDelete() {
+    var subscriber = node.updates("tests");
     node.write("INSERT INTO tests VALUES (1, 'a')", "DELETE FROM tests");
-    assertThat(follower.lines()).containsExactly("{\"notify\":[\"delete\",[1]]}");
+    assertThat(subscriber.lines()).containsExactly("{\"notify\":[\"delete\",[1]]}");
   }
 
   @Test
-  void allWhoFollowATableGetTheSame() {
+  void allSubscribersOfTableReceiveSameEvents() {
     var one = node.updates("tests");
     var other = node.updates("tests");
     assertThat(one.subscription().id()).isEqualTo(other.subscription().id());
@@ -64,28 +64,29 @@ class TableUpdatesTest {
   }
 
   @Test
-  void aTableThatIsNotReplicatedIsRefused() {
+  void rejectsTableThatIsNotReplicated() {
     assertThatThrownBy(() -> node.updates("nope"))
         .isInstanceOfSatisfying(
-            LiveRefused.class,
-            refused -> assertThat(refused.message()).isEqualTo("table not found in schema: nope"));
+            SubscriptionRejectedException.class,
+            rejected ->
+                assertThat(rejected.message()).isEqualTo("table not found in schema: nope"));
   }
 
   @Test
-  void aTableWhoseKeyChangesOrThatIsDroppedEndsItsStreamsAndNoOthers() {
+  void keyChangeOrDropEndsOnlyThatTablesStreams() {
     node.write("INSERT INTO tests VALUES (1, 'a')", "INSERT INTO wide VALUES (x'', '', 1)");
     var longer = node.updates("tests");
     var dropped = node.updates("wide");
     var query = node.subscribe("SELECT count(*) FROM parent");
     query.lines();
-    node.onlySchema(
+    node.replaceSchema(
         """
         CREATE TABLE tests(id INTEGER NOT NULL, text TEXT NOT NULL DEFAULT '',
             PRIMARY KEY (id, text));
         CREATE TABLE parent(id INTEGER PRIMARY KEY NOT NULL, name TEXT);
         """);
     String end =
-        "{\"error\":\"the schema has changed, and with it the key of the table:"
+        "{\"error\":\"a schema change dropped the table or altered its primary key:"
             + " read the table again\"}";
     assertThat(longer.lines()).containsExactly(end);
     assertThat(dropped.lines()).containsExactly(end);
@@ -95,7 +96,7 @@ class TableUpdatesTest {
   }
 
   @Test
-  void whoeverIsTooSlowIsToldSo() {
+  void slowSubscriberReceivesLostUpdatesError() {
     var slow = node.updates("wide");
     for (int i = 0; i < 45; i++) {
       node.write("INSERT INTO wide VALUES (x'', '" + i + "x".repeat(200_000) + "', 1)");

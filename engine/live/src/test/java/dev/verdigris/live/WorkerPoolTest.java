@@ -7,11 +7,11 @@ import org.junit.jupiter.api.Test;
 
 class WorkerPoolTest {
   @Test
-  void aThreadWhoseToolsCannotBeMadeTriesAgain() {
+  void workerRetriesAfterResourceCreationFails() {
     var tries = new AtomicInteger();
-    try (var crew =
-        new WorkerPool<WorkerPool.Tools>(
-            "crew",
+    try (var pool =
+        new WorkerPool<WorkerPool.Resources>(
+            "worker",
             1,
             () -> {
               if (tries.incrementAndGet() == 1) {
@@ -19,7 +19,7 @@ class WorkerPoolTest {
               }
               return () -> {};
             })) {
-      assertThat(crew.<Integer>call(_ -> tries.get())).isEqualTo(2);
+      assertThat(pool.<Integer>call(_ -> tries.get())).isEqualTo(2);
     }
   }
 }

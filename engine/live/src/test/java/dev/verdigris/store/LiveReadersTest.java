@@ -18,8 +18,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Live queries are readers like others: they may not hold the write-ahead log for ever. In the
-/// store's package, as only there its log can be told to be short.
+/// Checks that live queries, like other readers, cannot pin the write-ahead log indefinitely. The
+/// test is in the store's package because the WAL limits can only be lowered from there.
 class LiveReadersTest {
   private static final long RESTART_BYTES = 2L << 20;
   private static final long THRESHOLD_BYTES = 3L << 20;
@@ -28,7 +28,7 @@ class LiveReadersTest {
           + "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n, t)";
 
   @Test
-  void aLiveQueryThatHoldsTheLogIsReportedAndInTheEndEnded(@TempDir Path directory) {
+  void liveQueryThatPinsWalIsReportedAndThenInterrupted(@TempDir Path directory) {
     var config =
         StoreConfig.of(ReplicaConfig.file(directory.resolve("state.db"), new ActorId(0, 1)));
     var policy = new WalPolicy(THRESHOLD_BYTES, RESTART_BYTES, Duration.ofMillis(50));

@@ -128,11 +128,11 @@ final class EventSender implements ActiveExchange, Runnable {
       if (output.isDisconnected() || output.hasMoreUnsentThan(WINDOW_BYTES)) {
         return false;
       }
-      byte[] lines = events.nextAtHand(this);
+      byte[] lines = events.tryNext(this);
       if (lines == null) {
         sendHeartbeatIfDue();
         return true;
-      } else if (lines == EventStream.WAIT) {
+      } else if (lines == EventStream.WOULD_BLOCK) {
         return false;
       } else if (lines.length > WINDOW_BYTES) {
         pendingLines = lines;

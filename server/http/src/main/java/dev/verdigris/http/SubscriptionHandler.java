@@ -1,9 +1,9 @@
 package dev.verdigris.http;
 
 import dev.verdigris.live.LiveQueries;
-import dev.verdigris.live.LiveRefused;
 import dev.verdigris.live.Start;
 import dev.verdigris.live.Subscription;
+import dev.verdigris.live.SubscriptionRejectedException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.StoreException;
 import java.time.Duration;
@@ -71,7 +71,7 @@ final class SubscriptionHandler {
     stream(
         exchange,
         () -> {
-          Subscription subscription = live.follow(id, start);
+          Subscription subscription = live.subscribeExisting(id, start);
           if (subscription == null) {
             throw new HttpStatusException(
                 Response.json(404, RowJson.error("could not find subscription with id " + id)));
@@ -123,7 +123,7 @@ final class SubscriptionHandler {
           heartbeat,
           streamPermits::release);
       isStreaming = true;
-    } catch (LiveRefused rejection) {
+    } catch (SubscriptionRejectedException rejection) {
       throw new HttpStatusException(
           Response.json(status(rejection.reason()), RowJson.error(rejection.message())));
     } catch (StoreException failure) {
@@ -136,9 +136,9 @@ final class SubscriptionHandler {
   }
 
   /// Returns 503 if a retry may succeed.
-  private static int status(LiveRefused.Reason reason) {
+  private static int status(SubscriptionRejectedException.Reason reason) {
     return switch (reason) {
-      case NOT_A_QUERY, NOT_REPLICATED, NOT_DETERMINISTIC, NOT_FOLLOWED -> 400;
+      case NOT_A_QUERY, NOT_REPLICATED, NOT_DETERMINISTIC, NOT_FOUND -> 400;
       case TOO_LONG -> 413;
       case TOO_MANY, UNAVAILABLE -> 503;
     };

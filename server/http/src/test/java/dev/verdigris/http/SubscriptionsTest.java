@@ -259,9 +259,8 @@ class SubscriptionsTest {
         for (StreamClient each : List.of(ahead, aheadById)) {
           assertThat(each.next(1))
               .containsExactly(
-                  "{\"error\":\"change 99 was not told"
-                      + " by this subscription, whose last one is 0: subscribe again without"
-                      + " `from`\"}");
+                  "{\"error\":\"change 99 is unknown to this subscription, whose last change is 0:"
+                      + " subscribe again without `from`\"}");
           assertThat(each.isAtEnd()).isTrue();
         }
       }

@@ -6,7 +6,7 @@ import dev.verdigris.sql.Select;
 import java.util.List;
 import java.util.Set;
 
-/// What is known of functions that make one value of many rows.
+/// Recognizes and classifies aggregate functions.
 final class Aggregates {
   private static final Set<String> NAMES =
       Set.of(
@@ -42,35 +42,35 @@ final class Aggregates {
     };
   }
 
-  /// Whether there is an aggregate that belongs to the query the node is in.
-  static boolean in(Node node) {
+  /// Returns whether the node contains an aggregate outside of any subquery.
+  static boolean containsAggregate(Node node) {
     return find(node, false);
   }
 
-  /// Whether there is a window function that belongs to the query the node is in.
-  static boolean windowIn(Node node) {
+  /// Returns whether the node contains a window function outside of any subquery.
+  static boolean containsWindow(Node node) {
     return find(node, true);
   }
 
   private static boolean find(Node node, boolean window) {
     var found = new boolean[1];
     node.walk(
-        below -> {
+        child -> {
           found[0] |=
-              below instanceof Expression.Call call
+              child instanceof Expression.Call call
                   && (window ? call.over() != null : isAggregate(call));
-          return !found[0] && !(below instanceof Select);
+          return !found[0] && !(child instanceof Select);
         });
     return found[0];
   }
 
-  /// Whether an aggregate is the same in whatever order it gets its rows.
-  static boolean isSteady(Expression.Call call, EqualityAnalysis forms) {
+  /// Returns whether the result of an aggregate is independent of the order of its input rows.
+  static boolean isOrderIndependent(Expression.Call call, EqualityAnalysis equality) {
     List<Expression> arguments = call.arguments();
     return switch (call.function().folded()) {
       case "count" -> true;
-      case "min", "max" -> forms.isExact(arguments.getFirst());
-      case "sum", "total", "avg" -> forms.isInteger(arguments.getFirst());
+      case "min", "max" -> equality.isExact(arguments.getFirst());
+      case "sum", "total", "avg" -> equality.isInteger(arguments.getFirst());
       case "group_concat", "string_agg", "json_group_array", "json_group_object" ->
           !call.distinct()
               && arguments.stream()
@@ -81,7 +81,7 @@ final class Aggregates {
                                   .anyMatch(
                                       term ->
                                           term.expression().equals(argument)
-                                              && forms.isExact(argument)));
+                                              && equality.isExact(argument)));
       default -> false;
     };
   }

@@ -7,74 +7,80 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The rows of a frame that have some keys of tables in common, as a part of a plan.
+/// A plan partition that groups the rows of a query block by the primary keys of some of its tables.
 ///
-/// @param part its number in the draft
-/// @param key expressions on the frame, never NULL
-/// @param touches that lead to it
-record Anchor(int part, Frame frame, List<Expression> key, List<TableDependency> touches) {
-  /// Adds a part for each different key that rows of tables lead to; the probes are still to be
-  /// added.
-  static List<Anchor> add(PlanDraft draft, Frame frame, List<TableDependency> touches) {
+/// @param partition the partition's index in the plan builder
+/// @param key expressions over the block that are never NULL
+/// @param dependencies the table dependencies that map to this partition
+record Anchor(
+    int partition, QueryBlock block, List<Expression> key, List<TableDependency> dependencies) {
+  /// Adds a partition for each distinct key that the dependencies map to. Their probes must be added
+  /// separately.
+  static List<Anchor> add(
+      PlanBuilder builder, QueryBlock block, List<TableDependency> dependencies) {
     Map<List<Expression>, Anchor> anchors = new HashMap<>();
     var inOrder = new ArrayList<Anchor>();
-    for (TableDependency touch : touches) {
-      if (!touch.concernsAll()) {
+    for (TableDependency dependency : dependencies) {
+      if (!dependency.isUnbounded()) {
         Anchor anchor =
             anchors.computeIfAbsent(
-                touch.key(),
+                dependency.key(),
                 key -> {
-                  var made = new Anchor(draft.addPart(key.size()), frame, key, new ArrayList<>());
-                  inOrder.add(made);
-                  return made;
+                  var created =
+                      new Anchor(builder.addPartition(key.size()), block, key, new ArrayList<>());
+                  inOrder.add(created);
+                  return created;
                 });
-        anchor.touches.add(touch);
+        anchor.dependencies.add(dependency);
       }
     }
     return inOrder;
   }
 
-  /// Has touched rows lead to it.
-  void addProbes(PlanDraft draft, EqualityAnalysis forms) {
-    touches.forEach(touch -> addProbe(draft, touch, forms));
+  /// Adds the probes that map written rows to this partition.
+  void addProbes(PlanBuilder builder, EqualityAnalysis equality) {
+    dependencies.forEach(dependency -> addProbe(builder, dependency, equality));
   }
 
-  private void addProbe(PlanDraft draft, TableDependency touch, EqualityAnalysis forms) {
-    Select question = touch.question();
-    draft.addTouched(
-        touch.table().name(),
-        question == null
-            ? new Probe.Same(part, KeyRange.of(key.getFirst(), frame, forms))
-            : new Probe.Ask(question.sql(), part));
+  private void addProbe(
+      PlanBuilder builder, TableDependency dependency, EqualityAnalysis equality) {
+    Select lookup = dependency.lookup();
+    builder.addTableProbe(
+        dependency.table().name(),
+        lookup == null
+            ? new Probe.SameKey(partition, KeyRange.of(key.getFirst(), block, equality))
+            : new Probe.Lookup(lookup.sql(), partition));
   }
 
-  /// Has touched rows lead through it to another part, by the values that its rows have.
-  void leadTo(PlanDraft draft, int further, List<Expression> values, EqualityAnalysis forms) {
-    addProbes(draft, forms);
-    leadOn(draft, further, values, forms);
+  /// Maps written rows through this partition to the `target` partition, whose key is `values`.
+  void mapTo(PlanBuilder builder, int target, List<Expression> values, EqualityAnalysis equality) {
+    addProbes(builder, equality);
+    addOnwardProbe(builder, target, values, equality);
   }
 
-  /// Has touched rows lead to the same part with the routes in front of its key, at once where
-  /// the routes are known with the key.
-  void leadToRouted(PlanDraft draft, int further, List<Expression> routes, EqualityAnalysis forms) {
-    for (TableDependency touch : touches) {
-      Select routed = touch.routed();
+  /// Maps written rows to the `target` partition, whose key is the routing columns followed by this
+  /// key. A dependency that can compute both in one query maps there directly.
+  void mapToRouted(
+      PlanBuilder builder, int target, List<Expression> routingColumns, EqualityAnalysis equality) {
+    for (TableDependency dependency : dependencies) {
+      Select routed = dependency.routed();
       if (routed == null) {
-        addProbe(draft, touch, forms);
+        addProbe(builder, dependency, equality);
       } else {
-        draft.addTouched(touch.table().name(), new Probe.Ask(routed.sql(), further));
+        builder.addTableProbe(dependency.table().name(), new Probe.Lookup(routed.sql(), target));
       }
     }
-    var values = new ArrayList<>(routes);
+    var values = new ArrayList<>(routingColumns);
     values.addAll(key);
-    leadOn(draft, further, values, forms);
+    addOnwardProbe(builder, target, values, equality);
   }
 
-  private void leadOn(
-      PlanDraft draft, int further, List<Expression> values, EqualityAnalysis forms) {
-    var conditions = new ArrayList<>(frame.where());
+  private void addOnwardProbe(
+      PlanBuilder builder, int target, List<Expression> values, EqualityAnalysis equality) {
+    var conditions = new ArrayList<>(block.where());
     conditions.addAll(Terms.equalToParameters(key, 1));
-    Select question = Terms.question(values, frame.select(List.of(), conditions));
-    draft.addOnward(part, new Probe.Ask(Correlated.of(question, forms).sql(), further));
+    Select lookup = Terms.lookupQuery(values, block.select(List.of(), conditions));
+    builder.addOnward(
+        partition, new Probe.Lookup(InSubqueryRewriter.of(lookup, equality).sql(), target));
   }
 }

@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Tables as they were defined when this was read.
+/// A snapshot of table definitions.
 public final class Catalog implements dev.verdigris.sql.Catalog {
-  /// Of `json_each` and `json_tree`.
+  /// The columns of `json_each` and `json_tree`.
   private static final List<String> JSON_COLUMNS =
       List.of("key", "value", "type", "atom", "id", "parent", "fullkey", "path");
 
@@ -25,7 +25,7 @@ public final class Catalog implements dev.verdigris.sql.Catalog {
     this.tables = tables;
   }
 
-  /// @param names of tables that have a primary key
+  /// @param names the tables to read, each of which must have a primary key
   public static Catalog read(Connection connection, Collection<String> names) {
     var tables = new HashMap<String, Table>();
     for (String name : names) {
@@ -34,12 +34,12 @@ public final class Catalog implements dev.verdigris.sql.Catalog {
     return new Catalog(tables);
   }
 
-  /// As they are in the schema.
+  /// Returns the table names as the schema spells them.
   List<String> names() {
     return tables.values().stream().map(Table::name).toList();
   }
 
-  /// @param name in any letters
+  /// @param name matched case-insensitively
   @Nullable Table find(String name) {
     return tables.get(Name.of(name).folded());
   }
@@ -64,15 +64,15 @@ public final class Catalog implements dev.verdigris.sql.Catalog {
     };
   }
 
-  /// @param name as in the schema
-  /// @param columns in the order of `*`
-  /// @param keys names of the columns of the primary key, in its order
-  /// @param rowid the column that is the row's number; `rowid` if none is
+  /// @param name the name as the schema spells it
+  /// @param columns the columns in the order of `SELECT *`
+  /// @param keys the primary key columns, in key order
+  /// @param rowid the column that is an alias for the rowid, or `rowid` if there is none
   record Table(String name, List<Column> columns, List<String> keys, String rowid) {
     private static Table read(Connection connection, String name) {
       var columns = new ArrayList<Column>();
       var keys = new TreeMap<Long, String>();
-      String number = "rowid";
+      String rowidColumn = "rowid";
       boolean isStrict = isStrict(connection, name);
       try (Statement rows =
           connection.prepare(
@@ -90,7 +90,7 @@ public final class Catalog implements dev.verdigris.sql.Catalog {
                   column, affinity, collation.equalsIgnoreCase("BINARY"), rows.columnLong(3) != 0));
           if (rows.columnLong(2) > 0) {
             keys.put(rows.columnLong(2), column);
-            number = type.equalsIgnoreCase("INTEGER") ? column : number;
+            rowidColumn = type.equalsIgnoreCase("INTEGER") ? column : rowidColumn;
           }
         }
       }
@@ -98,7 +98,7 @@ public final class Catalog implements dev.verdigris.sql.Catalog {
           name,
           List.copyOf(columns),
           List.copyOf(keys.values()),
-          keys.size() == 1 ? number : "rowid");
+          keys.size() == 1 ? rowidColumn : "rowid");
     }
 
     private static boolean isStrict(Connection connection, String name) {
@@ -114,11 +114,12 @@ public final class Catalog implements dev.verdigris.sql.Catalog {
     }
   }
 
-  /// @param binary texts are equal only if they are the same
+  /// @param binary whether the column uses the BINARY collation, so that only identical strings are
+  ///     equal
   record Column(String name, Affinity affinity, boolean binary, boolean notNull) {}
 
-  /// What a column makes of the values it is given. All but [#NONE] leave one form of a number,
-  /// so that 1 and 1.0 cannot both be there.
+  /// The type affinity of a column. Every affinity except [#NONE] stores a number in one canonical
+  /// form, so a column cannot contain both 1 and 1.0.
   ///
   /// Sources: sqlite.org/datatype3.html, section 3.
   enum Affinity {

@@ -10,42 +10,42 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Plans queries joined by `UNION` and its like.
+/// Plans compound queries: `UNION`, `UNION ALL`, `INTERSECT` and `EXCEPT`.
 ///
-/// Where the result is a set, whether a value is in it depends only on where that value occurs: the
-/// parts are the values, and each query is asked for one of them. `UNION ALL` alone makes no set:
-/// its parts are those of its queries.
+/// If the result is a set, the presence of a row depends only on the occurrences of that row in the
+/// arms. The result is therefore partitioned by row value, and each arm is filtered for one value. A
+/// query that uses only `UNION ALL` is not a set, and its partitions are those of its arms.
 final class CompoundPlanner {
   private final Select select;
   private final Qualified query;
-  private final EqualityAnalysis forms;
+  private final EqualityAnalysis equality;
   private final List<Select.Plain> cores = new ArrayList<>();
-  private final PlanDraft draft = new PlanDraft();
+  private final PlanBuilder builder = new PlanBuilder();
 
   private CompoundPlanner(Qualified query) {
     this.select = query.select();
     this.query = query;
-    this.forms = new EqualityAnalysis(query);
+    this.equality = new EqualityAnalysis(query);
     add(select.core());
     select.arms().forEach(arm -> add(arm.core()));
   }
 
   private void add(Select.Core core) {
     if (!(core instanceof Select.Plain plain)) {
-      throw new NotIncrementalException("it has VALUES");
+      throw new NotIncrementalException("the query uses VALUES");
     }
     cores.add(plain);
   }
 
-  /// @throws NotIncrementalException if nothing can be said but which tables it reads
-  static Planned plan(Qualified query) {
+  /// @throws NotIncrementalException if only the tables that the query reads can be determined
+  static BoundPlan plan(Qualified query) {
     var planner = new CompoundPlanner(query);
     Plan plan = planner.unionAll();
-    return new Planned(plan != null ? plan : planner.plan(), List.of());
+    return new BoundPlan(plan != null ? plan : planner.plan(), List.of());
   }
 
-  /// If nothing but `UNION ALL` joins them, the rows of each query stay what they are, and their
-  /// identity begins with the number of the query. Null if that does not do.
+  /// Plans a query that uses only `UNION ALL`. The rows of each arm are independent, and their
+  /// identity starts with the index of the arm. Returns null if this approach does not apply.
   private @Nullable Plan unionAll() {
     if (select.limit() != null
         || select.arms().stream()
@@ -59,21 +59,21 @@ final class CompoundPlanner {
                     core.distinct()
                         ? CorePlanner.cells(core)
                         : CorePlanner.identity(
-                            new Select(core), Frame.of(core, query.tables()).getFirst()))
+                            new Select(core), QueryBlock.of(core, query.tables()).getFirst()))
             .toList();
     int width = 1 + identities.stream().mapToInt(List::size).max().orElse(0);
-    var draft = new PlanDraft();
+    var builder = new PlanBuilder();
     var planners = new ArrayList<CorePlanner>();
     for (int i = 0; i < cores.size(); i++) {
       var identity = new ArrayList<Expression>(List.of(Expression.Literal.integer(i)));
       identity.addAll(identities.get(i));
       identity.addAll(Collections.nCopies(width - identity.size(), Expression.Literal.NULL));
-      planners.add(CorePlanner.ofArm(query, cores.get(i), identity, draft));
+      planners.add(CorePlanner.ofArm(query, cores.get(i), identity, builder));
     }
-    if (planners.stream().anyMatch(planner -> planner.reason() != null)) {
+    if (planners.stream().anyMatch(planner -> planner.fullEvaluationReason() != null)) {
       return null;
     }
-    planners.forEach(CorePlanner::addParts);
+    planners.forEach(CorePlanner::addPartitions);
     Select all =
         planners
             .getFirst()
@@ -87,94 +87,101 @@ final class CompoundPlanner {
                                 Select.Combination.UNION_ALL, planner.result().core(), Span.MADE))
                     .toList())
             .withOrderBy(CorePlanner.shifted(select.orderBy(), width));
-    return new Plan.Keyed(draft.touched(), draft.parts(), new Rows(all.sql(), width), 0);
+    return new Plan.Keyed(
+        builder.tableProbes(), builder.partitions(), new RowQuery(all.sql(), width), 0);
   }
 
   private Plan plan() {
     var anchors = new ArrayList<List<Anchor>>();
-    var open = new ArrayList<TableDependency>();
+    var unbounded = new ArrayList<TableDependency>();
     for (Select.Plain core : cores) {
       var ofCore = new ArrayList<Anchor>();
-      for (Frame frame : Frame.of(core, query.tables())) {
-        List<TableDependency> touches =
-            DependencyAnalyzer.of(frame, CorePlanner.computed(core, List.of()), List.of(), query);
-        ofCore.addAll(Anchor.add(draft, frame, touches));
-        touches.stream().filter(TableDependency::concernsAll).forEach(open::add);
+      for (QueryBlock block : QueryBlock.of(core, query.tables())) {
+        List<TableDependency> dependencies =
+            DependencyAnalyzer.of(block, CorePlanner.computed(core, List.of()), List.of(), query);
+        ofCore.addAll(Anchor.add(builder, block, dependencies));
+        dependencies.stream().filter(TableDependency::isUnbounded).forEach(unbounded::add);
       }
       anchors.add(ofCore);
     }
     String reason = reason();
-    if (reason == null && !open.isEmpty()) {
-      reason = TableDependency.CONCERNS_ALL;
+    if (reason == null && !unbounded.isEmpty()) {
+      reason = TableDependency.UNBOUNDED_REASON;
     }
-    var all = new Rows(select.sql(), 0);
+    var all = new RowQuery(select.sql(), 0);
     if (reason != null) {
-      int part = draft.addPart(0);
-      anchors.forEach(some -> some.forEach(one -> one.leadTo(draft, part, List.of(), forms)));
-      open.forEach(touch -> touch.addTo(draft, part));
-      draft.setRows(part, all);
-      return new Plan.Whole(draft.touched(), draft.parts(), all, 0, reason);
+      int partition = builder.addPartition(0);
+      anchors.forEach(
+          some -> some.forEach(one -> one.mapTo(builder, partition, List.of(), equality)));
+      unbounded.forEach(dependency -> dependency.addTo(builder, partition));
+      builder.setRows(partition, all);
+      return new Plan.Full(builder.tableProbes(), builder.partitions(), all, 0, reason);
     }
-    int part = draft.addPart(cores.getFirst().columns().size());
+    int partition = builder.addPartition(cores.getFirst().columns().size());
     for (int i = 0; i < cores.size(); i++) {
       List<Expression> cells = CorePlanner.cells(cores.get(i));
-      anchors.get(i).forEach(anchor -> anchor.leadTo(draft, part, cells, forms));
+      anchors.get(i).forEach(anchor -> anchor.mapTo(builder, partition, cells, equality));
     }
-    draft.setRows(part, new Rows(Correlated.of(ofOneValue(), forms).sql(), 0));
-    return new Plan.Keyed(draft.touched(), draft.parts(), all, 0);
+    builder.setRows(
+        partition, new RowQuery(InSubqueryRewriter.of(restrictToOneRow(), equality).sql(), 0));
+    return new Plan.Keyed(builder.tableProbes(), builder.partitions(), all, 0);
   }
 
   private @Nullable String reason() {
     if (select.limit() != null) {
-      return "LIMIT: a row that comes or goes moves others in or out";
+      return "with LIMIT, inserting or deleting a row moves other rows into or out of the result";
     }
     if (select.arms().getLast().combination() == Select.Combination.UNION_ALL) {
-      return "UNION ALL may give a row more than once";
+      return "UNION ALL may return duplicate rows";
     }
     for (Select.Plain core : cores) {
       if (!core.groupBy().isEmpty()
           || core.having() != null
           || core.columns().stream()
-              .anyMatch(column -> Aggregates.in(column) || Aggregates.windowIn(column))) {
-        return "one of its queries makes values of many rows";
+              .anyMatch(
+                  column ->
+                      Aggregates.containsAggregate(column) || Aggregates.containsWindow(column))) {
+        return "an arm of the compound query uses an aggregate or window function";
       }
     }
     for (int i = 0; i < cores.getFirst().columns().size(); i++) {
-      if (!forms.areExact(column(i))) {
+      if (!equality.areExact(column(i))) {
         return "values of column "
             + (i + 1)
-            + " may be equal and yet differ, and which "
-            + "one is given depends on the order of rows";
+            + " may compare equal without being identical, so the returned value depends on row"
+            + " order";
       }
     }
     return null;
   }
 
-  /// The query, of which only the row `?1`, `?2`, ... is left if it is there.
-  private Select ofOneValue() {
-    return new Select(ofOneValue(cores.getFirst()))
+  /// Returns the query restricted to the single row `?1`, `?2`, ...
+  private Select restrictToOneRow() {
+    return new Select(restrictToOneRow(cores.getFirst()))
         .withArms(
             select.arms().stream()
                 .map(
                     arm ->
                         new Select.Arm(
-                            arm.combination(), ofOneValue((Select.Plain) arm.core()), Span.MADE))
+                            arm.combination(),
+                            restrictToOneRow((Select.Plain) arm.core()),
+                            Span.MADE))
                 .toList());
   }
 
-  /// Values come from all of the queries. Where their columns convert what they are compared with
-  /// in different ways, a plus keeps them from it.
-  private Select.Plain ofOneValue(Select.Plain core) {
+  /// Restricts one arm. The value may come from any arm, so if the arms' columns have different
+  /// affinities, a unary plus disables type conversion in the comparison.
+  private Select.Plain restrictToOneRow(Select.Plain core) {
     var cells = new ArrayList<>(CorePlanner.cells(core));
     for (int i = 0; i < cells.size(); i++) {
-      if (forms.common(column(i)) == null) {
+      if (equality.commonAffinity(column(i)) == null) {
         cells.set(i, new Expression.Unary(Expression.UnaryOperator.PLUS, cells.get(i)));
       }
     }
     return core.andWhere(Objects.requireNonNull(Terms.all(Terms.sameAsParameters(cells, 1))));
   }
 
-  /// A column of the result, as each of the queries computes it.
+  /// Returns the expression of one result column in each arm.
   private List<Expression> column(int column) {
     return cores.stream().map(core -> CorePlanner.cells(core).get(column)).toList();
   }

@@ -10,103 +10,104 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Plans a query that is one `SELECT`.
+/// Plans a query that consists of a single `SELECT`.
 final class CorePlanner {
   private final Select select;
   private final Select.Plain core;
-  private final EqualityAnalysis forms;
-  private final List<Frame> frames;
-  private final RoutingPredicates routes;
+  private final EqualityAnalysis equality;
+  private final List<QueryBlock> blocks;
+  private final RoutingPredicates routing;
   private final List<Expression> identity;
-  private final List<List<TableDependency>> touches;
-  private final PlanDraft draft;
+  private final List<List<TableDependency>> dependencies;
+  private final PlanBuilder builder;
 
   private CorePlanner(
       Qualified query,
       Select select,
-      List<Frame> frames,
-      RoutingPredicates routes,
+      List<QueryBlock> blocks,
+      RoutingPredicates routing,
       List<Expression> identity,
-      PlanDraft draft) {
+      PlanBuilder builder) {
     this.select = select;
     this.core = (Select.Plain) select.core();
-    this.forms = new EqualityAnalysis(query);
-    this.frames = frames;
-    this.routes = routes;
+    this.equality = new EqualityAnalysis(query);
+    this.blocks = blocks;
+    this.routing = routing;
     this.identity = identity;
-    this.draft = draft;
-    this.touches =
-        frames.stream()
+    this.builder = builder;
+    this.dependencies =
+        blocks.stream()
             .map(
-                frame ->
+                block ->
                     DependencyAnalyzer.of(
-                        frame, computed(core, select.orderBy()), routes.columns(), query))
+                        block, computed(core, select.orderBy()), routing.columns(), query))
             .toList();
   }
 
-  /// @throws NotIncrementalException if nothing can be said but which tables it reads
-  static Planned plan(Qualified query) {
+  /// @throws NotIncrementalException if only the tables that the query reads can be determined
+  static BoundPlan plan(Qualified query) {
     Select.Limit limit = query.select().limit();
     Select select = query.select();
     if (!(select.core() instanceof Select.Plain core)) {
-      throw new NotIncrementalException("it has VALUES");
+      throw new NotIncrementalException("the query uses VALUES");
     }
     if (limit != null && Terms.hasSubquery(limit)) {
-      throw new NotIncrementalException("its LIMIT is a query");
+      throw new NotIncrementalException("the LIMIT contains a subquery");
     }
-    List<Frame> frames = Frame.of(core, query.tables());
-    List<Expression> identity = identity(select, frames.getFirst());
-    if (frames.size() == 1) {
-      RoutingPredicates routes =
-          RoutingPredicates.of(frames.getFirst(), new EqualityAnalysis(query));
+    List<QueryBlock> blocks = QueryBlock.of(core, query.tables());
+    List<Expression> identity = identity(select, blocks.getFirst());
+    if (blocks.size() == 1) {
+      RoutingPredicates routing =
+          RoutingPredicates.of(blocks.getFirst(), new EqualityAnalysis(query));
       var routed =
           new CorePlanner(
-              query, select, List.of(routes.frame()), routes, identity, new PlanDraft());
-      if (!routed.isOpen()) {
-        return new Planned(routed.plan(), routes.values());
+              query, select, List.of(routing.block()), routing, identity, new PlanBuilder());
+      if (!routed.hasUnboundedDependency()) {
+        return new BoundPlan(routed.plan(), routing.values());
       }
     }
     var planner =
         new CorePlanner(
             query,
             select,
-            frames,
-            RoutingPredicates.none(frames.getFirst()),
+            blocks,
+            RoutingPredicates.none(blocks.getFirst()),
             identity,
-            new PlanDraft());
-    return new Planned(planner.plan(), List.of());
+            new PlanBuilder());
+    return new BoundPlan(planner.plan(), List.of());
   }
 
-  /// The whole result, whatever finds its changes.
-  static Rows all(Qualified query) {
-    List<Frame> frames = Frame.of((Select.Plain) query.select().core(), query.tables());
+  /// Returns the query for the full result, independent of how changes are computed.
+  static RowQuery all(Qualified query) {
+    List<QueryBlock> blocks = QueryBlock.of((Select.Plain) query.select().core(), query.tables());
     return new CorePlanner(
             query,
             query.select(),
-            frames,
-            RoutingPredicates.none(frames.getFirst()),
-            identity(query.select(), frames.getFirst()),
-            new PlanDraft())
+            blocks,
+            RoutingPredicates.none(blocks.getFirst()),
+            identity(query.select(), blocks.getFirst()),
+            new PlanBuilder())
         .all();
   }
 
-  /// For a query that is a part of another one.
+  /// Creates a planner for one arm of a compound query.
   ///
-  /// @param identity tells its rows apart from those of the others too
+  /// @param identity identifies the arm's rows among the rows of all arms
   static CorePlanner ofArm(
-      Qualified query, Select.Plain core, List<Expression> identity, PlanDraft draft) {
-    List<Frame> frames = Frame.of(core, query.tables());
+      Qualified query, Select.Plain core, List<Expression> identity, PlanBuilder builder) {
+    List<QueryBlock> blocks = QueryBlock.of(core, query.tables());
     return new CorePlanner(
         query,
         new Select(core),
-        frames,
-        RoutingPredicates.none(frames.getFirst()),
+        blocks,
+        RoutingPredicates.none(blocks.getFirst()),
         identity,
-        draft);
+        builder);
   }
 
-  /// What a row keeps while it is updated; empty if that is all of it.
-  static List<Expression> identity(Select select, Frame frame) {
+  /// Returns the expressions that identify a row across updates. The list is empty if a row is
+  /// identified by all of its cells.
+  static List<Expression> identity(Select select, QueryBlock block) {
     var core = (Select.Plain) select.core();
     if (core.distinct()) {
       return List.of();
@@ -114,11 +115,13 @@ final class CorePlanner {
     if (!core.groupBy().isEmpty()) {
       return core.groupBy();
     }
-    boolean single = computed(core, select.orderBy()).stream().anyMatch(Aggregates::in);
-    return single ? List.of(Expression.Literal.integer(0)) : frame.identity();
+    boolean isSingleRow =
+        computed(core, select.orderBy()).stream().anyMatch(Aggregates::containsAggregate);
+    return isSingleRow ? List.of(Expression.Literal.integer(0)) : block.identity();
   }
 
-  /// What is computed from the rows of a frame, besides its conditions.
+  /// Returns the expressions that are computed from the rows of a query block, other than its
+  /// conditions.
   static List<Node> computed(Select.Plain core, List<OrderTerm> orderBy) {
     var computed = new ArrayList<Node>(core.columns());
     computed.addAll(core.groupBy());
@@ -129,133 +132,141 @@ final class CorePlanner {
     return computed;
   }
 
-  /// Whether some row of a table can concern all of the result.
-  private boolean isOpen() {
-    return touches.stream().flatMap(List::stream).anyMatch(TableDependency::concernsAll);
+  /// Returns whether a single table row can affect any row of the result.
+  private boolean hasUnboundedDependency() {
+    return dependencies.stream().flatMap(List::stream).anyMatch(TableDependency::isUnbounded);
   }
 
   private Plan plan() {
-    String reason = reason();
+    String reason = fullEvaluationReason();
     if (reason != null) {
-      return whole(reason);
+      return fullPlan(reason);
     }
-    addParts();
-    return new Plan.Keyed(draft.touched(), draft.parts(), all(), routes.columns().size());
+    addPartitions();
+    return new Plan.Keyed(
+        builder.tableProbes(), builder.partitions(), all(), routing.columns().size());
   }
 
-  /// To be called only if there is no [#reason] against it.
-  void addParts() {
+  /// Adds the partitions. May be called only if [#fullEvaluationReason] returns null.
+  void addPartitions() {
     List<Anchor> anchors = anchors();
     if (core.distinct() || !core.groupBy().isEmpty()) {
-      groups(anchors);
+      partitionByGroup(anchors);
     } else {
-      anchors.forEach(this::rows);
+      anchors.forEach(this::partitionByKey);
     }
   }
 
   private List<Anchor> anchors() {
     var anchors = new ArrayList<Anchor>();
-    for (int i = 0; i < frames.size(); i++) {
-      anchors.addAll(Anchor.add(draft, frames.get(i), touches.get(i)));
+    for (int i = 0; i < blocks.size(); i++) {
+      anchors.addAll(Anchor.add(builder, blocks.get(i), dependencies.get(i)));
     }
     return anchors;
   }
 
-  /// Why the result cannot be taken in parts; null if it can.
-  @Nullable String reason() {
+  /// Returns why the result cannot be partitioned, or null if it can.
+  @Nullable String fullEvaluationReason() {
     List<Node> computed = computed(core, select.orderBy());
     if (select.limit() != null) {
-      return "LIMIT: a row that comes or goes moves others in or out";
+      return "with LIMIT, inserting or deleting a row moves other rows into or out of the result";
     }
-    if (computed.stream().anyMatch(Aggregates::windowIn)) {
-      return "a window function sees other rows than its own";
+    if (computed.stream().anyMatch(Aggregates::containsWindow)) {
+      return "a window function depends on other rows";
     }
-    if (core.groupBy().isEmpty() && computed.stream().anyMatch(Aggregates::in)) {
-      return "all rows make one value";
+    if (core.groupBy().isEmpty() && computed.stream().anyMatch(Aggregates::containsAggregate)) {
+      return "an aggregate without GROUP BY depends on all rows";
     }
     if (core.distinct() && !core.groupBy().isEmpty()) {
-      return "DISTINCT of groups";
+      return "the query combines DISTINCT with GROUP BY";
     }
     List<Expression> keys = core.distinct() ? cells() : core.groupBy();
     for (Expression key : keys) {
-      if (!forms.isExact(key)) {
+      if (!equality.isExact(key)) {
         return "values of "
             + Terms.asWritten(key)
-            + " may be equal and yet differ, and "
-            + "which one stands for its group depends on the order of rows";
+            + " may compare equal without being identical, so the value that represents a group"
+            + " depends on row order";
       }
     }
-    boolean steady =
+    boolean isOrderIndependent =
         core.groupBy().isEmpty()
-            || core.columns().stream().allMatch(column -> isOfGroup(column, true))
-                && (core.having() == null || isOfGroup(core.having(), true));
-    if (!steady) {
-      return "a value of a group depends on the order of its rows";
+            || core.columns().stream().allMatch(column -> isDeterminedByGroup(column, true))
+                && (core.having() == null || isDeterminedByGroup(core.having(), true));
+    if (!isOrderIndependent) {
+      return "a value computed for a group depends on the order of its rows";
     }
-    return isOpen() ? TableDependency.CONCERNS_ALL : null;
+    return hasUnboundedDependency() ? TableDependency.UNBOUNDED_REASON : null;
   }
 
-  /// Whether a group has one value for it, whatever the order of its rows.
+  /// Returns whether an expression has one value per group, regardless of the order of the group's
+  /// rows.
   ///
-  /// @param own whether aggregates in it are of this query, not of a subquery
-  private boolean isOfGroup(Node node, boolean own) {
+  /// @param isTopLevel whether aggregates in it belong to this query rather than to a subquery
+  private boolean isDeterminedByGroup(Node node, boolean isTopLevel) {
     if (node instanceof Expression expression && core.groupBy().contains(expression)) {
       return true;
     }
     return switch (node) {
-      case Expression.Call call when own && Aggregates.isAggregate(call) ->
-          Aggregates.isSteady(call, forms);
+      case Expression.Call call when isTopLevel && Aggregates.isAggregate(call) ->
+          Aggregates.isOrderIndependent(call, equality);
       case Expression.Column column ->
-          column.table() == null || frames.getFirst().find(column.table().text()) == null;
+          column.table() == null || blocks.getFirst().find(column.table().text()) == null;
       default ->
           node.children().stream()
-              .allMatch(child -> isOfGroup(child, own && !(node instanceof Select)));
+              .allMatch(
+                  child -> isDeterminedByGroup(child, isTopLevel && !(node instanceof Select)));
     };
   }
 
-  /// One part for each key of tables, with the rows of the result that come from them.
-  private void rows(Anchor anchor) {
-    int part = anchor.part();
-    int first = routes.columns().size() + 1;
+  /// Partitions the result by the primary keys of the tables that its rows come from.
+  private void partitionByKey(Anchor anchor) {
+    int partition = anchor.partition();
+    int first = routing.columns().size() + 1;
     if (first == 1) {
-      anchor.addProbes(draft, forms);
+      anchor.addProbes(builder, equality);
     } else {
-      part = draft.addPart(first - 1 + anchor.key().size());
-      anchor.leadToRouted(draft, part, routes.columns(), forms);
+      partition = builder.addPartition(first - 1 + anchor.key().size());
+      anchor.mapToRouted(builder, partition, routing.columns(), equality);
     }
     List<Expression> conditions = conditions();
     conditions.addAll(Terms.equalToParameters(anchor.key(), first));
-    Select.Plain rows = anchor.frame().select(columns(), conditions);
-    draft.setRows(part, new Rows(Correlated.of(new Select(rows), forms).sql(), identity.size()));
+    Select.Plain rows = anchor.block().select(columns(), conditions);
+    builder.setRows(
+        partition,
+        new RowQuery(InSubqueryRewriter.of(new Select(rows), equality).sql(), identity.size()));
   }
 
-  /// One part for each group, or for each different row.
-  private void groups(List<Anchor> anchors) {
+  /// Partitions the result by group, or by distinct row.
+  private void partitionByGroup(List<Anchor> anchors) {
     List<Expression> key = core.distinct() ? cells() : core.groupBy();
-    var values = new ArrayList<>(routes.columns());
+    var values = new ArrayList<>(routing.columns());
     values.addAll(key);
-    int part = draft.addPart(values.size());
-    anchors.forEach(anchor -> anchor.leadTo(draft, part, values, forms));
+    int partition = builder.addPartition(values.size());
+    anchors.forEach(anchor -> anchor.mapTo(builder, partition, values, equality));
     List<Expression> conditions = conditions();
-    conditions.addAll(Terms.sameAsParameters(key, routes.columns().size() + 1));
-    draft.setRows(part, new Rows(Correlated.of(result(conditions), forms).sql(), identity.size()));
+    conditions.addAll(Terms.sameAsParameters(key, routing.columns().size() + 1));
+    builder.setRows(
+        partition,
+        new RowQuery(InSubqueryRewriter.of(result(conditions), equality).sql(), identity.size()));
   }
 
-  private Plan whole(String reason) {
+  private Plan fullPlan(String reason) {
     List<Anchor> anchors = anchors();
-    int part = draft.addPart(routes.columns().size());
-    anchors.forEach(anchor -> anchor.leadTo(draft, part, routes.columns(), forms));
-    touches.stream()
+    int partition = builder.addPartition(routing.columns().size());
+    anchors.forEach(anchor -> anchor.mapTo(builder, partition, routing.columns(), equality));
+    dependencies.stream()
         .flatMap(List::stream)
-        .filter(TableDependency::concernsAll)
-        .forEach(touch -> touch.addTo(draft, part));
-    Rows all = all();
-    draft.setRows(part, all);
-    return new Plan.Whole(draft.touched(), draft.parts(), all, routes.columns().size(), reason);
+        .filter(TableDependency::isUnbounded)
+        .forEach(dependency -> dependency.addTo(builder, partition));
+    RowQuery all = all();
+    builder.setRows(partition, all);
+    return new Plan.Full(
+        builder.tableProbes(), builder.partitions(), all, routing.columns().size(), reason);
   }
 
-  private Rows all() {
-    return new Rows(
+  private RowQuery all() {
+    return new RowQuery(
         result()
             .withOrderBy(shifted(select.orderBy(), identity.size()))
             .withLimit(select.limit())
@@ -263,21 +274,23 @@ final class CorePlanner {
         identity.size());
   }
 
-  /// All rows, in no order.
+  /// Returns the query for all rows, unordered.
   Select result() {
     return result(conditions());
   }
 
   private Select result(List<Expression> conditions) {
     Select.Plain plain =
-        core.withColumns(columns()).withFrom(Frame.from(frames)).withWhere(Terms.all(conditions));
+        core.withColumns(columns())
+            .withFrom(QueryBlock.from(blocks))
+            .withWhere(Terms.all(conditions));
     return new Select(plain);
   }
 
-  /// What is true of every row, with the routes as parameters.
+  /// Returns the conditions that every row satisfies, with the routing values as parameters.
   private List<Expression> conditions() {
-    var conditions = new ArrayList<>(frames.getFirst().where());
-    conditions.addAll(Terms.equalToParameters(routes.columns(), 1));
+    var conditions = new ArrayList<>(blocks.getFirst().where());
+    conditions.addAll(Terms.equalToParameters(routing.columns(), 1));
     return conditions;
   }
 
@@ -297,7 +310,7 @@ final class CorePlanner {
         .toList();
   }
 
-  /// Terms that are numbers of columns, when more columns stand in front.
+  /// Adjusts `ORDER BY` column numbers for `by` columns that were inserted in front.
   static List<OrderTerm> shifted(List<OrderTerm> terms, int by) {
     return terms.stream()
         .map(

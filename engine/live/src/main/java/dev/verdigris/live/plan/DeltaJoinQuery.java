@@ -17,187 +17,194 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Asks which rows of a frame meet a row of a table that stands behind a `LEFT JOIN` or in a
-/// subquery.
+/// Builds the query that finds which rows of a query block join with a written row of a table on the
+/// right side of a `LEFT JOIN` or in a subquery.
 ///
-/// The question joins that table with others, by inner joins only, so that SQLite can begin at the
-/// touched row. It may keep only conditions that hold for every combination of rows through which
-/// the touched row matters, and may leave out any of them: then it returns too much, which does no
-/// harm. `docs/live-queries.md` has the argument.
+/// The query uses only inner joins, so that SQLite can start at the written row. It may include only
+/// conditions that hold for every combination of rows through which the written row affects the
+/// result. It may omit any of them, in which case it returns a harmless superset.
+/// `docs/live-queries.md` gives the correctness argument.
 final class DeltaJoinQuery {
-  /// A condition that could be kept.
+  /// A candidate condition.
   ///
-  /// @param frame whose condition it is
-  /// @param on the nullable item whose partners it chooses; null if all rows fulfil it
-  private record Term(Expression condition, int frame, @Nullable Item on) {}
+  /// @param block the index of the query block that the condition belongs to
+  /// @param on the nullable item whose `ON` clause contains the condition; null if every row
+  ///     satisfies it
+  private record Term(Expression condition, int block, @Nullable FromItem on) {}
 
-  private final List<Frame> frames;
-  private final Item touched;
-  private final Occurrence occurrence;
-  private final Map<String, Item> included = new LinkedHashMap<>();
-  private final List<Term> offered = new ArrayList<>();
-  private final List<Expression> kept = new ArrayList<>();
+  private final List<QueryBlock> blocks;
+  private final FromItem touched;
+  private final TableOccurrence occurrence;
+  private final Map<String, FromItem> included = new LinkedHashMap<>();
+  private final List<Term> candidates = new ArrayList<>();
+  private final List<Expression> accepted = new ArrayList<>();
 
-  /// @param frames from the outermost to the one the table is in
-  /// @param links conditions between a frame and the next one
-  DeltaJoinQuery(List<Frame> frames, Item touched, Occurrence occurrence, List<Expression> links) {
-    this.frames = frames;
+  /// @param blocks the query blocks from the outermost to the one that contains the table
+  /// @param links the conditions that connect each block to the next
+  DeltaJoinQuery(
+      List<QueryBlock> blocks,
+      FromItem touched,
+      TableOccurrence occurrence,
+      List<Expression> links) {
+    this.blocks = blocks;
     this.touched = touched;
     this.occurrence = occurrence;
-    int last = frames.size() - 1;
-    links.forEach(link -> offered.add(new Term(link, last, null)));
+    int last = blocks.size() - 1;
+    links.forEach(link -> candidates.add(new Term(link, last, null)));
     for (int i = 0; i <= last; i++) {
-      Frame frame = frames.get(i);
-      for (Expression condition : frame.where()) {
-        offered.add(new Term(condition, i, null));
+      QueryBlock block = blocks.get(i);
+      for (Expression condition : block.where()) {
+        candidates.add(new Term(condition, i, null));
       }
-      for (Item item : frame.items()) {
+      for (FromItem item : block.items()) {
         if (!item.nullable()) {
           if (i > 0) {
             included.put(item.alias(), item);
           }
-          offer(item, i, null);
+          addCandidates(item, i, null);
         }
       }
     }
     include(touched, last);
   }
 
-  /// @param decisive sources of the outermost frame that what the touched row changes depends on
-  /// @param routes see [TableDependency#routed]
-  TableDependency touch(Set<String> decisive, List<Expression> routes) {
-    Frame top = frames.getFirst();
-    var anchors = new LinkedHashSet<Item>();
+  /// @param decisive the sources of the outermost block that determine which rows the written row
+  ///     affects
+  /// @param routingColumns see [TableDependency#routed]
+  TableDependency toDependency(Set<String> decisive, List<Expression> routingColumns) {
+    QueryBlock top = blocks.getFirst();
+    var anchors = new LinkedHashSet<FromItem>();
     decisive.forEach(alias -> anchors(top, alias, anchors, new HashSet<>()));
     anchors.forEach(item -> included.put(item.alias(), item));
-    keepAll();
+    acceptAll();
     Set<String> connected = connected();
     var key = new ArrayList<Expression>();
-    for (Item anchor : anchors) {
+    for (FromItem anchor : anchors) {
       if (!connected.contains(anchor.alias())) {
         return new TableDependency(
-            occurrence.table(), List.of(), question(List.of(), connected), null);
+            occurrence.table(), List.of(), buildLookup(List.of(), connected), null);
       }
       anchor.occurrences().forEach(one -> key.addAll(one.key()));
     }
-    var routedKey = new ArrayList<>(routes);
+    var routedKey = new ArrayList<>(routingColumns);
     routedKey.addAll(key);
-    boolean knowsRoutes =
-        !routes.isEmpty() && connected.containsAll(Terms.sources(routes.toArray(Node[]::new)));
+    boolean reachesRoutingColumns =
+        !routingColumns.isEmpty()
+            && connected.containsAll(Terms.sources(routingColumns.toArray(Node[]::new)));
     return new TableDependency(
         occurrence.table(),
         key,
-        question(key, connected),
-        knowsRoutes ? question(routedKey, connected) : null);
+        buildLookup(key, connected),
+        reachesRoutingColumns ? buildLookup(routedKey, connected) : null);
   }
 
-  /// The items that are never without a row and decide which row a nullable item has.
-  private static void anchors(Frame top, String alias, Set<Item> into, Set<String> seen) {
-    Item item = top.find(alias);
+  /// Collects the non-nullable items that determine which row a nullable item joins with.
+  private static void anchors(QueryBlock top, String alias, Set<FromItem> into, Set<String> seen) {
+    FromItem item = top.find(alias);
     if (item == null || !seen.add(alias)) {
       return;
     }
     if (item.source() instanceof Source.Function function) {
-      Terms.sources(function).forEach(below -> anchors(top, below, into, seen));
+      Terms.sources(function).forEach(child -> anchors(top, child, into, seen));
     } else if (!item.nullable()) {
       into.add(item);
     }
     if (item.nullable()) {
       Terms.sources(item.on().toArray(Node[]::new))
-          .forEach(below -> anchors(top, below, into, seen));
+          .forEach(child -> anchors(top, child, into, seen));
     }
   }
 
-  private void include(Item item, int frame) {
+  private void include(FromItem item, int block) {
     if (included.put(item.alias(), item) == null && item.nullable()) {
-      offer(item, frame, item);
+      addCandidates(item, block, item);
     }
   }
 
-  private void offer(Item item, int frame, @Nullable Item on) {
-    item.on().forEach(condition -> offered.add(new Term(condition, frame, on)));
+  private void addCandidates(FromItem item, int block, @Nullable FromItem on) {
+    item.on().forEach(condition -> candidates.add(new Term(condition, block, on)));
   }
 
-  /// Keeps what may be kept. A condition can bring in a nullable item, whose own conditions are
-  /// then offered too, and which others may speak of.
-  private void keepAll() {
+  /// Accepts every usable condition, iterating to a fixed point. A condition can pull in a nullable
+  /// item. That item's own conditions then become candidates, and other conditions may refer to it.
+  private void acceptAll() {
     int before;
     do {
       before = included.size();
-      List<Term> round = List.copyOf(offered);
-      offered.clear();
-      round.stream().filter(term -> !keep(term)).forEach(offered::add);
+      List<Term> round = List.copyOf(candidates);
+      candidates.clear();
+      round.stream().filter(term -> !tryAccept(term)).forEach(candidates::add);
     } while (included.size() > before);
   }
 
-  private boolean keep(Term term) {
+  private boolean tryAccept(Term term) {
     if (Terms.hasSubquery(term.condition())) {
       return false;
     }
-    Set<String> required = Terms.required(term.condition());
-    var more = new LinkedHashMap<Item, Integer>();
+    Set<String> required = Terms.nullRejected(term.condition());
+    var pulledIn = new LinkedHashMap<FromItem, Integer>();
     for (String alias : Terms.sources(term.condition())) {
-      int frame = frameOf(alias);
-      Item item = frame < 0 ? null : frames.get(frame).find(alias);
+      int block = blockOf(alias);
+      FromItem item = block < 0 ? null : blocks.get(block).find(alias);
       if (item == null) {
         return false;
       }
       boolean own = term.on() != null && term.on().alias().equals(alias);
       if (item.nullable() && !own) {
-        // Where the row is missing the condition must fail, or rows without it count too.
-        if (term.on() == null && frame == term.frame() || !required.contains(alias)) {
+        // The condition must reject a missing row; otherwise NULL-extended rows also qualify.
+        if (term.on() == null && block == term.block() || !required.contains(alias)) {
           return false;
         }
-        more.put(item, frame);
+        pulledIn.put(item, block);
       } else if (!included.containsKey(alias)) {
         return false;
       }
     }
-    more.forEach(this::include);
-    kept.add(term.condition());
+    pulledIn.forEach(this::include);
+    accepted.add(term.condition());
     return true;
   }
 
-  private int frameOf(String alias) {
-    return IntStream.range(0, frames.size())
-        .filter(i -> frames.get(i).find(alias) != null)
+  private int blockOf(String alias) {
+    return IntStream.range(0, blocks.size())
+        .filter(i -> blocks.get(i).find(alias) != null)
         .findFirst()
         .orElse(-1);
   }
 
-  /// What can be reached from the touched row by equalities.
+  /// Returns the sources that are reachable from the written row through equalities.
   private Set<String> connected() {
     var reached = new HashSet<String>();
     reached.add(touched.alias());
-    boolean more = true;
-    while (more) {
-      more = false;
-      for (Expression condition : kept) {
+    boolean changed = true;
+    while (changed) {
+      changed = false;
+      for (Expression condition : accepted) {
         Set<String> sources = Terms.sources(condition);
         if (Terms.isEquality(condition) && sources.stream().anyMatch(reached::contains)) {
-          sources.removeIf(alias -> isWaiting(alias, reached));
-          more |= reached.addAll(sources);
+          sources.removeIf(alias -> hasUnboundArguments(alias, reached));
+          changed |= reached.addAll(sources);
         }
       }
-      for (Item item : included.values()) {
-        if (item.isFunction() && !isWaiting(item.alias(), reached)) {
-          more |= reached.add(item.alias());
+      for (FromItem item : included.values()) {
+        if (item.isFunction() && !hasUnboundArguments(item.alias(), reached)) {
+          changed |= reached.add(item.alias());
         }
       }
     }
     return reached;
   }
 
-  /// A function can only be asked when its arguments are known.
-  private boolean isWaiting(String alias, Set<String> reached) {
-    Item item = included.get(alias);
+  /// Returns whether the item is a table function whose arguments are not reachable yet.
+  private boolean hasUnboundArguments(String alias, Set<String> reached) {
+    FromItem item = included.get(alias);
     return item != null && item.isFunction() && !reached.containsAll(Terms.sources(item.source()));
   }
 
-  private Select question(List<Expression> key, Set<String> connected) {
+  private Select buildLookup(List<Expression> key, Set<String> connected) {
     var sources = new ArrayList<Source>();
-    for (Frame frame : frames) {
-      for (Item item : frame.items()) {
+    for (QueryBlock block : blocks) {
+      for (FromItem item : block.items()) {
         if (included.containsKey(item.alias()) && connected.contains(item.alias())) {
           sources.add(item.source());
         }
@@ -205,7 +212,7 @@ final class DeltaJoinQuery {
     }
     var conditions =
         new ArrayList<>(
-            kept.stream()
+            accepted.stream()
                 .filter(condition -> connected.containsAll(Terms.sources(condition)))
                 .toList());
     conditions.addAll(Terms.equalToParameters(occurrence.key(), 1));
@@ -217,6 +224,6 @@ final class DeltaJoinQuery {
                 .map(source -> new Join(Join.Kind.INNER, source, null))
                 .toList(),
             Span.MADE);
-    return Terms.question(key, new Select.Plain(List.of(), from, Terms.all(conditions)));
+    return Terms.lookupQuery(key, new Select.Plain(List.of(), from, Terms.all(conditions)));
   }
 }

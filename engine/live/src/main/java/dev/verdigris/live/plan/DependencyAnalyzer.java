@@ -7,38 +7,46 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Finds for each use of a table in a query how its rows lead to the rows of the query's [Frame].
+/// Determines, for each use of a table in a query, how its rows map to the rows of the query's
+/// [QueryBlock].
 ///
-/// A row of an inner join is known by the keys of its tables, so a touched row leads to itself.
-/// What stands behind a `LEFT JOIN` or in a subquery changes rows that it does not identify: those
-/// that it meets. The question for them is made by [DeltaJoinQuery].
+/// A row of an inner join is identified by the keys of its tables, so a written row maps to its own
+/// key. A table on the right side of a `LEFT JOIN` or in a subquery affects rows that it does not
+/// identify, namely those it joins with. [DeltaJoinQuery] builds the query that finds them.
 final class DependencyAnalyzer {
   private DependencyAnalyzer() {}
 
-  /// @param computed everything else that is computed from the rows of the frame
-  /// @param routes columns of the frame
-  /// @throws NotIncrementalException if a subquery has something that cannot be followed
+  /// @param computed all other expressions that are computed from the rows of the block
+  /// @param routingColumns columns of the block
+  /// @throws NotIncrementalException if a subquery uses an unsupported construct
   static List<TableDependency> of(
-      Frame frame, List<? extends Node> computed, List<Expression> routes, Qualified query) {
+      QueryBlock block,
+      List<? extends Node> computed,
+      List<Expression> routingColumns,
+      Qualified query) {
     var found = new ArrayList<TableDependency>();
-    for (Item item : frame.items()) {
-      for (Occurrence occurrence : item.occurrences()) {
+    for (FromItem item : block.items()) {
+      for (TableOccurrence occurrence : item.occurrences()) {
         found.add(
             item.nullable()
-                ? behindOuterJoin(frame, item, occurrence, routes)
-                : TableDependency.ofItself(occurrence));
+                ? forOuterJoin(block, item, occurrence, routingColumns)
+                : TableDependency.byOwnKey(occurrence));
       }
     }
-    var subqueries = new Subqueries(query, frame, routes, found::add);
-    subqueries.of(frame);
-    computed.forEach(subqueries::in);
+    var subqueries = new SubqueryAnalyzer(query, block, routingColumns, found::add);
+    subqueries.analyzeConditions(block);
+    computed.forEach(subqueries::analyze);
     return found;
   }
 
-  private static TableDependency behindOuterJoin(
-      Frame frame, Item item, Occurrence occurrence, List<Expression> routes) {
-    Set<String> met = Terms.sources(item.on().toArray(Node[]::new));
-    met.remove(item.alias());
-    return new DeltaJoinQuery(List.of(frame), item, occurrence, List.of()).touch(met, routes);
+  private static TableDependency forOuterJoin(
+      QueryBlock block,
+      FromItem item,
+      TableOccurrence occurrence,
+      List<Expression> routingColumns) {
+    Set<String> joinedSources = Terms.sources(item.on().toArray(Node[]::new));
+    joinedSources.remove(item.alias());
+    return new DeltaJoinQuery(List.of(block), item, occurrence, List.of())
+        .toDependency(joinedSources, routingColumns);
   }
 }

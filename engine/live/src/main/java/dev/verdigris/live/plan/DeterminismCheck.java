@@ -3,34 +3,34 @@ package dev.verdigris.live.plan;
 import dev.verdigris.sql.Node;
 import dev.verdigris.sql.NonDeterministicTerm;
 
-/// Refuses queries whose result changes by itself: no write tells of that.
+/// Rejects queries whose result can change without a write to their tables, because a live query
+/// cannot detect such a change.
 final class DeterminismCheck {
   private DeterminismCheck() {}
 
-  /// @throws QueryRefused if it is such a query
+  /// @throws NonDeterministicQueryException if the query is non-deterministic
   static void check(Node query) {
-    for (NonDeterministicTerm part : NonDeterministicTerm.in(query)) {
-      switch (part.cause()) {
+    for (NonDeterministicTerm term : NonDeterministicTerm.in(query)) {
+      switch (term.cause()) {
         case CHANCE ->
-            throw new QueryRefused(
-                part.text()
-                    + " gives another result each "
-                    + "time: a live query has to have one result; order and choose rows by "
-                    + "their columns");
+            throw new NonDeterministicQueryException(
+                term.text()
+                    + " is non-deterministic and cannot be used in a live query: order and filter"
+                    + " rows by their columns instead");
         case CONNECTION ->
-            throw new QueryRefused(
-                part.text() + " tells of a connection, and a live query has none");
+            throw new NonDeterministicQueryException(
+                term.text()
+                    + " depends on the state of a connection and cannot be used in a live query");
         case TIME ->
-            throw new QueryRefused(
-                part.text()
-                    + " changes without a write, which "
-                    + "a live query cannot notice: give the time as a parameter, and subscribe "
-                    + "anew when it has passed");
+            throw new NonDeterministicQueryException(
+                term.text()
+                    + " changes without a write, which a live query cannot detect: pass the time as"
+                    + " a parameter, and subscribe again when it is out of date");
         case WRITES ->
-            throw new QueryRefused(
-                part.text()
-                    + " changes with every write of "
-                    + "the node, whatever it writes: ask for it with a plain query");
+            throw new NonDeterministicQueryException(
+                term.text()
+                    + " changes with every write to any table on the node: use an ordinary query"
+                    + " instead");
         case NODE -> {}
       }
     }

@@ -12,26 +12,26 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Knows of which values equal ones are the same.
+/// Determines for which expressions values that compare equal are also identical.
 ///
-/// SQLite groups what is equal and shows one of it. With a collation `a` and `A` may be equal, and
-/// 1 equals 1.0, so that which one is shown depends on the order of the rows; then a group cannot
-/// be looked at by itself.
+/// SQLite groups equal values and returns one of them. Under a collation `a` may equal `A`, and 1
+/// equals 1.0, so the returned value can depend on row order. Such a group cannot be evaluated on
+/// its own.
 ///
 /// Sources: sqlite.org/datatype3.html, sections 3, 4 and 7.
 final class EqualityAnalysis {
-  /// In which forms a value that is a number can come.
-  enum Numbers {
-    /// It is never a number.
+  /// The storage classes in which an expression can return a number.
+  enum NumericForm {
+    /// The value is never a number.
     NONE,
-    /// As an INTEGER if it is a whole number.
-    WHOLE_AS_INTEGER,
-    /// Always as a REAL.
+    /// Integral values are always INTEGER.
+    INTEGRAL_AS_INTEGER,
+    /// Numbers are always REAL.
     AS_REAL,
-    /// Nobody knows.
+    /// The storage class is unknown or varies.
     MIXED;
 
-    private Numbers or(Numbers other) {
+    private NumericForm or(NumericForm other) {
       return this == NONE || this == other ? other : other == NONE ? this : MIXED;
     }
   }
@@ -42,7 +42,7 @@ final class EqualityAnalysis {
     this.query = query;
   }
 
-  /// Whether it is a column that has a value in every row of every join.
+  /// Returns whether the expression is a `NOT NULL` column that no outer join can make NULL.
   boolean isNeverNull(Expression value) {
     Catalog.Column column = column(value);
     return column != null
@@ -50,23 +50,24 @@ final class EqualityAnalysis {
         && Terms.sources(value).stream().noneMatch(query.outer()::contains);
   }
 
-  /// Whether values that are equal are the same.
+  /// Returns whether equal values of the expression are always identical.
   boolean isExact(Expression value) {
-    return isBinary(value) && numbers(value) != Numbers.MIXED;
+    return isBinary(value) && numericForm(value) != NumericForm.MIXED;
   }
 
-  /// Whether values of any of these that are equal are the same.
+  /// Returns whether equal values of any of these expressions are always identical.
   boolean areExact(List<Expression> values) {
-    return values.stream().allMatch(this::isBinary) && numbers(values) != Numbers.MIXED;
+    return values.stream().allMatch(this::isBinary) && numericForm(values) != NumericForm.MIXED;
   }
 
-  /// The affinity that all of these columns have; null if they differ or are something else.
-  @Nullable Affinity common(List<Expression> values) {
+  /// Returns the affinity that all of these columns share, or null if they differ or are not all
+  /// columns.
+  @Nullable Affinity commonAffinity(List<Expression> values) {
     Affinity first = affinity(values.getFirst());
     return values.stream().allMatch(value -> affinity(value) == first) ? first : null;
   }
 
-  /// Whether it is a whole number if it is a number.
+  /// Returns whether the expression is an integer whenever it is a number.
   boolean isInteger(Expression value) {
     return switch (value) {
       case Expression.Column column -> affinity(column) == Affinity.INTEGER;
@@ -103,7 +104,7 @@ final class EqualityAnalysis {
     };
   }
 
-  /// The affinity that a column of a table has; null if this is something else.
+  /// Returns the affinity of a table column, or null for any other expression.
   @Nullable Affinity affinity(Expression value) {
     Catalog.Column column = column(value);
     return column == null ? null : column.affinity();
@@ -117,7 +118,7 @@ final class EqualityAnalysis {
     return table == null ? null : table.find(column.name().text());
   }
 
-  /// Whether texts of the value are compared byte by byte.
+  /// Returns whether text values of the expression are compared byte by byte.
   boolean isBinary(Expression value) {
     return switch (value) {
       case Expression.Column _ -> {
@@ -134,74 +135,74 @@ final class EqualityAnalysis {
   private static boolean hasCollation(Node node) {
     var found = new boolean[1];
     node.walk(
-        below -> {
+        child -> {
           found[0] |=
-              below instanceof Expression.Collate collate && !collate.collation().is("BINARY");
-          return !found[0] && !(below instanceof Select);
+              child instanceof Expression.Collate collate && !collate.collation().is("BINARY");
+          return !found[0] && !(child instanceof Select);
         });
     return found[0];
   }
 
-  private Numbers numbers(Expression value) {
+  private NumericForm numericForm(Expression value) {
     return switch (value) {
       case Expression.Column _ -> {
         Affinity affinity = affinity(value);
         yield affinity == null
-            ? Numbers.MIXED
+            ? NumericForm.MIXED
             : switch (affinity) {
-              case TEXT -> Numbers.NONE;
-              case INTEGER, NUMERIC -> Numbers.WHOLE_AS_INTEGER;
-              case REAL -> Numbers.AS_REAL;
-              case NONE -> Numbers.MIXED;
+              case TEXT -> NumericForm.NONE;
+              case INTEGER, NUMERIC -> NumericForm.INTEGRAL_AS_INTEGER;
+              case REAL -> NumericForm.AS_REAL;
+              case NONE -> NumericForm.MIXED;
             };
       }
       case Expression.Literal literal ->
           switch (literal.kind()) {
-            case NULL, TEXT, BLOB -> Numbers.NONE;
-            case INTEGER -> Numbers.WHOLE_AS_INTEGER;
-            case REAL -> Numbers.MIXED;
+            case NULL, TEXT, BLOB -> NumericForm.NONE;
+            case INTEGER -> NumericForm.INTEGRAL_AS_INTEGER;
+            case REAL -> NumericForm.MIXED;
           };
-      case Expression.Collate collate -> numbers(collate.left());
+      case Expression.Collate collate -> numericForm(collate.left());
       case Expression.Cast cast ->
           switch (Affinity.of(cast.type())) {
-            case TEXT -> Numbers.NONE;
-            case INTEGER -> Numbers.WHOLE_AS_INTEGER;
-            case REAL -> Numbers.AS_REAL;
-            case NUMERIC, NONE -> Numbers.MIXED;
+            case TEXT -> NumericForm.NONE;
+            case INTEGER -> NumericForm.INTEGRAL_AS_INTEGER;
+            case REAL -> NumericForm.AS_REAL;
+            case NUMERIC, NONE -> NumericForm.MIXED;
           };
-      case Expression.Binary(_, var operator, _, _) -> numbers(operator);
+      case Expression.Binary(_, var operator, _, _) -> numericForm(operator);
       case Expression.Unary(var operator, var operand, _) ->
           switch (operator) {
-            case NOT, BIT_NOT -> Numbers.WHOLE_AS_INTEGER;
-            case PLUS -> numbers(operand);
-            case MINUS -> Numbers.MIXED;
+            case NOT, BIT_NOT -> NumericForm.INTEGRAL_AS_INTEGER;
+            case PLUS -> numericForm(operand);
+            case MINUS -> NumericForm.MIXED;
           };
-      case Expression.Case choice -> numbers(results(choice));
-      case Expression.Call call -> numbers(call);
+      case Expression.Case choice -> numericForm(results(choice));
+      case Expression.Call call -> numericForm(call);
       case Expression.Like _,
           Expression.Between _,
           Expression.InList _,
           Expression.InSelect _,
           Expression.InTable _,
           Expression.Exists _ ->
-          Numbers.WHOLE_AS_INTEGER;
+          NumericForm.INTEGRAL_AS_INTEGER;
       case Expression.Subquery subquery -> {
         Select select = subquery.select();
         yield select.arms().isEmpty()
                 && select.core() instanceof Select.Plain plain
                 && plain.columns().getFirst() instanceof ResultColumn.Single single
-            ? numbers(single.expression())
-            : Numbers.MIXED;
+            ? numericForm(single.expression())
+            : NumericForm.MIXED;
       }
       case Expression.CurrentTime _, Expression.Parameter _, Expression.Row _, Expression.Raise _ ->
-          Numbers.MIXED;
+          NumericForm.MIXED;
     };
   }
 
-  private static Numbers numbers(BinaryOperator operator) {
+  private static NumericForm numericForm(BinaryOperator operator) {
     return switch (operator) {
-      case CONCAT, JSON -> Numbers.NONE;
-      case PLUS, MINUS, TIMES, DIVIDE, REMAINDER, JSON_VALUE -> Numbers.MIXED;
+      case CONCAT, JSON -> NumericForm.NONE;
+      case PLUS, MINUS, TIMES, DIVIDE, REMAINDER, JSON_VALUE -> NumericForm.MIXED;
       case OR,
           AND,
           EQUAL,
@@ -216,11 +217,11 @@ final class EqualityAnalysis {
           BIT_OR,
           SHIFT_LEFT,
           SHIFT_RIGHT ->
-          Numbers.WHOLE_AS_INTEGER;
+          NumericForm.INTEGRAL_AS_INTEGER;
     };
   }
 
-  private Numbers numbers(Expression.Call call) {
+  private NumericForm numericForm(Expression.Call call) {
     return switch (call.function().folded()) {
       case "lower",
           "upper",
@@ -249,7 +250,7 @@ final class EqualityAnalysis {
           "string_agg",
           "json_group_array",
           "json_group_object" ->
-          Numbers.NONE;
+          NumericForm.NONE;
       case "length",
           "instr",
           "unicode",
@@ -257,16 +258,16 @@ final class EqualityAnalysis {
           "json_array_length",
           "octet_length",
           "count" ->
-          Numbers.WHOLE_AS_INTEGER;
-      case "coalesce", "ifnull" -> numbers(call.arguments());
-      case "min", "max" -> numbers(call.arguments());
-      case "nullif" -> numbers(call.arguments().getFirst());
-      default -> Numbers.MIXED;
+          NumericForm.INTEGRAL_AS_INTEGER;
+      case "coalesce", "ifnull" -> numericForm(call.arguments());
+      case "min", "max" -> numericForm(call.arguments());
+      case "nullif" -> numericForm(call.arguments().getFirst());
+      default -> NumericForm.MIXED;
     };
   }
 
-  private Numbers numbers(Collection<Expression> values) {
-    return values.stream().map(this::numbers).reduce(Numbers.NONE, Numbers::or);
+  private NumericForm numericForm(Collection<Expression> values) {
+    return values.stream().map(this::numericForm).reduce(NumericForm.NONE, NumericForm::or);
   }
 
   private static List<Expression> results(Expression.Case choice) {

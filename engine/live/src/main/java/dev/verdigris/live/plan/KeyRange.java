@@ -7,20 +7,21 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The whole numbers that a key may begin with, both ends included, for its row to be in a result.
-/// A row outside is passed over without asking the database.
+/// The inclusive range of integers that the first key column must be in for a row to appear in a
+/// result. Rows outside the range are skipped without a database query.
 public record KeyRange(long first, long last) {
   public static final KeyRange ALL = new KeyRange(Long.MIN_VALUE, Long.MAX_VALUE);
 
-  /// What comparisons with literals, which every row of the frame fulfils, say of a column.
-  static KeyRange of(Expression column, Frame frame, EqualityAnalysis forms) {
+  /// Derives a column's range from the comparisons with literals that every row of the block
+  /// satisfies.
+  static KeyRange of(Expression column, QueryBlock block, EqualityAnalysis equality) {
     KeyRange range = ALL;
-    if (!RoutingPredicates.isStored(column, frame)) {
+    if (!RoutingPredicates.isTableColumn(column, block)) {
       return range;
     }
     Function<Expression, @Nullable Long> value =
-        literal -> RoutingPredicates.whole(literal, column, forms);
-    for (Expression condition : frame.where()) {
+        literal -> RoutingPredicates.integerLiteral(literal, column, equality);
+    for (Expression condition : block.where()) {
       if (condition instanceof Expression.Between(var left, var not, var low, var high, _)
           && !not
           && left.equals(column)) {
@@ -39,8 +40,9 @@ public record KeyRange(long first, long last) {
     return range;
   }
 
-  /// The least range that [may hold][#mayHold] all these keys, of which there is at least one.
-  public static KeyRange around(Collection<List<SqlValue>> keys) {
+  /// Returns the smallest range that [may contain][#mayContain] all of these keys. There must be at
+  /// least one key.
+  public static KeyRange enclosing(Collection<List<SqlValue>> keys) {
     long first = Long.MAX_VALUE;
     long last = Long.MIN_VALUE;
     for (List<SqlValue> key : keys) {
@@ -53,25 +55,26 @@ public record KeyRange(long first, long last) {
     return new KeyRange(first, last);
   }
 
-  /// Outside of which a row leads none of these probes anywhere.
+  /// Returns the range outside of which a row matches none of these probes.
   public static KeyRange ofProbes(List<Probe> probes) {
     long first = Long.MAX_VALUE;
     long last = Long.MIN_VALUE;
     for (Probe probe : probes) {
-      KeyRange range = probe instanceof Probe.Same(_, var own) ? own : ALL;
+      KeyRange range = probe instanceof Probe.SameKey(_, var probeRange) ? probeRange : ALL;
       first = Math.min(first, range.first);
       last = Math.max(last, range.last);
     }
     return new KeyRange(first, last);
   }
 
-  /// Whether it [may hold][#mayHold] one of the keys that the other is [around][#around].
-  public boolean mayHoldAnyOf(KeyRange keys) {
+  /// Returns whether this range overlaps a range that [#enclosing] returned.
+  public boolean overlaps(KeyRange keys) {
     return first <= keys.last && keys.first <= last;
   }
 
-  /// Of a key that begins with anything but a whole number only SQLite can tell.
-  public boolean mayHold(List<SqlValue> key) {
+  /// Returns whether the key may be in the range. This is always true if the key does not start with
+  /// an integer, because only SQLite can compare it.
+  public boolean mayContain(List<SqlValue> key) {
     return !(key.getFirst() instanceof SqlValue.Int(long number))
         || first <= number && number <= last;
   }

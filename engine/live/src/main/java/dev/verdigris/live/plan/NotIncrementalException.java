@@ -1,11 +1,11 @@
 package dev.verdigris.live.plan;
 
-/// Says that changes of a query, or of a part of one, cannot be found from keys. Unchecked, as it
-/// passes through a [dev.verdigris.sql.Rewriter]; it never leaves this package.
+/// Thrown when a query, or part of one, cannot be evaluated incrementally. It is unchecked because
+/// it passes through a [dev.verdigris.sql.Rewriter]. It never leaves this package.
 final class NotIncrementalException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /// @param reason for people, as what the query does
+  /// @param reason describes the unsupported construct to users
   NotIncrementalException(String reason) {
     super(reason, null, false, false);
   }

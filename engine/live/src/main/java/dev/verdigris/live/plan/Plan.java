@@ -3,58 +3,64 @@ package dev.verdigris.live.plan;
 import java.util.List;
 import java.util.SortedMap;
 
-/// How changes in the results of one shape of query are found.
+/// Describes how changes are computed for the results of one query template.
 ///
-/// A result falls into *parts*, each with a key: the rows that come from one row of a table, say,
-/// or one group. Rows that were touched lead, through [Probe]s, to the keys of the parts they can
-/// have changed; what a part holds before and after tells what has changed in it.
+/// A result is divided into *partitions*. Each key of a partition selects one slice, such as the
+/// rows derived from one table row, or one group. [Probe]s map written rows to the keys of the
+/// slices that they may have changed. Comparing a slice before and after the write yields its
+/// changes.
 ///
-/// Queries that differ only in the literal a column must equal share a plan: those literals are the
-/// *routes*. Every key of a part that has rows begins with them, and they are `?1`, `?2`, ... of
-/// its SQL, so that one look at a touched row finds whom it concerns.
+/// Queries that differ only in the literals that columns must equal share a plan. Those literals are
+/// the *routing values*. They are the first components of every key of a partition that has rows,
+/// and `?1`, `?2`, ... in its SQL, so one lookup for a written row finds the affected queries.
 ///
-/// To find what has changed between two snapshots:
-/// 1. For every touched row ask the [#touched] probes of its table, in both snapshots, and collect
-///    the keys they return.
-/// 2. Take [#parts] in their order. Ask the onward probes of each for every key collected, again in
-///    both snapshots; they lead to later parts only.
-/// 3. Of parts that have rows, drop the keys whose routes nobody has subscribed to.
-/// 4. The rows of the remaining keys, before and after, are all that can differ.
+/// To compute the changes between two snapshots:
+/// 1. For every written row, run the [#tableProbes] of its table in both snapshots and collect the
+/// keys they return.
+/// 2. Process the [#partitions] in order. For every collected key, run the partition's onward probes
+/// in both snapshots. They map only to later partitions.
+/// 3. In partitions that have rows, drop the keys whose routing values have no subscribers.
+/// 4. Only the rows of the remaining keys can differ between the snapshots.
 ///
-/// Plans are values: equal plans are the same shape.
+/// Plans are values: queries with equal plans have the same template.
 public sealed interface Plan {
-  /// By the name of a table in the schema, one probe for each time the query uses it. They take
-  /// the values of the primary key, in its order. Rows of other tables do not matter.
-  SortedMap<String, List<Probe>> touched();
+  /// Returns the probes of each table, by its name in the schema, with one probe per use of the
+  /// table. A probe takes the primary key values in key order. Rows of other tables do not affect
+  /// the result.
+  SortedMap<String, List<Probe>> tableProbes();
 
-  List<ResultPartition> parts();
+  List<ResultPartition> partitions();
 
-  /// The whole result, in the order that was asked for; its parameters are the routes.
-  Rows all();
+  /// Returns the query for the full result, in the requested order. Its parameters are the routing
+  /// values.
+  RowQuery all();
 
-  /// How many routes there are.
-  int routes();
+  /// Returns the number of routing values.
+  int routingValueCount();
 
-  /// Each part is looked at by itself.
+  /// A plan for incremental evaluation, in which each slice is evaluated on its own.
   ///
-  /// A row may belong to several parts, and then it is returned for each of them. Its identity
-  /// occurs once in the whole result.
+  /// A row may belong to several slices, and is then returned for each of them. Its identity is
+  /// unique in the full result.
   record Keyed(
-      SortedMap<String, List<Probe>> touched, List<ResultPartition> parts, Rows all, int routes)
+      SortedMap<String, List<Probe>> tableProbes,
+      List<ResultPartition> partitions,
+      RowQuery all,
+      int routingValueCount)
       implements Plan {}
 
-  /// Whatever matters changes the result as a whole: the only part with rows is all of it, and
-  /// has no key but the routes.
+  /// A plan for full re-evaluation. The only partition with rows is the entire result, and its key
+  /// consists of the routing values.
   ///
-  /// The result must be run again and compared with what it was. An identity may occur more than
-  /// once in it; rows of the same identity are then told apart by their cells.
+  /// The query must be run again and compared with its previous result. An identity may occur more
+  /// than once; such rows are distinguished by their cells.
   ///
-  /// @param reason why it cannot be taken in parts, to be shown to people
-  record Whole(
-      SortedMap<String, List<Probe>> touched,
-      List<ResultPartition> parts,
-      Rows all,
-      int routes,
+  /// @param reason explains to users why the result cannot be partitioned
+  record Full(
+      SortedMap<String, List<Probe>> tableProbes,
+      List<ResultPartition> partitions,
+      RowQuery all,
+      int routingValueCount,
       String reason)
       implements Plan {}
 }

@@ -8,81 +8,84 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides how the changes of a query are found. `docs/live-queries.md` argues why its plans miss
-/// nothing.
+/// Decides how the changes of a query are computed. `docs/live-queries.md` explains why its plans
+/// miss no change.
 public final class Planner {
   private Planner() {}
 
-  /// @param sql one `SELECT` without parameters, which SQLite can compile
-  /// @param catalog all tables that the query reads; a change in others is not looked at
-  /// @throws dev.verdigris.sql.MalformedSql if it cannot be read
-  /// @throws QueryRefused if its result changes by itself
-  public static Planned plan(String sql, Catalog catalog, Scans scans) {
+  /// @param sql a single `SELECT` without parameters that SQLite can compile
+  /// @param catalog all tables that the query reads; changes to other tables are ignored
+  /// @throws dev.verdigris.sql.MalformedSql if the query cannot be parsed
+  /// @throws NonDeterministicQueryException if its result can change without a write
+  public static BoundPlan plan(String sql, Catalog catalog, FullScanDetector scanDetector) {
     Select select = Sql.parseSelect(sql);
     DeterminismCheck.check(select);
     try {
       Qualified qualified = Qualifier.qualify(select, catalog);
-      Planned planned =
+      BoundPlan planned =
           select.arms().isEmpty() ? CorePlanner.plan(qualified) : CompoundPlanner.plan(qualified);
-      String scanned = scanned(planned.plan(), scans);
+      String scanned = findFullScan(planned.plan(), scanDetector);
       return scanned == null
           ? planned
-          : new Planned(unasked(planned.plan(), qualified, scanned, catalog), List.of());
-    } catch (NotIncrementalException why) {
-      return new Planned(whole(new Rows(sql, 0), catalog, why.reason()), List.of());
+          : new BoundPlan(
+              fullPlanWithoutProbes(planned.plan(), qualified, scanned, catalog), List.of());
+    } catch (NotIncrementalException failure) {
+      return new BoundPlan(fullPlan(new RowQuery(sql, 0), catalog, failure.reason()), List.of());
     }
   }
 
-  /// The alias of a table that questions of the plan would read as a whole, each time they are
-  /// asked; null if there is none.
-  private static @Nullable String scanned(Plan plan, Scans scans) {
+  /// Returns the alias of a table that one of the plan's lookups would scan in full on every run, or
+  /// null if there is none.
+  private static @Nullable String findFullScan(Plan plan, FullScanDetector scanDetector) {
     Stream<Probe> probes =
         Stream.concat(
-            plan.touched().values().stream().flatMap(List::stream),
-            plan.parts().stream().flatMap(part -> part.onward().stream()));
-    Stream<String> questions =
+            plan.tableProbes().values().stream().flatMap(List::stream),
+            plan.partitions().stream().flatMap(partition -> partition.onward().stream()));
+    Stream<String> lookups =
         probes.<String>mapMulti(
             (probe, into) -> {
-              if (probe instanceof Probe.Ask(String question, _)) {
-                into.accept(question);
+              if (probe instanceof Probe.Lookup(String lookup, _)) {
+                into.accept(lookup);
               }
             });
     Stream<String> rows =
-        plan instanceof Plan.Whole
+        plan instanceof Plan.Full
             ? Stream.of()
-            : plan.parts().stream()
+            : plan.partitions().stream()
                 .map(ResultPartition::rows)
                 .filter(Objects::nonNull)
-                .map(Rows::sql);
-    return Stream.concat(questions, rows)
-        .map(scans::scanned)
+                .map(RowQuery::sql);
+    return Stream.concat(lookups, rows)
+        .map(scanDetector::scannedTable)
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);
   }
 
-  /// The query run again without asking first, as the answers would cost as much.
-  private static Plan unasked(Plan plan, Qualified query, String scanned, Catalog catalog) {
+  /// Returns a plan that re-evaluates the query without probing first, because the probes would cost
+  /// as much as the query.
+  private static Plan fullPlanWithoutProbes(
+      Plan plan, Qualified query, String scanned, Catalog catalog) {
     Catalog.Table table = query.tables().get(scanned);
     String reason =
-        plan instanceof Plan.Whole whole
-            ? whole.reason()
-            : "no index leads to the rows of "
+        plan instanceof Plan.Full full
+            ? full.reason()
+            : "there is no index to find the rows of "
                 + (table == null ? "a subquery" : table.name())
-                + " that a change concerns";
-    Rows all =
+                + " that a change affects";
+    RowQuery all =
         query.select().arms().isEmpty()
             ? CorePlanner.all(query)
-            : new Rows(query.select().sql(), 0);
-    return whole(all, catalog, reason);
+            : new RowQuery(query.select().sql(), 0);
+    return fullPlan(all, catalog, reason);
   }
 
-  /// Any change of its tables concerns all of it.
-  private static Plan whole(Rows all, Catalog catalog, String reason) {
-    var draft = new PlanDraft();
-    int part = draft.addPart(0);
-    draft.setRows(part, all);
-    catalog.names().forEach(table -> draft.addTouched(table, new Probe.Always(part)));
-    return new Plan.Whole(draft.touched(), draft.parts(), all, 0, reason);
+  /// Returns a plan in which any change to the query's tables triggers a full re-evaluation.
+  private static Plan fullPlan(RowQuery all, Catalog catalog, String reason) {
+    var builder = new PlanBuilder();
+    int partition = builder.addPartition(0);
+    builder.setRows(partition, all);
+    catalog.names().forEach(table -> builder.addTableProbe(table, new Probe.Always(partition)));
+    return new Plan.Full(builder.tableProbes(), builder.partitions(), all, 0, reason);
   }
 }

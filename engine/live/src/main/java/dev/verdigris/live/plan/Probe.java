@@ -1,20 +1,20 @@
 package dev.verdigris.live.plan;
 
-/// Leads from a key, of a touched row or of a part, to keys of a part.
+/// Maps the key of a written row or of a partition to keys of a target partition.
 public sealed interface Probe {
-  /// The part it leads to, as an index into [Plan#parts].
-  int part();
+  /// Returns the target partition, as an index into [Plan#partitions].
+  int partition();
 
-  /// The key is a key of the part itself, if it is within the range.
-  record Same(int part, KeyRange range) implements Probe {}
+  /// The key is itself a key of the target partition, if it is within the range.
+  record SameKey(int partition, KeyRange range) implements Probe {}
 
-  /// There is only one piece, with an empty key, and it is always concerned.
-  record Always(int part) implements Probe {}
+  /// The target partition has one slice, with an empty key, which is always affected.
+  record Always(int partition) implements Probe {}
 
-  /// A question to the database.
+  /// Finds the affected keys with a query.
   ///
-  /// @param sql takes the key as `?1`, `?2`, ... and returns keys of the part in its first
-  ///     columns, some perhaps more than once and some that are not concerned. If the part has a
-  ///     single piece, with an empty key, any row says that it is concerned
-  record Ask(String sql, int part) implements Probe {}
+  /// @param sql takes the key as `?1`, `?2`, ... and returns keys of the target partition in its
+  ///     leading columns, possibly with duplicates and unaffected keys. If the partition has one
+  ///     slice with an empty key, any returned row means that it is affected
+  record Lookup(String sql, int partition) implements Probe {}
 }

@@ -28,37 +28,40 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Rewrites a query so that no part of it depends on where it stands.
+/// Rewrites a query into an equivalent form in which no expression depends on its scope.
 ///
-/// Every source gets an alias that no other one has, every column names its source, result columns
-/// have names, and `*`, `USING`, `NATURAL` and `WITH` are written out. The result is the same.
+/// Every source gets a unique alias, every column is qualified with its source, every result column
+/// is named, and `*`, `USING`, `NATURAL` and `WITH` are expanded.
 final class Qualifier extends Rewriter {
-  /// A query of `WITH` is written out each time it is used, which may grow without measure.
+  /// The limit on sources. A common table expression is inlined at each use, which can grow
+  /// exponentially.
   static final int SOURCES_MAX = 64;
 
-  /// @param tables by their aliases
-  /// @param outer aliases of sources that a row of a join may lack
+  /// @param tables the tables by alias
+  /// @param outer the aliases of the sources that an outer join can make NULL
   record Qualified(Select select, Map<String, Catalog.Table> tables, Set<String> outer) {}
 
-  /// The queries of a `WITH`, and of those around it.
-  private record Commons(List<With.Table> tables, @Nullable Commons around) {}
+  /// The common table expressions of one `WITH` clause, and the enclosing scope.
+  private record CteScope(List<With.Table> tables, @Nullable CteScope enclosing) {}
 
   private final Catalog catalog;
   private final Resolution names;
   private final Map<String, Catalog.Table> tables = new HashMap<>();
   private final Set<String> outer = new HashSet<>();
-  private final Set<With.Table> open = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<With.Table> inlining = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /// What each source is called now. One in a `WITH` gets another alias each time it is written.
+  /// The current alias of each source. A source in a `WITH` clause gets a new alias each time it is
+  /// inlined.
   private final IdentityHashMap<Source, String> aliases = new IdentityHashMap<>();
 
-  /// Those of each source, by its alias.
+  /// The columns of each source, by alias.
   private final Map<String, List<Name>> columns = new HashMap<>();
 
-  /// Result columns that can be named, by folded alias; the innermost query first.
+  /// The result columns that can be referenced, by case-folded alias, with the innermost query
+  /// first.
   private final Deque<Map<String, Expression>> results = new ArrayDeque<>();
 
-  private @Nullable Commons commons;
+  private @Nullable CteScope cteScope;
   private int count;
 
   private Qualifier(Catalog catalog, Resolution names) {
@@ -66,14 +69,15 @@ final class Qualifier extends Rewriter {
     this.names = names;
   }
 
-  /// @throws NotIncrementalException if it has something that is not known here
+  /// @throws NotIncrementalException if the query uses an unsupported construct
   static Qualified qualify(Select select, Catalog catalog) {
     try {
       var qualifier = new Qualifier(catalog, Resolver.resolve(select, catalog));
       Select qualified = qualifier.select(select);
       return new Qualified(qualified, Map.copyOf(qualifier.tables), Set.copyOf(qualifier.outer));
-    } catch (UnknownName unknown) { // SQLite has compiled it, so it is known there
-      throw new NotIncrementalException("it reads a view, or a function that gives rows");
+      // SQLite compiled the query, so the name exists but is not in the catalog.
+    } catch (UnknownName unknown) {
+      throw new NotIncrementalException("the query reads a view or a table-valued function");
     }
   }
 
@@ -81,9 +85,9 @@ final class Qualifier extends Rewriter {
 
   @Override
   public Select select(Select select) {
-    Commons known = commons;
+    CteScope savedScope = cteScope;
     if (select.with() != null) {
-      commons = new Commons(select.with().tables(), known);
+      cteScope = new CteScope(select.with().tables(), savedScope);
     }
     var arms = new ArrayList<Select.Arm>();
     for (Select.Arm arm : select.arms()) {
@@ -99,7 +103,7 @@ final class Qualifier extends Rewriter {
             : select.orderBy();
     Select.Limit limit = select.limit() == null ? null : limit(select.limit());
     results.pop();
-    commons = known;
+    cteScope = savedScope;
     return new Select(null, core, arms, orderBy, limit, Span.MADE);
   }
 
@@ -109,7 +113,7 @@ final class Qualifier extends Rewriter {
       return super.core(core);
     }
     if (!plain.windows().isEmpty()) {
-      throw new NotIncrementalException("it has a WINDOW clause");
+      throw new NotIncrementalException("the query has a WINDOW clause");
     }
     From from = plain.from() == null ? null : from(plain.from());
     List<ResultColumn> columns = columns(plain.columns());
@@ -133,15 +137,15 @@ final class Qualifier extends Rewriter {
         plain.distinct(), columns, from, where, groupBy, having, List.of(), Span.MADE);
   }
 
-  /// Names them all, no two alike, as SQLite does for whoever selects from this.
+  /// Gives every result column a unique name, as SQLite does for a subquery.
   private List<ResultColumn> columns(List<ResultColumn> written) {
-    var taken = new HashSet<String>();
+    var usedNames = new HashSet<String>();
     var named = new ArrayList<ResultColumn>();
     for (ResultColumn column : written) {
       for (ResultColumn.Single single : names.expanded(column)) {
         String wanted = nameOf(single);
         String name = wanted;
-        for (int i = 1; !taken.add(Name.of(name).folded()); i++) {
+        for (int i = 1; !usedNames.add(Name.of(name).folded()); i++) {
           name = wanted + ":" + i;
         }
         named.add(new ResultColumn.Single(expression(single.expression()), Name.of(name)));
@@ -161,7 +165,7 @@ final class Qualifier extends Rewriter {
     return single.span().text();
   }
 
-  /// A term that is a number or the name of a result column stays what it is.
+  /// Leaves a term unchanged if it is a column number or the name of a result column.
   private OrderTerm resultOrder(OrderTerm term) {
     Expression bare = withoutCollation(term.expression());
     boolean result =
@@ -179,7 +183,7 @@ final class Qualifier extends Rewriter {
     return bare;
   }
 
-  /// The number that the term is, or 0.
+  /// Returns the column number that the term specifies, or 0 if it is not one.
   static int ordinal(Expression term) {
     return term instanceof Expression.Literal(var kind, var text, _)
             && kind == Expression.Literal.Kind.INTEGER
@@ -219,15 +223,15 @@ final class Qualifier extends Rewriter {
     Expression on =
         join.condition() instanceof Join.On(var condition, _)
             ? expression(condition)
-            : sharedAreEqual(join, left);
+            : impliedCondition(join, left);
     return new Join(
         join.kind() == Join.Kind.CROSS ? Join.Kind.INNER : join.kind(),
         source,
         on == null ? null : new Join.On(on));
   }
 
-  /// What `USING` and `NATURAL` say.
-  private @Nullable Expression sharedAreEqual(Join join, List<Source> left) {
+  /// Returns the join condition that `USING` or `NATURAL` implies.
+  private @Nullable Expression impliedCondition(Join join, List<Source> left) {
     String right = aliasOf(join.source());
     List<Name> shared =
         join.condition() instanceof Join.Using(var columns, _)
@@ -238,7 +242,7 @@ final class Qualifier extends Rewriter {
                     .toList()
                 : List.of();
     if (!shared.isEmpty() && outer.contains(aliasOf(left.getFirst()))) {
-      throw new NotIncrementalException("it has a RIGHT or FULL join with USING");
+      throw new NotIncrementalException("the query has a RIGHT or FULL join with USING");
     }
     Expression equal = null;
     for (Name name : shared) {
@@ -267,47 +271,50 @@ final class Qualifier extends Rewriter {
       case Source.Subselect(var select, _, _) -> subselect(select(select), source);
       case Source.Function(_, var name, var arguments, _, _) -> {
         List<Expression> values = arguments.stream().map(this::expression).toList();
-        yield new Source.Function(null, name, values, Name.of(called(source)), Span.MADE);
+        yield new Source.Function(null, name, values, Name.of(assignAlias(source)), Span.MADE);
       }
-      case Source.Group _ -> throw new NotIncrementalException("it has a join in parentheses");
+      case Source.Group _ ->
+          throw new NotIncrementalException("the query has a parenthesized join");
     };
   }
 
   private Source table(Source.Table table) {
-    for (Commons at = table.schema() == null ? commons : null; at != null; at = at.around()) {
-      for (With.Table common : at.tables()) {
-        if (common.name().is(table.name())) {
-          return common(common, at, table);
+    for (CteScope scope = table.schema() == null ? cteScope : null;
+        scope != null;
+        scope = scope.enclosing()) {
+      for (With.Table cte : scope.tables()) {
+        if (cte.name().is(table.name())) {
+          return inlineCte(cte, scope, table);
         }
       }
     }
     Catalog.Table known = catalog.find(table.name().text());
     if (known == null) {
-      throw new IllegalStateException("a table that was resolved: " + table.sql());
+      throw new IllegalStateException("resolved table is missing from the catalog: " + table.sql());
     }
-    String alias = called(table);
+    String alias = assignAlias(table);
     tables.put(alias, known);
     columns.put(alias, known.columns().stream().map(one -> Name.of(one.name())).toList());
     return new Source.Table(null, Name.of(known.name()), Name.of(alias));
   }
 
-  private Source common(With.Table common, Commons where, Source.Table use) {
-    if (!open.add(common)) {
-      throw new NotIncrementalException("it is recursive");
+  private Source inlineCte(With.Table cte, CteScope where, Source.Table use) {
+    if (!inlining.add(cte)) {
+      throw new NotIncrementalException("the query is recursive");
     }
-    Commons known = commons;
-    commons = where;
-    Select inner = select(common.select());
-    commons = known;
-    open.remove(common);
-    if (!common.columns().isEmpty()) {
-      inner = renamed(inner, common.columns());
+    CteScope savedScope = cteScope;
+    cteScope = where;
+    Select inner = select(cte.select());
+    cteScope = savedScope;
+    inlining.remove(cte);
+    if (!cte.columns().isEmpty()) {
+      inner = renamed(inner, cte.columns());
     }
     return subselect(inner, use);
   }
 
   private Source subselect(Select inner, Source written) {
-    String alias = called(written);
+    String alias = assignAlias(written);
     if (inner.core() instanceof Select.Plain plain) {
       columns.put(
           alias,
@@ -321,7 +328,7 @@ final class Qualifier extends Rewriter {
 
   private static Select renamed(Select select, List<Name> names) {
     if (!(select.core() instanceof Select.Plain plain)) {
-      throw new NotIncrementalException("it has VALUES in a WITH");
+      throw new NotIncrementalException("a WITH clause uses VALUES");
     }
     var columns = new ArrayList<ResultColumn>();
     for (int i = 0; i < names.size(); i++) {
@@ -332,10 +339,10 @@ final class Qualifier extends Rewriter {
     return select.withCore(plain.withColumns(columns));
   }
 
-  /// Gives a source the next alias.
-  private String called(Source source) {
+  /// Assigns the next alias to a source.
+  private String assignAlias(Source source) {
     if (++count > SOURCES_MAX) {
-      throw new NotIncrementalException("it has more than " + SOURCES_MAX + " sources");
+      throw new NotIncrementalException("the query has more than " + SOURCES_MAX + " sources");
     }
     String alias = "s" + count;
     aliases.put(source, alias);
@@ -345,7 +352,7 @@ final class Qualifier extends Rewriter {
   private String aliasOf(Source source) {
     String alias = aliases.get(source);
     if (alias == null) {
-      throw new IllegalStateException("a source before it is written: " + source.sql());
+      throw new IllegalStateException("source has no alias yet: " + source.sql());
     }
     return alias;
   }
@@ -357,18 +364,18 @@ final class Qualifier extends Rewriter {
     return switch (expression) {
       case Expression.Column column -> column(column);
       case Expression.InTable _ ->
-          throw new NotIncrementalException("it has IN with a table's name");
+          throw new NotIncrementalException("the query uses IN with a table name");
       case Expression.Call call when Aggregates.isAggregate(call) -> {
-        requireOwn(call);
+        rejectOuterAggregate(call);
         yield super.expression(call);
       }
       default -> super.expression(expression);
     };
   }
 
-  /// An aggregate belongs to the query around the subquery it is written in if it is made of that
-  /// one's columns only.
-  private void requireOwn(Expression.Call aggregate) {
+  /// Rejects an aggregate in a subquery that uses only columns of an outer query, because SQL
+  /// assigns it to that outer query.
+  private void rejectOuterAggregate(Expression.Call aggregate) {
     var uses = new ArrayList<ColumnUse>();
     aggregate.walk(
         node -> {
@@ -378,7 +385,7 @@ final class Qualifier extends Rewriter {
           return !(node instanceof Select);
         });
     if (!uses.isEmpty() && uses.stream().allMatch(ColumnUse::correlated)) {
-      throw new NotIncrementalException("it has an aggregate of an outer query");
+      throw new NotIncrementalException("a subquery contains an aggregate of an outer query");
     }
   }
 
@@ -388,7 +395,7 @@ final class Qualifier extends Rewriter {
       String alias = aliasOf(use.source());
       Catalog.Table table = tables.get(alias);
       if (table != null && table.find(use.name()) == null) {
-        throw new NotIncrementalException("it reads the number of a row, which is no column");
+        throw new NotIncrementalException("the query reads a rowid that is not a declared column");
       }
       return Terms.column(alias, use.name());
     }
@@ -400,6 +407,6 @@ final class Qualifier extends Rewriter {
         }
       }
     }
-    return column; // a constant
+    return column; // A constant.
   }
 }

@@ -3,10 +3,10 @@ package dev.verdigris.live.plan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A way to cut a result, or what it is made of, into pieces that have a key.
+/// A way to divide a result, or its input rows, into slices by key.
 ///
-/// @param keyColumns how many values a key has; zero if there is only one piece
-/// @param onward what a key leads to further on
-/// @param rows the rows of the piece with a given key, which is bound as `?1`, `?2`, ...; null if
-///     this is only a step on the way
-public record ResultPartition(int keyColumns, List<Probe> onward, @Nullable Rows rows) {}
+/// @param keyColumns the number of values in a key; zero if there is only one slice
+/// @param onward the probes that map a key to later partitions
+/// @param rows the query for the slice whose key is bound as `?1`, `?2`, ...; null if this partition
+///     is only an intermediate step
+public record ResultPartition(int keyColumns, List<Probe> onward, @Nullable RowQuery rows) {}

@@ -5,32 +5,35 @@ import dev.verdigris.sql.Select;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a row of a table can change in a [Frame], for one use of the table.
+/// Describes which rows of a [QueryBlock] a table row can affect, for one use of the table.
 ///
-/// @param key what the rows of the frame that are concerned have in common, as expressions on the
-///     frame; empty if any row may be concerned
-/// @param question returns the values of `key`, or any row if `key` is empty and something is
-///     concerned at all. Takes the primary key as parameters. Null if that is `key` itself
-/// @param routed as `question`, with the routes in front of the key; null if it does not know them
+/// @param key the expressions over the block whose values the affected rows share; empty if any row
+///     may be affected
+/// @param lookup takes the primary key as parameters and returns the values of `key`. If `key` is
+///     empty, it returns a row if anything is affected. Null if the primary key is `key` itself
+/// @param routed like `lookup`, but returns the routing columns before the key; null if they cannot
+///     be computed
 record TableDependency(
-    Catalog.Table table, List<Expression> key, @Nullable Select question, @Nullable Select routed) {
-  /// A row of a table that the rows of the frame are known by.
-  static TableDependency ofItself(Occurrence occurrence) {
+    Catalog.Table table, List<Expression> key, @Nullable Select lookup, @Nullable Select routed) {
+  /// Creates the dependency for a table whose key identifies the rows of the block.
+  static TableDependency byOwnKey(TableOccurrence occurrence) {
     return new TableDependency(occurrence.table(), occurrence.key(), null, null);
   }
 
-  /// Why a query with such a table is run again as a whole.
-  static final String CONCERNS_ALL =
-      "a row behind an outer join or in a subquery may concern any row of the result";
+  /// The reason for fully re-evaluating a query with an unbounded dependency.
+  static final String UNBOUNDED_REASON =
+      "a row of an outer-joined table or of a subquery may affect any row of the result";
 
-  boolean concernsAll() {
+  boolean isUnbounded() {
     return key.isEmpty();
   }
 
-  /// Leads to the part that is the whole result.
-  void addTo(PlanDraft draft, int whole) {
-    draft.addTouched(
+  /// Adds a probe that targets the partition for the full result.
+  void addTo(PlanBuilder builder, int fullPartition) {
+    builder.addTableProbe(
         table.name(),
-        question == null ? new Probe.Always(whole) : new Probe.Ask(question.sql(), whole));
+        lookup == null
+            ? new Probe.Always(fullPartition)
+            : new Probe.Lookup(lookup.sql(), fullPartition));
   }
 }

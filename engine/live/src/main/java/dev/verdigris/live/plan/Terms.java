@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Questions about expressions of a query that [Qualifier] has written.
+/// Helpers that analyze and build the expressions of a query that [Qualifier] has rewritten.
 final class Terms {
   private Terms() {}
 
-  /// What all must be true; none for null.
+  /// Splits a condition at `AND`. Returns an empty list for null.
   static List<Expression> conjuncts(@Nullable Expression condition) {
     var found = new ArrayList<Expression>();
     if (condition != null) {
@@ -44,13 +44,13 @@ final class Terms {
     return all;
   }
 
-  /// The aliases of all sources that are mentioned, those of subqueries included.
+  /// Returns the aliases of all referenced sources, including those in subqueries.
   static Set<String> sources(Node... nodes) {
     var found = new LinkedHashSet<String>();
     for (Node node : nodes) {
       node.walk(
-          below -> {
-            if (below instanceof Expression.Column column && column.table() != null) {
+          child -> {
+            if (child instanceof Expression.Column column && column.table() != null) {
               found.add(column.table().text());
             }
             return true;
@@ -59,7 +59,7 @@ final class Terms {
     return found;
   }
 
-  /// For people, who do not know our aliases.
+  /// Returns the expression for display to users, without the generated aliases.
   static String asWritten(Expression value) {
     return !value.span().isMade()
         ? value.span().text()
@@ -69,8 +69,8 @@ final class Terms {
   static boolean hasSubquery(Node node) {
     var found = new boolean[1];
     node.walk(
-        below -> {
-          found[0] |= below instanceof Select;
+        child -> {
+          found[0] |= child instanceof Select;
           return !found[0];
         });
     return found[0];
@@ -84,7 +84,7 @@ final class Terms {
     return new Expression.Binary(left, BinaryOperator.OR, right);
   }
 
-  /// Whether an index can find what fulfils it: an equality, or one among alternatives.
+  /// Returns whether an index can serve the condition: an equality, or an `OR` that starts with one.
   static boolean isEquality(Expression condition) {
     return condition instanceof Expression.Binary(var left, var operator, _, _)
         && (operator == BinaryOperator.EQUAL
@@ -92,7 +92,7 @@ final class Terms {
             || operator == BinaryOperator.OR && isEquality(left));
   }
 
-  /// `value = ?first AND ...`, for values that are not NULL.
+  /// Builds `value = ?first AND ...`, for values that are not NULL.
   static List<Expression> equalToParameters(List<Expression> values, int first) {
     var conditions = new ArrayList<Expression>();
     for (int i = 0; i < values.size(); i++) {
@@ -101,7 +101,7 @@ final class Terms {
     return conditions;
   }
 
-  /// `value IS ?first AND ...`
+  /// Builds `value IS ?first AND ...`.
   static List<Expression> sameAsParameters(List<Expression> values, int first) {
     var conditions = new ArrayList<Expression>();
     for (int i = 0; i < values.size(); i++) {
@@ -110,15 +110,15 @@ final class Terms {
     return conditions;
   }
 
-  /// Values as columns of a result.
+  /// Converts expressions to result columns.
   static List<ResultColumn> columns(List<Expression> values) {
     return values.stream()
         .<ResultColumn>map(value -> new ResultColumn.Single(value, null))
         .toList();
   }
 
-  /// Asks for the different values of `key`; without one, whether there is a row.
-  static Select question(List<Expression> key, Select.Plain rows) {
+  /// Builds a query for the distinct values of `key`, or an existence check if `key` is empty.
+  static Select lookupQuery(List<Expression> key, Select.Plain rows) {
     return key.isEmpty()
         ? new Select(rows.withColumns(columns(List.of(Expression.Literal.integer(1)))))
             .withLimit(new Select.Limit(Expression.Literal.integer(1), null))
@@ -133,57 +133,57 @@ final class Terms {
     return Expression.column(Name.of(alias), Name.of(column));
   }
 
-  /// Sources that must have a row for the condition to be true: with NULL in all their columns it
-  /// is false or NULL.
-  static Set<String> required(Expression condition) {
+  /// Returns the sources for which the condition is null-rejecting: it is false or NULL if all of
+  /// their columns are NULL.
+  static Set<String> nullRejected(Expression condition) {
     return switch (condition) {
       case Expression.Binary(var left, var operator, var right, _) ->
           switch (operator) {
-            case AND -> union(required(left), required(right));
-            case OR -> intersection(required(left), required(right));
+            case AND -> union(nullRejected(left), nullRejected(right));
+            case OR -> intersection(nullRejected(left), nullRejected(right));
             case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
-                union(nulling(left), nulling(right));
-            case IS_NOT -> right.equals(Expression.Literal.NULL) ? nulling(left) : Set.of();
+                union(nullPropagating(left), nullPropagating(right));
+            case IS_NOT -> right.equals(Expression.Literal.NULL) ? nullPropagating(left) : Set.of();
             default -> Set.of();
           };
       case Expression.Unary(var operator, var operand, _) ->
-          operator == Expression.UnaryOperator.NOT ? compared(operand) : Set.of();
-      case Expression.InSelect in -> in.not() ? Set.of() : nulling(in.left());
-      default -> compared(condition);
+          operator == Expression.UnaryOperator.NOT ? nullRejectedUnderNot(operand) : Set.of();
+      case Expression.InSelect in -> in.not() ? Set.of() : nullPropagating(in.left());
+      default -> nullRejectedUnderNot(condition);
     };
   }
 
-  /// As [#required], for what is NULL and not false if the source has no row; that may also stand
-  /// behind a `NOT`.
-  private static Set<String> compared(Expression condition) {
+  /// Like [#nullRejected], but only for conditions that are NULL rather than false when the source
+  /// has no row. These remain null-rejecting under `NOT`.
+  private static Set<String> nullRejectedUnderNot(Expression condition) {
     return switch (condition) {
       case Expression.Binary(var left, var operator, var right, _) ->
           switch (operator) {
             case EQUAL, NOT_EQUAL, LESS, LESS_OR_EQUAL, GREATER, GREATER_OR_EQUAL ->
-                union(nulling(left), nulling(right));
+                union(nullPropagating(left), nullPropagating(right));
             default -> Set.of();
           };
       case Expression.Like like ->
           like.escape() == null && like.matcher() != Expression.Like.Matcher.MATCH
-              ? union(nulling(like.left()), nulling(like.pattern()))
+              ? union(nullPropagating(like.left()), nullPropagating(like.pattern()))
               : Set.of();
-      case Expression.InList in -> in.items().isEmpty() ? Set.of() : nulling(in.left());
+      case Expression.InList in -> in.items().isEmpty() ? Set.of() : nullPropagating(in.left());
       default -> Set.of();
     };
   }
 
-  /// Sources without whose row the value is NULL.
-  private static Set<String> nulling(Expression value) {
+  /// Returns the sources whose missing row makes the value NULL.
+  private static Set<String> nullPropagating(Expression value) {
     return switch (value) {
       case Expression.Column column when column.table() != null -> Set.of(column.table().text());
-      case Expression.Collate collate -> nulling(collate.left());
-      case Expression.Cast cast -> nulling(cast.operand());
+      case Expression.Collate collate -> nullPropagating(collate.left());
+      case Expression.Cast cast -> nullPropagating(cast.operand());
       case Expression.Unary(var operator, var operand, _) ->
-          operator == Expression.UnaryOperator.NOT ? Set.of() : nulling(operand);
+          operator == Expression.UnaryOperator.NOT ? Set.of() : nullPropagating(operand);
       case Expression.Binary(var left, var operator, var right, _) ->
           switch (operator) {
             case PLUS, MINUS, TIMES, DIVIDE, REMAINDER, CONCAT ->
-                union(nulling(left), nulling(right));
+                union(nullPropagating(left), nullPropagating(right));
             default -> Set.of();
           };
       default -> Set.of();

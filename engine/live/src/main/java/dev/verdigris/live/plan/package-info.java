@@ -1,11 +1,9 @@
-/// How changes of a query's result are found from the keys of touched rows.
+/// Plans how the changes to a query's result are computed from the keys of written rows. Start with
+/// `Plan`, then read `Planner.plan`. The parent package executes the plans.
 ///
-/// - Not here: running what a plan says, snapshots, events (`verdigris.live`); the parser
-///   (`verdigris.sql`).
-/// - Imports: core's model, sql, sqlite. Imported by: live.
-/// - Thread: any; all are values and pure functions but `Scans`, which asks its connection.
-/// - Start at: `Plan`, then `Planner.plan`.
-/// - Sources: `docs/live-queries.md`, which argues why no change is missed.
+/// All classes are values or pure functions and may be used from any thread, except for
+/// `FullScanDetector`, which queries its connection. `docs/live-queries.md` explains why no change
+/// is missed.
 @NullMarked
 package dev.verdigris.live.plan;
 

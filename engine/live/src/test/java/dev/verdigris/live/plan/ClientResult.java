@@ -8,10 +8,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The result that a client has who believes the events of its stream, and nothing else.
+/// The result that a client reconstructs from the events of its stream alone.
 ///
-/// Checks on the way that the events make sense: change ids are contiguous, ids of rows are never
-/// used again, and only rows that are there are updated and deleted.
+/// It also validates the events: change IDs are consecutive, row IDs are never reused, and only
+/// existing rows are updated or deleted.
 final class ClientResult {
   private EventStream stream;
   private final Map<Long, String> rows = new HashMap<>();
@@ -22,23 +22,23 @@ final class ClientResult {
     this.stream = stream;
   }
 
-  /// Takes events from another stream, which begins after the last change.
-  void goOn(EventStream next) {
+  /// Switches to another stream, which must start after the last change.
+  void resumeWith(EventStream next) {
     stream.close();
     stream = next;
   }
 
-  /// Takes all events that are there.
-  void take() {
+  /// Applies all available events.
+  void consume() {
     byte[] lines = stream.next(() -> {});
     while (lines != null) {
-      new String(lines, StandardCharsets.UTF_8).lines().forEach(this::take);
+      new String(lines, StandardCharsets.UTF_8).lines().forEach(this::consume);
       lines = stream.next(() -> {});
     }
-    assertThat(stream.isEnded()).as("the stream goes on").isFalse();
+    assertThat(stream.isEnded()).as("whether the stream has ended").isFalse();
   }
 
-  /// Cells as JSON, which tells types apart: 1 from 1.0 and '1'.
+  /// Returns the cells of each row as JSON, which distinguishes 1 from 1.0 and '1'.
   Collection<String> rows() {
     return rows.values();
   }
@@ -51,7 +51,7 @@ final class ClientResult {
     return lastChange;
   }
 
-  private void take(String line) {
+  private void consume(String line) {
     if (line.startsWith("{\"row\":[")) {
       String row = inner(line, "{\"row\":[");
       int comma = row.indexOf(',');
@@ -71,16 +71,16 @@ final class ClientResult {
     return line.substring(start.length(), line.length() - 2);
   }
 
-  /// `"update",7,[1,"a"],12`
+  /// Applies a change such as `"update",7,[1,"a"],12`.
   private void change(String change) {
-    String[] front = change.split(",", 3);
-    int end = front[2].lastIndexOf(',');
-    long id = Long.parseLong(front[2].substring(end + 1));
+    String[] fields = change.split(",", 3);
+    int end = fields[2].lastIndexOf(',');
+    long id = Long.parseLong(fields[2].substring(end + 1));
     assertThat(id).as("the change after %s", lastChange).isEqualTo(lastChange + 1);
     lastChange = id;
-    long row = Long.parseLong(front[1]);
-    String cells = front[2].substring(0, end);
-    switch (front[0]) {
+    long row = Long.parseLong(fields[1]);
+    String cells = fields[2].substring(0, end);
+    switch (fields[0]) {
       case "\"insert\"" -> insert(row, cells);
       case "\"update\"" ->
           assertThat(rows.put(row, cells))

@@ -26,24 +26,24 @@ class KeyRangeTest {
           t WHERE id < 'x' AND -id > 2                     | -9 | 9
           t LEFT JOIN u ON id > 5 AND name = a             | -9 | 9
           """)
-  void rowsWhoseKeysCannotBeInTheResultAreNotAskedFor(String from, long first, long last) {
+  void derivesRangeFromKeyComparisons(String from, long first, long last) {
     KeyRange range = range(from, "t");
 
     assertThat(
             LongStream.rangeClosed(-9, 9)
-                .filter(id -> range.mayHold(List.of(SqlValue.of(id))))
+                .filter(id -> range.mayContain(List.of(SqlValue.of(id))))
                 .toArray())
         .isEqualTo(LongStream.rangeClosed(first, last).toArray());
   }
 
   @Test
-  void whatIsNotComparedAsWholeNumbersIsLeftToSqlite() {
+  void nonIntegerComparisonsDoNotRestrictRange() {
     assertThat(range("u WHERE name > 5", "u")).isEqualTo(KeyRange.ALL);
-    assertThat(range("t WHERE id > 5", "t").mayHold(List.of(SqlValue.of("x")))).isTrue();
+    assertThat(range("t WHERE id > 5", "t").mayContain(List.of(SqlValue.of("x")))).isTrue();
   }
 
   @Test
-  void keysMayHaveAllOfSixtyFourBits() {
+  void supportsFull64BitKeys() {
     assertThat(range("t WHERE id = 1541815603606036480", "t"))
         .isEqualTo(new KeyRange(1541815603606036480L, 1541815603606036480L));
     assertThat(range("t WHERE id BETWEEN -9223372036854775807 AND 9223372036854775806", "t"))
@@ -61,9 +61,9 @@ class KeyRangeTest {
           Planner.plan(
                   "SELECT * FROM " + from,
                   Catalog.read(database, List.of("t", "u")),
-                  new Scans(database))
+                  new FullScanDetector(database))
               .plan();
-      return ((Probe.Same) plan.touched().getOrDefault(table, List.of()).getFirst()).range();
+      return ((Probe.SameKey) plan.tableProbes().getOrDefault(table, List.of()).getFirst()).range();
     }
   }
 }

@@ -21,9 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The events that people expect of a change, query by query: an update where a row is still the
-/// same row, nothing where nothing can be seen, and both halves where one row takes the place of
-/// another.
+/// Tests the events that users expect for specific queries: an update if a row keeps its identity,
+/// no event if the result is unchanged, and a delete and an insert if one row replaces another.
 class LiveCasesTest {
   private static final Pattern CHANGE =
       Pattern.compile("\\{\"change\":\\[\"(\\w+)\",\\d+,(\\[.*]),(\\d+)]}");
@@ -83,7 +82,7 @@ class LiveCasesTest {
         "SELECT double FROM child WHERE id = 1       | UPDATE child SET v = '4' WHERE id = 1"
             + " | update [8]",
       })
-  void tellsWhatAFilterLetsInAndOut(String sql, String change, String events) {
+  void publishesRowsEnteringAndLeavingFilter(String sql, String change, String events) {
     check(sql, change, events);
   }
 
@@ -112,7 +111,7 @@ class LiveCasesTest {
         "SELECT b.k, j.value FROM bag b JOIN json_each(b.list) j"
             + " | UPDATE bag SET list = '[1,3]' | update [\"k\",3]",
       })
-  void tellsBothHalvesOfWhatChangesInAJoin(String sql, String change, String events) {
+  void publishesDeletesAndInsertsForJoinChanges(String sql, String change, String events) {
     check(sql, change, events);
   }
 
@@ -132,7 +131,7 @@ class LiveCasesTest {
         "SELECT x.n FROM (SELECT id AS n FROM \"Tests\") x | DELETE FROM tests WHERE id = 2"
             + " | delete [2]",
       })
-  void tellsWhatASubqueryDecides(String sql, String change, String events) {
+  void publishesChangesCausedBySubqueries(String sql, String change, String events) {
     check(sql, change, events);
   }
 
@@ -157,16 +156,17 @@ class LiveCasesTest {
         "SELECT id, text FROM tests ORDER BY id LIMIT 1 | UPDATE tests SET text = 'z'"
             + " | update [1,\"z\"]",
       })
-  void tellsAnUpdateWhereAValueOfManyRowsChanges(String sql, String change, String events) {
+  void publishesChangesToAggregatesSetsAndLimits(String sql, String change, String events) {
     check(sql, change, events);
   }
 
-  /// The rows there are before: tests 1 'a', 2 'b'; parents 1 'p', 2 'q'; children 1 of 1, 2 of 2
-  /// with v 'x'; bag 'k' with 1 and [1,2].
+  /// Runs one case. The initial rows are: tests (1, 'a') and (2, 'b'); parents (1, 'p') and (2,
+  /// 'q'); child 1 of parent 1 and child 2 of parent 2, both with v = 'x'; and bag ('k', 1,
+  /// '[1,2]').
   ///
-  /// @param events in any order; null for none
+  /// @param events the expected events in any order; null for none
   private void check(String sql, String change, @Nullable String events) {
-    nodes.writeHere(
+    nodes.writeLocally(
         List.of(
             "INSERT INTO tests VALUES (1, 'a'), (2, 'b')",
             "INSERT INTO parent VALUES (1, 'p'), (2, 'q')",
@@ -174,18 +174,18 @@ class LiveCasesTest {
             "INSERT INTO bag VALUES ('k', 1, '[1,2]')"));
     EventStream stream = live.subscribe(sql, Statement::expandedSql, new Start.Changes()).events();
     live.awaitTold();
-    nodes.writeHere(List.of(change));
+    nodes.writeLocally(List.of(change));
     assertThat(changes(stream))
         .containsExactlyInAnyOrderElementsOf(
             events == null ? List.of() : List.of(events.split(" (?=[a-z]+ \\[)")));
   }
 
   @Test
-  void aTransactionOfAThousandRowsIsAThousandChangesWithIdsInOneRow() {
+  void largeTransactionProducesConsecutiveChangeIds() {
     EventStream stream =
         live.subscribe("SELECT * FROM tests", Statement::expandedSql, new Start.Changes()).events();
     live.awaitTold();
-    nodes.writeHere(
+    nodes.writeLocally(
         List.of(
             "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n "
                 + "WHERE i < 1000) INSERT INTO tests SELECT i, 't' FROM n"));
@@ -193,16 +193,16 @@ class LiveCasesTest {
   }
 
   @Test
-  void whatAPeerWroteIsToldAsWhatWasWrittenHere() throws InterruptedException {
+  void publishesRemoteWritesLikeLocalOnes() throws InterruptedException {
     EventStream stream =
         live.subscribe("SELECT * FROM tests", Statement::expandedSql, new Start.Changes()).events();
     live.awaitTold();
-    nodes.writeThere(List.of("INSERT INTO tests VALUES (1, 'a')"));
+    nodes.writeOnPeer(List.of("INSERT INTO tests VALUES (1, 'a')"));
     nodes.pull();
     assertThat(changes(stream)).containsExactly("insert [1,\"a\"]");
   }
 
-  /// All changes there are, whose ids must follow each other.
+  /// Returns all available changes and checks that their IDs are consecutive.
   private List<String> changes(EventStream stream) {
     live.awaitTold();
     var changes = new ArrayList<String>();

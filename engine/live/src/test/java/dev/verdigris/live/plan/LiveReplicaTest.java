@@ -26,8 +26,8 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two nodes merge each other's writes while four clients write on each, at random and to the same
-/// rows. Others follow, and believe what they are told.
+/// Two nodes replicate while four clients on each node write randomly to the same rows. Subscribers
+/// reconstruct the results from the events alone.
 class LiveReplicaTest {
   private static final int WRITERS = 4;
   private static final int TRANSACTIONS = 400;
@@ -46,13 +46,13 @@ class LiveReplicaTest {
   @TempDir private Path directory = Path.of("");
 
   @Test
-  void whatClientsBuildFromEventsIsTheResultOnceNobodyWrites() throws Exception {
+  void reconstructedResultsMatchDatabaseAfterWritesStop() throws Exception {
     try (Store one = open(1);
         Store other = open(2);
         var liveOne = LiveQueries.open(one, LiveConfig.of(directory.resolve("live1")));
         var liveOther = LiveQueries.open(other, LiveConfig.of(directory.resolve("live2")))) {
       Map<LiveQueries, Map<String, ClientResult>> clients =
-          Map.of(liveOne, follow(liveOne), liveOther, follow(liveOther));
+          Map.of(liveOne, subscribeAll(liveOne), liveOther, subscribeAll(liveOther));
       EventStream updates = liveOne.updates("items").events();
       write(one, other);
       liveOne.awaitTold();
@@ -64,14 +64,14 @@ class LiveReplicaTest {
               results ->
                   results.forEach(
                       (sql, client) -> {
-                        client.take();
+                        client.consume();
                         assertThat(client.rows())
                             .as(sql)
                             .containsExactlyInAnyOrderElementsOf(TwoNodes.select(one, sql));
                       }));
       Map<String, String> last = lastUpdates(updates);
       for (String id : TwoNodes.select(one, "SELECT id FROM items")) {
-        assertThat(last.remove(id)).as("the last news of %s", id).isEqualTo("update");
+        assertThat(last.remove(id)).as("the last event for %s", id).isEqualTo("update");
       }
       assertThat(last.values()).containsOnly("delete");
     }
@@ -85,7 +85,7 @@ class LiveReplicaTest {
     return store;
   }
 
-  private static Map<String, ClientResult> follow(LiveQueries live) {
+  private static Map<String, ClientResult> subscribeAll(LiveQueries live) {
     var clients = new HashMap<String, ClientResult>();
     for (String sql : QUERIES) {
       clients.put(
@@ -95,7 +95,7 @@ class LiveReplicaTest {
     return clients;
   }
 
-  /// Has all write, and the nodes exchange what was written until both have all of it.
+  /// Runs all writers and replicates until both nodes have every write.
   private static void write(Store one, Store other)
       throws InterruptedException, ExecutionException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -140,7 +140,7 @@ class LiveReplicaTest {
     };
   }
 
-  /// By the key as JSON, the last word about it.
+  /// Returns the type of the last event for each key, with the key as JSON.
   private static Map<String, String> lastUpdates(EventStream updates) {
     var last = new HashMap<String, String>();
     byte[] lines = updates.next(() -> {});

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// While clients write without a pause, others come and go, live queries are closed and opened
-/// again, and indexes are made and dropped. Whoever comes back goes on where it was.
+/// While clients write continuously, subscribers come and go, live queries are closed and reopened,
+/// and indexes are created and dropped. Each subscriber resumes from its last change.
 class LiveRestartsTest {
   private static final int STEPS = 60;
   private static final List<String> SCHEMA =
@@ -51,7 +51,7 @@ class LiveRestartsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void whoeverFollowsHasTheResultInTheEnd(long seed) throws Exception {
+  void subscribersConvergeAcrossRestartsAndSchemaChanges(long seed) throws Exception {
     var random = new Random(seed);
     var config = LiveConfig.of(directory.resolve("live"));
     var written = new AtomicBoolean();
@@ -68,7 +68,7 @@ class LiveRestartsTest {
           case 0 -> {
             live.close();
             live = LiveQueries.open(store, config);
-            comeBack(live, clients, ids);
+            resumeAll(live, clients, ids);
           }
           case 1 -> {
             var more = new ArrayList<String>(SCHEMA);
@@ -76,12 +76,12 @@ class LiveRestartsTest {
             store.applySchema(Deadline.NONE, more);
           }
           case 2, 3, 4 ->
-              follow(
+              subscribe(
                   live,
                   clients,
                   ids,
                   QUERIES.get(random.nextInt(QUERIES.size())).formatted(random.nextInt(5)));
-          default -> clients.values().forEach(ClientResult::take);
+          default -> clients.values().forEach(ClientResult::consume);
         }
       }
       written.set(true);
@@ -89,7 +89,7 @@ class LiveRestartsTest {
       live.awaitTold();
       clients.forEach(
           (sql, client) -> {
-            client.take();
+            client.consume();
             assertThat(client.rows())
                 .as("seed %d: %s", seed, sql)
                 .containsExactlyInAnyOrderElementsOf(nodes.select(sql));
@@ -98,30 +98,31 @@ class LiveRestartsTest {
     }
   }
 
-  private static void follow(
+  private static void subscribe(
       LiveQueries live, Map<String, ClientResult> clients, Map<String, UUID> ids, String sql) {
     Subscription subscription = live.subscribe(sql, Statement::expandedSql, new Start.Rows());
     clients.put(sql, new ClientResult(subscription.events()));
     ids.put(sql, subscription.id());
   }
 
-  private static void comeBack(
+  private static void resumeAll(
       LiveQueries live, Map<String, ClientResult> clients, Map<String, UUID> ids) {
     for (String sql : List.copyOf(clients.keySet())) {
       ClientResult client = Objects.requireNonNull(clients.get(sql));
       if (client.lastChange() < 1) {
-        follow(live, clients, ids, sql);
+        subscribe(live, clients, ids, sql);
       } else {
-        Subscription back =
-            live.follow(Objects.requireNonNull(ids.get(sql)), new Start.After(client.lastChange()));
-        assertThat(back).as(sql).isNotNull();
-        client.goOn(Objects.requireNonNull(back).events());
+        Subscription resumed =
+            live.subscribeExisting(
+                Objects.requireNonNull(ids.get(sql)), new Start.After(client.lastChange()));
+        assertThat(resumed).as(sql).isNotNull();
+        client.resumeWith(Objects.requireNonNull(resumed).events());
       }
     }
   }
 
-  private static void write(Store store, Random random, AtomicBoolean enough) {
-    while (!enough.get()) {
+  private static void write(Store store, Random random, AtomicBoolean stop) {
+    while (!stop.get()) {
       int id = random.nextInt(30);
       String sql =
           switch (random.nextInt(6)) {

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// After every transaction, local or remote, what a client has built from events alone is what a
-/// fresh SELECT gives, with the same types. Random schemas, ten random queries on each, fifty
-/// transactions. `-Dverdigris.live.seed=N` replays one schema, `-Dverdigris.live.seeds=N` runs so
-/// many: 1000 are the 10,000 cases of a release.
+/// Checks that after every local or remote transaction, the result that a client reconstructs from
+/// events equals a new `SELECT`, including the types. Each seed generates a schema, ten queries and
+/// fifty transactions. `-Dverdigris.live.seed=N` replays one seed. `-Dverdigris.live.seeds=N` runs N
+/// seeds; a release uses 1000, which gives 10,000 cases.
 @Order(1)
 class LiveResultsTest {
   private static final int SEEDS = 20;
@@ -39,14 +39,14 @@ class LiveResultsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void eventsMakeTheResult(long seed) throws InterruptedException {
+  void reconstructedResultMatchesSelect(long seed) throws InterruptedException {
     var random = new Random(seed);
-    RandomSchema schema = RandomSchema.make(random);
+    RandomSchema schema = RandomSchema.generate(random);
     var writes = new RandomWrites(schema, random);
-    var what =
+    var history =
         new ArrayList<Object>(
             List.of(
-                "replay with mvn -B test -pl engine/store -am "
+                "replay with mvn -B test -pl engine/live -am "
                     + "-Dtest=LiveResultsTest -Dsurefire.failIfNoSpecifiedTests=false "
                     + "-Dverdigris.live.seed="
                     + seed,
@@ -56,15 +56,15 @@ class LiveResultsTest {
       Map<String, ClientResult> clients = new LinkedHashMap<>();
       for (int i = 0; i < TRANSACTIONS; i++) {
         if (i % 2 == 0 && clients.size() < QUERIES) {
-          String sql = RandomQuery.make(schema, random);
-          clients.put(sql, follow(live, sql));
+          String sql = RandomQuery.generate(schema, random);
+          clients.put(sql, subscribe(live, sql));
         }
         List<String> statements = writes.transaction();
-        what.add(statements);
+        history.add(statements);
         if (random.nextInt(3) > 0) {
-          nodes.writeHere(statements);
+          nodes.writeLocally(statements);
         } else {
-          nodes.writeThere(statements);
+          nodes.writeOnPeer(statements);
           nodes.pull();
         }
         if (random.nextInt(4) == 0) {
@@ -73,26 +73,26 @@ class LiveResultsTest {
         live.awaitTold();
         clients.forEach(
             (sql, client) -> {
-              client.take();
+              client.consume();
               assertThat(client.rows())
-                  .as("%s%n%s", sql, what)
+                  .as("%s%n%s", sql, history)
                   .containsExactlyInAnyOrderElementsOf(nodes.select(sql));
             });
       }
       clients.forEach(
           (sql, client) -> {
-            ClientResult newcomer = follow(live, sql);
-            assertThat(newcomer.rowsById()).as(sql).isEqualTo(client.rowsById());
-            assertThat(newcomer.lastChange()).as(sql).isEqualTo(client.lastChange());
+            ClientResult lateSubscriber = subscribe(live, sql);
+            assertThat(lateSubscriber.rowsById()).as(sql).isEqualTo(client.rowsById());
+            assertThat(lateSubscriber.lastChange()).as(sql).isEqualTo(client.lastChange());
           });
     }
   }
 
-  private static ClientResult follow(LiveQueries live, String sql) {
+  private static ClientResult subscribe(LiveQueries live, String sql) {
     var client =
         new ClientResult(live.subscribe(sql, Statement::expandedSql, new Start.Rows()).events());
     live.awaitTold();
-    client.take();
+    client.consume();
     return client;
   }
 }

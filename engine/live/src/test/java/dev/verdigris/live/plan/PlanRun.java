@@ -11,88 +11,90 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Follows a plan to the letter of [Plan], between a database before a transaction and one after.
+/// A reference implementation of the steps in [Plan], run on the databases before and after a
+/// transaction.
 final class PlanRun {
   private final Plan plan;
-  private final List<SqlValue> routes;
+  private final List<SqlValue> routingValues;
   private final Connection before;
   private final Connection after;
 
-  PlanRun(Planned planned, Connection before, Connection after) {
+  PlanRun(BoundPlan planned, Connection before, Connection after) {
     this.plan = planned.plan();
-    this.routes = planned.routes();
+    this.routingValues = planned.routingValues();
     this.before = before;
     this.after = after;
   }
 
-  /// How often each row occurs more in the result after than before; less is negative.
+  /// Returns the change in the number of occurrences of each result row, which is negative for
+  /// removed rows.
   ///
-  /// @param touched keys by table
+  /// @param touched the written keys by table
   Map<List<SqlValue>, Integer> difference(Map<String, Set<List<SqlValue>>> touched) {
     var keys = new ArrayList<Set<List<SqlValue>>>();
-    plan.parts().forEach(_ -> keys.add(new HashSet<>()));
-    plan.touched()
+    plan.partitions().forEach(_ -> keys.add(new HashSet<>()));
+    plan.tableProbes()
         .forEach(
             (table, probes) ->
                 touched
                     .getOrDefault(table, Set.of())
-                    .forEach(key -> probes.forEach(probe -> ask(probe, key, keys))));
+                    .forEach(key -> probes.forEach(probe -> runProbe(probe, key, keys))));
     Map<List<SqlValue>, List<SqlValue>> old = new HashMap<>();
-    Map<List<SqlValue>, List<SqlValue>> now = new HashMap<>();
+    Map<List<SqlValue>, List<SqlValue>> current = new HashMap<>();
     var difference = new HashMap<List<SqlValue>, Integer>();
     for (int i = 0; i < keys.size(); i++) {
-      ResultPartition part = plan.parts().get(i);
+      ResultPartition partition = plan.partitions().get(i);
       for (List<SqlValue> key : keys.get(i)) {
-        part.onward().forEach(probe -> ask(probe, key, keys));
-        Rows rows = part.rows();
-        if (rows == null || !key.subList(0, routes.size()).equals(routes)) {
+        partition.onward().forEach(probe -> runProbe(probe, key, keys));
+        RowQuery rows = partition.rows();
+        if (rows == null || !key.subList(0, routingValues.size()).equals(routingValues)) {
           continue;
         }
-        if (plan instanceof Plan.Whole) {
+        if (plan instanceof Plan.Full) {
           rows(before, rows, key).forEach(row -> difference.merge(row, -1, Integer::sum));
           rows(after, rows, key).forEach(row -> difference.merge(row, 1, Integer::sum));
         } else {
           rows(before, rows, key).forEach(row -> old.put(identity(row, rows), row));
-          rows(after, rows, key).forEach(row -> now.put(identity(row, rows), row));
+          rows(after, rows, key).forEach(row -> current.put(identity(row, rows), row));
         }
       }
     }
     old.values().forEach(row -> difference.merge(row, -1, Integer::sum));
-    now.values().forEach(row -> difference.merge(row, 1, Integer::sum));
+    current.values().forEach(row -> difference.merge(row, 1, Integer::sum));
     difference.values().removeIf(count -> count == 0);
     return difference;
   }
 
-  private void ask(Probe probe, List<SqlValue> key, List<Set<List<SqlValue>>> keys) {
+  private void runProbe(Probe probe, List<SqlValue> key, List<Set<List<SqlValue>>> keys) {
     switch (probe) {
-      case Probe.Same(int part, var range) -> {
-        if (range.mayHold(key)) {
-          keys.get(part).add(key);
+      case Probe.SameKey(int partition, var range) -> {
+        if (range.mayContain(key)) {
+          keys.get(partition).add(key);
         }
       }
-      case Probe.Always(int part) -> keys.get(part).add(List.of());
-      case Probe.Ask(String sql, int part) -> {
-        int columns = plan.parts().get(part).keyColumns();
+      case Probe.Always(int partition) -> keys.get(partition).add(List.of());
+      case Probe.Lookup(String sql, int partition) -> {
+        int columns = plan.partitions().get(partition).keyColumns();
         for (Connection snapshot : List.of(before, after)) {
           for (List<SqlValue> row : select(snapshot, sql, key)) {
-            keys.get(part).add(row.subList(0, columns));
+            keys.get(partition).add(row.subList(0, columns));
           }
         }
       }
     }
   }
 
-  private static List<SqlValue> identity(List<SqlValue> row, Rows rows) {
+  private static List<SqlValue> identity(List<SqlValue> row, RowQuery rows) {
     return rows.identityColumns() == 0 ? row : row.subList(0, rows.identityColumns());
   }
 
-  /// The whole result in a snapshot, with its identities.
+  /// Returns the full result in a snapshot, including the row identities.
   List<List<SqlValue>> all(Connection snapshot) {
-    return rows(snapshot, plan.all(), routes);
+    return rows(snapshot, plan.all(), routingValues);
   }
 
   private static List<List<SqlValue>> rows(
-      Connection snapshot, Rows rows, List<SqlValue> parameters) {
+      Connection snapshot, RowQuery rows, List<SqlValue> parameters) {
     return select(snapshot, rows.sql(), parameters);
   }
 

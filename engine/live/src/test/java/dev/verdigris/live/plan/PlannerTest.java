@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What a plan finds between two databases is what has changed in the result, for random schemas,
-/// queries and transactions. `-Dverdigris.plan.seed=N` replays one seed, `-Dverdigris.plan.seeds=N`
-/// runs so many.
+/// Checks that a plan computes exactly the changes to the result, for random schemas, queries and
+/// transactions. `-Dverdigris.plan.seed=N` replays one seed, and `-Dverdigris.plan.seeds=N` runs N
+/// seeds.
 class PlannerTest {
   private static final int SEEDS = 80;
   private static final int TRANSACTIONS = 30;
@@ -32,21 +32,21 @@ class PlannerTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void findsWhatHasChanged(long seed) {
+  void planComputesExactResultDifference(long seed) {
     var random = new Random(seed);
-    RandomSchema schema = RandomSchema.make(random);
-    String sql = RandomQuery.make(schema, random);
+    RandomSchema schema = RandomSchema.generate(random);
+    String sql = RandomQuery.generate(schema, random);
     var writes = new RandomWrites(schema, random);
     try (var before = Connection.openMemory();
         var after = Connection.openMemory()) {
       for (Connection each : List.of(before, after)) {
         schema.statements().forEach(each::exec);
       }
-      Planned planned =
+      BoundPlan planned =
           Planner.plan(
               sql,
               Catalog.read(after, schema.tables().stream().map(RandomSchema.Table::name).toList()),
-              new Scans(after));
+              new FullScanDetector(after));
       var run = new PlanRun(planned, before, after);
       for (int i = 0; i < 12; i++) {
         for (String statement : writes.transaction()) {
@@ -65,7 +65,7 @@ class PlannerTest {
         List<List<SqlValue>> fresh = PlanRun.select(after, sql, List.of());
         fresh.forEach(row -> expected.merge(row, 1, Integer::sum));
         expected.values().removeIf(count -> count == 0);
-        String what =
+        String description =
             "transaction "
                 + i
                 + " "
@@ -76,24 +76,25 @@ class PlannerTest {
                 + planned
                 + "\n"
                 + schema.statements()
-                + "\nreplay with mvn -B test -pl engine/store -am "
+                + "\nreplay with mvn -B test -pl engine/live -am "
                 + "-Dtest=PlannerTest -Dsurefire.failIfNoSpecifiedTests=false "
                 + "-Dverdigris.plan.seed="
                 + seed
                 + "\n";
         int cells = fresh.isEmpty() ? 0 : fresh.getFirst().size();
         assertThat(run.all(after).stream().map(row -> row.subList(row.size() - cells, row.size())))
-            .as("all of %s", what)
+            .as("full result of %s", description)
             .containsExactlyInAnyOrderElementsOf(fresh);
         assertThat(cellsOf(run.difference(touched), planned.plan().all()))
-            .as(what)
+            .as(description)
             .isEqualTo(expected);
         statements.forEach(before::exec);
       }
     }
   }
 
-  private static Map<List<SqlValue>, Integer> cellsOf(Map<List<SqlValue>, Integer> rows, Rows all) {
+  private static Map<List<SqlValue>, Integer> cellsOf(
+      Map<List<SqlValue>, Integer> rows, RowQuery all) {
     var cells = new HashMap<List<SqlValue>, Integer>();
     rows.forEach(
         (row, count) ->
@@ -114,7 +115,7 @@ class PlannerTest {
     return rows;
   }
 
-  /// The keys of the rows that are in one of the two only.
+  /// Returns the keys of the rows that differ between the two states.
   private static Map<String, Set<List<SqlValue>>> touched(
       RandomSchema schema,
       Map<String, Set<List<SqlValue>>> old,

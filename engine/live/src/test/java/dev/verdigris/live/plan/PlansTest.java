@@ -12,11 +12,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which plan a query gets. That plans are right is for [PlannerTest].
+/// Tests which plan a query gets. [PlannerTest] checks that plans are correct.
 class PlansTest {
   private final Connection connection = Connection.openMemory();
   private final Catalog catalog;
-  private final Scans scans = new Scans(connection);
+  private final FullScanDetector scanDetector = new FullScanDetector(connection);
 
   PlansTest() {
     connection.exec(
@@ -62,8 +62,8 @@ class PlansTest {
             + "ON o.id = x.owner",
         "SELECT i.id, j.value FROM item i, json_each(i.list) j",
       })
-  void isTakenInPartsThatAreFoundByIndex(String sql) {
-    assertThat(Planner.plan(sql, catalog, scans).plan()).isInstanceOf(Plan.Keyed.class);
+  void choosesIncrementalPlanWhenIndexesExist(String sql) {
+    assertThat(Planner.plan(sql, catalog, scanDetector).plan()).isInstanceOf(Plan.Keyed.class);
   }
 
   @ParameterizedTest
@@ -71,13 +71,13 @@ class PlansTest {
       delimiter = '|',
       value = {
         "SELECT * FROM item ORDER BY id LIMIT 3 | LIMIT",
-        "SELECT count(*) FROM item | all rows make one value",
-        "SELECT * FROM item a LEFT JOIN item b ON a.price = b.price | no index leads to the rows "
-            + "of item",
-        "SELECT price, count(*) FROM item GROUP BY price | no index leads to the rows of item",
+        "SELECT count(*) FROM item | an aggregate without GROUP BY",
+        "SELECT * FROM item a LEFT JOIN item b ON a.price = b.price | no index to find the rows of"
+            + " item",
+        "SELECT price, count(*) FROM item GROUP BY price | no index to find the rows of item",
         "SELECT id, rank() OVER (ORDER BY price) FROM item | a window function",
-        "SELECT DISTINCT tag FROM item | may be equal and yet differ",
-        "SELECT any, count(*) FROM item GROUP BY any | may be equal and yet differ",
+        "SELECT DISTINCT tag FROM item | may compare equal without being identical",
+        "SELECT any, count(*) FROM item GROUP BY any | may compare equal without being identical",
         "SELECT owner, sum(price) FROM item GROUP BY owner | order of its rows",
         "SELECT owner, group_concat(name) FROM item GROUP BY owner | order of its rows",
         "SELECT owner, name FROM item GROUP BY owner | order of its rows",
@@ -86,38 +86,38 @@ class PlansTest {
         "WITH RECURSIVE n(i) AS (SELECT id FROM item UNION SELECT i + 1 FROM n WHERE i < 9) "
             + "SELECT * FROM n | recursive",
       })
-  void saysWhyAResultIsRunAgainAsAWhole(String sql, String reason) {
-    assertThat(Planner.plan(sql, catalog, scans).plan())
+  void reportsReasonForFullReevaluation(String sql, String reason) {
+    assertThat(Planner.plan(sql, catalog, scanDetector).plan())
         .isInstanceOfSatisfying(
-            Plan.Whole.class, whole -> assertThat(whole.reason()).contains(reason));
+            Plan.Full.class, full -> assertThat(full.reason()).contains(reason));
   }
 
   @Test
   void queriesThatDifferInALiteralShareAPlan() {
     String query = "SELECT * FROM item WHERE owner = ";
-    Planned one = Planner.plan(query + "17 AND name = 'it''s'", catalog, scans);
-    Planned other = Planner.plan(query + "-4 AND name='b'", catalog, scans);
+    BoundPlan one = Planner.plan(query + "17 AND name = 'it''s'", catalog, scanDetector);
+    BoundPlan other = Planner.plan(query + "-4 AND name='b'", catalog, scanDetector);
     assertThat(one.plan()).isEqualTo(other.plan());
-    assertThat(one.routes()).containsExactly(SqlValue.of(17), SqlValue.of("it's"));
-    assertThat(other.routes()).containsExactly(SqlValue.of(-4), SqlValue.of("b"));
+    assertThat(one.routingValues()).containsExactly(SqlValue.of(17), SqlValue.of("it's"));
+    assertThat(other.routingValues()).containsExactly(SqlValue.of(-4), SqlValue.of("b"));
   }
 
   @Test
-  void aRowBehindAnOuterJoinLeadsToTheSubscriptionsAtOnce() {
+  void outerJoinedRowMapsDirectlyToRoutedPartition() {
     Plan plan =
         Planner.plan(
                 "SELECT * FROM owner o LEFT JOIN item i ON i.owner = o.id "
                     + "WHERE o.region = 'north'",
                 catalog,
-                scans)
+                scanDetector)
             .plan();
-    assertThat(plan.touched().get("item"))
+    assertThat(plan.tableProbes().get("item"))
         .singleElement()
         .satisfies(
             probe -> {
-              ResultPartition part = plan.parts().get(probe.part());
-              assertThat(part.keyColumns()).isEqualTo(2); // the region and the owner
-              assertThat(part.rows()).isNotNull();
+              ResultPartition partition = plan.partitions().get(probe.partition());
+              assertThat(partition.keyColumns()).isEqualTo(2); // The region and the owner.
+              assertThat(partition.rows()).isNotNull();
             });
   }
 
@@ -135,25 +135,25 @@ class PlansTest {
         "owner > 17",
         "owner = 17 OR id = 3"
       })
-  void aComparisonThatIsNotSamenessIsNoRoute(String condition) {
+  void inexactComparisonIsNotRoutingPredicate(String condition) {
     String sql = "SELECT * FROM item WHERE " + condition;
-    assertThat(Planner.plan(sql, catalog, scans).routes()).isEmpty();
+    assertThat(Planner.plan(sql, catalog, scanDetector).routingValues()).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "SELECT * FROM item ORDER BY random() | another result each time",
+        "SELECT * FROM item ORDER BY random() | is non-deterministic",
         "SELECT * FROM item WHERE name > datetime('now') | without a write",
         "SELECT * FROM item WHERE name > CURRENT_DATE | without a write",
         "SELECT * FROM item WHERE price > unixepoch('subsec') | without a write",
         "SELECT strftime('%s', 'SubSecond') FROM item | without a write",
         "SELECT crsql_site_id(), crsql_db_version() FROM item | every write",
       })
-  void refusesWhatCannotBeLive(String sql, String message) {
-    assertThatThrownBy(() -> Planner.plan(sql, catalog, scans))
-        .isInstanceOf(QueryRefused.class)
+  void rejectsNonDeterministicQuery(String sql, String message) {
+    assertThatThrownBy(() -> Planner.plan(sql, catalog, scanDetector))
+        .isInstanceOf(NonDeterministicQueryException.class)
         .hasMessageContaining(message);
   }
 }

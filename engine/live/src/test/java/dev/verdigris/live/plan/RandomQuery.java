@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/// Queries over a [RandomSchema] that have one right result each.
+/// Generates queries over a [RandomSchema] that each have exactly one correct result.
 ///
-/// What SQLite leaves open is not asked: a `LIMIT` stands behind an order by all columns, an
-/// aggregate that depends on the order is given one, and groups, sets and extremes are made of
-/// values that differ if they are not equal ([#exact]).
+/// The queries avoid behaviour that SQLite leaves unspecified. A `LIMIT` follows an `ORDER BY` on
+/// all columns, and order-dependent aggregates get an explicit order. Grouping, set operations,
+/// `min` and `max` use only values that are identical if they are equal ([#exact]).
 final class RandomQuery {
-  /// Something that has a value in the query that is being written.
+  /// An expression in the query being generated.
   record Value(String sql, Kind kind) {}
 
-  /// What a query returns; its columns are called `c0`, `c1`, ...
+  /// A generated query. Its columns are named `c0`, `c1`, ...
   private record Query(String sql, List<Kind> columns) {}
 
-  /// What a `FROM` is: its text, and the columns that can be used.
+  /// A generated `FROM` clause and the columns that it provides.
   private record From(String sql, List<Value> columns) {}
 
   private final RandomSchema schema;
@@ -31,7 +31,7 @@ final class RandomQuery {
     this.random = random;
   }
 
-  static String make(RandomSchema schema, Random random) {
+  static String generate(RandomSchema schema, Random random) {
     return new RandomQuery(schema, random).top();
   }
 
@@ -45,7 +45,7 @@ final class RandomQuery {
     };
   }
 
-  /// Any kind of query but those with a `WITH`.
+  /// Generates any kind of query except one with a `WITH` clause.
   private Query query(List<Value> outer, int depth) {
     return switch (random.nextInt(16)) {
       case 0, 1 -> aggregate(outer);
@@ -63,7 +63,7 @@ final class RandomQuery {
     return "SELECT * FROM " + from.sql() + where(from.columns(), List.of());
   }
 
-  /// @param raw whether columns may be given as they are stored
+  /// @param raw whether columns may be selected without [#exact]
   private Query plain(List<Value> outer, boolean raw) {
     From from = from(3);
     List<Value> values = values(from.columns(), outer, raw);
@@ -192,7 +192,7 @@ final class RandomQuery {
         + where(from.columns(), List.of());
   }
 
-  /// What can be reached from some rows in a few steps.
+  /// Generates a recursive query for the rows that are reachable in a few steps.
   private String recursive() {
     Table table = pick(schema.tables());
     if (table.columns().size() < 4 || random.nextInt(4) == 0) {
@@ -209,7 +209,7 @@ final class RandomQuery {
         + " b ON b.id = w.x WHERE depth < 3) SELECT x, depth FROM w";
   }
 
-  // FROM.
+  // FROM clauses.
 
   private From from(int sourcesMax) {
     From from = source();
@@ -278,15 +278,15 @@ final class RandomQuery {
   }
 
   private String on(From left, From right, List<Value> all) {
-    String equal = alike(left.columns(), right.columns());
+    String equal = equality(left.columns(), right.columns());
     if (random.nextInt(12) == 0) {
       equal = equal.replace(" = ", " < ");
     }
     return random.nextInt(4) == 0 ? equal + " AND " + condition(all, List.of(), 1) : equal;
   }
 
-  /// An equality of two columns, of the same kind if there are such.
-  private String alike(List<Value> some, List<Value> others) {
+  /// Generates an equality between two columns, of the same kind if possible.
+  private String equality(List<Value> some, List<Value> others) {
     List<String> pairs =
         some.stream()
             .flatMap(
@@ -303,7 +303,7 @@ final class RandomQuery {
   private String where(List<Value> columns, List<Value> outer) {
     var conditions = new ArrayList<String>();
     if (!outer.isEmpty()) {
-      conditions.add(alike(columns, outer));
+      conditions.add(equality(columns, outer));
     }
     if (random.nextInt(6) == 0) {
       Value column = pick(columns);
@@ -357,18 +357,18 @@ final class RandomQuery {
     return random.nextInt(4) == 0 ? query(outer, 1).sql() : plain(outer, true).sql();
   }
 
-  /// A query with one column of this kind, if there is one.
+  /// Generates a query with one column, of the given kind if possible.
   private String single(Kind kind, List<Value> outer) {
     From from = from(1);
-    List<Value> alike = from.columns().stream().filter(c -> c.kind() == kind).toList();
+    List<Value> sameKind = from.columns().stream().filter(c -> c.kind() == kind).toList();
     return "SELECT "
-        + pick(alike.isEmpty() ? from.columns() : alike).sql()
+        + pick(sameKind.isEmpty() ? from.columns() : sameKind).sql()
         + " FROM "
         + from.sql()
         + where(from.columns(), outer);
   }
 
-  /// A query as a value: an aggregate, or the least one.
+  /// Generates a scalar subquery that returns an aggregate or the smallest value.
   private Value scalar(List<Value> outer) {
     From from = from(1);
     String where = where(from.columns(), random.nextInt(5) == 0 ? List.of() : outer);
@@ -427,7 +427,7 @@ final class RandomQuery {
     };
   }
 
-  /// The value in a form in which different ones are not equal.
+  /// Converts a value to a form in which only identical values are equal.
   private static Value exact(Value value) {
     return switch (value.kind()) {
       case INTEGER, TEXT, REAL, JSON -> value;
@@ -437,15 +437,15 @@ final class RandomQuery {
   }
 
   private Value ofKind(Kind kind, From from) {
-    List<Value> alike =
+    List<Value> sameKind =
         from.columns().stream()
             .map(RandomQuery::exact)
             .filter(column -> column.kind() == kind)
             .toList();
-    return alike.isEmpty() ? new Value(literalOf(kind), kind) : pick(alike);
+    return sameKind.isEmpty() ? new Value(literalOf(kind), kind) : pick(sameKind);
   }
 
-  /// Now and then of another kind than the column.
+  /// Generates a literal, occasionally of a different kind than the column.
   private String literal(Kind kind) {
     return random.nextInt(8) == 0
         ? pick(List.of("1", "'1'", "1.0", "'a'", "NULL", "x'61'"))
@@ -485,7 +485,7 @@ final class RandomQuery {
     return list.get(random.nextInt(list.size()));
   }
 
-  private static <T> List<T> times(int count, java.util.function.Supplier<T> maker) {
-    return IntStream.range(0, count).mapToObj(_ -> maker.get()).toList();
+  private static <T> List<T> times(int count, java.util.function.Supplier<T> generator) {
+    return IntStream.range(0, count).mapToObj(_ -> generator.get()).toList();
   }
 }

@@ -4,31 +4,32 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// One to five replicated tables with all kinds of keys and columns.
+/// A random schema of one to five replicated tables with varied keys and columns.
 ///
-/// Values come from few, so that joins meet, groups have members and keys are used again.
+/// Values come from small domains, so that joins match, groups have several rows and keys are
+/// reused.
 record RandomSchema(List<Table> tables) {
-  /// What a column can hold, and how it compares.
+  /// The values that a column can hold, and how they compare.
   enum Kind {
     INTEGER,
     TEXT,
-    /// Multiples of a half, whose sums are exact in any order.
+    /// Multiples of 0.5, whose sums are exact in any order.
     REAL,
-    /// Text that is equal by NOCASE may still differ.
+    /// Text that may be equal under NOCASE without being identical.
     NOCASE,
-    /// Any kind of value; 1 equals 1.0.
+    /// Values of any type, where 1 equals 1.0.
     ANY,
-    /// An array of JSON.
+    /// A JSON array.
     JSON
   }
 
-  /// @param written not generated
-  record Column(String name, Kind kind, boolean written) {}
+  /// @param writable false for a generated column
+  record Column(String name, Kind kind, boolean writable) {}
 
-  /// @param keys how many of the columns, the first ones, are the primary key
+  /// @param keys the number of leading columns that form the primary key
   record Table(String name, List<Column> columns, int keys, String sql) {}
 
-  static RandomSchema make(Random random) {
+  static RandomSchema generate(Random random) {
     int count = 1 + Math.min(random.nextInt(5), random.nextInt(5));
     var tables = new ArrayList<Table>();
     for (int i = 0; i < count; i++) {
@@ -37,7 +38,7 @@ record RandomSchema(List<Table> tables) {
     return new RandomSchema(tables);
   }
 
-  /// With an index on every column, so that each can be joined by.
+  /// Returns the DDL, with an index on every column so that any of them can be joined on.
   List<String> statements() {
     var statements = new ArrayList<>(tables.stream().map(Table::sql).toList());
     for (Table table : tables) {
@@ -75,7 +76,7 @@ record RandomSchema(List<Table> tables) {
     }
     int keys = columns.size();
     String primary = String.join(", ", columns.stream().map(Column::name).toList());
-    if (random.nextInt(7) > 0) { // else only a key
+    if (random.nextInt(7) > 0) { // Otherwise the table has only key columns.
       column(columns, definitions, "n", Kind.INTEGER, "INTEGER");
       column(columns, definitions, "s", Kind.TEXT, "TEXT");
       for (int more = random.nextInt(4); more > 0; more--) {
@@ -133,7 +134,7 @@ record RandomSchema(List<Table> tables) {
     definitions.add(name + " " + definition);
   }
 
-  /// A value as SQL.
+  /// Returns a random value as an SQL literal.
   static String value(Kind kind, boolean key, Random random) {
     if (!key && kind != Kind.JSON && random.nextInt(6) == 0) {
       return "NULL";

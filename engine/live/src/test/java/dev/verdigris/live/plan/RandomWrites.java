@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Transactions that insert, update, delete, replace and rename rows.
+/// Generates transactions that insert, update, delete and replace rows, and change their keys.
 record RandomWrites(RandomSchema schema, Random random) {
-  /// The statements of one transaction.
+  /// Returns the statements of one transaction.
   List<String> transaction() {
     int count = random.nextInt(5) == 0 ? 2 + random.nextInt(8) : 1;
     var statements = new ArrayList<String>();
@@ -23,11 +23,11 @@ record RandomWrites(RandomSchema schema, Random random) {
     return switch (random.nextInt(12)) {
       case 0, 1, 2, 3, 4 -> insert("INSERT OR REPLACE", table);
       case 5 -> insert("INSERT OR IGNORE", table);
-      case 6, 7 -> "DELETE FROM " + table.name() + " WHERE " + some(table);
+      case 6, 7 -> "DELETE FROM " + table.name() + " WHERE " + rowFilter(table);
       case 8 -> update(table, table.columns().get(random.nextInt(table.keys())));
       default -> {
         List<Column> cells =
-            table.columns().stream().skip(table.keys()).filter(Column::written).toList();
+            table.columns().stream().skip(table.keys()).filter(Column::writable).toList();
         yield cells.isEmpty()
             ? insert("INSERT OR REPLACE", table)
             : update(table, cells.get(random.nextInt(cells.size())));
@@ -40,7 +40,7 @@ record RandomWrites(RandomSchema schema, Random random) {
     var values = new ArrayList<String>();
     for (int i = 0; i < table.columns().size(); i++) {
       Column column = table.columns().get(i);
-      if (column.written()) {
+      if (column.writable()) {
         names.add(column.name());
         values.add(RandomSchema.value(column.kind(), i < table.keys(), random));
       }
@@ -64,11 +64,11 @@ record RandomWrites(RandomSchema schema, Random random) {
         + " = "
         + RandomSchema.value(column.kind(), key, random)
         + " WHERE "
-        + some(table);
+        + rowFilter(table);
   }
 
-  /// Mostly one row, now and then many.
-  private String some(Table table) {
+  /// Returns a condition that usually matches one row and occasionally all rows.
+  private String rowFilter(Table table) {
     Column first = table.columns().getFirst();
     if (random.nextInt(10) == 0) {
       return "true";

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 
-/// The store of a node, and a peer that writes too.
+/// A node's store, and a peer that also writes.
 final class TwoNodes implements AutoCloseable {
   private final Store store;
   private final Replica peer;
@@ -38,7 +38,7 @@ final class TwoNodes implements AutoCloseable {
     return store;
   }
 
-  void writeHere(List<String> statements) {
+  void writeLocally(List<String> statements) {
     store.transact(
         Deadline.NONE,
         session -> {
@@ -47,7 +47,7 @@ final class TwoNodes implements AutoCloseable {
         });
   }
 
-  void writeThere(List<String> statements) {
+  void writeOnPeer(List<String> statements) {
     peer.transact(
         session -> {
           statements.forEach(session::execute);
@@ -55,40 +55,41 @@ final class TwoNodes implements AutoCloseable {
         });
   }
 
-  /// Merges here what the peer has written.
+  /// Applies the peer's writes to this node.
   void pull() throws InterruptedException {
-    var told = new ArrayList<Changeset>();
-    missing(peer.books(), store.books()).forEach(need -> peer.read(need, told::add));
-    merge(told, store);
+    var changesets = new ArrayList<Changeset>();
+    missing(peer.books(), store.books()).forEach(need -> peer.read(need, changesets::add));
+    merge(changesets, store);
   }
 
-  /// Merges in one store what another one has.
+  /// Applies the changes of one store to another.
   static void exchange(Store from, Store to) throws InterruptedException {
-    var told = new ArrayList<Changeset>();
-    from.read(missing(from.books(), to.books()), told::add);
-    merge(told, to);
+    var changesets = new ArrayList<Changeset>();
+    from.read(missing(from.books(), to.books()), changesets::add);
+    merge(changesets, to);
   }
 
-  private static void merge(List<Changeset> told, Store into) throws InterruptedException {
+  private static void merge(List<Changeset> changesets, Store into) throws InterruptedException {
     var merged = new CountDownLatch(1);
-    into.apply(told, _ -> merged.countDown());
+    into.apply(changesets, _ -> merged.countDown());
     merged.await();
   }
 
-  /// Merges at the peer what was written here.
+  /// Applies this node's writes to the peer.
   void push() {
-    var told = new ArrayList<Changeset>();
-    store.read(missing(store.books(), peer.books()), told::add);
-    peer.apply(told);
+    var changesets = new ArrayList<Changeset>();
+    store.read(missing(store.books(), peer.books()), changesets::add);
+    peer.apply(changesets);
   }
 
   private static List<Need> missing(
-      SortedMap<ActorId, ActorVersions> theirs, SortedMap<ActorId, ActorVersions> ours) {
+      SortedMap<ActorId, ActorVersions> source, SortedMap<ActorId, ActorVersions> target) {
     var needs = new ArrayList<Need>();
-    theirs.forEach(
-        (actor, book) ->
-            book.held()
-                .minus(ours.getOrDefault(actor, ActorVersions.EMPTY).held())
+    source.forEach(
+        (actor, versions) ->
+            versions
+                .held()
+                .minus(target.getOrDefault(actor, ActorVersions.EMPTY).held())
                 .ranges()
                 .forEach(
                     range ->
@@ -102,7 +103,7 @@ final class TwoNodes implements AutoCloseable {
     return select(store, sql);
   }
 
-  /// A fresh SELECT, each row as the JSON of its cells.
+  /// Runs a query and returns the cells of each row as JSON.
   static List<String> select(Store store, String sql) {
     return store.query(
         Deadline.NONE,

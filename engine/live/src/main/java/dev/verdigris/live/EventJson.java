@@ -5,15 +5,15 @@ import dev.verdigris.sqlite.Statement;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/// The events of a stream, each one line of JSON.
-final class Lines {
-  /// What has happened to a row, by the number it has on disk.
-  enum Change {
+/// Serializes stream events, each as one line of JSON.
+final class EventJson {
+  /// The type of a change, with the number that represents it on disk.
+  enum ChangeType {
     INSERT(0),
     UPDATE(1),
     DELETE(2);
 
-    private static final Change[] ALL = values();
+    private static final ChangeType[] ALL = values();
 
     private final int number;
 
@@ -21,7 +21,7 @@ final class Lines {
         ("{\"change\":[\"" + name().toLowerCase(Locale.ROOT) + "\",")
             .getBytes(StandardCharsets.US_ASCII);
 
-    Change(int number) {
+    ChangeType(int number) {
       this.number = number;
     }
 
@@ -29,8 +29,8 @@ final class Lines {
       return number;
     }
 
-    /// Holds because the list above is in the order of the numbers.
-    static Change of(long number) {
+    /// Relies on the constants being declared in the order of their numbers.
+    static ChangeType of(long number) {
       return ALL[(int) number];
     }
   }
@@ -40,7 +40,7 @@ final class Lines {
   private static final byte[] ROW_END = "]]}\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] CHANGE_END = "]}\n".getBytes(StandardCharsets.US_ASCII);
 
-  private Lines() {}
+  private EventJson() {}
 
   static byte[] columns(Statement query) {
     var json = new JsonBytes().raw("{\"columns\":[");
@@ -53,12 +53,12 @@ final class Lines {
     return json.raw("]}\n").toByteArray();
   }
 
-  /// @param cells the values with commas between them
+  /// @param cells the comma-separated JSON values
   static void row(JsonBytes json, long row, byte[] cells) {
     json.raw(ROW).number(row).raw(CELLS).raw(cells).raw(ROW_END);
   }
 
-  static void change(JsonBytes json, Change change, long row, byte[] cells, long id) {
+  static void change(JsonBytes json, ChangeType change, long row, byte[] cells, long id) {
     json.raw(change.head).number(row).raw(CELLS).raw(cells).raw("],").number(id).raw(CHANGE_END);
   }
 

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What lasts and what ends: restarts, crashes, slow clients, time, schemas.
+/// Tests the lifecycle of live queries: restarts, crashes, slow clients, expiry and schema changes.
 @Order(2)
-class LiveLifeTest {
+class LiveLifecycleTest {
   private static final String ALL = "SELECT * FROM tests";
 
   @TempDir private Path directory = Path.of("");
@@ -46,42 +46,42 @@ class LiveLifeTest {
     nodes.forEach(LiveNode::close);
   }
 
-  private UUID followedThroughTwoChanges() {
-    var follower = node.subscribe(ALL);
-    follower.lines();
+  private UUID subscribeAndWriteTwoChanges() {
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
     node.write("INSERT INTO tests VALUES (2, 'b')");
     node.write("INSERT INTO tests VALUES (3, 'c')");
-    assertThat(follower.lines()).hasSize(2);
-    return follower.subscription().id();
+    assertThat(subscriber.lines()).hasSize(2);
+    return subscriber.subscription().id();
   }
 
   @Test
-  void idsAndRowsOutliveARestart() {
-    UUID id = followedThroughTwoChanges();
+  void idsAndRowsSurviveRestart() {
+    UUID id = subscribeAndWriteTwoChanges();
     node.close();
     node = open(directory);
-    var back = node.follow(id, new Start.After(1));
+    var resumed = node.subscribeExisting(id, new Start.After(1));
     node.write("UPDATE tests SET text = 'd' WHERE id = 2");
-    assertThat(back.lines())
+    assertThat(resumed.lines())
         .containsExactly(
             "{\"change\":[\"insert\",3,[3,\"c\"],2]}", "{\"change\":[\"update\",2,[2,\"d\"],3]}");
     assertThat(node.subscribe(ALL).subscription().id()).isEqualTo(id);
   }
 
   @Test
-  void whatWasWrittenWhileNobodyListenedIsToldAfterTheStart() {
-    UUID id = followedThroughTwoChanges();
+  void publishesWritesMadeWhileClosedAfterRestart() {
+    UUID id = subscribeAndWriteTwoChanges();
     node.live().close();
     node.write("DELETE FROM tests WHERE id = 1", "INSERT INTO tests VALUES (4, 'e')");
     node.close();
     node = open(directory);
-    assertThat(node.follow(id, new Start.After(2)).lines())
+    assertThat(node.subscribeExisting(id, new Start.After(2)).lines())
         .containsExactly(
             "{\"change\":[\"insert\",4,[4,\"e\"],3]}", "{\"change\":[\"delete\",1,[1,\"a\"],4]}");
   }
 
-  /// The files as they lie there in the middle of the work are what a killed process leaves.
-  private Path killed() throws IOException {
+  /// Copies the files of the running node, which simulates the state that a killed process leaves.
+  private Path copyAsIfKilled() throws IOException {
     Path copy = directory.resolve("copy");
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(path -> !path.startsWith(copy)).toList()) {
@@ -96,79 +96,79 @@ class LiveLifeTest {
   }
 
   @Test
-  void idsAndRowsOutliveACrash() throws IOException {
-    UUID id = followedThroughTwoChanges();
-    LiveNode risen = open(killed());
-    var back = risen.follow(id, new Start.After(1));
-    risen.write("DELETE FROM tests WHERE id = 3");
-    assertThat(back.lines())
+  void idsAndRowsSurviveProcessCrash() throws IOException {
+    UUID id = subscribeAndWriteTwoChanges();
+    LiveNode recovered = open(copyAsIfKilled());
+    var resumed = recovered.subscribeExisting(id, new Start.After(1));
+    recovered.write("DELETE FROM tests WHERE id = 3");
+    assertThat(resumed.lines())
         .containsExactly(
             "{\"change\":[\"insert\",3,[3,\"c\"],2]}", "{\"change\":[\"delete\",3,[3,\"c\"],3]}");
   }
 
   @Test
-  void afterThePowerWasLostAllBeginsAnew() throws IOException {
-    UUID id = followedThroughTwoChanges();
-    Path copy = killed();
+  void discardsStoredResultsAfterHostCrash() throws IOException {
+    UUID id = subscribeAndWriteTwoChanges();
+    Path copy = copyAsIfKilled();
     try (Connection results = ResultTables.writer(copy.resolve("live-1"))) {
-      results.exec("PRAGMA application_id = 2"); // of no start of a host: it would be odd
+      results.exec("PRAGMA application_id = 2"); // Not a valid boot ID, which is always odd.
     }
-    LiveNode risen = open(copy);
-    assertThat(risen.live().follow(id, new Start.Rows())).isNull();
-    assertThat(risen.subscribe(ALL).lines()).hasSize(5);
+    LiveNode recovered = open(copy);
+    assertThat(recovered.live().subscribeExisting(id, new Start.Rows())).isNull();
+    assertThat(recovered.subscribe(ALL).lines()).hasSize(5);
   }
 
   @Test
-  void aQueryThatNobodyFollowsForLongEnds() {
-    var follower = node.subscribe(ALL);
-    UUID id = follower.subscription().id();
-    follower.lines();
-    follower.close();
-    node.pass(Duration.ofMinutes(9));
+  void queryWithoutSubscribersExpires() {
+    var subscriber = node.subscribe(ALL);
+    UUID id = subscriber.subscription().id();
+    subscriber.lines();
+    subscriber.close();
+    node.advanceClock(Duration.ofMinutes(9));
     node.live().awaitTold();
     assertThat(node.live().info(id)).isNotNull();
-    node.pass(Duration.ofMinutes(2));
+    node.advanceClock(Duration.ofMinutes(2));
     LiveNode.await().until(() -> node.live().info(id) == null);
-    assertThat(node.live().follow(id, new Start.Rows())).isNull();
+    assertThat(node.live().subscribeExisting(id, new Start.Rows())).isNull();
     assertThat(node.subscribe(ALL).subscription().id()).isNotEqualTo(id);
   }
 
   @Test
-  void aQueryThatIsFollowedStaysHoweverQuietItIs() {
-    var follower = node.subscribe(ALL);
-    follower.lines();
+  void idleQueryWithSubscriberDoesNotExpire() {
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
     for (int i = 0; i < 30; i++) {
-      node.pass(Duration.ofMinutes(1));
+      node.advanceClock(Duration.ofMinutes(1));
       node.live().awaitTold();
     }
     node.write("DELETE FROM tests");
-    assertThat(follower.lines()).hasSize(1);
+    assertThat(subscriber.lines()).hasSize(1);
   }
 
   @Test
-  void oldChangesAreRemovedAndWhoeverNeedsThemIsTold() {
-    var follower = node.subscribe(ALL);
-    UUID id = follower.subscription().id();
-    follower.lines();
+  void resumingFromExpiredChangeFailsWithError() {
+    var subscriber = node.subscribe(ALL);
+    UUID id = subscriber.subscription().id();
+    subscriber.lines();
     for (int i = 0; i < 600; i++) {
       node.write("UPDATE tests SET text = " + i + " WHERE id = 1");
       node.live().awaitTold();
     }
-    assertThat(node.follow(id, new Start.After(1)).lines()).hasSize(599);
+    assertThat(node.subscribeExisting(id, new Start.After(1)).lines()).hasSize(599);
     for (int i = 0; i < 2; i++) {
-      node.pass(LiveConfig.LOG_KEPT_DEFAULT);
+      node.advanceClock(LiveConfig.CHANGE_RETENTION_DEFAULT);
       node.live().awaitTold();
     }
-    var late = node.follow(id, new Start.After(1));
+    var late = node.subscribeExisting(id, new Start.After(1));
     assertThat(late.lines())
         .containsExactly(
             "{\"error\":\"subscription already deleted older " + "changes, min change id: 101\"}");
     assertThat(late.events().isEnded()).isTrue();
-    assertThat(node.follow(id, new Start.After(100)).lines()).hasSize(500);
+    assertThat(node.subscribeExisting(id, new Start.After(100)).lines()).hasSize(500);
   }
 
   @Test
-  void aClientThatDoesNotReadGetsAllOfItLater() {
+  void pausedClientReceivesAllChangesLater() {
     var slow = node.subscribe(ALL);
     slow.lines();
     for (int i = 0; i < 20; i++) {
@@ -185,7 +185,7 @@ class LiveLifeTest {
   }
 
   @Test
-  void aLargeResultReachesAClientThatTakesItsTime() {
+  void slowClientReceivesLargeResultAndLaterChanges() {
     node.write(
         "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) "
             + "INSERT INTO tests SELECT i, 'a text of a certain length' FROM n");
@@ -201,43 +201,43 @@ class LiveLifeTest {
   }
 
   @Test
-  void aColumnThatAQueryDoesNotNameChangesNothingForIt() {
+  void addedColumnEndsOnlyQueriesWhoseColumnsChange() {
     var named = node.subscribe("SELECT id, text FROM tests");
     var all = node.subscribe(ALL);
     named.lines();
     all.lines();
-    node.schema("CREATE TABLE tests(id INTEGER PRIMARY KEY NOT NULL, text TEXT, n)");
+    node.applySchema("CREATE TABLE tests(id INTEGER PRIMARY KEY NOT NULL, text TEXT, n)");
     assertThat(named.lines()).isEmpty();
     assertThat(all.lines())
         .containsExactly(
-            "{\"error\":\"the schema has changed, and with it "
-                + "the columns of the result: subscribe again\"}");
+            "{\"error\":\"a schema change altered the columns of the result: subscribe again\"}");
     node.write("INSERT INTO tests VALUES (2, 'b', 3)");
     assertThat(named.lines()).containsExactly("{\"change\":[\"insert\",2,[2,\"b\"],1]}");
   }
 
   @Test
-  void aViewThatIsMadeAnewIsAskedAnew() {
+  void recreatedViewIsReevaluated() {
     node.write(
         "INSERT INTO tests VALUES (2, 'b')",
         "CREATE VIEW seen AS SELECT text FROM tests WHERE id = 1");
-    var follower = node.subscribe("SELECT * FROM seen");
-    assertThat(follower.lines()).contains("{\"row\":[1,[\"a\"]]}");
+    var subscriber = node.subscribe("SELECT * FROM seen");
+    assertThat(subscriber.lines()).contains("{\"row\":[1,[\"a\"]]}");
     node.write("DROP VIEW seen", "CREATE VIEW seen AS SELECT text FROM tests WHERE id = 2");
-    assertThat(follower.lines())
+    assertThat(subscriber.lines())
         .containsExactly(
             "{\"change\":[\"insert\",2,[\"b\"],1]}", "{\"change\":[\"delete\",1,[\"a\"],2]}");
   }
 
   @Test
-  void anIndexThatIsMadeLaterIsUsed() {
-    for (int i = 0; i < 10; i++) { // so that some come to the thread again that had them before
+  void newIndexSwitchesQueriesToIncrementalPlan() {
+    // Enough queries that some are replanned by the thread that first planned them.
+    for (int i = 0; i < 10; i++) {
       node.subscribe("SELECT name, count(*) + " + i + " FROM child GROUP BY name").lines();
     }
     assertThat(node.live().list())
         .extracting(LiveInfo::strategy)
         .containsOnly(LiveInfo.Strategy.WHOLE);
-    node.schema(
+    node.applySchema(
         """
         CREATE TABLE child(id INTEGER PRIMARY KEY NOT NULL, parent_id INTEGER, name TEXT);
         CREATE INDEX child_name ON child(name);
@@ -249,24 +249,24 @@ class LiveLifeTest {
   }
 
   @Test
-  void resultsThatCannotBeWrittenEndTheStreamsAndThenAllBeginsAnew() {
-    var follower = node.subscribe(ALL);
-    follower.lines();
+  void resultWriteFailureEndsStreamsAndReopens() {
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
     try (Connection outside = ResultTables.writer(node.results())) {
       outside.exec("DROP TABLE change");
     }
     node.write("INSERT INTO tests VALUES (2, 'b')");
-    LiveNode.await().until(() -> follower.next() != null);
-    assertThat(follower.events().isEnded()).isTrue();
+    LiveNode.await().until(() -> subscriber.next() != null);
+    assertThat(subscriber.events().isEnded()).isTrue();
     LiveNode.await()
-        .ignoreExceptionsInstanceOf(LiveRefused.class)
-        .until(() -> node.subscribe(ALL).timeless().size() == 4);
+        .ignoreExceptionsInstanceOf(SubscriptionRejectedException.class)
+        .until(() -> node.subscribe(ALL).linesWithoutTimes().size() == 4);
   }
 
   @Test
-  void theWriteAheadLogBeginsAnewThoughSnapshotsAreHeld() {
-    var follower = node.subscribe(ALL);
-    follower.lines();
+  void walRestartsDespiteHeldSnapshots() {
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
     long before = node.store().stats().wal().restarts();
     LiveNode.await()
         .until(
@@ -275,11 +275,11 @@ class LiveLifeTest {
               return node.store().stats().wal().restarts() > before;
             });
     node.write("INSERT INTO tests VALUES (3, 'c')");
-    assertThat(follower.lines()).singleElement().asString().contains("[3,\"c\"]");
+    assertThat(subscriber.lines()).singleElement().asString().contains("[3,\"c\"]");
   }
 
   @Test
-  void queriesThatTakeForeverHoldUpNeitherOthersNorTheEnd() {
+  void endlessQueriesBlockNeitherOtherQueriesNorShutdown() {
     for (int i = 0; i < 2 * LiveQueries.RUNNERS; i++) {
       node.subscribe(
           "SELECT count(*) FROM tests, (WITH RECURSIVE n(i) AS (SELECT "
@@ -290,25 +290,25 @@ class LiveLifeTest {
     LiveNode.await().until(() -> quick.next() != null);
   }
 
-  /// More rows than are followed by their keys: the result is compared as a whole.
+  /// More rows change than are tracked by key, so the query is fully re-evaluated.
   @Test
-  void whatChangesByTensOfThousandsOfRowsAtOnceIsToldToo() {
-    var follower = node.subscribe(ALL);
-    follower.lines();
+  void publishesTransactionThatExceedsKeyTrackingLimit() {
+    var subscriber = node.subscribe(ALL);
+    subscriber.lines();
     int rows = TouchedRows.KEYS_MAX + 1_000;
     node.write(
         "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < "
             + rows
             + ") INSERT INTO tests SELECT i, 'x' FROM n");
-    assertThat(follower.lines()).hasSize(rows - 1);
+    assertThat(subscriber.lines()).hasSize(rows - 1);
     node.write("DELETE FROM tests WHERE id = 5");
-    assertThat(follower.lines())
+    assertThat(subscriber.lines())
         .containsExactly("{\"change\":[\"delete\",5,[5,\"x\"]," + rows + "]}");
   }
 
   @Test
-  void aLargeTransactionKeepsOnlyThoseWaitingWhomItConcerns() {
-    int rows = 2 * LiveEngine.PIECES_AT_ONCE;
+  void largeTransactionDelaysOnlyHeavilyAffectedQueries() {
+    int rows = 2 * LiveEngine.SLICES_PER_STEP_MAX;
     node.write(
         "WITH n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < "
             + rows
@@ -318,17 +318,17 @@ class LiveLifeTest {
     large.lines();
     small.lines();
     UUID id = large.subscription().id();
-    var toldOfLarge = new CompletableFuture<Long>();
+    var largeQueryLastChange = new CompletableFuture<Long>();
     assertThat(
             small
                 .events()
                 .next(
                     () ->
-                        toldOfLarge.complete(
+                        largeQueryLastChange.complete(
                             Objects.requireNonNull(node.live().info(id)).lastChange())))
         .isNull();
     node.write("UPDATE tests SET text = 'y'", "INSERT INTO parent VALUES (1, 'p')");
-    assertThat(toldOfLarge.join()).isZero();
+    assertThat(largeQueryLastChange.join()).isZero();
     assertThat(large.lines()).hasSize(rows);
     node.write("UPDATE tests SET text = 'z' WHERE id = 7");
     assertThat(large.lines())
@@ -336,24 +336,24 @@ class LiveLifeTest {
   }
 
   @Test
-  void aTableThatAClientMakesForItselfIsInNobodysWay() {
+  void creatingLocalTableDoesNotBlockNewSubscriptions() {
     node.subscribe(ALL).lines();
     node.write("CREATE TABLE own(x)");
     assertThat(node.subscribe("SELECT id FROM tests").lines()).hasSize(3);
   }
 
   @Test
-  void afterNobodyHasFollowedAnythingForLongANewQueryIsFollowedAsEver() {
+  void newSubscriptionWorksAfterAllQueriesExpired() {
     node.subscribe(ALL).close();
     node.live().awaitTold();
-    node.pass(Duration.ofMinutes(11));
+    node.advanceClock(Duration.ofMinutes(11));
     LiveNode.await().until(() -> node.live().list().isEmpty());
-    node.pass(Duration.ofMinutes(1));
+    node.advanceClock(Duration.ofMinutes(1));
     node.live().awaitTold();
     node.write("INSERT INTO tests VALUES (2, 'b')");
-    var follower = node.subscribe(ALL);
-    assertThat(follower.lines()).hasSize(4);
+    var subscriber = node.subscribe(ALL);
+    assertThat(subscriber.lines()).hasSize(4);
     node.write("INSERT INTO tests VALUES (3, 'c')");
-    assertThat(follower.lines()).hasSize(1);
+    assertThat(subscriber.lines()).hasSize(1);
   }
 }

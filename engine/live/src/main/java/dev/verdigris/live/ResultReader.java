@@ -8,30 +8,31 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Reads results and changes back, for streams that begin or are behind. One thread's.
-final class StoredResults implements WorkerPool.Tools {
+/// Reads stored results and changes for streams that are starting or lagging. Confined to one
+/// thread.
+final class ResultReader implements WorkerPool.Resources {
   private final Path directory;
   private final AtomicLong bytesInFiles;
   private final Connection connection;
   private final EngineSql sql;
 
   /// @param bytesInFiles see [ResultStreamBuffer]
-  StoredResults(Path directory, AtomicLong bytesInFiles) {
+  ResultReader(Path directory, AtomicLong bytesInFiles) {
     this.directory = directory;
     this.bytesInFiles = bytesInFiles;
     this.connection = ResultTables.reader(directory);
     this.sql = new EngineSql(connection);
   }
 
-  /// Changes as lines.
+  /// A batch of changes, serialized as lines.
   ///
-  /// @param last the id of the last of them
-  /// @param isAll whether there are no more
-  record Changes(byte[] lines, long last, boolean isAll) {}
+  /// @param last the ID of the last change in the batch
+  /// @param isLast whether no more changes are stored
+  record Changes(byte[] lines, long last, boolean isLast) {}
 
-  /// The changes after one, as many as are given at once.
+  /// Returns a batch of the changes that follow the given one.
   ///
-  /// @throws Gone if the next one is not there any more
+  /// @throws ChangesExpiredException if the next change has been deleted
   Changes changes(long query, long after) {
     Statement rows =
         sql.get(
@@ -42,13 +43,17 @@ final class StoredResults implements WorkerPool.Tools {
     long last = after;
     try {
       boolean more = rows.step();
-      while (more && json.length() < EventStream.BYTES_AT_ONCE) {
+      while (more && json.length() < EventStream.BATCH_BYTES) {
         long id = rows.columnLong(0);
         if (id != last + 1) {
-          throw new Gone(id);
+          throw new ChangesExpiredException(id);
         }
-        Lines.change(
-            json, Lines.Change.of(rows.columnLong(1)), rows.columnLong(2), cells(rows, 3), id);
+        EventJson.change(
+            json,
+            EventJson.ChangeType.of(rows.columnLong(1)),
+            rows.columnLong(2),
+            cells(rows, 3),
+            id);
         last = id;
         more = rows.step();
       }
@@ -58,12 +63,12 @@ final class StoredResults implements WorkerPool.Tools {
     }
   }
 
-  /// Changes that a client asks for are removed already.
-  static final class Gone extends RuntimeException {
+  /// Thrown when the changes that a client requests have already been deleted.
+  static final class ChangesExpiredException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /// @param oldest the first that is still there
-    Gone(long oldest) {
+    /// @param oldest the ID of the oldest retained change
+    ChangesExpiredException(long oldest) {
       super(
           "subscription already deleted older changes, min change id: " + oldest,
           null,
@@ -72,9 +77,10 @@ final class StoredResults implements WorkerPool.Tools {
     }
   }
 
-  /// All rows of a query, as they are now: the columns, the rows, and their end.
+  /// Returns the current result of a query: the columns, the rows and the end marker.
   ///
-  /// Read to the end before anything is given, so that no client keeps a snapshot open.
+  /// The result is read completely before it is returned, so that a slow client cannot hold a
+  /// snapshot open.
   ResultStreamBuffer rows(LiveQuery query) {
     long started = System.nanoTime();
     var out = new ResultStreamBuffer(directory, bytesInFiles);
@@ -86,8 +92,8 @@ final class StoredResults implements WorkerPool.Tools {
       var json = new JsonBytes().raw(query.columns());
       try {
         while (rows.step()) {
-          Lines.row(json, rows.columnLong(0), cells(rows, 1));
-          if (json.length() >= EventStream.BYTES_AT_ONCE) {
+          EventJson.row(json, rows.columnLong(0), cells(rows, 1));
+          if (json.length() >= EventStream.BATCH_BYTES) {
             out.add(json.toByteArray());
             json.clear();
           }
@@ -95,7 +101,7 @@ final class StoredResults implements WorkerPool.Tools {
       } finally {
         rows.reset();
       }
-      Lines.endOfRows(json, System.nanoTime() - started, last);
+      EventJson.endOfRows(json, System.nanoTime() - started, last);
       out.end(json.toByteArray(), last);
       return out;
     } catch (Throwable e) {
@@ -119,19 +125,19 @@ final class StoredResults implements WorkerPool.Tools {
     }
   }
 
-  /// Takes the rows of a result.
+  /// Receives the rows of a result.
   @FunctionalInterface
-  interface Row {
-    void take(long row, long key, byte[] cells);
+  interface RowVisitor {
+    void visit(long row, long key, byte[] cells);
   }
 
-  /// Shows all rows of a query in the order of their ids.
-  void forEach(long query, Row visitor) {
+  /// Visits all rows of a query in ID order.
+  void forEach(long query, RowVisitor visitor) {
     Statement rows = sql.get("SELECT id, key, cells FROM row WHERE query = ?1 ORDER BY id");
     rows.bindLong(1, query);
     try {
       while (rows.step()) {
-        visitor.take(rows.columnLong(0), rows.columnLong(1), cells(rows, 2));
+        visitor.visit(rows.columnLong(0), rows.columnLong(1), cells(rows, 2));
       }
     } finally {
       rows.reset();

@@ -12,31 +12,31 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Writes results and their changes. The live thread's.
+/// Writes results and their changes to the results database. Confined to the live thread.
 ///
-/// The first write begins a transaction; [#commit] ends it.
-final class Results implements AutoCloseable {
-  /// Rows removed at once: about a millisecond.
-  static final int ROWS_REMOVED_AT_ONCE = 200;
+/// The first write begins a transaction, and [#commit] ends it.
+final class ResultWriter implements AutoCloseable {
+  /// The number of rows deleted per batch, which takes about a millisecond.
+  static final int DELETE_BATCH_ROWS = 200;
 
   private final Connection connection;
   private final EngineSql sql;
-  private boolean begun;
-  private int logFrames;
-  private int copyAtFrames = ResultLog.COPY_FRAMES;
+  private boolean inTransaction;
+  private int walFrames;
+  private int nextCheckpointFrames = ResultCheckpointer.CHECKPOINT_FRAMES;
 
-  Results(Path directory) {
+  ResultWriter(Path directory) {
     connection = ResultTables.writer(directory);
-    connection.afterCommit(this::committed);
+    connection.afterCommit(this::onCommit);
     sql = new EngineSql(connection);
   }
 
-  /// A query as it is found at the start.
-  record Found(
+  /// A query as it is loaded at startup.
+  record StoredQuery(
       long number, UUID id, String sql, byte[] columns, long lastChange, long lastRow, long rows) {}
 
-  /// The queries that were complete; what is left of others is to be removed.
-  List<Found> load() {
+  /// Loads the complete queries. The remains of incomplete ones are left for cleanup.
+  List<StoredQuery> load() {
     Statement row =
         sql.get(
             """
@@ -48,10 +48,10 @@ final class Results implements AutoCloseable {
                 (SELECT count(*) FROM row r WHERE r.query = q.id)
             FROM query q WHERE complete ORDER BY id\
             """);
-    var found = new ArrayList<Found>();
+    var found = new ArrayList<StoredQuery>();
     while (row.step()) {
       found.add(
-          new Found(
+          new StoredQuery(
               row.columnLong(0),
               UUID.fromString(text(row, 1)),
               text(row, 2),
@@ -68,7 +68,7 @@ final class Results implements AutoCloseable {
     return Objects.requireNonNull(row.columnText(column));
   }
 
-  /// @return the query's number, which no other ever has
+  /// @return the query's number, which is never reused
   long create(UUID id, String query, byte[] columns) {
     write(
             "INSERT INTO query(uuid, sql, columns, complete, last_change, last_row) "
@@ -105,7 +105,7 @@ final class Results implements AutoCloseable {
     write("DELETE FROM row WHERE query = ?1 AND id = ?2").bindLong(1, query).bindLong(2, row).run();
   }
 
-  /// What a row has; null if there is none.
+  /// Returns the cells of a row, or null if the row does not exist.
   byte @Nullable [] cells(long query, long row) {
     Statement found = write("SELECT cells FROM row WHERE query = ?1 AND id = ?2");
     found.bindLong(1, query).bindLong(2, row);
@@ -116,7 +116,7 @@ final class Results implements AutoCloseable {
     }
   }
 
-  /// The first row with this key and these cells; 0 if there is none.
+  /// Returns the ID of the first row with this key and these cells, or 0 if there is none.
   long find(long query, long key, byte[] cells) {
     Statement found =
         write(
@@ -130,7 +130,7 @@ final class Results implements AutoCloseable {
     }
   }
 
-  void log(long query, long change, Lines.Change type, long row, byte[] cells) {
+  void appendChange(long query, long change, EventJson.ChangeType type, long row, byte[] cells) {
     write("INSERT INTO change VALUES (?1, ?2, ?3, ?4, ?5)")
         .bindLong(1, query)
         .bindLong(2, change)
@@ -140,10 +140,10 @@ final class Results implements AutoCloseable {
         .run();
   }
 
-  /// Removes some of the changes that a query need not keep, the oldest first.
+  /// Deletes a batch of a query's expired changes, oldest first.
   ///
-  /// @return whether there may be more
-  boolean forget(LiveQuery query) {
+  /// @return whether more may remain
+  boolean pruneChanges(LiveQuery query) {
     write("UPDATE query SET last_change = ?2, last_row = ?3 WHERE id = ?1")
         .bindLong(1, query.number())
         .bindLong(2, query.lastChange())
@@ -152,28 +152,28 @@ final class Results implements AutoCloseable {
     write(
             "DELETE FROM change WHERE query = ?1 AND id IN (SELECT id FROM change "
                 + "WHERE query = ?1 AND id < ?2 ORDER BY id LIMIT "
-                + ROWS_REMOVED_AT_ONCE
+                + DELETE_BATCH_ROWS
                 + ")")
         .bindLong(1, query.number())
-        .bindLong(2, query.keptFrom())
+        .bindLong(2, query.firstRetainedChange())
         .run();
-    return connection.changes() == ROWS_REMOVED_AT_ONCE;
+    return connection.changes() == DELETE_BATCH_ROWS;
   }
 
-  /// Removes a query; its rows are left for [#clean].
+  /// Deletes a query. Its rows are left for [#deleteOrphans].
   void drop(long query) {
     write("DELETE FROM query WHERE id = ?1").bindLong(1, query).run();
   }
 
-  /// Removes some of what belongs to no query.
+  /// Deletes a batch of the rows and changes that belong to no query.
   ///
-  /// @return whether there may be more
-  boolean clean() {
-    return clean("row") || clean("change");
+  /// @return whether more may remain
+  boolean deleteOrphans() {
+    return deleteOrphans("row") || deleteOrphans("change");
   }
 
-  private boolean clean(String table) {
-    // One look for each query that has something there, instead of one for each row.
+  private boolean deleteOrphans(String table) {
+    // Skip-scan: one index lookup per query instead of one per row.
     Statement orphan =
         sql.get(
             "WITH RECURSIVE each(query) AS (SELECT min(query) FROM "
@@ -198,7 +198,7 @@ final class Results implements AutoCloseable {
                 + " WHERE query = ?1 AND id IN (SELECT id FROM "
                 + table
                 + " WHERE query = ?1 LIMIT "
-                + ROWS_REMOVED_AT_ONCE
+                + DELETE_BATCH_ROWS
                 + ")")
         .bindLong(1, query)
         .run();
@@ -206,45 +206,45 @@ final class Results implements AutoCloseable {
   }
 
   private Statement write(String text) {
-    if (!begun) {
+    if (!inTransaction) {
       sql.control("BEGIN IMMEDIATE");
-      begun = true;
+      inTransaction = true;
     }
     return sql.get(text);
   }
 
-  /// Makes durable what was written since the last time.
+  /// Commits the writes since the last commit.
   void commit() {
-    if (begun) {
+    if (inTransaction) {
       sql.control("COMMIT");
-      begun = false;
+      inTransaction = false;
     }
   }
 
-  private void committed(int frames) {
-    if (frames < logFrames) { // the log was begun anew
-      copyAtFrames = ResultLog.COPY_FRAMES;
+  private void onCommit(int blocks) {
+    if (blocks < walFrames) { // The WAL was restarted.
+      nextCheckpointFrames = ResultCheckpointer.CHECKPOINT_FRAMES;
     }
-    logFrames = frames;
+    walFrames = blocks;
   }
 
-  /// Whether it is time for [ResultLog#copy]; true once for each time.
-  boolean isLogLong() {
-    if (logFrames < copyAtFrames) {
+  /// Returns whether [ResultCheckpointer#checkpoint] is due. Returns true once per threshold.
+  boolean isCheckpointDue() {
+    if (walFrames < nextCheckpointFrames) {
       return false;
     }
-    copyAtFrames = logFrames + ResultLog.COPY_FRAMES;
+    nextCheckpointFrames = walFrames + ResultCheckpointer.CHECKPOINT_FRAMES;
     return true;
   }
 
-  /// Copies what is left of a log that was just copied, if it is time to begin it anew and nobody
-  /// reads. What was written since the last [#commit] becomes durable first.
-  void restartLog() {
-    if (logFrames >= ResultLog.RESTART_FRAMES) {
-      commit(); // within a transaction SQLite does not do it
+  /// Restarts a WAL that was just checkpointed, if it has reached the restart threshold and has no
+  /// readers. Commits any pending writes first.
+  void restartWal() {
+    if (walFrames >= ResultCheckpointer.RESTART_FRAMES) {
+      commit(); // SQLite cannot checkpoint inside a transaction.
       connection.busyTimeout(Duration.ZERO);
       if (connection.checkpoint(Checkpoint.Mode.RESTART).complete()) {
-        committed(0);
+        onCommit(0);
       }
       connection.busyTimeout(ResultTables.BUSY_TIMEOUT);
     }

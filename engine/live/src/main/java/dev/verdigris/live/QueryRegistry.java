@@ -9,19 +9,20 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The live queries there are, by text and by id. For any thread.
-final class Registry {
+/// All live queries, indexed by SQL text and by ID. Thread-safe.
+final class QueryRegistry {
   private final Map<String, LiveQuery> bySql = new HashMap<>();
   private final Map<UUID, LiveQuery> byId = new HashMap<>();
   private long textChars;
-  private final BufferedBytes untaken = new BufferedBytes(Runtime.getRuntime().maxMemory() / 16);
+  private final BufferedBytes bufferedBytes =
+      new BufferedBytes(Runtime.getRuntime().maxMemory() / 16);
 
-  /// By the streams of all queries and tables.
-  BufferedBytes untaken() {
-    return untaken;
+  /// Returns the counter that the channels of all queries and tables share.
+  BufferedBytes bufferedBytes() {
+    return bufferedBytes;
   }
 
-  /// How long the texts of all queries are.
+  /// Returns the total length of the SQL text of all queries.
   synchronized long textChars() {
     return textChars;
   }
@@ -32,21 +33,21 @@ final class Registry {
     byId.put(query.id(), query);
   }
 
-  /// The query with this text, which is made if there is none.
-  synchronized LiveQuery find(String sql, Supplier<LiveQuery> made) {
-    LiveQuery known = bySql.get(sql);
-    if (known == null) {
-      known = made.get();
-      add(known);
+  /// Returns the query with this text, creating it if it does not exist.
+  synchronized LiveQuery find(String sql, Supplier<LiveQuery> factory) {
+    LiveQuery query = bySql.get(sql);
+    if (query == null) {
+      query = factory.get();
+      add(query);
     }
-    return known;
+    return query;
   }
 
   synchronized @Nullable LiveQuery find(UUID id) {
     return byId.get(id);
   }
 
-  synchronized boolean has(LiveQuery query) {
+  synchronized boolean contains(LiveQuery query) {
     return byId.get(query.id()) == query;
   }
 
@@ -57,20 +58,20 @@ final class Registry {
     }
   }
 
-  /// Removes a query unless somebody has begun to follow it.
+  /// Removes a query unless it has gained a subscriber.
   synchronized boolean removeIdle(LiveQuery query) {
-    if (query.channel().followers() > 0) {
+    if (query.channel().subscriberCount() > 0) {
       return false;
     }
     remove(query);
     return true;
   }
 
-  /// Has a stream follow a query, so that it stays.
+  /// Adds a subscriber to a query, which prevents its removal as idle.
   ///
-  /// @return false if the query has just gone
-  synchronized boolean follow(LiveQuery query, QueryStream stream) {
-    return has(query) && query.channel().add(stream);
+  /// @return false if the query has just been removed
+  synchronized boolean addSubscriber(LiveQuery query, QueryStream stream) {
+    return contains(query) && query.channel().add(stream);
   }
 
   synchronized int size() {

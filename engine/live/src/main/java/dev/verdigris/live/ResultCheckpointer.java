@@ -1,0 +1,42 @@
+package dev.verdigris.live;
+
+import dev.verdigris.sqlite.Checkpoint;
+import dev.verdigris.sqlite.Connection;
+import dev.verdigris.sqlite.SqliteException;
+import java.nio.file.Path;
+
+/// Checkpoints the write-ahead log of the results database on a separate thread. Otherwise some
+/// commits of the live thread would wait for the disk.
+///
+/// Under continuous writes the log never restarts automatically, because it always has new frames.
+/// When it grows long, the live thread checkpoints the few remaining frames and restarts it.
+final class ResultCheckpointer implements WorkerPool.Resources {
+  /// The number of frames that triggers a checkpoint: about 4 MiB.
+  static final int CHECKPOINT_FRAMES = 1_000;
+
+  /// The number of frames that triggers a restart. A short log stays in the operating system's page
+  /// cache. The limit is about 64 MiB only if each restart makes the live thread wait for fsync.
+  static final int RESTART_FRAMES = ResultTables.syncsWrites() ? 16_000 : CHECKPOINT_FRAMES;
+
+  private static final System.Logger LOG = System.getLogger(ResultCheckpointer.class.getName());
+
+  private final Connection connection;
+
+  ResultCheckpointer(Path directory) {
+    connection = ResultTables.writer(directory);
+  }
+
+  void checkpoint() {
+    try {
+      connection.checkpoint(Checkpoint.Mode.PASSIVE);
+      // If the error persists, the live thread will encounter and handle it.
+    } catch (SqliteException failure) {
+      LOG.log(System.Logger.Level.WARNING, "checkpoint of live query results failed", failure);
+    }
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+}
