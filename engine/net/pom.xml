@@ -24,7 +24,7 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-classes-quic</artifactId>
     </dependency>
-    <!-- quiche and BoringSSL for each platform we run on; the right one is picked at run time. -->
+    <!-- quiche and BoringSSL for each supported platform; Netty selects one at run time. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-native-quic</artifactId>

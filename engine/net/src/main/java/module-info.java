@@ -1,4 +1,4 @@
-/// Bytes between nodes: QUIC with mutual TLS, and the certificates it needs; see `ARCHITECTURE.md`.
+/// The transport between nodes: QUIC with mutual TLS, and its certificates.
 module dev.verdigris.net {
   requires static org.jspecify;
   requires io.netty.buffer;

@@ -4,43 +4,43 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A conversation with one peer: frames in both directions, each side ending its own.
+/// A bidirectional stream of frames to one peer. Each side finishes its own direction.
 ///
-/// Written for one virtual thread in blocking style. One thread may read while another writes; two
-/// readers or two writers at once are not supported. Back-pressure is QUIC's: a slow reader stops
-/// its peer's `write`.
+/// The methods block and are meant for a virtual thread. One thread may read while another writes;
+/// two concurrent readers or writers are not supported. QUIC flow control provides backpressure: a
+/// slow reader blocks its peer's `write`.
 public interface BiStream extends AutoCloseable {
-  /// Sends one frame. Returns when it is queued, not when it has arrived; blocks while as much as
-  /// [TransportLimits#biBufferedBytes] is already waiting to leave.
+  /// Sends one frame. Returns when the frame is queued, not when it has arrived. Blocks while
+  /// [TransportLimits#biBufferedBytes] are already waiting to be sent.
   ///
-  /// @param frame 1 to [TransportLimits#biFrameBytes] bytes; must not be changed afterwards
-  /// @throws java.net.SocketTimeoutException if the peer takes too little for `timeout`; the
-  ///     frame
-  ///     was not queued
-  /// @throws IOException if the stream is gone
+  /// @param frame 1 to [TransportLimits#biFrameBytes] bytes; must not be modified afterwards
+  /// @throws java.net.SocketTimeoutException if the queue stays full for `timeout`; the frame was
+  ///     not queued
+  /// @throws IOException if the stream is closed or has failed
   void write(byte[] frame, Duration timeout) throws IOException, InterruptedException;
 
-  /// The next frame, or null once the peer has finished in good order.
+  /// Returns the next frame, or null once the peer has finished its direction.
   ///
-  /// @throws java.net.SocketTimeoutException if none came within `timeout`; reading may go on
-  /// @throws IOException if the stream is gone, or broke off before its end
+  /// @throws java.net.SocketTimeoutException if no frame arrived within `timeout`; the caller may
+  ///     read again
+  /// @throws IOException if the stream was closed or reset before the peer finished
   byte @Nullable [] read(Duration timeout) throws IOException, InterruptedException;
 
-  /// Whether the peer reads packed frames.
+  /// Returns whether the peer accepts compressed frames.
   boolean takesPacked();
 
-  /// Ends our direction in good order: the peer's `read` returns null after all frames. Later
-  /// writes are a bug; reading goes on. Never blocks.
+  /// Finishes the sending direction: the peer's `read` returns null after the last frame. Writing
+  /// afterwards is a bug; reading is still possible. Never blocks.
   void finish();
 
-  /// Breaks both directions off. Never blocks; does nothing on a stream that is gone.
+  /// Aborts both directions. Never blocks, and does nothing if the stream is already closed.
   void reset();
 
-  /// Breaks the stream off because the peer talks nonsense, counts it and logs it.
-  void reject(MalformedFrame why);
+  /// Aborts the stream because the peer sent malformed data, and counts and logs the error.
+  void reject(MalformedFrame cause);
 
-  /// Resets the stream unless we have finished; then the peer has [TransportTimes#idle] to finish
-  /// too. Never blocks.
+  /// Resets the stream unless [#finish] was called, in which case the peer has [TransportTimes#idle]
+  /// to finish too. Never blocks.
   @Override
   void close();
 }

@@ -1,6 +1,7 @@
 package dev.verdigris.net;
 
-/// How many bytes the unfinished frames of one connection hold. Owned by its event loop.
+/// Limits the memory of one connection's partially received frames. Confined to the connection's
+/// event loop.
 final class ByteBudget {
   private final int limitBytes;
   private int usedBytes;
@@ -9,8 +10,8 @@ final class ByteBudget {
     this.limitBytes = limitBytes;
   }
 
-  /// Takes `bytes`, or takes nothing and answers false.
-  boolean take(int bytes) {
+  /// Reserves `bytes`, or returns false and reserves nothing if that would exceed the limit.
+  boolean tryReserve(int bytes) {
     if (bytes > limitBytes - usedBytes) {
       return false;
     }
@@ -18,7 +19,7 @@ final class ByteBudget {
     return true;
   }
 
-  void give(int bytes) {
+  void release(int bytes) {
     usedBytes -= bytes;
   }
 }

@@ -2,52 +2,53 @@ package dev.verdigris.net;
 
 import java.time.Duration;
 
-/// What its streams have left behind on one connection, and whether another should take over.
-/// QUIC's libraries forget none of it while the connection lasts, which may be for months. Owned by
-/// the connection's event loop.
+/// Decides when to replace a connection with a new one. The QUIC libraries retain some memory for
+/// every closed stream until the connection ends, which may take months. Confined to the
+/// connection's event loop.
 final class ConnectionRecyclePolicy {
-  /// Of a conversation that broke off they keep as many bytes as of so many other streams.
-  static final int STREAMS_PER_BROKEN = 64;
+  /// An aborted bidirectional stream retains as much memory as this many streams that ended
+  /// normally.
+  static final int ABORTED_STREAM_WEIGHT = 64;
 
   private final int streamsMax;
   private final long blockedNanosMax;
   private long streams;
-  private int conversations;
-  private long freeNanos;
+  private int openBiStreams;
+  private long lastUnblockedNanos;
 
-  /// @param blockedMax how long the peer may allow no conversation though none is open
+  /// @param blockedMax how long the peer may allow no new bidirectional stream while none is open
   ConnectionRecyclePolicy(int streamsMax, Duration blockedMax, long nowNanos) {
     this.streamsMax = streamsMax;
     this.blockedNanosMax = blockedMax.toNanos();
-    this.freeNanos = nowNanos;
+    this.lastUnblockedNanos = nowNanos;
   }
 
-  void oneWayStreamOpened() {
+  void uniStreamOpened() {
     streams++;
   }
 
-  void conversationOpened() {
-    conversations++;
+  void biStreamOpened() {
+    openBiStreams++;
   }
 
-  /// @param isWhole whether it was read to its end
-  void conversationClosed(boolean isWhole) {
-    conversations--;
-    streams += isWhole ? 1 : STREAMS_PER_BROKEN;
+  /// @param readToEnd whether the stream was read to its end
+  void biStreamClosed(boolean readToEnd) {
+    openBiStreams--;
+    streams += readToEnd ? 1 : ABORTED_STREAM_WEIGHT;
   }
 
-  boolean hasConversations() {
-    return conversations > 0;
+  boolean hasOpenBiStreams() {
+    return openBiStreams > 0;
   }
 
-  /// To be asked at an interval. A conversation that was stopped may go on counting at the peer
-  /// among those that are open, until it allows no more.
+  /// Returns whether the connection should be replaced. Call it periodically. The peer may keep
+  /// counting an aborted bidirectional stream as open, until it eventually allows no new ones.
   ///
-  /// @param conversationsAllowed how many more the peer lets us open
-  boolean isWornOut(long conversationsAllowed, long nowNanos) {
-    if (conversationsAllowed > 0 || hasConversations()) {
-      freeNanos = nowNanos;
+  /// @param biStreamsAllowed how many more bidirectional streams the peer allows
+  boolean shouldRecycle(long biStreamsAllowed, long nowNanos) {
+    if (biStreamsAllowed > 0 || hasOpenBiStreams()) {
+      lastUnblockedNanos = nowNanos;
     }
-    return streams >= streamsMax || nowNanos - freeNanos >= blockedNanosMax;
+    return streams >= streamsMax || nowNanos - lastUnblockedNanos >= blockedNanosMax;
   }
 }

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The live counters behind [TransportStats]. Any thread.
+/// The counters that [TransportStats] is a snapshot of. Thread-safe.
 final class Counters {
   final LongAdder datagramsSent = new LongAdder();
   final LongAdder datagramsReceived = new LongAdder();
@@ -36,20 +36,20 @@ final class Counters {
     }
   }
 
-  void malformed(MalformedFrame.Reason reason) {
+  void countMalformed(MalformedFrame.Reason reason) {
     var counter = malformed.get(reason);
     if (counter != null) {
       counter.increment();
     }
   }
 
-  /// Counts a stream until it is closed.
-  void opened(Channel stream) {
+  /// Counts a stream as open until it is closed.
+  void trackOpenStream(Channel stream) {
     openStreams.increment();
     var _ = stream.closeFuture().addListener(_ -> openStreams.decrement());
   }
 
-  void uniDropped(int bytes) {
+  void countUniDropped(int bytes) {
     uniDropped.increment();
     uniDroppedBytes.add(bytes);
   }

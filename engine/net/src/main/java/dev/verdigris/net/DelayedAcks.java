@@ -10,41 +10,42 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Has one acknowledgement do for several small messages, and has it sent after they are handed on.
-/// To send one and to take it in costs both nodes a good part of what the message did.
+/// Delays acknowledgements, so that one covers several small messages and is sent after they have
+/// been delivered. Sending and receiving an acknowledgement costs both nodes a large part of what
+/// the message costs.
 ///
-/// QUIC's library answers as soon as it is told that the socket has no more packets, and sends
-/// nothing on a connection until then. So this stands before it, and tells it later. It does so
-/// only for packets that have brought a one-way message, and while no conversation may have
-/// something to say. Owned by the socket's event loop.
+/// The QUIC library acknowledges as soon as it learns that the socket has no more packets, and sends
+/// nothing on a connection until then. This handler precedes the library in the pipeline and delays
+/// that notification. It does so only for packets that carried a unidirectional message, and only
+/// while no bidirectional stream is open. Confined to the socket's event loop.
 ///
-/// Sources: RFC 9000, section 13.2; RFC 5681, section 4.2.
+/// See RFC 9000 section 13.2 and RFC 5681 section 4.2.
 final class DelayedAcks extends ChannelInboundHandlerAdapter {
-  /// Well within the 25 ms that peers allow for before they hold a packet for lost. Messages
-  /// that are further apart do not wait for the next.
+  /// Well within the 25 ms that a peer allows before it considers a packet lost. Messages that
+  /// arrive further apart than this are acknowledged without a delay.
   static final Duration DELAY = Duration.ofMillis(10);
 
-  /// Of packets that are not acknowledged yet: half of what the narrowest congestion window lets
-  /// a peer send, so that none has to wait.
+  /// The limit of unacknowledged bytes: half of the smallest congestion window, so that the delay
+  /// never blocks a sender.
   static final int BYTES_MAX = 1_200;
 
-  private final BooleanSupplier hasConversations;
+  private final BooleanSupplier hasOpenBiStreams;
   private final LongSupplier nanoClock;
   private long messages;
   private long lastNanos;
   private int bytes;
   private boolean isUrgent;
-  private @Nullable Future<?> alarm;
+  private @Nullable Future<?> timer;
 
-  /// @param nanoClock monotonic
-  DelayedAcks(BooleanSupplier hasConversations, LongSupplier nanoClock) {
-    this.hasConversations = hasConversations;
+  /// @param nanoClock a monotonic clock
+  DelayedAcks(BooleanSupplier hasOpenBiStreams, LongSupplier nanoClock) {
+    this.hasOpenBiStreams = hasOpenBiStreams;
     this.nanoClock = nanoClock;
     this.lastNanos = nanoClock.getAsLong() - DELAY.toNanos();
   }
 
-  /// The packet that is being read has brought a one-way message.
-  void broughtMessage() {
+  /// Records that the packet being read carried a unidirectional message.
+  void recordMessage() {
     messages++;
   }
 
@@ -58,21 +59,21 @@ final class DelayedAcks extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    if (isUrgent || hasConversations.getAsBoolean()) {
+    if (isUrgent || hasOpenBiStreams.getAsBoolean()) {
       release(ctx);
       return;
     }
     long now = nanoClock.getAsLong();
-    boolean isOneOfMany = now - lastNanos < DELAY.toNanos();
+    boolean isPartOfBurst = now - lastNanos < DELAY.toNanos();
     lastNanos = now;
-    if (!isOneOfMany || bytes > BYTES_MAX) {
-      ctx.executor().execute(() -> release(ctx)); // behind whoever takes the messages
-    } else if (alarm == null) {
-      alarm =
+    if (!isPartOfBurst || bytes > BYTES_MAX) {
+      ctx.executor().execute(() -> release(ctx)); // runs after the tasks that deliver the messages
+    } else if (timer == null) {
+      timer =
           ctx.executor()
               .schedule(
                   () -> {
-                    alarm = null;
+                    timer = null;
                     release(ctx);
                   },
                   DELAY.toNanos(),
@@ -81,9 +82,9 @@ final class DelayedAcks extends ChannelInboundHandlerAdapter {
   }
 
   private void release(ChannelHandlerContext ctx) {
-    if (alarm != null) {
-      alarm.cancel(false);
-      alarm = null;
+    if (timer != null) {
+      timer.cancel(false);
+      timer = null;
     }
     bytes = 0;
     isUrgent = false;

@@ -4,17 +4,18 @@ import dev.verdigris.net.MalformedFrame.Reason;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
-/// Cuts a stream into frames: four bytes big-endian length, then as many bytes.
+/// Splits a stream into frames, each a four-byte big-endian length followed by that many bytes.
 ///
-/// Memory follows what has arrived, never what a prefix promises. Owned by an event loop.
+/// It allocates memory as bytes arrive, not as the length prefix announces. Confined to an event
+/// loop.
 final class FrameReader {
-  /// Bytes of the length prefix.
+  /// The size of the length prefix.
   static final int PREFIX_BYTES = 4;
 
-  private static final int FIRST_CAPACITY_BYTES = 4_096;
-  private static final byte[] NOTHING = {};
+  private static final int INITIAL_CAPACITY_BYTES = 4_096;
+  private static final byte[] EMPTY = {};
 
-  /// Takes one frame, possibly of no bytes.
+  /// Receives one frame, which may be empty.
   interface Sink {
     void frame(byte[] frame) throws MalformedFrame;
   }
@@ -24,7 +25,7 @@ final class FrameReader {
   private int prefix;
   private int prefixBytes;
   private int length;
-  private byte[] body = NOTHING;
+  private byte[] body = EMPTY;
   private int filled;
 
   FrameReader(int frameBytesMax, ByteBudget budget) {
@@ -50,15 +51,15 @@ final class FrameReader {
     }
   }
 
-  /// Whether a frame has begun and not ended.
+  /// Returns whether a frame has been partially read.
   boolean isInsideFrame() {
     return prefixBytes > 0;
   }
 
-  /// Forgets an unfinished frame and returns its memory to the budget.
+  /// Discards a partially read frame and returns its memory to the budget.
   void discard() {
-    budget.give(body.length);
-    body = NOTHING;
+    budget.release(body.length);
+    body = EMPTY;
     filled = 0;
     prefix = 0;
     prefixBytes = 0;
@@ -76,7 +77,7 @@ final class FrameReader {
   private void fill(ByteBuf in) throws MalformedFrame {
     int arriving = Math.min(in.readableBytes(), length - filled);
     if (filled + arriving > body.length) {
-      int doubled = Math.max(2 * body.length, FIRST_CAPACITY_BYTES);
+      int doubled = Math.max(2 * body.length, INITIAL_CAPACITY_BYTES);
       grow(Math.min(length, Math.max(doubled, filled + arriving)));
     }
     in.readBytes(body, filled, arriving);
@@ -84,9 +85,9 @@ final class FrameReader {
   }
 
   private void grow(int capacity) throws MalformedFrame {
-    if (!budget.take(capacity - body.length)) {
+    if (!budget.tryReserve(capacity - body.length)) {
       throw new MalformedFrame(
-          Reason.OVER_BUDGET, "unfinished frames of this connection hold too much");
+          Reason.OVER_BUDGET, "partially received frames exceed the connection's memory limit");
     }
     body = Arrays.copyOf(body, capacity);
   }

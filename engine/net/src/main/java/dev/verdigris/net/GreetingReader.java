@@ -4,11 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Waits for the one byte by which the peer we dialled says that it has accepted us.
+/// Waits for the greeting: the byte with which a dialed peer confirms that it accepted this node.
 ///
-/// Another byte than ours is a later framing; the peer would not speak it under our protocol name,
-/// so it is not taken for a greeting. Owned by the connection's event loop.
-@SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
+/// Any other byte would denote a later framing version, which a peer does not use under this
+/// protocol name, so it is not treated as a greeting. Confined to the connection's event loop.
+@SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class GreetingReader extends ChannelInboundHandlerAdapter {
   private final OutboundConnection connection;
 
@@ -21,7 +21,7 @@ final class GreetingReader extends ChannelInboundHandlerAdapter {
     var bytes = (ByteBuf) message;
     try {
       if (bytes.isReadable() && bytes.readByte() == InboundConnection.GREETING) {
-        connection.greeted();
+        connection.onGreeting();
       }
     } finally {
       bytes.release();
@@ -33,7 +33,7 @@ final class GreetingReader extends ChannelInboundHandlerAdapter {
     ctx.close(); // without a greeting the dial times out
   }
 
-  /// A peer that opens a second stream finds it ignored, not an error.
+  /// Sharable, so that a second stream from the peer is ignored instead of causing an error.
   @Override
   public boolean isSharable() {
     return true;

@@ -11,20 +11,20 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The addresses of this host at which peers can dial it. Any thread.
+/// Finds the addresses at which peers can reach this host. Thread-safe.
 public final class HostAddresses {
   private HostAddresses() {}
 
-  /// Those of all interfaces that are up, now. Link-local ones of IPv6 are left out: they mean
-  /// nothing without the name of an interface, which differs from host to host.
+  /// Returns the addresses of all interfaces that are up. IPv6 link-local addresses are omitted,
+  /// because they need an interface name, which differs between hosts.
   ///
-  /// @throws SocketException if the system does not tell
+  /// @throws SocketException if the operating system cannot list the interfaces
   public static Set<InetAddress> now() throws SocketException {
     var found = new LinkedHashSet<InetAddress>();
     for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
       if (isUp(each)) {
         each.inetAddresses()
-            .filter(HostAddresses::canBeTold)
+            .filter(HostAddresses::canBeAdvertised)
             .map(HostAddresses::withoutInterface)
             .forEach(found::add);
       }
@@ -32,17 +32,17 @@ public final class HostAddresses {
     return found;
   }
 
-  /// As [#now], and `another` if we can listen there although no interface names it: so it is
-  /// with a route of the type `local`, and for all of 127.0.0.0/8.
-  static Set<InetAddress> nowAnd(@Nullable InetAddress another) throws SocketException {
+  /// Like [#now], but also returns `extra` if a socket can be bound to it although no interface
+  /// lists it. That is the case with a route of type `local`, and for all of 127.0.0.0/8.
+  static Set<InetAddress> currentIncluding(@Nullable InetAddress extra) throws SocketException {
     Set<InetAddress> found = now();
-    if (another != null && !found.contains(another) && isOurs(another)) {
-      found.add(another);
+    if (extra != null && !found.contains(extra) && isBindable(extra)) {
+      found.add(extra);
     }
     return found;
   }
 
-  private static boolean isOurs(InetAddress address) {
+  private static boolean isBindable(InetAddress address) {
     try (var _ = new DatagramSocket(new InetSocketAddress(address, 0))) {
       return true;
     } catch (SocketException _) {
@@ -54,11 +54,11 @@ public final class HostAddresses {
     try {
       return each.isUp();
     } catch (SocketException _) {
-      return false; // it has gone since it was listed
+      return false; // the interface was removed after it was listed
     }
   }
 
-  private static boolean canBeTold(InetAddress address) {
+  private static boolean canBeAdvertised(InetAddress address) {
     return address.getAddress().length == 4 || !address.isLinkLocalAddress();
   }
 
@@ -66,7 +66,7 @@ public final class HostAddresses {
     try {
       return InetAddress.getByAddress(address.getAddress());
     } catch (UnknownHostException impossible) {
-      throw new AssertionError("4 or 16 bytes are an address", impossible);
+      throw new AssertionError("an address has 4 or 16 bytes", impossible);
     }
   }
 }

@@ -14,41 +14,42 @@ import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One connection that a peer opened to us: we read from it, and write only replies within the
-/// conversations that the peer began.
+/// One connection that a peer opened. This node reads from it, and writes only on the bidirectional
+/// streams that the peer opened.
 ///
-/// As soon as the handshake is through, it greets the peer with one byte on a stream of its own.
-/// A TLS 1.3 client believes in its connection before the server has judged its certificate (RFC
-/// 8446 section 2), so the greeting is how the peer knows. Owned by its event loop.
-@SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
+/// After the handshake it sends a one-byte greeting on a separate stream. A TLS 1.3 client completes
+/// its handshake before the server has validated the client's certificate (RFC 8446 section 2), so
+/// the greeting is how the peer learns that it was accepted. Confined to the connection's event
+/// loop.
+@SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class InboundConnection extends ChannelInboundHandlerAdapter {
   /// The greeting: the version of this transport's framing.
   static final byte GREETING = 1;
 
-  /// First byte of a datagram that carries nothing and is there to be acknowledged.
-  static final byte LANE_KEEP_ALIVE = 0;
+  /// The first byte of a keep-alive datagram, which only elicits an acknowledgement.
+  static final byte DATAGRAM_KEEP_ALIVE = 0;
 
-  /// First byte of a datagram whose rest is for the handler.
-  static final byte LANE_PAYLOAD = 1;
+  /// The first byte of a datagram whose remaining bytes go to the handler.
+  static final byte DATAGRAM_PAYLOAD = 1;
 
-  /// A connection with more refused streams than this is closed: each refused stream leaves a
-  /// little memory behind until then.
-  static final int REFUSED_STREAMS_MAX = 128;
+  /// A connection is closed after this many rejected streams, because each one retains some memory
+  /// until the connection ends.
+  static final int REJECTED_STREAMS_MAX = 128;
 
-  private final TransportContext shared;
-  private final Inbound inbound;
+  private final TransportContext context;
+  private final InboundConnections inbound;
   private final ByteBudget budget;
   private final long number;
   private @Nullable QuicChannel channel;
   private @Nullable InetSocketAddress from;
-  private boolean up;
-  private boolean explained;
-  private int refusedStreams;
+  private boolean established;
+  private boolean failureLogged;
+  private int rejectedStreams;
 
-  InboundConnection(TransportContext shared, Inbound inbound) {
-    this.shared = shared;
+  InboundConnection(TransportContext context, InboundConnections inbound) {
+    this.context = context;
     this.inbound = inbound;
-    this.budget = new ByteBudget(shared.limits().unfinishedBytes());
+    this.budget = new ByteBudget(context.limits().unfinishedBytes());
     this.number = inbound.nextNumber();
   }
 
@@ -61,20 +62,21 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
     var quic = (QuicChannel) ctx.channel();
     channel = quic;
     if (!inbound.admit(quic)) {
-      CloseCode.now(quic, CloseCode.TOO_MANY_CONNECTIONS, "too many connections");
+      CloseCode.closeNow(quic, CloseCode.TOO_MANY_CONNECTIONS, "too many connections");
       return;
     }
     SocketAddress sender = quic.remoteSocketAddress();
-    quic.closeFuture().addListener(_ -> closed(quic, sender)); // not all become active
+    // not every connection becomes active
+    quic.closeFuture().addListener(_ -> closed(quic, sender));
     ctx.channel()
         .eventLoop()
         .schedule(
             () -> {
-              if (!up) {
+              if (!established) {
                 ctx.close();
               }
             },
-            shared.times().connect().toNanos(),
+            context.times().connect().toNanos(),
             TimeUnit.NANOSECONDS);
   }
 
@@ -86,7 +88,7 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     from = address;
-    up = true;
+    established = true;
     quic.createStream(QuicStreamType.UNIDIRECTIONAL, OutboundStreamHandler.INSTANCE)
         .addListener(
             opened -> {
@@ -106,12 +108,12 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     try {
-      if (from != null && datagram.isReadable() && datagram.readByte() == LANE_PAYLOAD) {
+      if (from != null && datagram.isReadable() && datagram.readByte() == DATAGRAM_PAYLOAD) {
         byte[] payload = new byte[datagram.readableBytes()];
         datagram.readBytes(payload);
         deliver(from, payload);
       }
-      // Other lanes are keep-alives, or of a later release: skipped.
+      // Other datagram types are keep-alives or come from a later release, and are ignored.
     } finally {
       datagram.release();
     }
@@ -119,63 +121,71 @@ final class InboundConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    explained = true;
+    failureLogged = true;
     SocketAddress sender = ((QuicChannel) ctx.channel()).remoteSocketAddress();
-    shared.log().warn("transport.inbound-error from=" + sender + " up=" + up + ": " + cause);
+    context
+        .log()
+        .warn(
+            "inbound connection failed from="
+                + sender
+                + " established="
+                + established
+                + " reason="
+                + cause);
   }
 
   /// Sets up a stream that the peer opened.
   void accept(QuicStreamChannel stream) {
-    shared.counters().opened(stream);
+    context.counters().trackOpenStream(stream);
     if (from == null) {
       stream.close();
     } else if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
       stream.config().setReadFrames(true);
       DelayedAcks acks = stream.parent().parent().pipeline().get(DelayedAcks.class);
-      stream.pipeline().addLast(new UniReader(shared, this, from, acks));
+      stream.pipeline().addLast(new UniReader(context, this, from, acks));
     } else {
-      inbound.converse(stream, from, budget);
+      inbound.serveBiStream(stream, from, budget);
     }
   }
 
-  /// Ends one stream and leaves the others alone.
-  void refuse(QuicStreamChannel stream, MalformedFrame why) {
+  /// Rejects one stream without affecting the others.
+  void reject(QuicStreamChannel stream, MalformedFrame malformed) {
     if (from != null) {
-      shared.malformed(from, why);
+      context.reportMalformed(from, malformed);
     }
     stream.shutdownInput(CloseCode.MALFORMED, stream.newPromise()).addListener(_ -> stream.close());
-    refusedStreams++;
-    if (refusedStreams > REFUSED_STREAMS_MAX && channel != null) {
-      CloseCode.now(channel, CloseCode.MALFORMED, "too many malformed streams");
+    rejectedStreams++;
+    if (rejectedStreams > REJECTED_STREAMS_MAX && channel != null) {
+      CloseCode.closeNow(channel, CloseCode.MALFORMED, "too many malformed streams");
     }
   }
 
   private void closed(QuicChannel quic, @Nullable SocketAddress sender) {
-    if (!up) {
-      shared.counters().handshakesFailed.increment();
+    if (!established) {
+      context.counters().handshakesFailed.increment();
     }
-    if (!up && !explained) {
-      shared
+    if (!established && !failureLogged) {
+      context
           .log()
           .warn(
-              "transport.handshake-given-up by="
+              "peer abandoned the handshake from="
                   + sender
-                  + ": it has gone, or may not accept our certificate; then its log says why");
+                  + "; it stopped, or it rejected this node's certificate (see its log)");
     }
-    inbound.forget(quic);
+    inbound.remove(quic);
   }
 
   private void deliver(InetSocketAddress sender, byte[] payload) {
-    shared.counters().datagramsReceived.increment();
+    context.counters().datagramsReceived.increment();
     try {
       if (payload.length == 0) {
         throw new MalformedFrame(Reason.EMPTY, "empty datagram");
       }
-      shared.handler().datagram(sender, number, payload);
-    } catch (MalformedFrame why) {
-      shared.malformed(sender, why);
+      context.handler().datagram(sender, number, payload);
+    } catch (MalformedFrame malformed) {
+      context.reportMalformed(sender, malformed);
     } catch (RuntimeException | Error bug) {
-      TransportContext.bug(bug);
+      TransportContext.reportBug(bug);
     }
   }
 }

@@ -17,29 +17,29 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The sockets on which peers dial us: one, or if we listen on all addresses, one for each.
+/// The listening sockets: one, or one per local address if the bind address is the wildcard.
 ///
-/// A single socket for all of them could not say at which one a packet has come. Its answer would
-/// leave from the address that the kernel prefers, and a peer that has dialled another one drops
+/// A single wildcard socket cannot report which address a packet arrived at. Its response would
+/// leave from the address that the kernel prefers, and a peer that dialed another address would drop
 /// it. See `docs/adr/0035-a-socket-for-each-address.md`.
 ///
-/// Addresses that come and go are noticed by a thread of its own. Any thread may call.
-@SuppressWarnings("FutureReturnValueIgnored") // that a socket cannot be closed changes nothing
+/// A background thread detects added and removed addresses. Thread-safe.
+@SuppressWarnings("FutureReturnValueIgnored") // a failure to close a socket needs no action
 final class Listeners {
-  /// How often the addresses are looked at. Bounds how long a new one is not answered at.
-  static final Duration PERIOD = Duration.ofSeconds(5);
+  /// How often the host's addresses are polled, and so how long a new address may be unreachable.
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-  /// More are left out, and the log says so.
+  /// Further addresses get no socket, and a warning is logged.
   static final int SOCKETS_MAX = 256;
 
   private static final System.Logger LOG = System.getLogger(Listeners.class.getName());
 
-  /// Opens a socket and what listens on it.
+  /// Opens a socket and installs its handlers.
   interface Binder {
     Channel bind(InetSocketAddress address) throws IOException, InterruptedException;
   }
 
-  /// The addresses of this host.
+  /// Lists the addresses of this host.
   interface Host {
     Set<InetAddress> addresses() throws SocketException;
   }
@@ -49,8 +49,8 @@ final class Listeners {
   private final Host host;
   private final Map<InetAddress, Channel> open = new HashMap<>();
   private boolean started;
-  private boolean toldOfTooMany;
-  private @Nullable Thread watch;
+  private boolean warnedOfLimit;
+  private @Nullable Thread poller;
 
   private Listeners(InetSocketAddress address, Binder binder, Host host) {
     this.address = address;
@@ -58,8 +58,8 @@ final class Listeners {
     this.host = host;
   }
 
-  /// @param host looked at now and then if `address` stands for all of its addresses
-  /// @throws IOException if the port is taken or the address is not ours
+  /// @param host polled if `address` is the wildcard address
+  /// @throws IOException if the port is in use or the address is not local
   static Listeners open(InetSocketAddress address, Binder binder, Host host)
       throws IOException, InterruptedException {
     if (!address.getAddress().isAnyLocalAddress()) {
@@ -69,36 +69,36 @@ final class Listeners {
       return listeners;
     }
     var listeners = new Listeners(withFreePort(address), binder, host);
-    listeners.look();
+    listeners.refresh();
     if (listeners.open.isEmpty()) {
       throw new IOException("cannot bind UDP " + address + ": this host has no address");
     }
     listeners.started = true;
-    listeners.watch = Thread.ofVirtual().name("addresses").start(listeners::watch);
+    listeners.poller = Thread.ofVirtual().name("addresses").start(listeners::pollAddresses);
     return listeners;
   }
 
-  /// Fails if anyone has the port at any address, and finds one if any will do.
+  /// Fails if the port is in use on any address. For port 0, chooses a free one.
   private static InetSocketAddress withFreePort(InetSocketAddress address) throws IOException {
     try (var probe = new DatagramSocket(address)) {
       return new InetSocketAddress(address.getAddress(), probe.getLocalPort());
-    } catch (SocketException taken) {
-      throw new IOException("cannot bind UDP " + address + ": " + taken.getMessage(), taken);
+    } catch (SocketException inUse) {
+      throw new IOException("cannot bind UDP " + address + ": " + inUse.getMessage(), inUse);
     }
   }
 
-  /// As asked for, with the real port.
+  /// Returns the configured address with the port that was actually bound.
   InetSocketAddress address() {
     return address;
   }
 
-  /// Does something to each socket that is open.
+  /// Applies `action` to each open socket.
   synchronized void forEach(Consumer<Channel> action) {
     open.values().forEach(action);
   }
 
-  /// Opens and closes sockets until there is one for each address that the host has now.
-  synchronized void look() throws InterruptedException {
+  /// Opens and closes sockets until there is one for each current address of the host.
+  synchronized void refresh() throws InterruptedException {
     Set<InetAddress> present = present();
     open.entrySet()
         .removeIf(
@@ -108,8 +108,7 @@ final class Listeners {
                 each.getValue().close();
                 LOG.log(
                     Level.INFO,
-                    "an address of this host has gone, and with it the socket for"
-                        + " peers address={0}",
+                    "closed the gossip socket of a removed address address={0}",
                     each.getKey().getHostAddress());
               }
               return gone;
@@ -126,12 +125,12 @@ final class Listeners {
       open.put(each, binder.bind(new InetSocketAddress(each, address.getPort())));
       LOG.log(
           started ? Level.INFO : Level.DEBUG,
-          "peers can dial us address={0}",
+          "listening for peers address={0}",
           each.getHostAddress());
-    } catch (IOException notYet) { // as while IPv6 looks for a twin of a new address
+    } catch (IOException notYet) { // for example during IPv6 duplicate address detection
       LOG.log(
           Level.DEBUG,
-          "peers cannot dial us yet address={0} reason={1}",
+          "cannot listen for peers yet address={0} reason={1}",
           each.getHostAddress(),
           notYet.getMessage());
     }
@@ -143,52 +142,50 @@ final class Listeners {
       all = host.addresses();
     } catch (SocketException unknown) {
       LOG.log(
-          Level.WARNING,
-          "the addresses of this host cannot be looked at: {0}",
-          unknown.getMessage());
+          Level.WARNING, "cannot list the addresses of this host reason={0}", unknown.getMessage());
       return Set.copyOf(open.keySet());
     }
     if (all.size() <= SOCKETS_MAX) {
       return all;
     }
-    if (!toldOfTooMany) {
-      toldOfTooMany = true;
+    if (!warnedOfLimit) {
+      warnedOfLimit = true;
       LOG.log(
           Level.WARNING,
-          "peers can dial us at only {1} of this host''s {0,number,#}"
-              + " addresses: name the one they dial in gossip.bind_addr",
+          "too many local addresses to listen on all addresses={0,number,#} limit={1}; set"
+              + " gossip.bind_addr to the address that peers use",
           all.size(),
           SOCKETS_MAX);
     }
-    var some = new LinkedHashSet<InetAddress>(open.keySet());
-    some.retainAll(all);
-    all.stream().takeWhile(_ -> some.size() < SOCKETS_MAX).forEach(some::add);
-    return some;
+    var selected = new LinkedHashSet<InetAddress>(open.keySet());
+    selected.retainAll(all);
+    all.stream().takeWhile(_ -> selected.size() < SOCKETS_MAX).forEach(selected::add);
+    return selected;
   }
 
-  private void watch() {
+  private void pollAddresses() {
     try {
       while (true) {
-        Thread.sleep(PERIOD);
-        look();
+        Thread.sleep(POLL_INTERVAL);
+        refresh();
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt(); // closed
     }
   }
 
-  /// Blocks for at most `patience`.
-  void close(Duration patience) throws InterruptedException {
-    if (watch != null) {
-      watch.interrupt();
-      watch.join();
+  /// Closes all sockets. Blocks for at most `timeout`.
+  void close(Duration timeout) throws InterruptedException {
+    if (poller != null) {
+      poller.interrupt();
+      poller.join();
     }
     List<Channel> all;
     synchronized (this) {
       all = new ArrayList<>(open.values());
       open.clear();
     }
-    long end = System.nanoTime() + patience.toNanos();
+    long end = System.nanoTime() + timeout.toNanos();
     for (Channel each : all) {
       each.close();
     }

@@ -12,50 +12,50 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Checks others' certificates against the authorities, and logs what is wrong with one: TLS tells
-/// either side no more than that it was refused. Any thread.
+/// Validates remote certificates against the trusted CAs and logs why one is rejected, because TLS
+/// reports no reason to either side. Thread-safe.
 public final class LoggingTrustManager extends X509ExtendedTrustManager {
-  private static final String REFUSED = "transport.certificate-refused ";
+  private static final String REJECTED = "transport.certificate-refused ";
 
-  private final X509ExtendedTrustManager judge;
+  private final X509ExtendedTrustManager delegate;
   private final ThrottledLog log;
 
-  private LoggingTrustManager(X509ExtendedTrustManager judge, ThrottledLog log) {
-    this.judge = judge;
+  private LoggingTrustManager(X509ExtendedTrustManager delegate, ThrottledLog log) {
+    this.delegate = delegate;
     this.log = log;
   }
 
-  /// For a node's peers.
-  LoggingTrustManager(TlsIdentity own, ThrottledLog log) {
-    this(CertificateValidator.judge(own.authorities(), own.revocations()), log);
+  /// Creates a trust manager for the certificates of peers.
+  LoggingTrustManager(TlsIdentity identity, ThrottledLog log) {
+    this(CertificateValidator.trustManager(identity.authorities(), identity.revocations()), log);
   }
 
-  /// For clients over TCP.
+  /// Creates a trust manager for the certificates of TCP clients.
   public static LoggingTrustManager ofClients(
       List<X509Certificate> authorities, Revocations revocations) {
     return new LoggingTrustManager(
-        CertificateValidator.judge(authorities, revocations), new ThrottledLog());
+        CertificateValidator.trustManager(authorities, revocations), new ThrottledLog());
   }
 
   private interface Check {
     void run() throws CertificateException;
   }
 
-  /// @param whose what the log says before the certificate
-  private void explain(X509Certificate[] chain, String whose, Check check)
+  /// @param logPrefix the start of the log line
+  private void checkAndLog(X509Certificate[] chain, String logPrefix, Check check)
       throws CertificateException {
     try {
       check.run();
-    } catch (CertificateException refused) {
+    } catch (CertificateException rejection) {
       log.warn(
-          whose
+          logPrefix
               + " subject="
               + chain[0].getSubjectX500Principal()
               + " issuer="
               + chain[0].getIssuerX500Principal()
-              + ": "
-              + CertificateValidator.words(refused, Instant.now()));
-      throw refused;
+              + " reason="
+              + CertificateValidator.describeRejection(rejection, Instant.now()));
+      throw rejection;
     }
   }
 
@@ -64,45 +64,46 @@ public final class LoggingTrustManager extends X509ExtendedTrustManager {
       throws CertificateException {
     SSLSession session = engine.getHandshakeSession();
     String peer = session.getPeerHost() + ":" + session.getPeerPort();
-    explain(chain, REFUSED + "to=" + peer, () -> judge.checkServerTrusted(chain, type, engine));
+    checkAndLog(
+        chain, REJECTED + "to=" + peer, () -> delegate.checkServerTrusted(chain, type, engine));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    explain(
+    checkAndLog(
         chain,
-        REFUSED + "of a peer that dialled us",
-        () -> judge.checkClientTrusted(chain, type, engine));
+        REJECTED + "direction=inbound",
+        () -> delegate.checkClientTrusted(chain, type, engine));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    judge.checkServerTrusted(chain, type, socket);
+    delegate.checkServerTrusted(chain, type, socket);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    explain(
+    checkAndLog(
         chain,
-        "certificate-refused of a client from=" + socket.getInetAddress().getHostAddress(),
-        () -> judge.checkClientTrusted(chain, type, socket));
+        "certificate-refused for a client from=" + socket.getInetAddress().getHostAddress(),
+        () -> delegate.checkClientTrusted(chain, type, socket));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    judge.checkServerTrusted(chain, type);
+    delegate.checkServerTrusted(chain, type);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    judge.checkClientTrusted(chain, type);
+    delegate.checkClientTrusted(chain, type);
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return judge.getAcceptedIssuers();
+    return delegate.getAcceptedIssuers();
   }
 }

@@ -1,26 +1,26 @@
 package dev.verdigris.net;
 
-/// Input from a peer that makes no sense. It costs the peer that one stream or datagram, no more.
+/// Thrown for malformed input from a peer. Only the affected stream or datagram is discarded.
 public final class MalformedFrame extends Exception {
   private static final long serialVersionUID = 1L;
 
   /// What was wrong, as counted in [TransportStats#malformed].
   public enum Reason {
-    /// A length prefix above the limit of its lane.
+    /// The length prefix exceeds the limit for this kind of stream.
     OVERSIZED,
-    /// A frame of no bytes where one must carry something.
+    /// A frame is empty where a payload is required.
     EMPTY,
-    /// The stream ended inside a frame, or a conversation without its end mark.
+    /// The stream ended inside a frame, or a bidirectional stream ended without its end marker.
     TRUNCATED,
-    /// Unfinished frames of one connection together exceed its budget.
+    /// The partially received frames of one connection exceed its memory limit.
     OVER_BUDGET,
-    /// The receiver of the bytes could not make sense of them.
+    /// The handler could not decode the frame.
     REJECTED
   }
 
   private final Reason reason;
 
-  /// For the receiver of a frame: `detail` goes to the log and must hold no secrets.
+  /// Creates the exception for a handler. `detail` is logged and must not contain secrets.
   public MalformedFrame(String detail) {
     this(Reason.REJECTED, detail);
   }
@@ -30,7 +30,6 @@ public final class MalformedFrame extends Exception {
     this.reason = reason;
   }
 
-  /// What was wrong.
   public Reason reason() {
     return reason;
   }

@@ -9,9 +9,9 @@ import io.netty.channel.nio.NioIoHandler;
 
 /// Lets an event loop sleep until its next timer is due, and up to a millisecond longer.
 ///
-/// A selector waits for whole milliseconds. Netty's own handler rounds to the nearest one and spins
-/// for the rest, which takes the processor for up to half a millisecond for each timer; and each
-/// QUIC connection has one that goes off all the time.
+/// A selector waits in whole milliseconds. Netty's handler rounds to the nearest one and spins for
+/// the remainder, which costs up to half a millisecond of CPU time per timer. Each QUIC connection
+/// has a timer that fires constantly.
 final class MillisecondIoHandler implements IoHandler {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -26,7 +26,7 @@ final class MillisecondIoHandler implements IoHandler {
     return thread -> new MillisecondIoHandler(factory.newHandler(thread));
   }
 
-  /// @param nanos until a timer is due; not positive if it is
+  /// @param nanos the time until a timer is due; zero or negative if it is already due
   static long roundedUp(long nanos) {
     long missing = Math.floorMod(-nanos, NANOS_PER_MILLI);
     return nanos <= 0 || nanos > Long.MAX_VALUE - missing ? nanos : nanos + missing;

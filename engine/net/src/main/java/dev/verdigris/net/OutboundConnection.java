@@ -22,57 +22,57 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// One dial and the connection it leads to: from the first packet until the connection is gone.
+/// One outbound connection, from its first packet until it closes.
 ///
-/// It is up once the peer's greeting has come. From then on it moves the peer's outbox into QUIC as
-/// fast as QUIC takes it, and looks at the path at an interval: round-trip time, path MTU,
-/// whether the peer still answers, and whether it is worn out ([ConnectionRecyclePolicy]). Owned by the peer's event
-/// loop.
-@SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
+/// It is established once the peer's greeting arrives. It then moves the contents of the peer's
+/// outbox into QUIC as fast as QUIC accepts them. Periodically it samples the round-trip time and
+/// the path MTU, and checks whether the peer still responds and whether the connection should be
+/// replaced ([ConnectionRecyclePolicy]). Confined to the peer's event loop.
+@SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class OutboundConnection extends ChannelInboundHandlerAdapter {
-  /// The address a connection is for; the TLS engine checks the certificate against it.
+  /// The remote address, against which the TLS engine checks the certificate.
   static final AttributeKey<InetSocketAddress> REMOTE =
       AttributeKey.valueOf(OutboundConnection.class, "remote");
 
-  /// One-way streams whose bytes QUIC has not all taken. More add no speed, since QUIC buffers a
-  /// congestion window of its own, but make each acknowledgement dearer.
+  /// The limit of unidirectional messages that QUIC has not fully accepted. More add no throughput,
+  /// since QUIC buffers a congestion window itself, but make each acknowledgement more expensive.
   private static final int MESSAGES_IN_FLIGHT_MAX = 16;
 
-  /// Quiet for this many round trips, and for `QUIET_MIN_NANOS`, means that nothing is in flight:
-  /// else the probe timeout (RFC 9002 section 6.2) would have sent something again.
+  /// No packet is in flight after this many idle round trips and at least `QUIET_MIN_NANOS`.
+  /// Otherwise the probe timeout (RFC 9002 section 6.2) would have caused a retransmission.
   private static final int QUIET_ROUND_TRIPS = 4;
 
   private static final long QUIET_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
-  private final TransportContext shared;
+  private final TransportContext context;
   private final Peer peer;
   private final ByteBudget budget;
-  private final PathWatch path;
-  private final MtuWatch mtu;
-  private final ConnectionRecyclePolicy wear;
-  private final StreamPool<QuicStreamChannel> kept = new StreamPool<>();
+  private final DeadPathDetector path;
+  private final MtuBlackHoleDetector mtu;
+  private final ConnectionRecyclePolicy recyclePolicy;
+  private final StreamPool<QuicStreamChannel> streamPool = new StreamPool<>();
   private @Nullable QuicChannel channel;
   private @Nullable ScheduledFuture<?> timer;
-  private boolean up;
+  private boolean established;
   private boolean ended;
   private boolean pumping;
-  private boolean quieting;
-  private boolean isRelieved;
+  private boolean closingWhenQuiet;
+  private boolean isReplaced;
   private int messageBytesInFlight;
   private int messagesInFlight;
   private int datagramBytesMax;
   private @Nullable Unreachable failure;
 
-  OutboundConnection(TransportContext shared, Peer peer) {
-    this.shared = shared;
+  OutboundConnection(TransportContext context, Peer peer) {
+    this.context = context;
     this.peer = peer;
-    this.budget = new ByteBudget(shared.limits().unfinishedBytes());
-    this.path = new PathWatch(shared.times());
-    this.mtu = new MtuWatch(shared.times());
-    this.wear =
+    this.budget = new ByteBudget(context.limits().unfinishedBytes());
+    this.path = new DeadPathDetector(context.times());
+    this.mtu = new MtuBlackHoleDetector(context.times());
+    this.recyclePolicy =
         new ConnectionRecyclePolicy(
-            shared.limits().streamsPerConnection(), shared.times().silence(), System.nanoTime());
-    this.datagramBytesMax = shared.config().datagramBytesMax();
+            context.limits().streamsPerConnection(), context.times().silence(), System.nanoTime());
+    this.datagramBytesMax = context.config().datagramBytesMax();
   }
 
   ByteBudget budget() {
@@ -87,8 +87,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                 () ->
                     fail(
                         new Unreachable(
-                            Reason.NO_ANSWER, "no greeting within " + shared.times().connect())),
-                shared.times().connect().toNanos(),
+                            Reason.NO_ANSWER, "no greeting within " + context.times().connect())),
+                context.times().connect().toNanos(),
                 TimeUnit.NANOSECONDS);
     QuicChannel.newBootstrap(socket)
         .attr(REMOTE, peer.address())
@@ -97,20 +97,20 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         .remoteAddress(peer.address())
         .connect()
         .addListener(
-            dialled -> {
-              if (!dialled.isSuccess()) {
-                fail(explain(dialled.cause()));
+            attempt -> {
+              if (!attempt.isSuccess()) {
+                fail(explain(attempt.cause()));
               }
             });
   }
 
-  /// Moves what waits into QUIC, as far as it takes it.
+  /// Moves queued data into QUIC, as much as QUIC accepts.
   void pump() {
     var quic = channel;
-    if (!up || ended || isRelieved || pumping || quic == null || !quic.isOpen()) {
-      return; // a channel that closes fails what it holds, and so calls back in here
+    if (!established || ended || isReplaced || pumping || quic == null || !quic.isOpen()) {
+      return; // a closing channel fails its pending writes, which call this method
     }
-    pumping = true; // QUIC often takes a message at once and calls back in here
+    pumping = true; // QUIC often accepts a message immediately and calls this method again
     try {
       var outbox = peer.outbox();
       for (var next = outbox.nextDatagram(); next != null; next = outbox.nextDatagram()) {
@@ -124,7 +124,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         open(quic, request);
       }
       while (messagesInFlight < MESSAGES_IN_FLIGHT_MAX
-          && messageBytesInFlight < shared.limits().uniBytesInFlight()
+          && messageBytesInFlight < context.limits().uniBytesInFlight()
           && quic.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) > 0) {
         var message = outbox.nextMessage();
         if (message == null) {
@@ -138,34 +138,35 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     peer.closeWhenDrained();
   }
 
-  /// Closes now in good order, and calls `then` once the peer has been told.
+  /// Closes the connection now, and runs `then` once the peer has been notified.
   void close(Runnable then) {
     var quic = channel;
     if (quic == null) {
       then.run();
     } else {
-      CloseCode.now(quic, CloseCode.SHUTTING_DOWN, "shutting down").addListener(_ -> then.run());
+      CloseCode.closeNow(quic, CloseCode.SHUTTING_DOWN, "shutting down")
+          .addListener(_ -> then.run());
     }
   }
 
   /// Closes once everything handed to QUIC has been acknowledged.
   void closeWhenQuiet() {
-    if (!quieting && messageBytesInFlight == 0) {
-      quieting = true;
+    if (!closingWhenQuiet && messageBytesInFlight == 0) {
+      closingWhenQuiet = true;
       awaitQuiet(-1, System.nanoTime());
     }
   }
 
-  /// Another has taken over: this one ends when its conversations have.
-  void relieve() {
-    isRelieved = true;
+  /// Marks this connection as replaced. It closes when its bidirectional streams have ended.
+  void markReplaced() {
+    isReplaced = true;
   }
 
-  void greeted() {
-    if (!up && !ended) {
-      up = true;
+  void onGreeting() {
+    if (!established && !ended) {
+      established = true;
       stopTimer();
-      peer.cameUp(this, channel != null && TlsContexts.takesPacked(channel));
+      peer.onEstablished(this, channel != null && TlsContexts.acceptsCompression(channel));
       sample();
     }
   }
@@ -180,7 +181,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     if (message instanceof QuicStreamChannel) {
       ctx.fireChannelRead(message); // accepted at the end of the pipeline
     } else {
-      ReferenceCountUtil.release(message); // peers speak on connections that they opened
+      ReferenceCountUtil.release(message); // peers send only on connections that they opened
     }
   }
 
@@ -189,7 +190,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     switch (event) {
       case QuicStreamLimitChangedEvent _ -> pump();
       case QuicConnectionCloseEvent close -> {
-        if (!up && failure == null) {
+        if (!established && failure == null) {
           failure = new Unreachable(Reason.REFUSED, CloseCode.explain(close));
         }
       }
@@ -200,10 +201,10 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (!up) {
+    if (!established) {
       failure = failure == null ? explain(cause) : failure;
     } else {
-      shared.log().warn("transport.outgoing-error to=" + peer.address() + ": " + cause);
+      context.log().warn("outbound connection failed to=" + peer.address() + " reason=" + cause);
     }
   }
 
@@ -212,8 +213,8 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     end();
   }
 
-  private void fail(Unreachable why) {
-    failure = failure == null ? why : failure;
+  private void fail(Unreachable cause) {
+    failure = failure == null ? cause : failure;
     if (channel != null) {
       channel.close();
     }
@@ -224,7 +225,7 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     if (!ended) {
       ended = true;
       stopTimer();
-      peer.ended(this, failure);
+      peer.onClosed(this, failure);
     }
   }
 
@@ -246,18 +247,18 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
 
   private void sendDatagram(QuicChannel quic, byte[] payload) {
     if (payload.length > datagramBytesMax) {
-      shared.counters().datagramsDropped.increment();
+      context.counters().datagramsDropped.increment();
       return;
     }
     ByteBuf datagram = quic.alloc().directBuffer(1 + payload.length);
-    datagram.writeByte(InboundConnection.LANE_PAYLOAD).writeBytes(payload);
+    datagram.writeByte(InboundConnection.DATAGRAM_PAYLOAD).writeBytes(payload);
     quic.writeAndFlush(datagram)
         .addListener(
-            sent -> {
-              if (sent.isSuccess()) {
-                shared.counters().datagramsSent.increment();
+            onSent -> {
+              if (onSent.isSuccess()) {
+                context.counters().datagramsSent.increment();
               } else {
-                shared.counters().datagramsDropped.increment();
+                context.counters().datagramsDropped.increment();
               }
             });
   }
@@ -267,21 +268,21 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
     messageBytesInFlight += message.bytes();
     long now = System.nanoTime();
     boolean isSmall = message.bytes() <= StreamPool.MESSAGE_BYTES_MAX;
-    QuicStreamChannel free = isSmall ? kept.take(now, peer.minRttNanos()) : null;
-    if (free != null) {
-      write(free, message, false);
+    QuicStreamChannel pooled = isSmall ? streamPool.acquire(now, peer.minRttNanos()) : null;
+    if (pooled != null) {
+      write(pooled, message, false);
       return;
     }
-    wear.oneWayStreamOpened();
+    recyclePolicy.uniStreamOpened();
     quic.createStream(QuicStreamType.UNIDIRECTIONAL, OutboundStreamHandler.INSTANCE)
         .addListener(
             opened -> {
               if (!opened.isSuccess()) {
-                sent(message, opened);
+                onSent(message, opened);
                 return;
               }
               var stream = (QuicStreamChannel) opened.getNow();
-              write(stream, message, !(isSmall && kept.keep(stream, now)));
+              write(stream, message, !(isSmall && streamPool.offer(stream, now)));
             });
   }
 
@@ -295,30 +296,30 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
         .addListener(
             written -> {
               if (!written.isSuccess()) {
-                kept.forget(stream); // the peer may have refused it
+                streamPool.remove(stream); // the peer may have rejected the stream
                 stream.close();
               }
-              sent(message, written);
+              onSent(message, written);
             });
   }
 
-  private void sent(Outbox.Message message, Future<?> outcome) {
+  private void onSent(Outbox.Message message, Future<?> outcome) {
     messagesInFlight--;
     messageBytesInFlight -= message.bytes();
     if (outcome.isSuccess()) {
-      shared.counters().uniSent.increment();
-      shared.counters().uniSentBytes.add(message.bytes());
+      context.counters().uniSent.increment();
+      context.counters().uniSentBytes.add(message.bytes());
     } else {
-      shared.counters().uniDropped(message.bytes());
+      context.counters().countUniDropped(message.bytes());
     }
     pump();
   }
 
   private void open(QuicChannel quic, CompletableFuture<BiStream> request) {
     if (request.isDone()) {
-      return; // its caller has stopped waiting
+      return; // the caller has stopped waiting
     }
-    var stream = new QuicBiStream(shared, peer.address(), budget);
+    var stream = new QuicBiStream(context, peer.address(), budget);
     quic.createStream(QuicStreamType.BIDIRECTIONAL, stream)
         .addListener(
             opened -> {
@@ -326,12 +327,14 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
                 request.completeExceptionally(opened.cause());
                 return;
               }
-              var made = (QuicStreamChannel) opened.getNow();
-              shared.counters().opened(made);
-              wear.conversationOpened();
-              made.closeFuture().addListener(_ -> wear.conversationClosed(stream.hasReadFin()));
+              var channelOfStream = (QuicStreamChannel) opened.getNow();
+              context.counters().trackOpenStream(channelOfStream);
+              recyclePolicy.biStreamOpened();
+              channelOfStream
+                  .closeFuture()
+                  .addListener(_ -> recyclePolicy.biStreamClosed(stream.hasReadFin()));
               if (request.complete(stream)) {
-                shared.counters().biOpened.increment();
+                context.counters().biOpened.increment();
               } else {
                 stream.reset();
               }
@@ -344,52 +347,48 @@ final class OutboundConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     long allowed = quic.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL);
-    if (!isRelieved && wear.isWornOut(allowed, System.nanoTime())) {
-      peer.wornOut(this);
-    } else if (isRelieved && !wear.hasConversations()) {
+    if (!isReplaced && recyclePolicy.shouldRecycle(allowed, System.nanoTime())) {
+      peer.recycle(this);
+    } else if (isReplaced && !recyclePolicy.hasOpenBiStreams()) {
       closeWhenQuiet();
     }
     quic.collectPathStats(0)
         .addListener(
             collected -> {
               if (collected.isSuccess() && !ended) {
-                look(quic, (QuicConnectionPathStats) collected.getNow());
+                inspectPath(quic, (QuicConnectionPathStats) collected.getNow());
               }
             });
     timer = quic.eventLoop().schedule(this::sample, path.intervalNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private void look(QuicChannel quic, QuicConnectionPathStats stats) {
-    peer.measured(stats.rtt());
-    if (shared.config().maxMtuBytes() == 0 && stats.pmtu() > 0) {
+  private void inspectPath(QuicChannel quic, QuicConnectionPathStats stats) {
+    peer.recordRtt(stats.rtt());
+    if (context.config().maxMtuBytes() == 0 && stats.pmtu() > 0) {
       datagramBytesMax = (int) stats.pmtu() - TransportConfig.DATAGRAM_OVERHEAD_BYTES;
     }
     long now = System.nanoTime();
     if (mtu.isTooLarge(
         stats.sentBytes(), stats.streamRetransBytes(), stats.lost(), stats.pmtu(), now)) {
-      shared
+      context
           .log()
           .warn(
-              "transport.large-packets-lost to="
+              "large packets are being lost; reconnecting to rediscover the path MTU to="
                   + peer.address()
-                  + ": the path may"
-                  + " carry less than "
-                  + stats.pmtu()
-                  + " bytes now, dialling anew");
-      peer.renew();
+                  + " mtu_bytes="
+                  + stats.pmtu());
+      peer.reconnect();
       return;
     }
-    switch (path.look(stats.sent(), stats.recv(), now, peer.lastUsedNanos())) {
+    switch (path.check(stats.sent(), stats.recv(), now, peer.lastUsedNanos())) {
       case FINE -> {}
       case PROBE -> {
         ByteBuf probe = quic.alloc().directBuffer(1);
-        quic.writeAndFlush(probe.writeByte(InboundConnection.LANE_KEEP_ALIVE));
+        quic.writeAndFlush(probe.writeByte(InboundConnection.DATAGRAM_KEEP_ALIVE));
       }
       case DEAD -> {
-        shared.counters().connectionsSilent.increment();
-        fail(
-            new Unreachable(
-                Reason.SILENT, "left packets unanswered for " + shared.times().silence()));
+        context.counters().connectionsSilent.increment();
+        fail(new Unreachable(Reason.SILENT, "no acknowledgement for " + context.times().silence()));
       }
     }
   }

@@ -3,8 +3,8 @@ package dev.verdigris.net;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Stands in the pipeline of a one-way stream that we write: whatever goes wrong there fails the
-/// write, which is where it is counted.
+/// Closes an outbound unidirectional stream on an error. The error also fails the write, which
+/// counts it.
 final class OutboundStreamHandler extends ChannelInboundHandlerAdapter {
   static final OutboundStreamHandler INSTANCE = new OutboundStreamHandler();
 

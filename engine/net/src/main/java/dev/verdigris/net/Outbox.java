@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// What waits for one peer: datagrams, one-way messages and conversations to open.
+/// The send queue for one peer: datagrams, unidirectional messages and requests to open a
+/// bidirectional stream.
 ///
-/// Bounded: of datagrams and messages the oldest gives way, because gossip that is late is worth
-/// less than gossip that is fresh, and anti-entropy repairs what was dropped. Any thread.
+/// When the queue of datagrams or messages is full, the oldest entry is dropped, because recent
+/// gossip is worth more than old gossip, and anti-entropy repairs the loss. Thread-safe.
 final class Outbox {
-  /// One one-way message: the frames of one stream.
+  /// One unidirectional message.
   ///
-  /// @param bytes frames with their prefixes
+  /// @param bytes the total size of the frames, including their length prefixes
   record Message(List<byte[]> frames, int bytes) {}
 
   private final TransportLimits limits;
@@ -29,7 +30,7 @@ final class Outbox {
     this.counters = counters;
   }
 
-  /// False if this peer was forgotten meanwhile: look it up again.
+  /// Returns false if the peer was retired in the meantime; the caller must look it up again.
   synchronized boolean addDatagram(byte[] payload) {
     if (retired) {
       return false;
@@ -42,7 +43,7 @@ final class Outbox {
     return true;
   }
 
-  /// False if this peer was forgotten meanwhile: look it up again.
+  /// Returns false if the peer was retired in the meantime; the caller must look it up again.
   synchronized boolean addMessage(Message message) {
     if (retired) {
       return false;
@@ -56,15 +57,18 @@ final class Outbox {
     return true;
   }
 
-  /// False if this peer was forgotten meanwhile: look it up again. A request too many fails at
-  /// once.
+  /// Returns false if the peer was retired in the meantime; the caller must look it up again. A
+  /// request beyond the limit fails immediately.
   synchronized boolean addOpen(CompletableFuture<BiStream> request) {
     if (retired) {
       return false;
     }
-    opens.removeIf(CompletableFuture::isDone); // those whose caller has stopped waiting
+    opens.removeIf(CompletableFuture::isDone); // requests whose caller has stopped waiting
     if (opens.size() >= limits.waitingOpens()) {
-      request.completeExceptionally(new IOException("too many conversations wait for this peer"));
+      request.completeExceptionally(
+          new IOException(
+              "too many streams are waiting to be opened to this peer; the limit is "
+                  + limits.waitingOpens()));
     } else {
       opens.add(request);
     }
@@ -91,19 +95,19 @@ final class Outbox {
     return datagrams.isEmpty() && messages.isEmpty() && opens.isEmpty();
   }
 
-  /// Drops everything that waits and counts it; waiting conversations fail with `why`.
-  synchronized void clear(String why) {
+  /// Drops and counts all queued data. Pending open requests fail with `reason`.
+  synchronized void clear(String reason) {
     counters.datagramsDropped.add(datagrams.size());
     datagrams.clear();
     while (!messages.isEmpty()) {
       dropOldestMessage();
     }
     for (var request = opens.poll(); request != null; request = opens.poll()) {
-      request.completeExceptionally(new IOException(why));
+      request.completeExceptionally(new IOException(reason));
     }
   }
 
-  /// Takes nothing from now on. False, and without effect, while something waits.
+  /// Rejects all further data. Returns false, and has no effect, if the queue is not empty.
   synchronized boolean retire() {
     retired = isEmpty();
     return retired;
@@ -112,6 +116,6 @@ final class Outbox {
   private void dropOldestMessage() {
     Message oldest = messages.remove();
     messageBytes -= oldest.bytes();
-    counters.uniDropped(oldest.bytes());
+    counters.countUniDropped(oldest.bytes());
   }
 }

@@ -14,26 +14,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One remote address: its outgoing connection, and what waits for it.
+/// One remote address, with its outbound connection and its send queue.
 ///
-/// Senders put into the outbox and wake the loop; the loop dials when there is something to send,
-/// empties the outbox while the connection takes it, and after a failed dial drops what comes until
-/// the backoff is over, so that a dead peer costs a dial now and then and no memory.
+/// Senders add to the outbox and wake the event loop. The loop dials when there is something to
+/// send, and drains the outbox as the connection accepts data. After a failed dial it drops new data
+/// until the backoff ends, so a dead peer costs an occasional dial and no memory.
 ///
-/// A connection that is worn out ([ConnectionRecyclePolicy]) serves until its successor is up, and then ends what it
-/// has begun. So nothing waits for the change, and there are never more than two.
+/// A connection that must be replaced ([ConnectionRecyclePolicy]) stays in use until its successor
+/// is established, and then completes its open streams. So the replacement delays nothing, and at
+/// most two connections exist.
 ///
-/// Owned by `loop`; the outbox has its own lock, and volatile fields may be read by any thread.
-@SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
+/// Confined to `loop`. The outbox has its own lock, and any thread may read the volatile fields.
+@SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class Peer {
   private enum State {
     IDLE,
-    DIALLING,
+    DIALING,
     UP,
     CLOSED
   }
 
-  private final TransportContext shared;
+  private final TransportContext context;
   private final InetSocketAddress address;
   private final Channel socket;
   private final EventLoop loop;
@@ -43,54 +44,54 @@ final class Peer {
   private State state = State.IDLE;
   private volatile @Nullable OutboundConnection connection;
 
-  /// Dialled to take over from `connection`.
+  /// The connection being dialed to replace `connection`.
   private @Nullable OutboundConnection successor;
 
-  /// Has handed over, and is not closed yet.
+  /// The replaced connection, until it closes.
   private @Nullable OutboundConnection predecessor;
 
   private int failedDials;
   private long nextDialNanos = System.nanoTime();
   private volatile long lastUsedNanos = System.nanoTime();
   private volatile long minRttNanos;
-  private volatile boolean takesPacked;
+  private volatile boolean acceptsCompression;
   private @Nullable Promise<Void> closing;
 
-  Peer(TransportContext shared, InetSocketAddress address, Channel socket) {
-    this.shared = shared;
+  Peer(TransportContext context, InetSocketAddress address, Channel socket) {
+    this.context = context;
     this.address = address;
     this.socket = socket;
     this.loop = socket.eventLoop();
-    this.outbox = new Outbox(shared.limits(), shared.counters());
+    this.outbox = new Outbox(context.limits(), context.counters());
   }
 
-  /// Any thread. False if this peer was forgotten meanwhile.
+  /// Thread-safe. Returns false if this peer was retired in the meantime.
   boolean sendDatagram(byte[] payload) {
     return outbox.addDatagram(payload) && wake();
   }
 
-  /// Any thread. False if this peer was forgotten meanwhile.
+  /// Thread-safe. Returns false if this peer was retired in the meantime.
   boolean sendMessage(Outbox.Message message) {
     return outbox.addMessage(message) && wake();
   }
 
-  /// Any thread. False if this peer was forgotten meanwhile.
+  /// Thread-safe. Returns false if this peer was retired in the meantime.
   boolean open(CompletableFuture<BiStream> request) {
     return outbox.addOpen(request) && wake();
   }
 
-  /// Any thread. The smallest round trip seen on the current or else the last connection; 0 if
+  /// Thread-safe. Returns the smallest round-trip time of the current or last connection, or 0 if
   /// none was measured.
   long minRttNanos() {
     return minRttNanos;
   }
 
-  /// Any thread. Whether the peer reads packed frames, as far as the last connection has shown.
-  boolean takesPacked() {
-    return takesPacked;
+  /// Thread-safe. Returns whether the peer accepted compressed frames on the last connection.
+  boolean acceptsCompression() {
+    return acceptsCompression;
   }
 
-  /// Any thread. Ends the backoff: there is news that the peer lives.
+  /// Thread-safe. Ends the backoff, because the peer is known to be alive.
   void retryNow() {
     loop.execute(
         () -> {
@@ -99,20 +100,20 @@ final class Peer {
         });
   }
 
-  /// Any thread. The peer has begun a new life: the connection that leads to the former one is
-  /// dropped without waiting for its silence, and what waits goes out on a new one.
-  void renew() {
+  /// Thread-safe. Closes the connection without waiting for a timeout, for example because the peer
+  /// has restarted. Queued data is sent on a new connection.
+  void reconnect() {
     retryNow();
     loop.execute(
         () -> {
-          OutboundConnection former = connection;
-          if (state != State.UP || former == null || closing != null) {
-            return; // a dial under way reaches whoever is there now
+          OutboundConnection previous = connection;
+          if (state != State.UP || previous == null || closing != null) {
+            return; // a dial in progress reaches the current process anyway
           }
           connection = null;
           state = State.IDLE;
-          shared.counters().openOutgoing.decrement();
-          former.close(() -> {});
+          context.counters().openOutgoing.decrement();
+          previous.close(() -> {});
           closeOthers();
           if (!outbox.isEmpty()) {
             dial();
@@ -120,28 +121,29 @@ final class Peer {
         });
   }
 
-  /// Any thread. Whether this peer may be forgotten: nothing waits, nothing was sent for long,
-  /// and what connection there was has idled out.
+  /// Thread-safe. Retires this peer and returns true if nothing is queued, nothing was sent for
+  /// `unused`, and the connection has timed out.
   boolean retire(Duration unused) {
     return connection == null
         && System.nanoTime() - lastUsedNanos > unused.toNanos()
         && outbox.retire();
   }
 
-  /// Any thread. Sends what waits, waits until it has arrived or `drain` is over, and closes. The
-  /// future succeeds in any case.
+  /// Thread-safe. Sends the queued data, waits until it is acknowledged or `drain` has elapsed, and
+  /// closes. The future always succeeds.
   Future<Void> close() {
     Promise<Void> done = loop.newPromise();
     loop.execute(
         () -> {
           closing = done;
-          loop.schedule(this::closed, shared.times().drain().toMillis(), TimeUnit.MILLISECONDS);
+          loop.schedule(
+              this::finishClose, context.times().drain().toMillis(), TimeUnit.MILLISECONDS);
           closeWhenDrained();
         });
     return done;
   }
 
-  // What follows runs on the loop.
+  // The remaining methods run on the event loop.
 
   InetSocketAddress address() {
     return address;
@@ -155,93 +157,95 @@ final class Peer {
     return lastUsedNanos;
   }
 
-  /// The greeting has come: the peer has accepted us.
-  void cameUp(OutboundConnection which, boolean readsPacked) {
-    if (which == connection && state == State.DIALLING) {
-      takesPacked = readsPacked;
+  /// Called when the greeting arrives, which means that the peer accepted this node.
+  void onEstablished(OutboundConnection source, boolean peerAcceptsCompression) {
+    if (source == connection && state == State.DIALING) {
+      acceptsCompression = peerAcceptsCompression;
       state = State.UP;
       failedDials = 0;
       minRttNanos = 0;
-      shared.counters().openOutgoing.increment();
-      tell(handler -> handler.reachable(address));
-      which.pump();
-    } else if (which == successor && connection != null) {
-      takesPacked = readsPacked;
+      context.counters().openOutgoing.increment();
+      notifyHandler(handler -> handler.reachable(address));
+      source.pump();
+    } else if (source == successor && connection != null) {
+      acceptsCompression = peerAcceptsCompression;
       failedDials = 0;
       predecessor = connection;
-      predecessor.relieve();
+      predecessor.markReplaced();
       successor = null;
-      connection = which;
-      which.pump();
+      connection = source;
+      source.pump();
     }
   }
 
-  /// The connection should be replaced; told at an interval until it is.
-  void wornOut(OutboundConnection which) {
-    if (which == connection
+  /// Starts to replace the connection. Called periodically until it has been replaced.
+  void recycle(OutboundConnection source) {
+    if (source == connection
         && successor == null
         && predecessor == null
         && closing == null
         && System.nanoTime() - nextDialNanos >= 0) {
-      shared.counters().dials.increment();
-      successor = new OutboundConnection(shared, this);
+      context.counters().dials.increment();
+      successor = new OutboundConnection(context, this);
       successor.dial(socket);
     }
   }
 
-  void measured(long rttNanos) {
+  void recordRtt(long rttNanos) {
     if (rttNanos > 0 && (minRttNanos == 0 || rttNanos < minRttNanos)) {
       minRttNanos = rttNanos;
     }
   }
 
-  /// The connection is gone, whatever the cause; called once for each.
+  /// Called once for each connection when it closes, for any reason.
   ///
-  /// @param why null if it ended in good order or was lost without blame
-  void ended(OutboundConnection which, @Nullable Unreachable why) {
-    if (which == predecessor) {
+  /// @param cause null if it closed gracefully or through no fault of the peer
+  void onClosed(OutboundConnection source, @Nullable Unreachable cause) {
+    if (source == predecessor) {
       predecessor = null;
-    } else if (which == successor) { // the worn one goes on
+    } else if (source == successor) { // the old connection stays in use
       successor = null;
-      shared.counters().dialsFailed.increment();
+      context.counters().dialsFailed.increment();
       backOff();
     }
-    if (which != connection) {
+    if (source != connection) {
       return;
     }
     connection = null;
     closeOthers();
     boolean wasUp = state == State.UP;
     if (wasUp) {
-      shared.counters().openOutgoing.decrement();
+      context.counters().openOutgoing.decrement();
     } else {
-      shared.counters().dialsFailed.increment();
+      context.counters().dialsFailed.increment();
     }
     if (state == State.CLOSED || closing != null) {
-      closed();
+      finishClose();
       return;
     }
     state = State.IDLE;
     var reason =
-        wasUp || why != null
-            ? why
-            : new Unreachable(Reason.REFUSED, "the peer closed before its greeting");
+        wasUp || cause != null
+            ? cause
+            : new Unreachable(
+                Reason.REFUSED, "the peer closed the connection before accepting this node");
     if (reason != null) {
       backOff();
       outbox.clear(address + " is unreachable: " + reason.detail());
       report(reason);
     } else if (!outbox.isEmpty()) {
-      dial(); // the peer restarted or let us idle out: what waits is still worth sending
+      dial(); // the peer restarted or the connection was idle; the queued data is still useful
     }
   }
 
-  /// The outbox has been emptied as far as it goes, or nothing is in flight any more.
+  /// Completes a pending close if possible. Called when the outbox has been drained as far as QUIC
+  /// allows, or when nothing is in flight.
   void closeWhenDrained() {
     if (closing == null) {
       return;
     }
     if (connection == null) {
-      closed();
+      finishClose();
     } else if (state == State.UP && outbox.isEmpty()) {
       connection.closeWhenQuiet();
     }
@@ -259,17 +263,17 @@ final class Peer {
   }
 
   private void run() {
-    woken.set(false); // before looking: what is added from now on wakes again
+    woken.set(false); // reset first, so that data added from now on wakes the loop again
     lastUsedNanos = System.nanoTime();
     switch (state) {
       case IDLE -> {
         if (System.nanoTime() - nextDialNanos >= 0) {
           dial();
         } else {
-          outbox.clear(address + " is unreachable, next attempt follows");
+          outbox.clear(address + " is unreachable; waiting to reconnect");
         }
       }
-      case DIALLING -> {} // waits
+      case DIALING -> {} // the data stays queued
       case UP -> {
         if (connection != null) {
           connection.pump();
@@ -280,13 +284,13 @@ final class Peer {
   }
 
   private void dial() {
-    state = State.DIALLING;
-    shared.counters().dials.increment();
-    connection = new OutboundConnection(shared, this);
+    state = State.DIALING;
+    context.counters().dials.increment();
+    connection = new OutboundConnection(context, this);
     connection.dial(socket);
   }
 
-  /// Successor and predecessor share the fate of the connection.
+  /// Closes the successor or predecessor along with the current connection.
   private void closeOthers() {
     OutboundConnection other = successor == null ? predecessor : successor;
     successor = null;
@@ -297,43 +301,45 @@ final class Peer {
   }
 
   private void backOff() {
-    var times = shared.times();
+    var times = context.times();
     int doublings = Math.min(failedDials, 20);
     long wait = Math.min(times.backoffMax().toNanos(), times.backoffMin().toNanos() << doublings);
     failedDials++;
     nextDialNanos = System.nanoTime() + wait;
   }
 
-  private void report(Unreachable why) {
-    if (why.reason() == Reason.REFUSED) {
-      shared.log().warn("transport.refused to=" + address + ": " + why.detail());
+  private void report(Unreachable cause) {
+    if (cause.reason() == Reason.REFUSED) {
+      context
+          .log()
+          .warn("peer rejected the connection to=" + address + " reason=" + cause.detail());
     }
-    tell(handler -> handler.unreachable(address, why));
+    notifyHandler(handler -> handler.unreachable(address, cause));
   }
 
-  private void tell(Consumer<TransportHandler> news) {
+  private void notifyHandler(Consumer<TransportHandler> notification) {
     try {
-      news.accept(shared.handler());
+      notification.accept(context.handler());
     } catch (RuntimeException | Error bug) {
-      TransportContext.bug(bug);
+      TransportContext.reportBug(bug);
     }
   }
 
-  private void closed() {
+  private void finishClose() {
     if (state != State.CLOSED) {
       state = State.CLOSED;
       outbox.clear("the transport is closed");
       closeOthers();
       var last = connection;
       if (last != null) {
-        last.close(this::settle);
+        last.close(this::completeCloseFuture);
         return;
       }
     }
-    settle();
+    completeCloseFuture();
   }
 
-  private void settle() {
+  private void completeCloseFuture() {
     if (closing != null) {
       closing.trySuccess(null);
     }

@@ -17,71 +17,70 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// One QUIC stream seen from both worlds: an event loop that must not block, and a conversation's
-/// thread that may.
+/// Connects one QUIC stream between an event loop, which must not block, and a thread that may.
 ///
-/// The two meet in a small buffer under `lock`. Towards us, the loop asks QUIC for more only while
-/// the buffer is below its limit, so a slow reader closes QUIC's flow-control window and in the end
-/// stops the peer's writer. Away from us, `write` waits until QUIC has taken enough of what was
-/// written before.
+/// The two share a small buffer under `lock`. When receiving, the loop reads from QUIC only while
+/// the buffer is below its limit, so a slow reader closes the flow-control window and eventually
+/// blocks the peer's writer. When sending, `write` waits until QUIC has accepted enough of the
+/// earlier data.
 ///
-/// An empty frame ends a direction. It travels in one QUIC frame with FIN: end marks that depend on
-/// a separate FIN event have been seen to get lost in the library.
+/// An empty frame marks the end of a direction. It is sent in the same QUIC frame as FIN, because
+/// the library has been seen to lose separate FIN events.
 ///
-/// The library forgets a stream only once the peer's FIN was read. So one that is closed after our
-/// end is left to wait for the peer's, for [TransportTimes#idle].
-@SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
+/// The library releases a stream only after the peer's FIN was read. So a stream that is closed
+/// after [#finish] waits for the peer's FIN, for at most [TransportTimes#idle].
+@SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStream {
   private static final byte[] END = {};
 
-  private final TransportContext shared;
+  private final TransportContext context;
   private final InetSocketAddress remote;
 
-  // Owned by the event loop.
+  // Confined to the event loop.
   private final FrameReader reader;
   private boolean hasReadFin;
 
-  // Set once by the event loop, before the stream is given to anyone.
+  // Set once by the event loop, before the stream is published.
   private @Nullable QuicStreamChannel channel;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   // Guarded by `lock`.
-  private final ArrayDeque<byte[]> arrived = new ArrayDeque<>();
-  private int arrivedBytes;
+  private final ArrayDeque<byte[]> received = new ArrayDeque<>();
+  private int receivedBytes;
   private boolean readingPaused;
   private boolean peerFinished;
   private boolean finished;
-  private int leavingBytes;
+  private int unsentBytes;
   private @Nullable String failure;
 
-  QuicBiStream(TransportContext shared, InetSocketAddress remote, ByteBudget budget) {
-    this.shared = shared;
+  QuicBiStream(TransportContext context, InetSocketAddress remote, ByteBudget budget) {
+    this.context = context;
     this.remote = remote;
-    this.reader = new FrameReader(shared.limits().biFrameBytes(), budget);
+    this.reader = new FrameReader(context.limits().biFrameBytes(), budget);
   }
 
   @Override
   public void write(byte[] frame, Duration timeout) throws IOException, InterruptedException {
-    if (frame.length == 0 || frame.length > shared.limits().biFrameBytes()) {
+    if (frame.length == 0 || frame.length > context.limits().biFrameBytes()) {
       throw new IllegalArgumentException("frame of " + frame.length + " bytes");
     }
     long nanos = timeout.toNanos();
     lock.lockInterruptibly();
     try {
       if (finished) {
-        throw new IllegalStateException("written after finish");
+        throw new IllegalStateException("cannot write after finish()");
       }
-      while (failure == null && !mayLeave(frame.length)) {
+      while (failure == null && !canQueue(frame.length)) {
         if (nanos <= 0) {
-          throw new SocketTimeoutException(remote + " takes nothing more for " + timeout);
+          throw new SocketTimeoutException(remote + " accepted no data for " + timeout);
         }
         nanos = changed.awaitNanos(nanos);
       }
       if (failure != null) {
         throw new IOException(failure);
       }
-      leavingBytes += frame.length;
+      unsentBytes += frame.length;
     } finally {
       lock.unlock();
     }
@@ -95,7 +94,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     byte[] frame;
     lock.lockInterruptibly();
     try {
-      while (arrived.isEmpty()) {
+      while (received.isEmpty()) {
         if (peerFinished) {
           return null;
         }
@@ -103,13 +102,13 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
           throw new IOException(failure);
         }
         if (nanos <= 0) {
-          throw new SocketTimeoutException("nothing from " + remote + " for " + timeout);
+          throw new SocketTimeoutException("no data from " + remote + " for " + timeout);
         }
         nanos = changed.awaitNanos(nanos);
       }
-      frame = arrived.remove();
-      arrivedBytes -= frame.length;
-      if (readingPaused && arrivedBytes < shared.limits().biBufferedBytes()) {
+      frame = received.remove();
+      receivedBytes -= frame.length;
+      if (readingPaused && receivedBytes < context.limits().biBufferedBytes()) {
         readingPaused = false;
         resume = true;
       }
@@ -124,7 +123,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
   @Override
   public boolean takesPacked() {
-    return TlsContexts.takesPacked(channel().parent());
+    return TlsContexts.acceptsCompression(channel().parent());
   }
 
   @Override
@@ -143,34 +142,34 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
   @Override
   public void reset() {
-    breakOff("reset by us", CloseCode.ABANDONED);
+    abort("the stream was reset by this node", CloseCode.ABANDONED);
   }
 
   @Override
-  public void reject(MalformedFrame why) {
-    shared.malformed(remote, why);
-    breakOff("malformed: " + why.getMessage(), CloseCode.MALFORMED);
+  public void reject(MalformedFrame reason) {
+    context.reportMalformed(remote, reason);
+    abort("malformed: " + reason.getMessage(), CloseCode.MALFORMED);
   }
 
   @Override
   public void close() {
-    boolean outputLeft;
+    boolean isOutputOpen;
     lock.lock();
     try {
-      outputLeft = !finished;
+      isOutputOpen = !finished;
     } finally {
       lock.unlock();
     }
-    if (outputLeft) {
-      breakOff("closed by us", CloseCode.ABANDONED);
+    if (isOutputOpen) {
+      abort("the stream was closed by this node", CloseCode.ABANDONED);
     } else {
       onLoop(this::linger);
     }
   }
 
-  // What follows runs on the event loop.
+  // The remaining methods run on the event loop.
 
-  /// Whether the library can forget the stream once it is closed.
+  /// Returns whether the library can release the stream once it is closed.
   boolean hasReadFin() {
     return hasReadFin;
   }
@@ -189,17 +188,18 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    var piece = (QuicStreamFrame) message;
-    hasReadFin |= piece.hasFin();
+    var quicFrame = (QuicStreamFrame) message;
+    hasReadFin |= quicFrame.hasFin();
     try {
-      reader.read(piece.content(), this::arrive);
-      if (piece.hasFin() && !peerFinished()) {
-        throw new MalformedFrame(Reason.TRUNCATED, "conversation ended without end mark");
+      reader.read(quicFrame.content(), this::onFrame);
+      if (quicFrame.hasFin() && !peerFinished()) {
+        throw new MalformedFrame(
+            Reason.TRUNCATED, "bidirectional stream ended without an end marker");
       }
-    } catch (MalformedFrame why) {
-      reject(why);
+    } catch (MalformedFrame reason) {
+      reject(reason);
     } finally {
-      piece.release();
+      quicFrame.release();
     }
   }
 
@@ -208,7 +208,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     boolean more;
     lock.lock();
     try {
-      more = arrivedBytes < shared.limits().biBufferedBytes();
+      more = receivedBytes < context.limits().biBufferedBytes();
       readingPaused = !more;
     } finally {
       lock.unlock();
@@ -226,21 +226,21 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    fail("the stream to " + remote + " broke: " + cause.getMessage());
+    fail("the stream to " + remote + " failed: " + cause.getMessage());
     ctx.close();
   }
 
-  private void arrive(byte[] frame) throws MalformedFrame {
+  private void onFrame(byte[] frame) throws MalformedFrame {
     lock.lock();
     try {
       if (peerFinished) {
-        throw new MalformedFrame(Reason.TRUNCATED, "frame after the end mark");
+        throw new MalformedFrame(Reason.TRUNCATED, "frame after the end marker");
       }
       if (frame.length == 0) {
         peerFinished = true;
       } else {
-        arrived.add(frame);
-        arrivedBytes += frame.length;
+        received.add(frame);
+        receivedBytes += frame.length;
       }
       changed.signalAll();
     } finally {
@@ -248,14 +248,14 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     }
   }
 
-  /// The library closes a stream when both ends have gone through. Ours never does if the peer
-  /// has stopped reading, and we are not always told of that.
+  /// The library closes a stream when both FINs have been delivered. The local FIN is never
+  /// delivered if the peer has stopped reading, and the library does not always report that.
   private void linger() {
     var stream = channel();
     Future<?> end =
         stream
             .eventLoop()
-            .schedule(this::reset, shared.times().idle().toNanos(), TimeUnit.NANOSECONDS);
+            .schedule(this::reset, context.times().idle().toNanos(), TimeUnit.NANOSECONDS);
     stream.closeFuture().addListener(_ -> end.cancel(false));
   }
 
@@ -265,15 +265,15 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     buffer.writeInt(frame.length).writeBytes(frame);
     stream
         .writeAndFlush(new DefaultQuicStreamFrame(buffer, fin))
-        .addListener(written -> left(frame.length, written));
+        .addListener(written -> onWritten(frame.length, written));
   }
 
-  private void left(int bytes, Future<?> written) {
+  private void onWritten(int bytes, Future<?> written) {
     lock.lock();
     try {
-      leavingBytes -= bytes;
+      unsentBytes -= bytes;
       if (!written.isSuccess() && failure == null) {
-        failure = "the stream to " + remote + " takes no more: " + written.cause();
+        failure = "the stream to " + remote + " accepts no more data: " + written.cause();
       }
       changed.signalAll();
     } finally {
@@ -281,8 +281,8 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     }
   }
 
-  private boolean mayLeave(int bytes) {
-    return leavingBytes == 0 || leavingBytes + bytes <= shared.limits().biBufferedBytes();
+  private boolean canQueue(int bytes) {
+    return unsentBytes == 0 || unsentBytes + bytes <= context.limits().biBufferedBytes();
   }
 
   private boolean peerFinished() {
@@ -294,11 +294,11 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     }
   }
 
-  private void fail(String why) {
+  private void fail(String reason) {
     lock.lock();
     try {
       if (failure == null) {
-        failure = why;
+        failure = reason;
       }
       changed.signalAll();
     } finally {
@@ -306,8 +306,8 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
     }
   }
 
-  private void breakOff(String why, int code) {
-    fail(why);
+  private void abort(String reason, int code) {
+    fail(reason);
     onLoop(
         () -> channel().shutdown(code, channel().newPromise()).addListener(_ -> channel().close()));
   }
@@ -325,7 +325,7 @@ final class QuicBiStream extends ChannelInboundHandlerAdapter implements BiStrea
 
   private QuicStreamChannel channel() {
     if (channel == null) {
-      throw new IllegalStateException("a stream without channel");
+      throw new IllegalStateException("the stream has no channel yet");
     }
     return channel;
   }

@@ -9,10 +9,10 @@ import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import java.util.concurrent.TimeUnit;
 
-/// Builds the QUIC codecs of the listening socket and of the dialling sockets.
+/// Builds the QUIC codecs for the listening and the outbound sockets.
 ///
-/// No 0-RTT (replayable), no migration (a node's address is its identity), no segmentation offload
-/// (with default buffers it lost packets in bulk).
+/// They disable 0-RTT (it can be replayed), migration (a node's address is its identity) and
+/// segmentation offload (with default buffers it lost many packets).
 final class QuicCodecs {
   private static final int DATAGRAMS_QUEUED_MAX = 1_024;
   private static final long STREAM_WINDOW_BYTES = 1 << 20;
@@ -20,10 +20,11 @@ final class QuicCodecs {
 
   private QuicCodecs() {}
 
-  static ChannelHandler listening(TlsContexts tls, TransportContext shared, Inbound inbound) {
-    var limits = shared.limits();
-    return common(new QuicServerCodecBuilder(), shared.config())
-        .sslEngineProvider(tls::accepting)
+  static ChannelHandler server(
+      TlsContexts tls, TransportContext context, InboundConnections inbound) {
+    var limits = context.limits();
+    return common(new QuicServerCodecBuilder(), context.config())
+        .sslEngineProvider(tls::newServerEngine)
         .initialMaxStreamDataBidirectionalRemote(STREAM_WINDOW_BYTES)
         .initialMaxStreamDataUnidirectional(STREAM_WINDOW_BYTES)
         .initialMaxStreamsBidirectional(limits.biStreams())
@@ -32,7 +33,7 @@ final class QuicCodecs {
             new ChannelInitializer<QuicChannel>() {
               @Override
               protected void initChannel(QuicChannel channel) {
-                channel.pipeline().addLast(new InboundConnection(shared, inbound));
+                channel.pipeline().addLast(new InboundConnection(context, inbound));
               }
             })
         .streamHandler(
@@ -45,9 +46,9 @@ final class QuicCodecs {
         .build();
   }
 
-  static ChannelHandler dialling(TlsContexts tls, TransportContext shared) {
-    return common(new QuicClientCodecBuilder(), shared.config())
-        .sslEngineProvider(tls::dialling)
+  static ChannelHandler client(TlsContexts tls, TransportContext context) {
+    return common(new QuicClientCodecBuilder(), context.config())
+        .sslEngineProvider(tls::newClientEngine)
         .initialMaxStreamDataBidirectionalLocal(STREAM_WINDOW_BYTES)
         .initialMaxStreamDataUnidirectional(1)
         .initialMaxStreamsBidirectional(0)
@@ -64,7 +65,7 @@ final class QuicCodecs {
         .maxRecvUdpPayloadSize(config.receivedBytesMax())
         .discoverPmtu(discover)
         .initialMaxData(CONNECTION_WINDOW_BYTES)
-        .hystart(false) // left slow start at the first busy moment: 4-8 times slower
+        .hystart(false) // it left slow start at the first burst: 4 to 8 times slower
         .activeMigration(false)
         .datagram(DATAGRAMS_QUEUED_MAX, DATAGRAMS_QUEUED_MAX);
   }

@@ -23,40 +23,40 @@ import org.jspecify.annotations.Nullable;
 
 /// Exchanges bytes with other nodes over QUIC.
 ///
-/// Every pair of nodes uses up to two connections, one per direction: what we send goes over the
-/// connection we opened, and connections that peers opened are only read from, except for replies
-/// within a conversation. There is at most one outgoing connection per remote address; it is opened
-/// by the first send and shared by all that follow.
+/// Each pair of nodes uses up to two connections, one per direction. A node sends on the connection
+/// that it opened, and only reads from inbound connections, except for responses on bidirectional
+/// streams. There is at most one outbound connection per remote address; the first send opens it and
+/// later sends share it.
 ///
-/// Nothing but [#openBi] blocks. What cannot be sent is dropped and counted, as [TransportLimits]
-/// says. All methods may be called by any thread.
-@SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
+/// Only [#openBi] blocks. Data that cannot be sent is dropped and counted, as described in
+/// [TransportLimits]. Thread-safe.
+@SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 public final class QuicTransport implements AutoCloseable {
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
 
-  private final TransportContext shared;
+  private final TransportContext context;
   private final TlsContexts tls;
   private final EventLoopGroup loops;
-  private final Inbound inbound;
+  private final InboundConnections inbound;
   private final Listeners listeners;
   private final List<Channel> clients;
   private final ConcurrentHashMap<InetSocketAddress, Peer> peers = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   QuicTransport(
-      TransportContext shared,
+      TransportContext context,
       TlsContexts tls,
       EventLoopGroup loops,
-      Inbound inbound,
+      InboundConnections inbound,
       Listeners listeners,
       List<Channel> clients) {
-    this.shared = shared;
+    this.context = context;
     this.tls = tls;
     this.loops = loops;
     this.inbound = inbound;
     this.listeners = listeners;
     this.clients = clients;
-    var unused = shared.times().unused();
+    var unused = context.times().unused();
     loops
         .next()
         .scheduleWithFixedDelay(
@@ -66,117 +66,116 @@ public final class QuicTransport implements AutoCloseable {
             TimeUnit.SECONDS);
   }
 
-  /// Whether QUIC's native library loads on this platform. The first call loads it.
+  /// Returns whether the native QUIC library loads on this platform. The first call loads it.
   public static boolean isAvailable() {
     return Quic.isAvailable();
   }
 
-  /// Binds the sockets and begins to listen.
+  /// Binds the sockets and starts listening.
   ///
-  /// @throws IOException if an address cannot be bound, or if QUIC's native library does not load
-  ///     on this platform
+  /// @throws IOException if an address cannot be bound, or the native QUIC library does not load on
+  ///     this platform
   public static QuicTransport start(
       TransportConfig config, TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
     return TransportStart.begin(config, identity, handler).listen();
   }
 
-  /// Shows and accepts other certificates from now on. Connections that are up stay so.
+  /// Uses other certificates for future handshakes. Established connections stay open.
   public void use(TlsIdentity identity) {
-    tls.use(identity);
+    tls.setIdentity(identity);
   }
 
-  /// Whether frames may be packed from now on, which each connection agrees on when it is made:
-  /// ours are made anew, those of peers when they end.
-  public void takePacked(boolean packed) {
-    tls.takePacked(packed);
-    peers.values().forEach(Peer::renew);
+  /// Enables or disables compressed frames. Each connection negotiates this in its handshake, so
+  /// outbound connections are reopened now, and inbound ones change when the peer reconnects.
+  public void takePacked(boolean enabled) {
+    tls.setCompression(enabled);
+    peers.values().forEach(Peer::reconnect);
   }
 
-  /// Takes the size of packets and the timeouts of `other`, which each connection agrees on when
-  /// it is made: all that are up are closed, and made anew by whoever has something to send.
+  /// Applies the packet size and timeouts of `other`. Each connection negotiates them in its
+  /// handshake, so all connections are closed, and reopened by the next sender.
   public void tune(TransportConfig other) {
-    TransportConfig next = shared.config().tunedAs(other);
-    shared.use(next);
-    clients.forEach(socket -> Sockets.reuse(socket, next, QuicCodecs.dialling(tls, shared)));
+    TransportConfig next = context.config().withReloadableSettingsOf(other);
+    context.setConfig(next);
+    clients.forEach(socket -> Sockets.reconfigure(socket, next, QuicCodecs.client(tls, context)));
     listeners.forEach(
-        socket -> Sockets.reuse(socket, next, QuicCodecs.listening(tls, shared, inbound)));
+        socket -> Sockets.reconfigure(socket, next, QuicCodecs.server(tls, context, inbound)));
   }
 
-  /// One of the threads that speak with peers, for work that is mostly about what they send. It
-  /// must not be blocked, and ends with the transport.
+  /// Returns one of the transport's event loops, for tasks that mostly process messages from peers.
+  /// Tasks must not block. The loop stops with the transport.
   public ScheduledExecutorService eventLoop() {
     return loops.next();
   }
 
-  /// Where peers dial us, as configured; the real port if 0 was asked for.
+  /// Returns the configured listening address with the port that was actually bound.
   public InetSocketAddress localAddress() {
     return listeners.address();
   }
 
   /// Sends one datagram, best effort. Never blocks.
   ///
-  /// @param payload at least one byte; above [TransportConfig#datagramBytesMax] it is dropped
-  ///     where the path does not carry it. Must not be changed afterwards
+  /// @param payload at least one byte; must not be modified afterwards. A payload above
+  ///     [TransportConfig#datagramBytesMax] is dropped if it exceeds the path MTU
   public void sendDatagram(InetSocketAddress to, byte[] payload) {
     if (payload.length == 0) {
-      throw new IllegalArgumentException("an empty datagram says nothing");
+      throw new IllegalArgumentException("a datagram must not be empty");
     }
-    if (!with(to, peer -> peer.sendDatagram(payload))) {
-      shared.counters().datagramsDropped.increment();
+    if (!withPeer(to, peer -> peer.sendDatagram(payload))) {
+      context.counters().datagramsDropped.increment();
     }
   }
 
-  /// Sends one one-way message: it arrives whole or not at all, in no order with others. Never
-  /// blocks.
+  /// Sends one unidirectional message. It arrives completely or not at all, in any order relative to
+  /// other messages. Never blocks.
   ///
-  /// @param frames each 1 to [TransportLimits#uniFrameBytes] bytes; must not be changed
-  ///     afterwards
+  /// @param frames each 1 to [TransportLimits#uniFrameBytes] bytes; must not be modified afterwards
   public void sendUni(InetSocketAddress to, byte[]... frames) {
     int bytes = 0;
     for (byte[] frame : frames) {
-      if (frame.length == 0 || frame.length > shared.limits().uniFrameBytes()) {
+      if (frame.length == 0 || frame.length > context.limits().uniFrameBytes()) {
         throw new IllegalArgumentException("frame of " + frame.length + " bytes");
       }
       bytes = Math.addExact(bytes, FrameReader.PREFIX_BYTES + frame.length);
     }
     if (bytes == 0) {
-      throw new IllegalArgumentException("a message without frames says nothing");
+      throw new IllegalArgumentException("a message must have at least one frame");
     }
     var message = new Outbox.Message(List.of(frames), bytes);
-    if (!with(to, peer -> peer.sendMessage(message))) {
-      shared.counters().uniDropped(bytes);
+    if (!withPeer(to, peer -> peer.sendMessage(message))) {
+      context.counters().countUniDropped(bytes);
     }
   }
 
-  /// Opens a conversation, dialling first if need be. Blocks for at most `timeout`; meant for
-  /// virtual threads.
+  /// Opens a bidirectional stream, connecting first if necessary. Blocks for at most `timeout`, and
+  /// is meant for virtual threads.
   ///
   /// @throws IOException if the peer cannot be reached in time
   public BiStream openBi(InetSocketAddress to, Duration timeout)
       throws IOException, InterruptedException {
     var request = new CompletableFuture<BiStream>();
-    if (!with(to, peer -> peer.open(request))) {
+    if (!withPeer(to, peer -> peer.open(request))) {
       throw new IOException(closed ? "the transport is closed" : "too many peers");
     }
     try {
       return request.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
       if (request.cancel(false)) {
-        throw new SocketTimeoutException("no conversation with " + to + " in " + timeout);
+        throw new SocketTimeoutException("could not open a stream to " + to + " within " + timeout);
       }
-      return request.join(); // it came in the same moment
+      return request.join(); // it completed just as the timeout expired
     } catch (InterruptedException e) {
       if (!request.cancel(false) && !request.isCompletedExceptionally()) {
         request.join().reset();
       }
       throw e;
     } catch (ExecutionException e) {
-      throw new IOException("no conversation with " + to, e.getCause());
+      throw new IOException("could not open a stream to " + to, e.getCause());
     }
   }
 
-  /// Ends the backoff of an address: the caller has news that the node there lives.
+  /// Ends the backoff for an address, because the node there is known to be alive.
   public void retryNow(InetSocketAddress address) {
     Peer peer = peers.get(address);
     if (peer != null && !closed) {
@@ -184,37 +183,36 @@ public final class QuicTransport implements AutoCloseable {
     }
   }
 
-  /// Drops the connection to an address: the caller has news that the node there has restarted
-  /// since. Otherwise it would be written to until its silence is noticed.
+  /// Closes the connection to an address, because the node there has restarted. Otherwise data would
+  /// be sent on the old connection until it times out.
   public void renew(InetSocketAddress address) {
     Peer peer = peers.get(address);
     if (peer != null && !closed) {
-      peer.renew();
+      peer.reconnect();
     }
   }
 
-  /// The smallest round-trip time measured on the current or else the last connection to
-  /// `address`.
+  /// Returns the smallest round-trip time measured on the current or last connection to `address`.
   public Optional<Duration> minRtt(InetSocketAddress address) {
     Peer peer = peers.get(address);
     long nanos = peer == null ? 0 : peer.minRttNanos();
     return nanos == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(nanos));
   }
 
-  /// Whether the node at `address` reads packed frames. False until a connection has shown it.
+  /// Returns whether the node at `address` accepts compressed frames; false until a connection has
+  /// negotiated that.
   public boolean takesPacked(InetSocketAddress address) {
     Peer peer = peers.get(address);
-    return peer != null && peer.takesPacked();
+    return peer != null && peer.acceptsCompression();
   }
 
-  /// The counters now.
+  /// Returns a snapshot of the counters.
   public TransportStats stats() {
-    return shared.counters().snapshot();
+    return context.counters().snapshot();
   }
 
-  /// Stops in good order: takes nothing new, lets what was sent arrive, tells every peer, ends
-  /// the
-  /// conversations and closes the sockets. Blocks for at most about three times
+  /// Shuts down gracefully: rejects new data, waits for sent data to arrive, notifies every peer,
+  /// ends the bidirectional streams and closes the sockets. Blocks for at most about three times
   /// [TransportTimes#drain].
   @Override
   public void close() {
@@ -223,15 +221,15 @@ public final class QuicTransport implements AutoCloseable {
     }
     closed = true;
     try {
-      var leaving = new ArrayList<Future<Void>>();
-      peers.values().forEach(peer -> leaving.add(peer.close()));
-      for (var each : leaving) {
-        each.await(2 * shared.times().drain().toMillis());
+      var closing = new ArrayList<Future<Void>>();
+      peers.values().forEach(peer -> closing.add(peer.close()));
+      for (var each : closing) {
+        each.await(2 * context.times().drain().toMillis());
       }
       inbound.close();
-      listeners.close(shared.times().drain());
+      listeners.close(context.times().drain());
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt(); // close what is left without waiting
+      Thread.currentThread().interrupt(); // close the rest without waiting
     }
     stop(loops);
   }
@@ -240,9 +238,9 @@ public final class QuicTransport implements AutoCloseable {
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 
-  /// Gives the peer at `to` to `action`, again if it was forgotten in between. False if we are
-  /// closed or know too many peers.
-  private boolean with(InetSocketAddress to, Predicate<Peer> action) {
+  /// Applies `action` to the peer at `to`, and retries if the peer was retired in the meantime.
+  /// Returns false if the transport is closed or the peer limit is reached.
+  private boolean withPeer(InetSocketAddress to, Predicate<Peer> action) {
     while (!closed) {
       Peer peer = peer(to);
       if (peer == null) {
@@ -264,10 +262,10 @@ public final class QuicTransport implements AutoCloseable {
     if (to.isUnresolved()) {
       throw new IllegalArgumentException("unresolved address: " + to);
     }
-    if (peers.size() >= shared.limits().peers()) {
+    if (peers.size() >= context.limits().peers()) {
       return null;
     }
-    return peers.computeIfAbsent(to, address -> new Peer(shared, address, client(address)));
+    return peers.computeIfAbsent(to, address -> new Peer(context, address, client(address)));
   }
 
   private Channel client(InetSocketAddress address) {

@@ -9,8 +9,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// Shows the one certificate we have to whoever asks, whatever kinds and issuers the peer names: it
-/// may refuse it and then says so, which it cannot if we show none. Any thread.
+/// Always presents this node's only certificate, whichever key types and issuers the peer requests.
+/// The peer can then log why it rejects the certificate, which it cannot if none is presented.
+/// Thread-safe.
 final class SingleCertKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
@@ -22,33 +23,34 @@ final class SingleCertKeyManager extends X509ExtendedKeyManager {
 
   @Override
   public String chooseEngineClientAlias(
-      String[] kinds, Principal @Nullable [] issuers, SSLEngine engine) {
+      String[] keyTypes, Principal @Nullable [] issuers, SSLEngine engine) {
     return ALIAS;
   }
 
   @Override
   public String chooseEngineServerAlias(
-      String kind, Principal @Nullable [] issuers, SSLEngine engine) {
+      String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
     return ALIAS;
   }
 
   @Override
-  public String chooseClientAlias(String[] kinds, Principal @Nullable [] issuers, Socket socket) {
+  public String chooseClientAlias(
+      String[] keyTypes, Principal @Nullable [] issuers, Socket socket) {
     return ALIAS;
   }
 
   @Override
-  public String chooseServerAlias(String kind, Principal @Nullable [] issuers, Socket socket) {
+  public String chooseServerAlias(String keyType, Principal @Nullable [] issuers, Socket socket) {
     return ALIAS;
   }
 
   @Override
-  public String[] getClientAliases(String kind, Principal @Nullable [] issuers) {
+  public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
     return new String[] {ALIAS};
   }
 
   @Override
-  public String[] getServerAliases(String kind, Principal @Nullable [] issuers) {
+  public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
     return new String[] {ALIAS};
   }
 

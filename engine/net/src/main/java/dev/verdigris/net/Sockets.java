@@ -17,16 +17,16 @@ import jdk.net.ExtendedSocketOptions;
 final class Sockets {
   private static final int SOCKET_BUFFER_BYTES = 4 << 20;
 
-  /// Packets taken at one look at a socket. Where the processor is short, looks are rare: with
-  /// one packet at each, the others wait in the socket's buffer, seconds in the end.
-  static final int PACKETS_AT_A_LOOK_MAX = 64;
+  /// The packets read per socket readiness event. Under CPU pressure these events are rare; with one
+  /// packet per event, the others would wait in the socket buffer for up to seconds.
+  static final int PACKETS_PER_READ_MAX = 64;
 
   private static final ChannelOption<Boolean> DONT_FRAGMENT =
       NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT);
 
   private Sockets() {}
 
-  /// @param handlers in the order in which they read; the last is the codec
+  /// @param handlers in pipeline order; the last one is the codec
   /// @throws IOException if the address cannot be bound
   static Channel bind(
       EventLoopGroup loops,
@@ -40,7 +40,8 @@ final class Sockets {
             .channel(NioDatagramChannel.class)
             .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
             .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
-            .option(ChannelOption.RECVBUF_ALLOCATOR, new Buffers(config.receivedBytesMax()))
+            .option(
+                ChannelOption.RECVBUF_ALLOCATOR, new ResizableAllocator(config.receivedBytesMax()))
             .handler(
                 new ChannelInitializer<>() {
                   @Override
@@ -48,7 +49,7 @@ final class Sockets {
                     socket.pipeline().addLast(handlers);
                   }
                 });
-    if (isWhole(config)) {
+    if (forbidsFragmentation(config)) {
       bootstrap.option(DONT_FRAGMENT, true);
     }
     var bound = bootstrap.bind(address).await();
@@ -59,42 +60,44 @@ final class Sockets {
     return bound.channel();
   }
 
-  /// Has an open socket go on as `config` says now, with a new codec. The former one closes its
+  /// Applies `config` to an open socket and replaces its codec. The old codec closes its
   /// connections.
-  static void reuse(Channel socket, TransportConfig config, ChannelHandler codec) {
+  static void reconfigure(Channel socket, TransportConfig config, ChannelHandler codec) {
     socket
         .eventLoop()
         .execute(
             () -> {
-              ChannelHandler former = socket.pipeline().last();
-              if (former == null) {
-                return; // it was closed
+              ChannelHandler oldCodec = socket.pipeline().last();
+              if (oldCodec == null) {
+                return; // the socket was closed
               }
-              if (socket.config().getRecvByteBufAllocator() instanceof Buffers buffers) {
+              if (socket.config().getRecvByteBufAllocator() instanceof ResizableAllocator buffers) {
                 buffers.bytes = config.receivedBytesMax();
               }
-              socket.config().setOption(DONT_FRAGMENT, isWhole(config));
-              socket.pipeline().replace(former, null, codec);
+              socket.config().setOption(DONT_FRAGMENT, forbidsFragmentation(config));
+              socket.pipeline().replace(oldCodec, null, codec);
             });
   }
 
-  /// Whether packets may not be cut up on their way. Else QUIC never learns what a path carries.
-  /// A packet that our own side refuses for its size fails alone: QUIC takes it for lost.
-  private static boolean isWhole(TransportConfig config) {
+  /// Returns whether IP fragmentation must be disabled, which path MTU discovery requires. If the
+  /// local host rejects a packet for its size, only that packet fails, and QUIC treats it as lost.
+  private static boolean forbidsFragmentation(TransportConfig config) {
     return config.maxMtuBytes() == 0;
   }
 
-  /// For packets of a size that may change; the socket asks for its allocator only once.
-  private static final class Buffers extends DefaultMaxMessagesRecvByteBufAllocator {
+  /// A receive buffer allocator whose size can change, because a socket requests its allocator only
+  /// once.
+  private static final class ResizableAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     private volatile int bytes;
 
-    Buffers(int bytes) {
-      super(PACKETS_AT_A_LOOK_MAX); // Netty's own default is lost with its allocator
+    ResizableAllocator(int bytes) {
+      // replacing Netty's allocator also discards its default for this
+      super(PACKETS_PER_READ_MAX);
       this.bytes = bytes;
     }
 
     @Override
-    @SuppressWarnings("deprecation") // there is no other that may be overridden
+    @SuppressWarnings("deprecation") // no other handle type can be overridden
     public Handle newHandle() {
       return new MaxMessageHandle() {
         @Override

@@ -7,13 +7,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// A log that peers cannot flood: at most one line a second, and the same one every ten minutes.
-/// Each says how many it stands for. Any thread.
+/// A log that peers cannot flood: it writes at most one line per second, and an identical line at
+/// most every ten minutes. Each line includes the number of lines suppressed before it. Thread-safe.
 final class ThrottledLog {
   static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /// Lines that are known again. Of more, the one that was logged first is forgotten.
+  /// The number of recent lines remembered to detect repeats. The oldest is evicted first.
   static final int LINES_MAX = 256;
 
   private final LongSupplier nanoTime;
@@ -37,7 +37,7 @@ final class ThrottledLog {
     return line -> logger.log(Level.WARNING, line);
   }
 
-  /// Logs `line`, or counts it.
+  /// Logs `line`, or counts it as suppressed.
   void warn(String line) {
     long others;
     synchronized (this) {

@@ -12,15 +12,15 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.net.InetSocketAddress;
 import javax.net.ssl.SSLEngine;
 
-/// What handshakes are made with, which may change while we run. Any thread.
+/// The TLS contexts for handshakes, which can be replaced at run time. Thread-safe.
 final class TlsContexts {
   private static final String PROTOCOL = "verdigris/1";
 
-  /// The same between two nodes that both read packed frames.
-  private static final String PACKED_PROTOCOL = PROTOCOL + "+zstd";
+  /// The same protocol between two nodes that both accept compressed frames.
+  private static final String COMPRESSED_PROTOCOL = PROTOCOL + "+zstd";
 
-  /// What nodes may sign with: BoringSSL's own choice, and Ed25519 and P-521 besides. The kinds
-  /// of PKCS #1 stand for the signatures within certificates.
+  /// The allowed signature algorithms: BoringSSL's defaults, plus Ed25519 and P-521. The PKCS #1
+  /// entries apply to the signatures inside certificates.
   private static final String[] SIGNATURES = {
     "ed25519",
     "ecdsa_secp256r1_sha256",
@@ -36,37 +36,37 @@ final class TlsContexts {
 
   private record Pair(QuicSslContext server, QuicSslContext client) {}
 
-  private final TransportContext shared;
-  private TlsIdentity identity; // guarded by this, as is what follows
-  private boolean takesPacked;
+  private final TransportContext context;
+  private TlsIdentity identity; // guarded by this, like the next field
+  private boolean acceptsCompression;
   private volatile Pair contexts;
 
-  TlsContexts(TlsIdentity identity, TransportContext shared) {
-    this.shared = shared;
+  TlsContexts(TlsIdentity identity, TransportContext context) {
+    this.context = context;
     this.identity = identity;
-    this.takesPacked = shared.config().takesPacked();
+    this.acceptsCompression = context.config().acceptsCompression();
     this.contexts = contexts();
   }
 
-  /// Takes another identity for all handshakes that begin from now on.
-  synchronized void use(TlsIdentity other) {
+  /// Uses another identity for all future handshakes.
+  synchronized void setIdentity(TlsIdentity other) {
     identity = other;
     contexts = contexts();
   }
 
-  /// Agrees on packed frames, or on none, in all handshakes that begin from now on.
-  synchronized void takePacked(boolean packed) {
-    takesPacked = packed;
+  /// Sets whether future handshakes offer compressed frames.
+  synchronized void setCompression(boolean enabled) {
+    acceptsCompression = enabled;
     contexts = contexts();
   }
 
-  QuicSslEngine accepting(QuicChannel channel) {
+  QuicSslEngine newServerEngine(QuicChannel channel) {
     return contexts.server().newEngine(channel.alloc());
   }
 
-  /// An engine that knows whom it dials; without that the address in the certificate would not be
-  /// checked.
-  QuicSslEngine dialling(QuicChannel channel) {
+  /// Creates a client engine with the remote address, without which the address in the certificate
+  /// would not be checked.
+  QuicSslEngine newClientEngine(QuicChannel channel) {
     InetSocketAddress remote = channel.attr(OutboundConnection.REMOTE).get();
     String host = remote.getAddress().getHostAddress();
     int scope = host.indexOf('%');
@@ -78,15 +78,17 @@ final class TlsContexts {
             remote.getPort());
   }
 
-  /// Whether both ends of a connection read packed frames. Once its handshake is through.
-  static boolean takesPacked(QuicChannel connection) {
+  /// Returns whether both ends of a connection accept compressed frames. Valid after the handshake.
+  static boolean acceptsCompression(QuicChannel connection) {
     SSLEngine engine = connection.sslEngine();
-    return engine != null && PACKED_PROTOCOL.equals(engine.getApplicationProtocol());
+    return engine != null && COMPRESSED_PROTOCOL.equals(engine.getApplicationProtocol());
   }
 
-  /// The best first: the server takes the first of its own that the client names too.
+  /// In order of preference: the server selects its first protocol that the client also offers.
   private String[] protocols() {
-    return takesPacked ? new String[] {PACKED_PROTOCOL, PROTOCOL} : new String[] {PROTOCOL};
+    return acceptsCompression
+        ? new String[] {COMPRESSED_PROTOCOL, PROTOCOL}
+        : new String[] {PROTOCOL};
   }
 
   private Pair contexts() {
@@ -94,17 +96,17 @@ final class TlsContexts {
   }
 
   private QuicSslContext server() {
-    var own = identity.server();
+    var credentials = identity.server();
     var builder =
-        QuicSslContextBuilder.forServer(new SingleCertKeyManager(own), null)
+        QuicSslContextBuilder.forServer(new SingleCertKeyManager(credentials), null)
             .option(BoringSSLContextOption.SIGNATURE_ALGORITHMS, SIGNATURES)
             .applicationProtocols(protocols())
             .earlyData(false);
     if (identity.requiresClientCertificates()) {
       builder
           .clientAuth(ClientAuth.REQUIRE)
-          .trustManager(new LoggingTrustManager(identity, shared.log()));
-    } else { // nobody is asked; without this, all authorities that Java knows would be read
+          .trustManager(new LoggingTrustManager(identity, context.log()));
+    } else { // no certificate is requested; this avoids loading all of the JDK's CAs
       builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
     }
     return builder.build();
@@ -118,14 +120,14 @@ final class TlsContexts {
             .earlyData(false);
     if (identity.authenticatesPeers()) {
       builder
-          .trustManager(new LoggingTrustManager(identity, shared.log()))
-          .endpointIdentificationAlgorithm("HTTPS"); // the certificate names the address
+          .trustManager(new LoggingTrustManager(identity, context.log()))
+          .endpointIdentificationAlgorithm("HTTPS"); // the certificate must contain the address
     } else {
       builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
     }
-    var own = identity.client();
-    if (own != null) {
-      builder.keyManager(new SingleCertKeyManager(own), null);
+    var credentials = identity.client();
+    if (credentials != null) {
+      builder.keyManager(new SingleCertKeyManager(credentials), null);
     }
     return builder.build();
   }

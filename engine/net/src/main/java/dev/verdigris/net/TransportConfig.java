@@ -4,57 +4,58 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Where the transport listens and how much it may use.
+/// The addresses, timeouts and limits of the transport.
 ///
-/// @param bindAddress UDP address that peers dial; port 0 takes a free one
-/// @param clientBindAddress source of outgoing connections; with port 0 several sockets share them
-/// @param maxMtuBytes largest UDP payload to send, 1,200 or more, without looking for a larger one;
-///     0 discovers what each path carries
-/// @param times timeouts
-/// @param limits bounds
-/// @param takesPacked whether peers may send frames that are packed; what that means is their and
-///     the handler's affair, the transport only agrees on it with each peer
-/// @param knownAs the address at which peers are told to dial us, if it may be another than
-///     `bindAddress`; null if not
+/// @param bindAddress the UDP address to listen on; port 0 chooses a free port
+/// @param clientBindAddress the source address of outbound connections; with port 0 they are spread
+///     over several sockets
+/// @param maxMtuBytes the largest UDP payload to send, at least 1,200, without path MTU discovery; 0
+///     enables discovery
+/// @param acceptsCompression whether peers may send compressed frames; the transport only negotiates this,
+///     and the handler decompresses
+/// @param advertisedAddress the address advertised to peers if it may differ from `bindAddress`; otherwise
+///     null
 public record TransportConfig(
     InetSocketAddress bindAddress,
     InetSocketAddress clientBindAddress,
     int maxMtuBytes,
     TransportTimes times,
     TransportLimits limits,
-    boolean takesPacked,
-    @Nullable InetAddress knownAs) {
+    boolean acceptsCompression,
+    @Nullable InetAddress advertisedAddress) {
   /// The smallest UDP payload that every QUIC path carries (RFC 9000 section 14).
   public static final int MTU_BYTES_MIN = 1_200;
 
-  /// Where path MTU discovery stops: Ethernet with large frames, less the IPv6 and UDP headers.
+  /// The upper limit of path MTU discovery: Ethernet jumbo frames minus the IPv6 and UDP headers.
   static final int MTU_BYTES_DISCOVERED_MAX = 8_952;
 
-  /// The largest UDP payload we read unless larger ones are sent as well.
+  /// The largest UDP payload that is received, unless `maxMtuBytes` is larger.
   private static final int RECEIVED_BYTES_MAX = MTU_BYTES_DISCOVERED_MAX;
 
-  /// QUIC short header (1 + connection id 20 + packet number 4), tag 16, DATAGRAM frame header 3,
-  /// our own lane byte 1.
+  /// The QUIC short header (1 + connection ID 20 + packet number 4), the tag (16), the DATAGRAM
+  /// frame header (3) and this transport's type byte (1).
   static final int DATAGRAM_OVERHEAD_BYTES = 45;
 
   public TransportConfig {
     if (maxMtuBytes != 0 && (maxMtuBytes < MTU_BYTES_MIN || maxMtuBytes > 65_527)) {
-      throw new IllegalArgumentException("max MTU of " + maxMtuBytes + " bytes");
+      throw new IllegalArgumentException(
+          "the maximum MTU must be 0 or between 1200 and 65527 bytes, not " + maxMtuBytes);
     }
   }
 
-  /// For peers that dial `bindAddress`.
+  /// Creates a configuration that advertises `bindAddress`.
   public TransportConfig(
       InetSocketAddress bindAddress,
       InetSocketAddress clientBindAddress,
       int maxMtuBytes,
       TransportTimes times,
       TransportLimits limits,
-      boolean takesPacked) {
-    this(bindAddress, clientBindAddress, maxMtuBytes, times, limits, takesPacked, null);
+      boolean acceptsCompression) {
+    this(bindAddress, clientBindAddress, maxMtuBytes, times, limits, acceptsCompression, null);
   }
 
-  /// Listens on `bindAddress`, dials from any port of the same address, defaults for the rest.
+  /// Returns a configuration that listens on `bindAddress`, dials from any port of the same address,
+  /// and otherwise uses the defaults.
   public static TransportConfig at(InetSocketAddress bindAddress) {
     return new TransportConfig(
         bindAddress,
@@ -65,45 +66,55 @@ public record TransportConfig(
         false);
   }
 
-  /// The largest datagram that fits every path the transport works on at all. SWIM packets stay
-  /// within this.
+  /// Returns the largest datagram that fits every usable path. SWIM packets stay within this size.
   public int datagramBytesMax() {
     return Math.max(maxMtuBytes, MTU_BYTES_MIN) - DATAGRAM_OVERHEAD_BYTES;
   }
 
-  /// The largest UDP payload we read. Peers are told, whatever they may send to others: of a
-  /// larger one the socket would cut the end off, and it would be as if it had never come.
+  /// Returns the largest UDP payload that is received. It is advertised to peers, because the socket
+  /// would truncate a larger packet, which would then be lost.
   int receivedBytesMax() {
     return Math.max(maxMtuBytes, RECEIVED_BYTES_MAX);
   }
 
-  /// With what `other` says and can change while we run: the size of packets, and the timeouts.
-  TransportConfig tunedAs(TransportConfig other) {
+  /// Returns a copy with the settings of `other` that can change at run time: the packet size and
+  /// the timeouts.
+  TransportConfig withReloadableSettingsOf(TransportConfig other) {
     return new TransportConfig(
         bindAddress,
         clientBindAddress,
         other.maxMtuBytes,
         other.times,
         limits,
-        takesPacked,
-        knownAs);
+        acceptsCompression,
+        advertisedAddress);
   }
 
-  /// With other timeouts.
   public TransportConfig withTimes(TransportTimes newTimes) {
     return new TransportConfig(
-        bindAddress, clientBindAddress, maxMtuBytes, newTimes, limits, takesPacked, knownAs);
+        bindAddress,
+        clientBindAddress,
+        maxMtuBytes,
+        newTimes,
+        limits,
+        acceptsCompression,
+        advertisedAddress);
   }
 
-  /// With other bounds.
   public TransportConfig withLimits(TransportLimits newLimits) {
     return new TransportConfig(
-        bindAddress, clientBindAddress, maxMtuBytes, times, newLimits, takesPacked, knownAs);
+        bindAddress,
+        clientBindAddress,
+        maxMtuBytes,
+        times,
+        newLimits,
+        acceptsCompression,
+        advertisedAddress);
   }
 
-  /// For a handler that reads packed frames.
-  public TransportConfig withPacked() {
+  /// Returns a copy for a handler that accepts compressed frames.
+  public TransportConfig withCompression() {
     return new TransportConfig(
-        bindAddress, clientBindAddress, maxMtuBytes, times, limits, true, knownAs);
+        bindAddress, clientBindAddress, maxMtuBytes, times, limits, true, advertisedAddress);
   }
 }

@@ -2,7 +2,7 @@ package dev.verdigris.net;
 
 import java.net.InetSocketAddress;
 
-/// What every part of one transport works with. Any thread.
+/// The configuration, handler, counters and log that all parts of one transport share. Thread-safe.
 final class TransportContext {
   private final TransportHandler handler;
   private final Counters counters;
@@ -21,8 +21,8 @@ final class TransportContext {
     return config;
   }
 
-  /// For connections that are made from now on.
-  void use(TransportConfig next) {
+  /// Sets the configuration for future connections.
+  void setConfig(TransportConfig next) {
     config = next;
   }
 
@@ -46,15 +46,20 @@ final class TransportContext {
     return config.limits();
   }
 
-  void malformed(InetSocketAddress from, MalformedFrame why) {
-    counters.malformed(why.reason());
+  void reportMalformed(InetSocketAddress from, MalformedFrame cause) {
+    counters.countMalformed(cause.reason());
     log.warn(
-        "transport.malformed from=" + from + " reason=" + why.reason() + ": " + why.getMessage());
+        "malformed data from a peer from="
+            + from
+            + " reason="
+            + cause.reason()
+            + " detail="
+            + cause.getMessage());
   }
 
-  /// A handler that throws what it may not is our own bug; the thread's handler of last resort
-  /// decides whether the node goes on.
-  static void bug(Throwable thrown) {
+  /// Reports an unexpected exception from a handler, which is a bug. The thread's uncaught exception
+  /// handler decides whether the node keeps running.
+  static void reportBug(Throwable thrown) {
     var thread = Thread.currentThread();
     thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
   }

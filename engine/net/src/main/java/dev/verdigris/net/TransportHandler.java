@@ -3,36 +3,37 @@ package dev.verdigris.net;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/// Receives what peers send.
+/// Receives the data that peers send.
 ///
-/// `from` is where the bytes came from. It is the sender's client socket, never the address under
-/// which that node is known: nothing may be sent there and no state may be keyed on it.
+/// `from` is the source address of the packets. It is the sender's client socket, never the node's
+/// advertised address, so nothing may be sent to it and no state may be keyed on it.
 public interface TransportHandler {
-  /// One datagram. Called on an event loop: must not block.
+  /// Handles one datagram. Called on an event loop, so it must not block.
   ///
-  /// @param connection a number that no other connection of this transport has: what came on the
-  ///     same one is from the same process
-  /// @throws MalformedFrame if it makes no sense; it is dropped, counted and logged
+  /// @param connection a number that is unique among this transport's connections; datagrams with
+  ///     the same number come from the same process
+  /// @throws MalformedFrame if the datagram is invalid; it is dropped, counted and logged
   void datagram(InetSocketAddress from, long connection, byte[] payload) throws MalformedFrame;
 
-  /// One frame of a one-way stream; a stream's frames come in order. Called on an event loop:
-  /// must not block.
+  /// Handles one frame of a unidirectional stream. The frames of a stream arrive in order. Called on
+  /// an event loop, so it must not block.
   ///
-  /// @throws MalformedFrame if it makes no sense; the rest of that stream is refused
+  /// @throws MalformedFrame if the frame is invalid; the rest of the stream is rejected
   void uniFrame(InetSocketAddress from, byte[] frame) throws MalformedFrame;
 
-  /// A conversation that a peer opened. Called on a fresh virtual thread, which may block; the
-  /// stream is closed when it returns, and reset if it was not finished by then. An exception
-  /// ends the conversation; at shutdown the thread is interrupted.
+  /// Handles a bidirectional stream that a peer opened. Called on a new virtual thread, which may
+  /// block and is interrupted at shutdown. When the method returns or throws, the stream is closed,
+  /// and reset if it was not finished.
   ///
-  /// @throws MalformedFrame if the peer talks nonsense; the stream is reset
+  /// @throws MalformedFrame if the peer sent invalid data; the stream is reset
   void biStream(InetSocketAddress from, BiStream stream)
       throws MalformedFrame, IOException, InterruptedException;
 
-  /// A connection that we dialled is up. Called on an event loop: must not block.
+  /// Reports that an outbound connection is established. Called on an event loop, so it must not
+  /// block.
   void reachable(InetSocketAddress address);
 
-  /// A dial failed or an established connection fell silent; called once for each such event, not
-  /// for each message that was lost by it. Called on an event loop: must not block.
-  void unreachable(InetSocketAddress address, Unreachable why);
+  /// Reports that a dial failed or an established connection stopped responding. Called once per
+  /// failure, not per lost message. Called on an event loop, so it must not block.
+  void unreachable(InetSocketAddress address, Unreachable cause);
 }

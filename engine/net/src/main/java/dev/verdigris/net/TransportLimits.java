@@ -1,25 +1,29 @@
 package dev.verdigris.net;
 
-/// How much the transport holds before it drops or refuses. Each is counted in [TransportStats].
+/// The limits at which the transport drops or rejects data. [TransportStats] counts each case.
 ///
-/// @param peers addresses we keep an outgoing connection or its memory for; at the limit nothing
-///     new is dialled
-/// @param inboundConnections connections accepted at once, unfinished handshakes included; at the
+/// @param peers remote addresses with an outbound connection or its state; at the limit no new
+///     address is dialed
+/// @param inboundConnections concurrent inbound connections, including incomplete handshakes; at the
 ///     limit a new one is closed
-/// @param uniStreams one-way streams one peer may have open to us; QUIC stops it at the limit
-/// @param biStreams conversations one peer may have open to us; QUIC stops it at the limit
-/// @param biStreamsTotal conversations of all peers together; at the limit a new one is reset
-/// @param uniFrameBytes largest frame of a one-way stream; a larger one ends its stream
-/// @param biFrameBytes largest frame of a conversation; a larger one ends its stream
-/// @param unfinishedBytes frames of one connection that have begun to arrive; a stream that needs
-///     more is refused. At least one frame of either kind
-/// @param queuedDatagrams datagrams waiting for one peer; the oldest is dropped
-/// @param queuedUniBytes one-way messages waiting for one peer; the oldest is dropped
-/// @param uniBytesInFlight one-way messages of one peer handed to QUIC but not yet taken by it
-/// @param biBufferedBytes frames of one conversation waiting in one direction; the writer waits
-/// @param waitingOpens conversations waiting for one peer to become reachable; more fail at once
-/// @param streamsPerConnection streams that we open on one connection; at the limit another takes
-///     over. QUIC's libraries keep some 12 bytes of each at both ends until the connection goes
+/// @param uniStreams open unidirectional streams from one peer; QUIC enforces the limit
+/// @param biStreams open bidirectional streams from one peer; QUIC enforces the limit
+/// @param biStreamsTotal open bidirectional streams from all peers; at the limit a new one is reset
+/// @param uniFrameBytes the largest frame on a unidirectional stream; a larger one aborts its stream
+/// @param biFrameBytes the largest frame on a bidirectional stream; a larger one aborts its stream
+/// @param unfinishedBytes the partially received frames of one connection; a stream that needs more
+///     is rejected. Must fit one frame of either kind
+/// @param queuedDatagrams datagrams queued for one peer; at the limit the oldest is dropped
+/// @param queuedUniBytes unidirectional messages queued for one peer; at the limit the oldest is
+///     dropped
+/// @param uniBytesInFlight unidirectional messages for one peer that were passed to QUIC but not yet
+///     accepted by it
+/// @param biBufferedBytes the buffered frames per direction of a bidirectional stream; at the limit
+///     the writer blocks
+/// @param waitingOpens requests to open a bidirectional stream that wait for one peer to become
+///     reachable; further ones fail immediately
+/// @param streamsPerConnection streams opened on one outbound connection before it is replaced. The
+///     QUIC libraries retain about 12 bytes per stream at both ends until the connection closes
 public record TransportLimits(
     int peers,
     int inboundConnections,
@@ -35,7 +39,7 @@ public record TransportLimits(
     int biBufferedBytes,
     int waitingOpens,
     int streamsPerConnection) {
-  /// For clusters of up to some thousand nodes.
+  /// Suitable for clusters of up to a few thousand nodes.
   public static final TransportLimits DEFAULT =
       new TransportLimits(
           8_192, 8_192, 256, 32, 512, 10 << 20, 16 << 20, 32 << 20, 512, 16 << 20, 1 << 20,
@@ -60,11 +64,12 @@ public record TransportLimits(
           streamsPerConnection
         }) {
       if (each < 1) {
-        throw new IllegalArgumentException("a limit below 1: " + each);
+        throw new IllegalArgumentException("every limit must be at least 1, not " + each);
       }
     }
     if (unfinishedBytes < Math.max(uniFrameBytes, biFrameBytes)) {
-      throw new IllegalArgumentException("unfinishedBytes cannot hold one frame");
+      throw new IllegalArgumentException(
+          "unfinishedBytes must be at least the size of the largest frame");
     }
   }
 }

@@ -10,35 +10,37 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A transport that does not listen yet: all that takes long is done, and no peer knows of it.
+/// A transport that is initialized but not yet listening. The slow part of start-up is done, and no
+/// peer can reach it yet.
 public final class TransportStart implements AutoCloseable {
-  /// Sockets that outgoing connections are spread over when the client port is free to choose.
+  /// The number of sockets for outbound connections when no client port is configured.
   private static final int CLIENT_SOCKETS = 2;
 
-  private final TransportContext shared;
+  private final TransportContext context;
   private final TlsContexts tls;
   private final EventLoopGroup loops;
-  private final List<Channel> clients; // the sockets that we dial from
+  private final List<Channel> clients; // the sockets of outbound connections
 
   private TransportStart(
-      TransportContext shared, TlsContexts tls, EventLoopGroup loops, List<Channel> clients) {
-    this.shared = shared;
+      TransportContext context, TlsContexts tls, EventLoopGroup loops, List<Channel> clients) {
+    this.context = context;
     this.tls = tls;
     this.loops = loops;
     this.clients = clients;
   }
 
-  /// Binds the sockets for dialling.
+  /// Binds the sockets for outbound connections.
   ///
-  /// @throws IOException if an address cannot be bound, or if QUIC's native library does not load
-  ///     on this platform
+  /// @throws IOException if an address cannot be bound, or the native QUIC library does not load on
+  ///     this platform
   public static TransportStart begin(
       TransportConfig config, TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
     if (!QuicTransport.isAvailable()) {
-      throw new IOException("QUIC does not load on this platform", Quic.unavailabilityCause());
+      throw new IOException(
+          "the native QUIC library cannot be loaded on this platform", Quic.unavailabilityCause());
     }
-    var shared = new TransportContext(config, handler, new Counters(), new ThrottledLog());
+    var context = new TransportContext(config, handler, new Counters(), new ThrottledLog());
     int sockets = config.clientBindAddress().getPort() == 0 ? CLIENT_SOCKETS : 1;
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
@@ -46,52 +48,53 @@ public final class TransportStart implements AutoCloseable {
             new DefaultThreadFactory("quic", true),
             MillisecondIoHandler.factory());
     try {
-      var tls = new TlsContexts(identity, shared);
+      var tls = new TlsContexts(identity, context);
       var clients = new ArrayList<Channel>();
       for (int i = 0; i < sockets; i++) {
         clients.add(
             Sockets.bind(
-                loops, config.clientBindAddress(), config, QuicCodecs.dialling(tls, shared)));
+                loops, config.clientBindAddress(), config, QuicCodecs.client(tls, context)));
       }
-      return new TransportStart(shared, tls, loops, List.copyOf(clients));
+      return new TransportStart(context, tls, loops, List.copyOf(clients));
     } catch (IOException | InterruptedException | RuntimeException e) {
       QuicTransport.stop(loops);
       throw e;
     }
   }
 
-  /// Half of the processors. A message makes each socket's thread wake up, for itself or for its
-  /// acknowledgement; where sockets share a thread, one wake-up often serves several.
+  /// Half of the CPUs. Each message wakes a socket's thread, for the message or for its
+  /// acknowledgement. When sockets share a thread, one wake-up often serves several.
   private static int threadsMax() {
     return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
   }
 
-  /// Binds the sockets that peers dial, and takes what they send.
+  /// Binds the listening sockets and starts to receive.
   ///
   /// @throws IOException if an address cannot be bound
   public QuicTransport listen() throws IOException, InterruptedException {
-    TransportConfig config = shared.config();
-    var inbound = new Inbound(shared);
+    TransportConfig config = context.config();
+    var inbound = new InboundConnections(context);
     try {
       var listeners =
           Listeners.open(
-              config.bindAddress(), // last: it starts a thread
+              config.bindAddress(), // opened last because it starts a thread
               address ->
                   Sockets.bind(
                       loops,
                       address,
-                      shared.config(),
-                      new DelayedAcks(inbound::hasConversations, System::nanoTime),
-                      QuicCodecs.listening(tls, shared, inbound)),
-              () -> HostAddresses.nowAnd(config.knownAs()));
-      return new QuicTransport(shared, tls, loops, inbound, listeners, clients);
+                      context.config(),
+                      new DelayedAcks(inbound::hasOpenBiStreams, System::nanoTime),
+                      QuicCodecs.server(tls, context, inbound)),
+              () -> HostAddresses.currentIncluding(config.advertisedAddress()));
+      return new QuicTransport(context, tls, loops, inbound, listeners, clients);
     } catch (IOException | InterruptedException | RuntimeException e) {
       close();
       throw e;
     }
   }
 
-  /// Closes the sockets, unless the transport has them now and has done so.
+  /// Closes the sockets. Does nothing if the transport that [#listen] returned has already closed
+  /// them.
   @Override
   public void close() {
     QuicTransport.stop(loops);

@@ -2,30 +2,32 @@ package dev.verdigris.net;
 
 import java.util.Map;
 
-/// What the transport has done since it started. Counts only grow; gauges are named `open…`.
+/// The transport's statistics since it started. Components named `open…` are gauges; the others are
+/// monotonic counters.
 ///
-/// @param datagramsSent datagrams handed to QUIC
-/// @param datagramsReceived datagrams given to the handler
-/// @param datagramsDropped datagrams that never left: queue full, too large, peer unreachable
-/// @param uniSent one-way messages handed to QUIC
-/// @param uniSentBytes their bytes, length prefixes included
-/// @param uniReceivedFrames frames of one-way messages given to the handler
-/// @param uniReceivedBytes their bytes without prefixes
-/// @param uniDropped one-way messages that never left: queue full, peer unreachable, connection
+/// @param datagramsSent datagrams passed to QUIC
+/// @param datagramsReceived datagrams delivered to the handler
+/// @param datagramsDropped datagrams not sent: queue full, too large, or peer unreachable
+/// @param uniSent unidirectional messages passed to QUIC
+/// @param uniSentBytes their size, including length prefixes
+/// @param uniReceivedFrames frames of unidirectional messages delivered to the handler
+/// @param uniReceivedBytes their size, excluding length prefixes
+/// @param uniDropped unidirectional messages not sent: queue full, peer unreachable, or connection
 ///     lost
-/// @param uniDroppedBytes their bytes
-/// @param biOpened conversations we opened
-/// @param biAccepted conversations peers opened
-/// @param biRefused conversations reset at [TransportLimits#biStreamsTotal]
-/// @param dials attempts to connect
-/// @param dialsFailed attempts that did not come up
-/// @param handshakesFailed inbound connections that ended before they were up
-/// @param connectionsRefused inbound connections closed at [TransportLimits#inboundConnections]
-/// @param connectionsSilent established connections given up for silence
-/// @param openOutgoing outgoing connections that are up now
-/// @param openInbound inbound connections now, unfinished handshakes included
-/// @param openStreams streams that we read now: conversations, and one-way streams of peers
-/// @param malformed streams and datagrams refused, by reason
+/// @param uniDroppedBytes their size
+/// @param biOpened bidirectional streams that this node opened
+/// @param biAccepted bidirectional streams that peers opened
+/// @param biRefused bidirectional streams reset because of [TransportLimits#biStreamsTotal]
+/// @param dials connection attempts
+/// @param dialsFailed failed connection attempts
+/// @param handshakesFailed inbound connections that closed before they were established
+/// @param connectionsRefused inbound connections closed because of
+///     [TransportLimits#inboundConnections]
+/// @param connectionsSilent established connections closed because the peer stopped responding
+/// @param openOutgoing established outbound connections
+/// @param openInbound inbound connections, including incomplete handshakes
+/// @param openStreams streams being read: bidirectional ones, and inbound unidirectional ones
+/// @param malformed rejected streams and datagrams, by reason
 public record TransportStats(
     long datagramsSent,
     long datagramsReceived,

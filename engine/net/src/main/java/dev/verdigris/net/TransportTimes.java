@@ -2,20 +2,20 @@ package dev.verdigris.net;
 
 import java.time.Duration;
 
-/// How long the transport waits. All are positive.
+/// The transport's timeouts and intervals. All are positive.
 ///
-/// @param connect from the start of a dial to the peer's first byte
-/// @param idle a connection without traffic is closed after this long; a keep-alive goes out after
+/// @param connect the time allowed from the start of a dial to the peer's first byte
+/// @param idle a connection without traffic is closed after this time; a keep-alive is sent after
 ///     half of it
-/// @param silence how long a peer may leave packets unanswered before its connection counts as
-///     dead; shorter finds a crashed peer sooner, longer survives longer network outages. Below
-///     `idle`
-/// @param sample how often round-trip time, path MTU and silence are looked at; well below
+/// @param silence how long packets may stay unacknowledged before the connection is considered dead.
+///     A shorter time detects a crashed peer sooner, and a longer one survives longer network
+///     outages. Below `idle`
+/// @param sample how often the round-trip time, path MTU and silence are checked; well below
 ///     `silence`
-/// @param unused a connection that we sent nothing on for this long is no longer kept alive
-/// @param backoffMin wait after the first failed dial before the next; doubles each time
-/// @param backoffMax where that doubling stops
-/// @param drain how long closing waits for what was sent before to arrive
+/// @param unused a connection on which nothing was sent for this time is no longer kept alive
+/// @param backoffMin the delay after the first failed dial; it doubles after each further failure
+/// @param backoffMax the upper limit of that delay
+/// @param drain how long closing waits for sent data to arrive
 public record TransportTimes(
     Duration connect,
     Duration idle,
@@ -25,7 +25,7 @@ public record TransportTimes(
     Duration backoffMin,
     Duration backoffMax,
     Duration drain) {
-  /// Suits wide-area clusters.
+  /// Suitable for wide-area clusters.
   public static final TransportTimes DEFAULT =
       new TransportTimes(
           Duration.ofSeconds(5),
@@ -49,7 +49,7 @@ public record TransportTimes(
     }
   }
 
-  /// With another idle timeout; `silence` shrinks to it if it must.
+  /// Returns a copy with another idle timeout. `silence` is reduced to it if necessary.
   public TransportTimes withIdle(Duration newIdle) {
     var newSilence = silence.compareTo(newIdle) < 0 ? silence : newIdle;
     return new TransportTimes(

@@ -7,10 +7,10 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import java.net.InetSocketAddress;
 
-/// Reads one one-way stream that a peer opened. Owned by the connection's event loop.
-@SuppressWarnings("FutureReturnValueIgnored") // a failure also ends the channel, which is seen
+/// Reads one inbound unidirectional stream. Confined to the connection's event loop.
+@SuppressWarnings("FutureReturnValueIgnored") // a failure also closes the channel
 final class UniReader extends ChannelInboundHandlerAdapter {
-  private final TransportContext shared;
+  private final TransportContext context;
   private final InboundConnection connection;
   private final InetSocketAddress from;
   private final FrameReader frames;
@@ -18,65 +18,65 @@ final class UniReader extends ChannelInboundHandlerAdapter {
   private boolean done;
 
   UniReader(
-      TransportContext shared,
+      TransportContext context,
       InboundConnection connection,
       InetSocketAddress from,
       DelayedAcks acks) {
-    this.shared = shared;
+    this.context = context;
     this.connection = connection;
     this.from = from;
-    this.frames = new FrameReader(shared.limits().uniFrameBytes(), connection.budget());
+    this.frames = new FrameReader(context.limits().uniFrameBytes(), connection.budget());
     this.acks = acks;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    var piece = (QuicStreamFrame) message;
+    var quicFrame = (QuicStreamFrame) message;
     try {
       if (!done) {
-        frames.read(piece.content(), this::deliver);
-        if (piece.hasFin()) {
+        frames.read(quicFrame.content(), this::deliver);
+        if (quicFrame.hasFin()) {
           finish();
-          ctx.close(); // the library would wait for our end, which this kind has none of
+          ctx.close(); // otherwise the library waits for a local FIN, which this stream never has
         }
       }
-    } catch (MalformedFrame why) {
+    } catch (MalformedFrame malformed) {
       done = true;
-      connection.refuse((QuicStreamChannel) ctx.channel(), why);
+      connection.reject((QuicStreamChannel) ctx.channel(), malformed);
     } finally {
-      piece.release();
+      quicFrame.release();
     }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    frames.discard(); // a stream that broke off is the sender's loss, not malformed
+    frames.discard(); // an aborted stream is lost data, not malformed data
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     done = true;
-    ctx.close(); // reset by the peer, or the connection is gone
+    ctx.close(); // the peer reset the stream, or the connection closed
   }
 
   private void deliver(byte[] frame) throws MalformedFrame {
     if (frame.length == 0) {
-      throw new MalformedFrame(Reason.EMPTY, "empty frame on a one-way stream");
+      throw new MalformedFrame(Reason.EMPTY, "empty frame on a unidirectional stream");
     }
-    shared.counters().uniReceivedFrames.increment();
-    shared.counters().uniReceivedBytes.add(frame.length);
-    acks.broughtMessage();
+    context.counters().uniReceivedFrames.increment();
+    context.counters().uniReceivedBytes.add(frame.length);
+    acks.recordMessage();
     try {
-      shared.handler().uniFrame(from, frame);
+      context.handler().uniFrame(from, frame);
     } catch (RuntimeException | Error bug) {
-      TransportContext.bug(bug);
+      TransportContext.reportBug(bug);
     }
   }
 
   private void finish() throws MalformedFrame {
     done = true;
     if (frames.isInsideFrame()) {
-      throw new MalformedFrame(Reason.TRUNCATED, "one-way stream ended inside a frame");
+      throw new MalformedFrame(Reason.TRUNCATED, "unidirectional stream ended inside a frame");
     }
   }
 }

@@ -1,21 +1,22 @@
 package dev.verdigris.net;
 
-/// Why a peer could not be reached.
+/// The reason why a peer could not be reached.
 ///
 /// @param reason the kind of failure
-/// @param detail for people; holds no secrets
+/// @param detail a human-readable description, without secrets
 public record Unreachable(Reason reason, String detail) {
   /// Kinds of failure.
   public enum Reason {
-    /// Nothing, or not enough, was heard within the connect timeout.
+    /// The handshake did not complete within the connect timeout.
     NO_ANSWER,
-    /// The peer's certificate was not accepted by us.
+    /// This node rejected the peer's certificate.
     BAD_CERTIFICATE,
-    /// The peer ended the handshake: it may not accept our certificate or our protocol.
+    /// The peer aborted the handshake, possibly because it rejected this node's certificate or
+    /// protocol.
     REFUSED,
-    /// An established connection fell silent while we had something outstanding.
+    /// An established connection stopped acknowledging packets.
     SILENT,
-    /// Our own side could not dial.
+    /// The dial failed locally.
     LOCAL
   }
 }

@@ -1,10 +1,10 @@
-/// Carries bytes between nodes over QUIC: datagrams, one-way messages and two-way conversations.
+/// Carries bytes between nodes over QUIC, as datagrams, unidirectional messages and bidirectional
+/// streams. It does not interpret the bytes or choose peers; `core` does both.
 ///
-/// - Not here: what the bytes mean (core's wire codec); whom to talk to (core's SWIM).
-/// - Imports: `dev.verdigris.net.tls`, Netty. Imported by: agent.
-/// - Thread: `QuicTransport` and `BiStream` any; everything per connection its own event loop.
-/// - Start at: `QuicTransport`, then `Peer` (outgoing) and `InboundConnection`.
-/// - Sources: RFC 9000, 9001, 9002, 9221; `docs/adr/0003-quic-on-netty.md`.
+/// Start with [dev.verdigris.net.QuicTransport], then `Peer` for outbound and `InboundConnection`
+/// for inbound traffic. `QuicTransport` and `BiStream` are thread-safe; the state of each connection
+/// is confined to its event loop. See RFC 9000, 9001, 9002 and 9221, and
+/// `docs/adr/0003-quic-on-netty.md`.
 @NullMarked
 package dev.verdigris.net;
 

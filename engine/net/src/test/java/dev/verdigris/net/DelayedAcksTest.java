@@ -20,14 +20,14 @@ class DelayedAcksTest {
   private static final Duration SOON_AFTER = Duration.ofMillis(1);
   private static final int SMALL_BYTES = 100;
 
-  private final List<String> happened = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
   private long now;
-  private boolean hasConversations;
+  private boolean hasOpenBiStreams;
   private boolean isMessage;
-  private final DelayedAcks acks = new DelayedAcks(() -> hasConversations, () -> now);
+  private final DelayedAcks acks = new DelayedAcks(() -> hasOpenBiStreams, () -> now);
   private final EmbeddedChannel socket = new EmbeddedChannel(acks, new Codec());
 
-  /// Does what QUIC and whoever takes messages do.
+  /// Imitates the QUIC codec and the handler that receives messages.
   private final class Codec extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
@@ -38,43 +38,44 @@ class DelayedAcksTest {
     public void channelRead(ChannelHandlerContext ctx, Object packet) {
       ((DatagramPacket) packet).release();
       if (isMessage) {
-        acks.broughtMessage();
-        ctx.executor().execute(() -> happened.add("taken"));
+        acks.recordMessage();
+        ctx.executor().execute(() -> events.add("delivered"));
       }
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-      happened.add("acknowledged");
+      events.add("acknowledged");
     }
   }
 
   @Test
-  void aMessageThatComesAloneIsAcknowledgedAsSoonAsItIsTaken() {
-    assertThat(message(Duration.ZERO, SMALL_BYTES)).containsExactly("taken", "acknowledged");
-    assertThat(message(DelayedAcks.DELAY, SMALL_BYTES)).containsExactly("taken", "acknowledged");
+  void isolatedMessageIsAcknowledgedRightAfterDelivery() {
+    assertThat(message(Duration.ZERO, SMALL_BYTES)).containsExactly("delivered", "acknowledged");
+    assertThat(message(DelayedAcks.DELAY, SMALL_BYTES))
+        .containsExactly("delivered", "acknowledged");
   }
 
   @Test
-  void thoseThatFollowEachOtherWaitUntilTheFirstHasWaitedLongEnough() {
+  void burstIsAcknowledgedOnceAfterTheDelay() {
     message(Duration.ZERO, SMALL_BYTES);
-    assertThat(message(SOON_AFTER, SMALL_BYTES)).containsExactly("taken");
-    assertThat(message(SOON_AFTER, SMALL_BYTES)).containsExactly("taken");
+    assertThat(message(SOON_AFTER, SMALL_BYTES)).containsExactly("delivered");
+    assertThat(message(SOON_AFTER, SMALL_BYTES)).containsExactly("delivered");
     assertThat(after(DelayedAcks.DELAY.minus(SOON_AFTER).minusNanos(1))).isEmpty();
     assertThat(after(Duration.ofNanos(1))).containsExactly("acknowledged");
     assertThat(after(DelayedAcks.DELAY)).isEmpty();
   }
 
   @Test
-  void noMoreWaitsThanAPeerMayAlwaysHaveUnderWay() {
+  void acknowledgesWhenUnacknowledgedBytesExceedTheLimit() {
     message(Duration.ZERO, SMALL_BYTES);
-    assertThat(message(SOON_AFTER, DelayedAcks.BYTES_MAX)).containsExactly("taken");
-    assertThat(message(SOON_AFTER, 1)).containsExactly("taken", "acknowledged");
-    assertThat(message(SOON_AFTER, SMALL_BYTES)).containsExactly("taken");
+    assertThat(message(SOON_AFTER, DelayedAcks.BYTES_MAX)).containsExactly("delivered");
+    assertThat(message(SOON_AFTER, 1)).containsExactly("delivered", "acknowledged");
+    assertThat(message(SOON_AFTER, SMALL_BYTES)).containsExactly("delivered");
   }
 
   @Test
-  void anyOtherPacketEndsTheWait() {
+  void packetWithoutMessageEndsTheDelay() {
     message(Duration.ZERO, SMALL_BYTES);
     message(SOON_AFTER, SMALL_BYTES);
     isMessage = false;
@@ -83,17 +84,17 @@ class DelayedAcksTest {
   }
 
   @Test
-  void nothingWaitsDuringAConversation() {
-    hasConversations = true;
+  void doesNotDelayWhileABidirectionalStreamIsOpen() {
+    hasOpenBiStreams = true;
     message(Duration.ZERO, SMALL_BYTES);
     assertThat(message(SOON_AFTER, SMALL_BYTES)).contains("acknowledged");
   }
 
   @Test
-  void aPeerGetsFewerPacketsBackThanItSendsMessages() throws Exception {
+  void senderReceivesFewerAcknowledgementsThanItSendsMessages() throws Exception {
     int messages = 20;
     var arrived = new Semaphore(0);
-    var heard =
+    var receiverEvents =
         new Recorder() {
           @Override
           public void uniFrame(InetSocketAddress from, byte[] frame) {
@@ -101,11 +102,11 @@ class DelayedAcksTest {
           }
         };
     try (var nodes = new Nodes();
-        var relay = new UdpRelay(nodes.start(Nodes.MUTUAL, heard).localAddress())) {
-      var sender = nodes.start(Nodes.MUTUAL, new Recorder());
+        var relay = new UdpRelay(nodes.start(Nodes.MUTUAL_TLS, receiverEvents).localAddress())) {
+      var sender = nodes.start(Nodes.MUTUAL_TLS, new Recorder());
       await()
           .untilAsserted(
-              () -> { // until the machine lets them follow each other fast
+              () -> { // retried until the machine sends them in quick succession
                 int before = relay.packetsBack();
                 for (int i = 0; i < messages; i++) {
                   sender.sendUni(relay.address(), new byte[] {1});
@@ -128,13 +129,13 @@ class DelayedAcksTest {
     return after(Duration.ZERO);
   }
 
-  /// What has happened since the last look, when so much more time has passed.
+  /// Advances the time and returns the events since the previous call.
   private List<String> after(Duration time) {
     now += time.toNanos();
     socket.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
     socket.runPendingTasks();
-    List<String> since = List.copyOf(happened);
-    happened.clear();
+    List<String> since = List.copyOf(events);
+    events.clear();
     return since;
   }
 }

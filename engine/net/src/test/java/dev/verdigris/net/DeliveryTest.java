@@ -22,8 +22,8 @@ class DeliveryTest {
   private static final int MANY = 10_000;
 
   private final Nodes nodes = new Nodes();
-  private final Recorder heard = new Recorder();
-  private final Recorder told = new Recorder();
+  private final Recorder receiverEvents = new Recorder();
+  private final Recorder senderEvents = new Recorder();
 
   @AfterEach
   void close() {
@@ -31,49 +31,51 @@ class DeliveryTest {
   }
 
   @Test
-  void everyOneOfManyMessagesArrives() throws Exception {
-    var receiver = nodes.start(Nodes.MUTUAL, heard);
-    var sender = nodes.start(Nodes.MUTUAL, told);
+  void deliversAllOfManyMessages() throws Exception {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
     byte[] message = new byte[1_000];
     for (int i = 0; i < MANY; i++) {
       sender.sendUni(receiver.localAddress(), message);
     }
-    await().untilAsserted(() -> assertThat(heard.frameCount).hasValue(MANY));
+    await().untilAsserted(() -> assertThat(receiverEvents.frameCount).hasValue(MANY));
     await().untilAsserted(() -> assertThat(sender.stats().uniSent()).isEqualTo(MANY));
     assertThat(sender.stats().uniDropped()).isZero();
   }
 
   @Test
-  void closingLetsArriveWhatWasSent() throws Exception {
-    var receiver = nodes.start(Nodes.MUTUAL, heard);
-    var sender = nodes.start(Nodes.patient(Nodes.SOON, Nodes.SOON), Nodes.MUTUAL, told);
+  void closeDeliversQueuedMessages() throws Exception {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    var sender =
+        nodes.start(
+            Nodes.longTimeouts(Nodes.TIMEOUT, Nodes.TIMEOUT), Nodes.MUTUAL_TLS, senderEvents);
     byte[] message = new byte[50_000];
     for (int i = 0; i < 100; i++) {
       sender.sendUni(receiver.localAddress(), message);
     }
     sender.close();
-    await().untilAsserted(() -> assertThat(heard.frameCount).hasValue(100));
+    await().untilAsserted(() -> assertThat(receiverEvents.frameCount).hasValue(100));
     await().untilAsserted(() -> assertThat(receiver.stats().openInbound()).isZero());
     sender.sendUni(receiver.localAddress(), message);
     assertThat(sender.stats().uniDropped()).isEqualTo(1);
   }
 
   @Test
-  void aSlowReaderStopsTheWriter() throws Exception {
+  void slowReaderBlocksTheWriter() throws Exception {
     var startReading = new CountDownLatch(1);
     var read = new AtomicInteger();
     var slow =
         new Recorder(
             stream -> {
               startReading.await();
-              while (stream.read(Nodes.SOON) != null) {
+              while (stream.read(Nodes.TIMEOUT) != null) {
                 read.incrementAndGet();
               }
               stream.finish();
             });
-    var receiver = nodes.start(Nodes.MUTUAL, slow);
-    var sender = nodes.start(Nodes.MUTUAL, told);
-    try (var stream = sender.openBi(receiver.localAddress(), Nodes.SOON)) {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, slow);
+    var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
+    try (var stream = sender.openBi(receiver.localAddress(), Nodes.TIMEOUT)) {
       byte[] frame = new byte[64 << 10];
       int written = 0;
       try {
@@ -81,61 +83,63 @@ class DeliveryTest {
           stream.write(frame, Duration.ofMillis(300));
         }
       } catch (SocketTimeoutException stopped) {
-        assertThat(stopped).hasMessageContaining("takes nothing more");
+        assertThat(stopped).hasMessageContaining("accepted no data");
       }
-      // Two buffers and QUIC's window: far from the 64 MB that were offered.
+      // Only two buffers and QUIC's window were filled, far less than the 64 MB offered.
       assertThat(written * frame.length).isLessThan(8 << 20);
 
       startReading.countDown();
-      stream.write(frame, Nodes.SOON);
+      stream.write(frame, Nodes.TIMEOUT);
       stream.finish();
-      assertThat(stream.read(Nodes.SOON)).isNull();
+      assertThat(stream.read(Nodes.TIMEOUT)).isNull();
       assertThat(read).hasValue(written + 1);
     }
   }
 
   @Test
-  void aDeadPeerNeitherBlocksNorIsDialledForEachMessage() throws Exception {
+  void deadPeerNeitherBlocksSendersNorIsDialedPerMessage() throws Exception {
     var sender =
         nodes.start(
-            Nodes.patient(Duration.ofSeconds(5), Duration.ofSeconds(2)), Nodes.MUTUAL, told);
-    var alive = nodes.start(Nodes.MUTUAL, heard);
-    try (var nobody = new DatagramSocket(Nodes.anyPort())) {
-      var dead = new InetSocketAddress(nobody.getLocalAddress(), nobody.getLocalPort());
+            Nodes.longTimeouts(Duration.ofSeconds(5), Duration.ofSeconds(2)),
+            Nodes.MUTUAL_TLS,
+            senderEvents);
+    var alive = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    try (var silentSocket = new DatagramSocket(Nodes.anyPort())) {
+      var dead = new InetSocketAddress(silentSocket.getLocalAddress(), silentSocket.getLocalPort());
       for (int i = 0; i < 1_000; i++) {
         sender.sendUni(dead, bytes("lost"));
         sender.sendDatagram(dead, bytes("lost"));
       }
-      assertThat(told.unreachable).as("it was not waited for").isEmpty();
+      assertThat(senderEvents.unreachable).as("sending did not wait for the dial").isEmpty();
       sender.sendUni(alive.localAddress(), bytes("hello"));
-      await().untilAsserted(() -> assertThat(heard.frames).containsExactly("hello"));
+      await().untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("hello"));
 
       assertThatThrownBy(() -> sender.openBi(dead, Duration.ofMillis(50)))
           .isInstanceOf(SocketTimeoutException.class);
       await()
           .untilAsserted(
               () ->
-                  assertThat(told.unreachable)
+                  assertThat(senderEvents.unreachable)
                       .extracting(Unreachable::reason)
                       .containsExactly(Reason.NO_ANSWER));
       assertThat(sender.stats().dials()).isEqualTo(2);
       assertThat(sender.stats().uniDropped()).isEqualTo(1_000);
       assertThat(sender.stats().datagramsDropped()).isEqualTo(1_000);
-      assertThatThrownBy(() -> sender.openBi(dead, Nodes.SOON)).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> sender.openBi(dead, Nodes.TIMEOUT)).isInstanceOf(IOException.class);
     }
   }
 
   @Test
-  void aPeerThatRestartsAtItsAddressIsReachedAgain() throws Exception {
-    var sender = nodes.start(Nodes.MUTUAL, told);
-    var first = nodes.start(Nodes.MUTUAL, heard);
+  void reconnectsToPeerThatRestartsAtSameAddress() throws Exception {
+    var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
+    var first = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
     var address = first.localAddress();
     sender.sendUni(address, bytes("to the first"));
-    await().untilAsserted(() -> assertThat(heard.frames).containsExactly("to the first"));
+    await().untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("to the first"));
     first.close();
 
     var second = new Recorder();
-    nodes.start(Nodes.config(address), Nodes.MUTUAL, second);
+    nodes.start(Nodes.config(address), Nodes.MUTUAL_TLS, second);
     await()
         .untilAsserted(
             () -> {
@@ -145,15 +149,15 @@ class DeliveryTest {
   }
 
   @Test
-  void aPeerThatFallsSilentIsGivenUpLongBeforeTheIdleTimeout() throws Exception {
-    var sender = nodes.startHasty(Nodes.MUTUAL, told);
-    var first = nodes.start(Nodes.MUTUAL, heard);
+  void detectsSilentPeerBeforeTheIdleTimeout() throws Exception {
+    var sender = nodes.startWithShortTimeouts(Nodes.MUTUAL_TLS, senderEvents);
+    var first = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
     try (var relay = new UdpRelay(first.localAddress())) {
       await()
           .untilAsserted(
               () -> {
                 sender.sendUni(relay.address(), bytes("before"));
-                assertThat(heard.frames).contains("before");
+                assertThat(receiverEvents.frames).contains("before");
               });
 
       relay.cut();
@@ -161,12 +165,12 @@ class DeliveryTest {
       await()
           .untilAsserted(
               () ->
-                  assertThat(told.unreachable)
+                  assertThat(senderEvents.unreachable)
                       .extracting(Unreachable::reason)
                       .contains(Reason.SILENT));
 
       var second = new Recorder();
-      relay.mend(nodes.start(Nodes.MUTUAL, second).localAddress());
+      relay.restore(nodes.start(Nodes.MUTUAL_TLS, second).localAddress());
       await()
           .untilAsserted(
               () -> {
@@ -177,9 +181,9 @@ class DeliveryTest {
   }
 
   @Test
-  void whatWaitsForAPeerThatFallsSilentIsAllDropped() throws Exception {
-    var sender = nodes.startHasty(Nodes.MUTUAL, told);
-    var receiver = nodes.start(Nodes.MUTUAL, heard);
+  void dropsAndCountsMessagesQueuedForSilentPeer() throws Exception {
+    var sender = nodes.startWithShortTimeouts(Nodes.MUTUAL_TLS, senderEvents);
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
     try (var relay = new UdpRelay(receiver.localAddress())) {
       var offered = new AtomicInteger();
       await()
@@ -187,7 +191,7 @@ class DeliveryTest {
               () -> {
                 offered.incrementAndGet();
                 sender.sendUni(relay.address(), bytes("before"));
-                assertThat(heard.frames).contains("before");
+                assertThat(receiverEvents.frames).contains("before");
               });
 
       relay.cut();
@@ -198,7 +202,7 @@ class DeliveryTest {
       await()
           .untilAsserted(
               () ->
-                  assertThat(told.unreachable)
+                  assertThat(senderEvents.unreachable)
                       .extracting(Unreachable::reason)
                       .contains(Reason.SILENT));
       await()
@@ -211,44 +215,44 @@ class DeliveryTest {
   }
 
   @Test
-  void aDatagramThatThePathDoesNotCarryIsDroppedAndCounted() throws Exception {
-    var receiver = nodes.start(Nodes.MUTUAL, heard);
-    var sender = nodes.start(Nodes.MUTUAL, told);
+  void dropsAndCountsDatagramAboveThePathMtu() throws Exception {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
     byte[] fits = bytes("x".repeat(Nodes.config(Nodes.anyPort()).datagramBytesMax()));
     sender.sendDatagram(receiver.localAddress(), new byte[3_000]);
     sender.sendDatagram(receiver.localAddress(), fits);
-    await().untilAsserted(() -> assertThat(heard.datagrams).hasSize(1));
-    assertThat(heard.datagrams.getFirst()).hasSize(fits.length);
+    await().untilAsserted(() -> assertThat(receiverEvents.datagrams).hasSize(1));
+    assertThat(receiverEvents.datagrams.getFirst()).hasSize(fits.length);
     assertThat(sender.stats().datagramsDropped()).isEqualTo(1);
   }
 
   @Test
-  void aConnectionWithoutTrafficIsKeptAlive() throws Exception {
-    var receiver = nodes.start(Nodes.MUTUAL, heard);
+  void keepsIdleConnectionAlive() throws Exception {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
     var idle = Duration.ofSeconds(2);
-    var sender = nodes.start(Nodes.PATIENT.withIdle(idle), Nodes.MUTUAL, told);
+    var sender = nodes.start(Nodes.LONG_TIMEOUTS.withIdle(idle), Nodes.MUTUAL_TLS, senderEvents);
     sender.sendUni(receiver.localAddress(), bytes("first"));
-    await().untilAsserted(() -> assertThat(heard.frames).hasSize(1));
+    await().untilAsserted(() -> assertThat(receiverEvents.frames).hasSize(1));
     await().during(idle.multipliedBy(2)).until(() -> sender.stats().openOutgoing() == 1);
     assertThat(sender.stats().dials()).isEqualTo(1);
   }
 
   @Test
-  void sizesAndTimeoutsChangeWhileConnectionsAreUp() throws Exception {
-    var receiver = nodes.start(Nodes.MUTUAL, heard);
-    var sender = nodes.start(Nodes.MUTUAL, told);
+  void appliesNewMtuAndTimeoutsToEstablishedPeers() throws Exception {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
     try (var relay = new UdpRelay(receiver.localAddress())) {
       sender.sendUni(relay.address(), bytes("first"));
-      await().untilAsserted(() -> assertThat(heard.frames).hasSize(1));
+      await().untilAsserted(() -> assertThat(receiverEvents.frames).hasSize(1));
 
-      relay.narrow(TransportConfig.MTU_BYTES_MIN);
+      relay.limitPacketSize(TransportConfig.MTU_BYTES_MIN);
       var narrow =
           new TransportConfig(
               Nodes.anyPort(),
               Nodes.anyPort(),
               TransportConfig.MTU_BYTES_MIN,
               new TransportTimes(
-                  Nodes.SOON,
+                  Nodes.TIMEOUT,
                   Duration.ofSeconds(2),
                   Duration.ofSeconds(2),
                   Duration.ofSeconds(1),
@@ -264,53 +268,53 @@ class DeliveryTest {
           .untilAsserted(
               () -> {
                 sender.sendUni(relay.address(), new byte[20_000]);
-                assertThat(heard.frameCount.get()).isGreaterThan(1);
+                assertThat(receiverEvents.frameCount.get()).isGreaterThan(1);
               });
       await().until(() -> sender.stats().openOutgoing() == 0);
-      assertThat(told.unreachable).isEmpty();
+      assertThat(senderEvents.unreachable).isEmpty();
     }
   }
 
   @Test
-  void aConversationBrokenOffByOneSideFailsOnTheOther() throws Exception {
+  void resetStreamFailsAtThePeer() throws Exception {
     var receiver =
         nodes.start(
-            Nodes.MUTUAL,
+            Nodes.MUTUAL_TLS,
             new Recorder(
                 stream -> {
-                  stream.read(Nodes.SOON);
+                  stream.read(Nodes.TIMEOUT);
                   stream.reset();
                 }));
-    var sender = nodes.start(Nodes.MUTUAL, told);
-    try (var stream = sender.openBi(receiver.localAddress(), Nodes.SOON)) {
-      stream.write(bytes("anyone?"), Nodes.SOON);
-      assertThatThrownBy(() -> stream.read(Nodes.SOON))
+    var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
+    try (var stream = sender.openBi(receiver.localAddress(), Nodes.TIMEOUT)) {
+      stream.write(bytes("anyone?"), Nodes.TIMEOUT);
+      assertThatThrownBy(() -> stream.read(Nodes.TIMEOUT))
           .isInstanceOf(IOException.class)
           .isNotInstanceOf(SocketTimeoutException.class);
     }
   }
 
   @Test
-  void aConversationOfManyFramesKeepsTheirOrder() throws Exception {
+  void bidirectionalStreamPreservesFrameOrder() throws Exception {
     var receiver =
         nodes.start(
-            Nodes.MUTUAL,
+            Nodes.MUTUAL_TLS,
             new Recorder(
                 stream -> {
                   for (int i = 0; i < MANY; i++) {
-                    stream.write(bytes("frame " + i), Nodes.SOON);
+                    stream.write(bytes("frame " + i), Nodes.TIMEOUT);
                   }
-                  stream.write(new byte[5 << 20], Nodes.SOON);
+                  stream.write(new byte[5 << 20], Nodes.TIMEOUT);
                   stream.finish();
                 }));
-    var sender = nodes.start(Nodes.MUTUAL, told);
-    try (var stream = sender.openBi(receiver.localAddress(), Nodes.SOON)) {
+    var sender = nodes.start(Nodes.MUTUAL_TLS, senderEvents);
+    try (var stream = sender.openBi(receiver.localAddress(), Nodes.TIMEOUT)) {
       stream.finish();
       for (int i = 0; i < MANY; i++) {
-        assertThat(stream.read(Nodes.SOON)).isEqualTo(bytes("frame " + i));
+        assertThat(stream.read(Nodes.TIMEOUT)).isEqualTo(bytes("frame " + i));
       }
-      assertThat(stream.read(Nodes.SOON)).hasSize(5 << 20);
-      assertThat(stream.read(Nodes.SOON)).isNull();
+      assertThat(stream.read(Nodes.TIMEOUT)).hasSize(5 << 20);
+      assertThat(stream.read(Nodes.TIMEOUT)).isNull();
     }
   }
 }

@@ -18,7 +18,7 @@ class FrameReaderTest {
   private final List<byte[]> frames = new ArrayList<>();
 
   @Test
-  void framesComeOutWholeHoweverTheStreamIsCut() throws Exception {
+  void reassemblesFramesFromArbitraryChunks() throws Exception {
     long seed = System.nanoTime();
     var random = new Random(seed);
     var sent = new ArrayList<byte[]>();
@@ -38,18 +38,18 @@ class FrameReaderTest {
       assertThat(frames.get(i)).as("seed %d frame %d", seed, i).isEqualTo(sent.get(i));
     }
     assertThat(reader.isInsideFrame()).isFalse();
-    assertThat(budget.take(LIMIT_BYTES)).isTrue(); // all memory was given back
+    assertThat(budget.tryReserve(LIMIT_BYTES)).isTrue(); // all memory was released
   }
 
   @Test
-  void memoryFollowsWhatArrivedNotWhatWasPromised() throws Exception {
+  void allocatesForReceivedBytesNotForTheAnnouncedLength() throws Exception {
     reader.read(Unpooled.buffer().writeInt(LIMIT_BYTES).writeByte(1), frames::add);
-    assertThat(budget.take(LIMIT_BYTES - 4_096)).isTrue();
+    assertThat(budget.tryReserve(LIMIT_BYTES - 4_096)).isTrue();
   }
 
   @Test
-  void aFrameBeyondTheBudgetOfItsConnectionIsRefused() {
-    budget.take(LIMIT_BYTES - 100);
+  void rejectsFrameThatExceedsTheConnectionBudget() {
+    budget.tryReserve(LIMIT_BYTES - 100);
     var bytes = Unpooled.buffer().writeInt(5_000).writeZero(5_000);
     assertThatThrownBy(() -> reader.read(bytes, frames::add))
         .isInstanceOfSatisfying(

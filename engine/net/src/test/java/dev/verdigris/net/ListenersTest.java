@@ -41,55 +41,55 @@ class ListenersTest {
 
   @ParameterizedTest
   @CsvSource({"0.0.0.0, 127.0.0.1", "0.0.0.0, 127.0.0.2", "::, 127.0.0.2", "::, ::1"})
-  void aNodeThatListensOnAllAddressesAnswersFromTheOneThatWasDialled(
-      String wildcard, String dialled) throws Exception {
-    InetAddress to = InetAddress.ofLiteral(dialled);
-    assumeTrue(HostAddresses.nowAnd(to).contains(to), "this host has no IPv6");
+  void wildcardListenerRespondsFromTheDialedAddress(String wildcard, String dialed)
+      throws Exception {
+    InetAddress to = InetAddress.ofLiteral(dialed);
+    assumeTrue(HostAddresses.currentIncluding(to).contains(to), "this host has no IPv6");
     var all = TransportConfig.at(anyPortOf(InetAddress.ofLiteral(wildcard)));
-    var heard = new Recorder();
+    var receiverEvents = new Recorder();
     var receiver =
         nodes.start(
             new TransportConfig(
                 all.bindAddress(),
                 all.clientBindAddress(),
                 0,
-                Nodes.PATIENT,
+                Nodes.LONG_TIMEOUTS,
                 all.limits(),
                 false,
                 to),
             TlsIdentity.throwAway(),
-            heard);
+            receiverEvents);
     var sender =
         nodes.start(
-            TransportConfig.at(anyPortOf(to)).withTimes(Nodes.PATIENT),
+            TransportConfig.at(anyPortOf(to)).withTimes(Nodes.LONG_TIMEOUTS),
             TlsIdentity.throwAway(),
             new Recorder());
 
     int port = receiver.localAddress().getPort();
     sender.sendUni(new InetSocketAddress(to, port), bytes("hello"));
 
-    await().untilAsserted(() -> assertThat(heard.frames).containsExactly("hello"));
+    await().untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("hello"));
   }
 
   @Test
-  void addressesThatComeAndGoAreFollowed() throws Exception {
+  void opensAndClosesSocketsAsAddressesChange() throws Exception {
     var listeners = open(anyPortOf(InetAddress.ofLiteral("0.0.0.0")));
     int port = listeners.address().getPort();
-    assertThat(isTaken(ONE, port)).isTrue();
-    assertThat(isTaken(OTHER, port)).isFalse();
+    assertThat(isInUse(ONE, port)).isTrue();
+    assertThat(isInUse(OTHER, port)).isFalse();
 
     host.add(OTHER);
     host.remove(ONE);
-    listeners.look();
+    listeners.refresh();
 
-    assertThat(isTaken(OTHER, port)).isTrue();
-    await().until(() -> !isTaken(ONE, port));
-    listeners.close(Nodes.SOON);
-    await().until(() -> !isTaken(OTHER, port));
+    assertThat(isInUse(OTHER, port)).isTrue();
+    await().until(() -> !isInUse(ONE, port));
+    listeners.close(Nodes.TIMEOUT);
+    await().until(() -> !isInUse(OTHER, port));
   }
 
   @Test
-  void aPortThatIsTakenAtOneAddressIsRefusedForAll() throws Exception {
+  void wildcardBindFailsIfThePortIsInUseOnAnyAddress() throws Exception {
     try (var taken = new DatagramSocket(anyPortOf(OTHER))) {
       var all = new InetSocketAddress("0.0.0.0", taken.getLocalPort());
       assertThatThrownBy(() -> open(all))
@@ -111,7 +111,7 @@ class ListenersTest {
     return new InetSocketAddress(address, 0);
   }
 
-  private static boolean isTaken(InetAddress address, int port) {
+  private static boolean isInUse(InetAddress address, int port) {
     try (var _ = new DatagramSocket(new InetSocketAddress(address, port))) {
       return false;
     } catch (SocketException _) {

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Order(2)
 class LoggingTrustManagerTest {
-  /// A node that is refused in the middle of a handshake learns of it only by this passing.
-  private static final TransportTimes LISTENING =
-      Nodes.patient(Duration.ofSeconds(5), Duration.ofSeconds(2));
+  /// A node that is rejected during a handshake notices it only when this connect timeout expires.
+  private static final TransportTimes SHORT_CONNECT_TIMEOUT =
+      Nodes.longTimeouts(Duration.ofSeconds(5), Duration.ofSeconds(2));
 
   private final Nodes nodes = new Nodes();
-  private final Recorder heard = new Recorder();
-  private final Recorder told = new Recorder();
+  private final Recorder receiverEvents = new Recorder();
+  private final Recorder senderEvents = new Recorder();
 
   @AfterEach
   void close() {
@@ -35,102 +35,107 @@ class LoggingTrustManagerTest {
   }
 
   @Test
-  void aServerOfAnotherAuthorityIsNotSpokenTo() throws Exception {
-    var stranger = nodes.start(LISTENING, Nodes.mutual(Nodes.newAuthority()), heard);
-    refused(stranger, Nodes.MUTUAL, Reason.BAD_CERTIFICATE);
+  void rejectsServerOfAnotherCa() throws Exception {
+    var untrusted =
+        nodes.start(SHORT_CONNECT_TIMEOUT, Nodes.mutual(Nodes.newAuthority()), receiverEvents);
+    assertRejected(untrusted, Nodes.MUTUAL_TLS, Reason.BAD_CERTIFICATE);
   }
 
   @Test
-  void aClientOfAnotherAuthorityIsNotListenedTo() throws Exception {
-    var receiver = nodes.start(LISTENING, Nodes.MUTUAL, heard);
+  void rejectsClientOfAnotherCa() throws Exception {
+    var receiver = nodes.start(SHORT_CONNECT_TIMEOUT, Nodes.MUTUAL_TLS, receiverEvents);
     var foreign =
         new TlsIdentity(
-            Nodes.MUTUAL.server(),
-            Nodes.MUTUAL.authorities(),
+            Nodes.MUTUAL_TLS.server(),
+            Nodes.MUTUAL_TLS.authorities(),
             Nodes.newAuthority().issueClient(Instant.now()));
-    refused(receiver, foreign, Reason.REFUSED);
+    assertRejected(receiver, foreign, Reason.REFUSED);
     assertThat(receiver.stats().handshakesFailed()).isEqualTo(1);
   }
 
   @Test
-  void aClientWithoutCertificateIsNotListenedTo() throws Exception {
-    var receiver = nodes.start(LISTENING, Nodes.MUTUAL, heard);
-    var nameless = new TlsIdentity(Nodes.MUTUAL.server(), Nodes.MUTUAL.authorities(), null);
-    refused(receiver, nameless, Reason.REFUSED);
+  void rejectsClientWithoutCertificate() throws Exception {
+    var receiver = nodes.start(SHORT_CONNECT_TIMEOUT, Nodes.MUTUAL_TLS, receiverEvents);
+    var anonymous =
+        new TlsIdentity(Nodes.MUTUAL_TLS.server(), Nodes.MUTUAL_TLS.authorities(), null);
+    assertRejected(receiver, anonymous, Reason.REFUSED);
     assertThat(receiver.stats().handshakesFailed()).isEqualTo(1);
   }
 
   @Test
-  void whoWasRevokedIsNotSpokenToNorListenedTo(@TempDir Path folder) throws Exception {
-    Path list = folder.resolve("crl.pem");
+  void rejectsRevokedPeerInBothDirections(@TempDir Path directory) throws Exception {
+    Path list = directory.resolve("crl.pem");
     CertificateFiles.writeRevocations(
         list,
         Nodes.AUTHORITY.revoke(
             null,
             List.of(
-                Nodes.MUTUAL.server().certificate(),
-                Objects.requireNonNull(Nodes.MUTUAL.client()).certificate()),
+                Nodes.MUTUAL_TLS.server().certificate(),
+                Objects.requireNonNull(Nodes.MUTUAL_TLS.client()).certificate()),
             Instant.now()));
     TlsIdentity other = Nodes.mutual(Nodes.AUTHORITY);
-    var knowing =
+    var withCrl =
         new TlsIdentity(
             other.server(), other.authorities(), Revocations.load(List.of(list)), other.client());
-    var receiver = nodes.start(LISTENING, Nodes.MUTUAL, heard);
-    refused(receiver, knowing, Reason.BAD_CERTIFICATE);
-    told.unreachable.clear();
-    refused(nodes.start(LISTENING, knowing, heard), Nodes.MUTUAL, Reason.REFUSED);
+    var receiver = nodes.start(SHORT_CONNECT_TIMEOUT, Nodes.MUTUAL_TLS, receiverEvents);
+    assertRejected(receiver, withCrl, Reason.BAD_CERTIFICATE);
+    senderEvents.unreachable.clear();
+    assertRejected(
+        nodes.start(SHORT_CONNECT_TIMEOUT, withCrl, receiverEvents),
+        Nodes.MUTUAL_TLS,
+        Reason.REFUSED);
   }
 
   @Test
-  void aServerWhoseCertificateNamesAnotherAddressIsNotSpokenTo() throws Exception {
+  void rejectsServerWhoseCertificateHasAnotherAddress() throws Exception {
     var elsewhere =
         Nodes.AUTHORITY.issueServer(
             List.of(InetAddress.getByName("192.0.2.1")), List.of(), Instant.now());
     var receiver =
         nodes.start(
-            LISTENING,
-            new TlsIdentity(elsewhere, Nodes.MUTUAL.authorities(), Nodes.MUTUAL.client()),
-            heard);
-    refused(receiver, Nodes.MUTUAL, Reason.BAD_CERTIFICATE);
+            SHORT_CONNECT_TIMEOUT,
+            new TlsIdentity(elsewhere, Nodes.MUTUAL_TLS.authorities(), Nodes.MUTUAL_TLS.client()),
+            receiverEvents);
+    assertRejected(receiver, Nodes.MUTUAL_TLS, Reason.BAD_CERTIFICATE);
   }
 
   @Test
-  void withoutClientCertificatesOnlyTheServerProvesItself() throws Exception {
-    var oneWay = new TlsIdentity(Nodes.MUTUAL.server(), Nodes.MUTUAL.authorities(), null);
-    delivered(nodes.start(oneWay, heard), oneWay);
+  void authenticatesOnlyTheServerWithoutClientCertificates() throws Exception {
+    var oneWay = new TlsIdentity(Nodes.MUTUAL_TLS.server(), Nodes.MUTUAL_TLS.authorities(), null);
+    assertDelivered(nodes.start(oneWay, receiverEvents), oneWay);
   }
 
   @Test
-  void certificatesMayChangeWhileATransportRuns() throws Exception {
-    var receiver = nodes.start(LISTENING, Nodes.MUTUAL, heard);
+  void usesReplacedCertificatesForNewHandshakes() throws Exception {
+    var receiver = nodes.start(SHORT_CONNECT_TIMEOUT, Nodes.MUTUAL_TLS, receiverEvents);
     TlsIdentity renewed = Nodes.mutual(Nodes.newAuthority());
     receiver.use(renewed);
-    refused(receiver, Nodes.MUTUAL, Reason.BAD_CERTIFICATE);
-    nodes.start(renewed, told).openBi(receiver.localAddress(), Nodes.SOON).close();
+    assertRejected(receiver, Nodes.MUTUAL_TLS, Reason.BAD_CERTIFICATE);
+    nodes.start(renewed, senderEvents).openBi(receiver.localAddress(), Nodes.TIMEOUT).close();
   }
 
   @Test
-  void plaintextModeTalksWithThrowAwayCertificates() throws Exception {
-    var receiver = nodes.start(TlsIdentity.throwAway(), heard);
-    delivered(receiver, TlsIdentity.throwAway());
+  void plaintextModeConnectsWithEphemeralCertificates() throws Exception {
+    var receiver = nodes.start(TlsIdentity.throwAway(), receiverEvents);
+    assertDelivered(receiver, TlsIdentity.throwAway());
   }
 
-  private void delivered(QuicTransport receiver, TlsIdentity identity) throws Exception {
-    var sender = nodes.start(identity, told);
+  private void assertDelivered(QuicTransport receiver, TlsIdentity identity) throws Exception {
+    var sender = nodes.start(identity, senderEvents);
     sender.sendUni(receiver.localAddress(), bytes("hello"));
-    await().untilAsserted(() -> assertThat(heard.frames).containsExactly("hello"));
+    await().untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("hello"));
   }
 
-  private void refused(QuicTransport receiver, TlsIdentity identity, Reason reason)
+  private void assertRejected(QuicTransport receiver, TlsIdentity identity, Reason reason)
       throws Exception {
-    var sender = nodes.start(identity, told);
+    var sender = nodes.start(identity, senderEvents);
     sender.sendUni(receiver.localAddress(), bytes("secret"));
     sender.sendDatagram(receiver.localAddress(), bytes("secret"));
 
-    await().untilAsserted(() -> assertThat(told.unreachable).isNotEmpty());
-    assertThat(told.unreachable).extracting(Unreachable::reason).containsExactly(reason);
-    assertThat(heard.frames).isEmpty();
-    assertThat(heard.datagrams).isEmpty();
+    await().untilAsserted(() -> assertThat(senderEvents.unreachable).isNotEmpty());
+    assertThat(senderEvents.unreachable).extracting(Unreachable::reason).containsExactly(reason);
+    assertThat(receiverEvents.frames).isEmpty();
+    assertThat(receiverEvents.datagrams).isEmpty();
     await()
         .untilAsserted(
             () -> {

@@ -16,11 +16,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class MalformedInputTest {
   private final Nodes nodes = new Nodes();
-  private final Recorder heard =
+  private final Recorder receiverEvents =
       new Recorder(
           stream -> {
-            while (stream.read(Nodes.SOON) != null) {
-              // reads on until the peer ends or breaks
+            while (stream.read(Nodes.TIMEOUT) != null) {
+              // reads until the peer finishes or resets the stream
             }
             stream.finish();
           });
@@ -29,8 +29,8 @@ class MalformedInputTest {
 
   @BeforeEach
   void connect() throws Exception {
-    receiver = nodes.start(Nodes.MUTUAL, heard);
-    peer = new RawPeer(Nodes.MUTUAL, receiver.localAddress());
+    receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    peer = new RawPeer(Nodes.MUTUAL_TLS, receiver.localAddress());
   }
 
   @AfterEach
@@ -41,48 +41,48 @@ class MalformedInputTest {
 
   @ParameterizedTest
   @EnumSource(QuicStreamType.class)
-  void anOversizedFrameEndsItsStreamOnly(QuicStreamType type) throws Exception {
+  void oversizedFrameAbortsOnlyItsStream(QuicStreamType type) throws Exception {
     peer.write(type, ByteBuffer.allocate(4).putInt(Integer.MAX_VALUE).array(), false);
-    refusedOnce(Reason.OVERSIZED);
+    assertRejectedOnce(Reason.OVERSIZED);
   }
 
   @ParameterizedTest
   @EnumSource(QuicStreamType.class)
-  void aLengthBeyondSignedIntegersIsOversizedToo(QuicStreamType type) throws Exception {
+  void lengthAboveIntegerRangeIsOversized(QuicStreamType type) throws Exception {
     peer.write(type, new byte[] {-1, -1, -1, -1}, false);
-    refusedOnce(Reason.OVERSIZED);
+    assertRejectedOnce(Reason.OVERSIZED);
   }
 
   @ParameterizedTest
   @EnumSource(QuicStreamType.class)
-  void aStreamThatEndsInsideAFrameIsTruncated(QuicStreamType type) throws Exception {
+  void streamThatEndsInsideAFrameIsTruncated(QuicStreamType type) throws Exception {
     peer.write(type, new byte[] {0, 0, 0, 9, 'h', 'a', 'l', 'f'}, true);
-    refusedOnce(Reason.TRUNCATED);
+    assertRejectedOnce(Reason.TRUNCATED);
   }
 
   @Test
-  void aConversationWithoutEndMarkIsTruncated() throws Exception {
+  void bidirectionalStreamWithoutEndMarkerIsTruncated() throws Exception {
     peer.write(QuicStreamType.BIDIRECTIONAL, new byte[] {0, 0, 0, 1, 'x'}, true);
-    refusedOnce(Reason.TRUNCATED);
+    assertRejectedOnce(Reason.TRUNCATED);
   }
 
   @Test
-  void anEmptyFrameOnAOneWayStreamIsRefused() throws Exception {
+  void rejectsEmptyFrameOnUnidirectionalStream() throws Exception {
     peer.write(QuicStreamType.UNIDIRECTIONAL, new byte[4], true);
-    refusedOnce(Reason.EMPTY);
+    assertRejectedOnce(Reason.EMPTY);
   }
 
   @Test
-  void whatTheHandlerRejectsEndsItsStreamOnly() throws Exception {
+  void frameRejectedByTheHandlerAbortsOnlyItsStream() throws Exception {
     peer.write(QuicStreamType.UNIDIRECTIONAL, frame("nonsense"), false);
-    refusedOnce(Reason.REJECTED);
+    assertRejectedOnce(Reason.REJECTED);
   }
 
   @Test
-  void datagramsOfUnknownLanesAreSkipped() throws Exception {
+  void ignoresDatagramsOfUnknownType() throws Exception {
     peer.datagram(new byte[] {77, 1, 2, 3});
-    peer.datagram(new byte[] {InboundConnection.LANE_PAYLOAD, 'o', 'k'});
-    await().untilAsserted(() -> assertThat(heard.datagrams).containsExactly("ok"));
+    peer.datagram(new byte[] {InboundConnection.DATAGRAM_PAYLOAD, 'o', 'k'});
+    await().untilAsserted(() -> assertThat(receiverEvents.datagrams).containsExactly("ok"));
     assertThat(peer.isConnected()).isTrue();
   }
 
@@ -95,30 +95,32 @@ class MalformedInputTest {
       random.nextBytes(garbage);
       var type =
           random.nextBoolean() ? QuicStreamType.UNIDIRECTIONAL : QuicStreamType.BIDIRECTIONAL;
-      peer.awaitRoom(type);
+      peer.awaitStreamCredit(type);
       peer.write(type, garbage, true);
       peer.datagram(garbage.length == 0 ? new byte[1] : garbage);
     }
-    peer.awaitRoom(QuicStreamType.UNIDIRECTIONAL);
+    peer.awaitStreamCredit(QuicStreamType.UNIDIRECTIONAL);
     peer.write(QuicStreamType.UNIDIRECTIONAL, frame("alive"), true);
-    await().alias("seed " + seed).untilAsserted(() -> assertThat(heard.frames).contains("alive"));
+    await()
+        .alias("seed " + seed)
+        .untilAsserted(() -> assertThat(receiverEvents.frames).contains("alive"));
     assertThat(peer.isConnected()).as("seed %d", seed).isTrue();
   }
 
   @Test
-  void aPeerThatOnlySendsNonsenseLosesItsConnection() throws Exception {
-    for (int i = 0; i <= InboundConnection.REFUSED_STREAMS_MAX && peer.isConnected(); i++) {
+  void closesConnectionAfterTooManyMalformedStreams() throws Exception {
+    for (int i = 0; i <= InboundConnection.REJECTED_STREAMS_MAX && peer.isConnected(); i++) {
       peer.write(QuicStreamType.UNIDIRECTIONAL, frame("nonsense"), true);
     }
     await().untilAsserted(() -> assertThat(peer.isConnected()).isFalse());
   }
 
-  private void refusedOnce(Reason reason) throws Exception {
+  private void assertRejectedOnce(Reason reason) throws Exception {
     await().untilAsserted(() -> assertThat(receiver.stats().malformed()).containsEntry(reason, 1L));
     peer.write(QuicStreamType.UNIDIRECTIONAL, frame("unharmed"), true);
-    await().untilAsserted(() -> assertThat(heard.frames).containsExactly("unharmed"));
-    long refused = receiver.stats().malformed().values().stream().mapToLong(n -> n).sum();
-    assertThat(refused).isEqualTo(1);
+    await().untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("unharmed"));
+    long rejected = receiver.stats().malformed().values().stream().mapToLong(n -> n).sum();
+    assertThat(rejected).isEqualTo(1);
   }
 
   private static byte[] frame(String text) {

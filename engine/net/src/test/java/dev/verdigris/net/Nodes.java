@@ -12,21 +12,21 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/// The nodes of one test, on loopback, closed with it.
+/// The transports of one test. They listen on loopback and are closed with the test.
 class Nodes implements AutoCloseable {
   static final CertificateAuthority AUTHORITY = newAuthority();
-  static final TlsIdentity MUTUAL = mutual(AUTHORITY);
+  static final TlsIdentity MUTUAL_TLS = mutual(AUTHORITY);
 
-  /// As long as the busiest machine may need; where all is well that costs nothing.
-  static final Duration SOON = Duration.ofSeconds(60);
+  /// Long enough for a heavily loaded machine. A passing test does not wait this long.
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /// Gives nobody up before the test does.
-  static final TransportTimes PATIENT = patient(SOON, Duration.ofSeconds(2));
+  /// Timeouts that do not expire before the test's own.
+  static final TransportTimes LONG_TIMEOUTS = longTimeouts(TIMEOUT, Duration.ofSeconds(2));
 
   private final List<QuicTransport> started = new ArrayList<>();
 
   static ConditionFactory await() {
-    return Awaitility.await().atMost(SOON);
+    return Awaitility.await().atMost(TIMEOUT);
   }
 
   static InetSocketAddress anyPort() {
@@ -45,11 +45,11 @@ class Nodes implements AutoCloseable {
         authority.issueClient(now));
   }
 
-  static TransportTimes patient(Duration connect, Duration drain) {
+  static TransportTimes longTimeouts(Duration connect, Duration drain) {
     return new TransportTimes(
         connect,
-        SOON.multipliedBy(3),
-        SOON.multipliedBy(2),
+        TIMEOUT.multipliedBy(3),
+        TIMEOUT.multipliedBy(2),
         Duration.ofSeconds(1),
         Duration.ofMinutes(10),
         Duration.ofSeconds(5),
@@ -57,7 +57,7 @@ class Nodes implements AutoCloseable {
         drain);
   }
 
-  /// Timeouts short enough to wait for.
+  /// Returns a configuration with timeouts that a test can wait for.
   static TransportConfig config(InetSocketAddress bind) {
     return TransportConfig.at(bind)
         .withTimes(
@@ -74,11 +74,12 @@ class Nodes implements AutoCloseable {
 
   QuicTransport start(TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
-    return start(PATIENT, identity, handler);
+    return start(LONG_TIMEOUTS, identity, handler);
   }
 
-  /// Gives up early: for tests that wait for it, and that bear it when it is too early.
-  QuicTransport startHasty(TlsIdentity identity, TransportHandler handler)
+  /// Starts a transport with short timeouts, for tests that wait for one and tolerate a premature
+  /// one.
+  QuicTransport startWithShortTimeouts(TlsIdentity identity, TransportHandler handler)
       throws IOException, InterruptedException {
     return start(config(anyPort()), identity, handler);
   }

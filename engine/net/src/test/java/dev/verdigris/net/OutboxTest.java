@@ -16,7 +16,7 @@ class OutboxTest {
   private final Outbox outbox = new Outbox(LIMITS, counters);
 
   @Test
-  void theOldestMessagesGiveWayToTheNewest() {
+  void dropsOldestMessagesWhenFull() {
     for (int bytes : new int[] {40, 41, 42, 43}) {
       outbox.addMessage(message(bytes));
     }
@@ -34,7 +34,7 @@ class OutboxTest {
   }
 
   @Test
-  void theOldestDatagramGivesWay() {
+  void dropsOldestDatagramWhenFull() {
     for (byte i = 0; i < 3; i++) {
       outbox.addDatagram(new byte[] {i});
     }
@@ -44,7 +44,7 @@ class OutboxTest {
   }
 
   @Test
-  void aConversationTooManyFailsAtOnceUnlessAnotherStoppedWaiting() {
+  void openRequestAboveTheLimitFailsUnlessAnotherWasCancelled() {
     var first = new CompletableFuture<BiStream>();
     var second = new CompletableFuture<BiStream>();
     var third = new CompletableFuture<BiStream>();
@@ -57,7 +57,7 @@ class OutboxTest {
   }
 
   @Test
-  void clearingCountsWhatIsLostAndFailsWhoWaits() {
+  void clearCountsDroppedDataAndFailsOpenRequests() {
     var open = new CompletableFuture<BiStream>();
     outbox.addDatagram(new byte[1]);
     outbox.addMessage(message(10));
@@ -70,7 +70,7 @@ class OutboxTest {
   }
 
   @Test
-  void aRetiredOutboxTakesNothing() {
+  void retiredOutboxRejectsData() {
     outbox.addDatagram(new byte[1]);
     assertThat(outbox.retire()).isFalse();
     outbox.nextDatagram();

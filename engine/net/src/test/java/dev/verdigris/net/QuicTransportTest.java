@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class QuicTransportTest {
   private final Nodes nodes = new Nodes();
-  private final Recorder heard = new Recorder(QuicTransportTest::echo);
+  private final Recorder receiverEvents = new Recorder(QuicTransportTest::echo);
 
   @AfterEach
   void close() {
@@ -19,54 +19,55 @@ class QuicTransportTest {
   }
 
   @Test
-  void carriesDatagramsMessagesAndConversationsUnderMutualTls() throws Exception {
-    var receiver = nodes.start(Nodes.MUTUAL, heard);
-    var sender = nodes.start(Nodes.MUTUAL, new Recorder());
+  void carriesDatagramsMessagesAndStreamsUnderMutualTls() throws Exception {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    var sender = nodes.start(Nodes.MUTUAL_TLS, new Recorder());
     var to = receiver.localAddress();
 
     sender.sendDatagram(to, bytes("ping"));
     sender.sendUni(to, bytes("first"), bytes("second"));
-    try (var stream = sender.openBi(to, Nodes.SOON)) {
-      stream.write(bytes("question"), Nodes.SOON);
+    try (var stream = sender.openBi(to, Nodes.TIMEOUT)) {
+      stream.write(bytes("question"), Nodes.TIMEOUT);
       stream.finish();
-      assertThat(stream.read(Nodes.SOON)).isEqualTo(bytes("question"));
-      assertThat(stream.read(Nodes.SOON)).isNull();
+      assertThat(stream.read(Nodes.TIMEOUT)).isEqualTo(bytes("question"));
+      assertThat(stream.read(Nodes.TIMEOUT)).isNull();
     }
 
-    await().untilAsserted(() -> assertThat(heard.datagrams).containsExactly("ping"));
-    await().untilAsserted(() -> assertThat(heard.frames).containsExactly("first", "second"));
+    await().untilAsserted(() -> assertThat(receiverEvents.datagrams).containsExactly("ping"));
+    await()
+        .untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("first", "second"));
     await().untilAsserted(() -> assertThat(sender.minRtt(to)).isPresent());
     assertThat(sender.stats().openOutgoing()).isEqualTo(1);
     assertThat(receiver.stats().openInbound()).isEqualTo(1);
   }
 
   @Test
-  void eachConnectionHasANumberOfItsOwn() throws Exception {
-    var receiver = nodes.start(Nodes.MUTUAL, heard);
-    var sender = nodes.start(Nodes.MUTUAL, new Recorder());
+  void eachConnectionHasAUniqueNumber() throws Exception {
+    var receiver = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
+    var sender = nodes.start(Nodes.MUTUAL_TLS, new Recorder());
     for (int sent = 1; sent <= 3; sent++) {
       if (sent == 3) {
         sender.renew(receiver.localAddress());
       }
       sender.sendDatagram(receiver.localAddress(), bytes("ping"));
       int expected = sent;
-      await().until(() -> heard.connections.size() == expected);
+      await().until(() -> receiverEvents.connections.size() == expected);
     }
-    assertThat(heard.connections.get(1)).isEqualTo(heard.connections.get(0));
-    assertThat(heard.connections.get(2)).isNotEqualTo(heard.connections.get(0));
+    assertThat(receiverEvents.connections.get(1)).isEqualTo(receiverEvents.connections.get(0));
+    assertThat(receiverEvents.connections.get(2)).isNotEqualTo(receiverEvents.connections.get(0));
   }
 
   @Test
-  void framesMayBePackedWhereBothEndsReadThem() throws Exception {
-    TransportConfig packed = TransportConfig.at(Nodes.anyPort()).withPacked();
-    var one = nodes.start(packed, Nodes.MUTUAL, heard);
-    var other = nodes.start(packed, Nodes.MUTUAL, heard);
-    var plain = nodes.start(Nodes.MUTUAL, heard);
+  void negotiatesCompressionOnlyIfBothEndsAcceptIt() throws Exception {
+    TransportConfig compressed = TransportConfig.at(Nodes.anyPort()).withCompression();
+    var one = nodes.start(compressed, Nodes.MUTUAL_TLS, receiverEvents);
+    var other = nodes.start(compressed, Nodes.MUTUAL_TLS, receiverEvents);
+    var plain = nodes.start(Nodes.MUTUAL_TLS, receiverEvents);
     for (var pair : List.of(List.of(one, other), List.of(one, plain), List.of(plain, one))) {
       var to = pair.getLast().localAddress();
       boolean both = !pair.contains(plain);
       pair.getFirst().sendUni(to, bytes("x"));
-      try (var stream = pair.getFirst().openBi(to, Nodes.SOON)) {
+      try (var stream = pair.getFirst().openBi(to, Nodes.TIMEOUT)) {
         assertThat(stream.takesPacked()).isEqualTo(both);
       }
       assertThat(pair.getFirst().takesPacked(to)).isEqualTo(both);
@@ -84,62 +85,64 @@ class QuicTransportTest {
             plain.times(),
             plain.limits(),
             false);
-    var sender = nodes.start(jumbo, Nodes.MUTUAL, new Recorder());
+    var sender = nodes.start(jumbo, Nodes.MUTUAL_TLS, new Recorder());
     for (var config : List.of(jumbo, plain)) {
       var peer = new Recorder();
-      var to = nodes.start(config, Nodes.MUTUAL, peer).localAddress();
+      var to = nodes.start(config, Nodes.MUTUAL_TLS, peer).localAddress();
       sender.sendUni(to, new byte[100_000]);
       await().until(() -> peer.frameCount.get() == 1);
     }
   }
 
   @Test
-  void reachesARestartedPeerAtOnceWhenToldOfIt() throws Exception {
-    var former = nodes.start(Nodes.MUTUAL, new Recorder());
-    var sender = nodes.start(Nodes.MUTUAL, new Recorder());
-    try (var line = new UdpRelay(former.localAddress())) {
-      sender.sendUni(line.address(), bytes("to the former life"));
+  void reconnectReachesRestartedPeerImmediately() throws Exception {
+    var original = nodes.start(Nodes.MUTUAL_TLS, new Recorder());
+    var sender = nodes.start(Nodes.MUTUAL_TLS, new Recorder());
+    try (var relay = new UdpRelay(original.localAddress())) {
+      sender.sendUni(relay.address(), bytes("before the restart"));
       await().until(() -> sender.stats().openOutgoing() == 1);
 
-      line.mend(nodes.start(Nodes.MUTUAL, heard).localAddress());
-      sender.renew(line.address());
-      sender.sendUni(line.address(), bytes("to the new one"));
+      relay.restore(nodes.start(Nodes.MUTUAL_TLS, receiverEvents).localAddress());
+      sender.renew(relay.address());
+      sender.sendUni(relay.address(), bytes("to the new one"));
 
-      // The silence of the old connection would take longer than this to notice.
+      // Detecting the dead connection by its timeout would take longer than this.
       await()
-          .atMost(Nodes.PATIENT.silence().dividedBy(2))
-          .untilAsserted(() -> assertThat(heard.frames).containsExactly("to the new one"));
+          .atMost(Nodes.LONG_TIMEOUTS.silence().dividedBy(2))
+          .untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("to the new one"));
     }
   }
 
   @Test
-  void findsAWayWhenThePathCarriesOnlySmallerPacketsThanBefore() throws Exception {
-    var receiver = nodes.startHasty(Nodes.MUTUAL, heard);
-    var sender = nodes.startHasty(Nodes.MUTUAL, new Recorder());
-    try (var line = new UdpRelay(receiver.localAddress())) {
-      var large = new byte[1_350]; // which goes only through once the path is known
+  void recoversWhenThePathMtuShrinks() throws Exception {
+    var receiver = nodes.startWithShortTimeouts(Nodes.MUTUAL_TLS, receiverEvents);
+    var sender = nodes.startWithShortTimeouts(Nodes.MUTUAL_TLS, new Recorder());
+    try (var relay = new UdpRelay(receiver.localAddress())) {
+      var large = new byte[1_350]; // fits only after path MTU discovery
       await()
           .until(
               () -> {
-                sender.sendDatagram(line.address(), large);
-                return !heard.datagrams.isEmpty();
+                sender.sendDatagram(relay.address(), large);
+                return !receiverEvents.datagrams.isEmpty();
               });
 
-      line.narrow(1_280);
+      relay.limitPacketSize(1_280);
       int messages = 10;
       await()
           .until(
               () -> {
-                sender.sendDatagram(line.address(), bytes("we live"));
-                sender.sendUni(line.address(), new byte[20_000]);
-                return heard.frameCount.get() >= messages;
+                sender.sendDatagram(relay.address(), bytes("we live"));
+                sender.sendUni(relay.address(), new byte[20_000]);
+                return receiverEvents.frameCount.get() >= messages;
               });
     }
   }
 
   private static void echo(BiStream stream) throws IOException, InterruptedException {
-    for (var frame = stream.read(Nodes.SOON); frame != null; frame = stream.read(Nodes.SOON)) {
-      stream.write(frame, Nodes.SOON);
+    for (var frame = stream.read(Nodes.TIMEOUT);
+        frame != null;
+        frame = stream.read(Nodes.TIMEOUT)) {
+      stream.write(frame, Nodes.TIMEOUT);
     }
     stream.finish();
   }

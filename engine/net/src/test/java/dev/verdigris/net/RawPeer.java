@@ -18,16 +18,16 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// A peer with valid certificates that writes whatever bytes a test wants.
+/// A peer with valid certificates that sends arbitrary bytes.
 final class RawPeer implements AutoCloseable {
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final QuicChannel connection;
 
   RawPeer(TlsIdentity identity, InetSocketAddress to) throws Exception {
-    var shared =
+    var context =
         new TransportContext(
-            TransportConfig.at(Nodes.anyPort()).withTimes(Nodes.PATIENT),
+            TransportConfig.at(Nodes.anyPort()).withTimes(Nodes.LONG_TIMEOUTS),
             new Recorder(),
             new Counters(),
             new ThrottledLog());
@@ -35,7 +35,7 @@ final class RawPeer implements AutoCloseable {
         new Bootstrap()
             .group(loops)
             .channel(NioDatagramChannel.class)
-            .handler(QuicCodecs.dialling(new TlsContexts(identity, shared), shared))
+            .handler(QuicCodecs.client(new TlsContexts(identity, context), context))
             .bind(Nodes.anyPort())
             .sync()
             .channel();
@@ -49,7 +49,7 @@ final class RawPeer implements AutoCloseable {
             .get(60, TimeUnit.SECONDS);
   }
 
-  /// Opens a stream, writes `bytes`, and ends it if `fin`.
+  /// Opens a stream and writes `bytes`, followed by FIN if `fin` is set.
   QuicStreamChannel write(QuicStreamType type, byte[] bytes, boolean fin) throws Exception {
     var stream =
         connection.createStream(type, OutboundStreamHandler.INSTANCE).get(60, TimeUnit.SECONDS);
@@ -57,8 +57,8 @@ final class RawPeer implements AutoCloseable {
     return stream;
   }
 
-  /// Waits until the other side lets us open another stream.
-  void awaitRoom(QuicStreamType type) {
+  /// Waits until the remote side allows another stream.
+  void awaitStreamCredit(QuicStreamType type) {
     await()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(1))

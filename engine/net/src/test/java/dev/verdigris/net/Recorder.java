@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A handler that keeps what it is given and lets a test say how conversations go.
+/// A handler that records what it receives, and passes bidirectional streams to the test.
 class Recorder implements TransportHandler {
-  /// What to do with a conversation that a peer opened.
-  interface Conversation {
-    void hold(BiStream stream) throws MalformedFrame, IOException, InterruptedException;
+  /// Serves a bidirectional stream that a peer opened.
+  interface StreamHandler {
+    void serve(BiStream stream) throws MalformedFrame, IOException, InterruptedException;
   }
 
   final List<String> datagrams = new CopyOnWriteArrayList<>();
@@ -20,10 +20,10 @@ class Recorder implements TransportHandler {
   final List<Unreachable> unreachable = new CopyOnWriteArrayList<>();
   final List<InetSocketAddress> reachable = new CopyOnWriteArrayList<>();
   final AtomicInteger frameCount = new AtomicInteger();
-  private final Conversation conversation;
+  private final StreamHandler streamHandler;
 
-  Recorder(Conversation conversation) {
-    this.conversation = conversation;
+  Recorder(StreamHandler streamHandler) {
+    this.streamHandler = streamHandler;
   }
 
   Recorder() {
@@ -51,7 +51,7 @@ class Recorder implements TransportHandler {
   @Override
   public void biStream(InetSocketAddress from, BiStream stream)
       throws MalformedFrame, IOException, InterruptedException {
-    conversation.hold(stream);
+    streamHandler.serve(stream);
   }
 
   @Override
@@ -60,8 +60,8 @@ class Recorder implements TransportHandler {
   }
 
   @Override
-  public void unreachable(InetSocketAddress address, Unreachable why) {
-    unreachable.add(why);
+  public void unreachable(InetSocketAddress address, Unreachable cause) {
+    unreachable.add(cause);
   }
 
   static byte[] bytes(String text) {

@@ -25,14 +25,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SocketsTest {
-  /// More than one packet of IPv4 holds, so that any path refuses it.
+  /// Larger than an IPv4 packet can carry, so every path rejects it.
   private static final int TOO_LONG_BYTES = 65_510;
 
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final List<Integer> received = new CopyOnWriteArrayList<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-  private final AtomicInteger looks = new AtomicInteger();
+  private final AtomicInteger readEvents = new AtomicInteger();
 
   @AfterEach
   void close() {
@@ -54,7 +54,7 @@ class SocketsTest {
 
           @Override
           public void channelReadComplete(ChannelHandlerContext ctx) {
-            looks.incrementAndGet();
+            readEvents.incrementAndGet();
           }
 
           @Override
@@ -76,7 +76,7 @@ class SocketsTest {
   }
 
   @Test
-  void packetsAreNotCutUpOnTheirWayWhileTheSizeOfThePathIsLookedFor() throws Exception {
+  void disablesFragmentationOnlyForPathMtuDiscovery() throws Exception {
     var option = NioChannelOption.of(ExtendedSocketOptions.IP_DONTFRAGMENT);
     var discovering = TransportConfig.at(Nodes.anyPort());
     assertThat(bind(discovering).config().getOption(option)).isTrue();
@@ -93,23 +93,23 @@ class SocketsTest {
   }
 
   @Test
-  void packetsThatWaitAreTakenTogether() throws Exception {
+  void readsWaitingPacketsInOneBatch() throws Exception {
     Channel socket = bind(TransportConfig.at(Nodes.anyPort()));
     var sent = new CountDownLatch(1);
     Future<Boolean> busy = socket.eventLoop().submit(() -> sent.await(1, TimeUnit.MINUTES));
     try (var sender = new DatagramSocket()) {
-      for (int i = 0; i < Sockets.PACKETS_AT_A_LOOK_MAX; i++) {
+      for (int i = 0; i < Sockets.PACKETS_PER_READ_MAX; i++) {
         sender.send(new java.net.DatagramPacket(new byte[] {1}, 1, socket.localAddress()));
       }
     }
     sent.countDown();
     assertThat(busy.get()).isTrue();
-    await().untilAsserted(() -> assertThat(received).hasSize(Sockets.PACKETS_AT_A_LOOK_MAX));
-    assertThat(looks).hasValueLessThanOrEqualTo(2);
+    await().untilAsserted(() -> assertThat(received).hasSize(Sockets.PACKETS_PER_READ_MAX));
+    assertThat(readEvents).hasValueLessThanOrEqualTo(2);
   }
 
   @Test
-  void aPacketThatIsTooLongForThePathIsLostAndNothingElse() throws Exception {
+  void oversizedPacketFailsWithoutAffectingTheSocket() throws Exception {
     Channel socket = bind(TransportConfig.at(Nodes.anyPort()));
     var to = (InetSocketAddress) socket.localAddress();
     var tooLong =

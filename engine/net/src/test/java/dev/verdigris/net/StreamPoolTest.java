@@ -7,32 +7,32 @@ import org.junit.jupiter.api.Test;
 class StreamPoolTest {
   private static final long RTT = 1_000;
 
-  private final StreamPool<String> kept = new StreamPool<>();
+  private final StreamPool<String> pool = new StreamPool<>();
 
   @Test
-  void aStreamIsFreeWhenItsLastMessageMustHaveArrived() {
-    assertThat(kept.take(0, RTT)).isNull();
-    assertThat(kept.keep("a", 0)).isTrue();
-    assertThat(kept.take(2 * RTT - 1, RTT)).isNull();
-    assertThat(kept.take(2 * RTT, RTT)).isEqualTo("a");
-    assertThat(kept.take(3 * RTT, RTT)).isNull();
-    assertThat(kept.take(4 * RTT, RTT)).isEqualTo("a");
+  void reusesStreamOnlyAfterTwoRoundTrips() {
+    assertThat(pool.acquire(0, RTT)).isNull();
+    assertThat(pool.offer("a", 0)).isTrue();
+    assertThat(pool.acquire(2 * RTT - 1, RTT)).isNull();
+    assertThat(pool.acquire(2 * RTT, RTT)).isEqualTo("a");
+    assertThat(pool.acquire(3 * RTT, RTT)).isNull();
+    assertThat(pool.acquire(4 * RTT, RTT)).isEqualTo("a");
   }
 
   @Test
-  void onlySomeStreamsAreKept() {
+  void limitsTheNumberOfStreams() {
     for (int i = 0; i < StreamPool.STREAMS_MAX; i++) {
-      assertThat(kept.keep("stream " + i, 0)).isTrue();
+      assertThat(pool.offer("stream " + i, 0)).isTrue();
     }
-    assertThat(kept.keep("one too many", 0)).isFalse();
+    assertThat(pool.offer("one too many", 0)).isFalse();
   }
 
   @Test
-  void aStreamThatThePeerRefusedIsNotTakenAgain() {
-    kept.keep("a", 0);
-    kept.keep("b", 0);
-    kept.forget("a");
-    assertThat(kept.take(2 * RTT, RTT)).isEqualTo("b");
-    assertThat(kept.take(2 * RTT, RTT)).isNull();
+  void doesNotReuseRemovedStream() {
+    pool.offer("a", 0);
+    pool.offer("b", 0);
+    pool.remove("a");
+    assertThat(pool.acquire(2 * RTT, RTT)).isEqualTo("b");
+    assertThat(pool.acquire(2 * RTT, RTT)).isNull();
   }
 }

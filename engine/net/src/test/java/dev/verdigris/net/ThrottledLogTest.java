@@ -12,7 +12,7 @@ class ThrottledLogTest {
   private final ThrottledLog log = new ThrottledLog(() -> now, lines::add);
 
   @Test
-  void atMostOneLineASecondIsLoggedAndSaysHowManyItStandsFor() {
+  void logsOneLinePerSecondWithTheSuppressedCount() {
     log.warn("a");
     log.warn("b");
     log.warn("c");
@@ -22,7 +22,7 @@ class ThrottledLogTest {
   }
 
   @Test
-  void theSameLineComesBackRarely() {
+  void suppressesIdenticalLineForTenMinutes() {
     log.warn("refused to=a");
     for (int i = 0; i < 9; i++) {
       now += ThrottledLog.REPEAT_NANOS / 10;

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Passes UDP packets between clients' sockets and one node, until a test cuts the line: what a
-/// crashed machine or a broken network looks like from outside.
+/// Forwards UDP packets between client sockets and one node until a test cuts the link, which
+/// imitates a crashed host or a network failure.
 final class UdpRelay implements AutoCloseable {
   private final Selector selector = Selector.open();
   private final DatagramChannel front = DatagramChannel.open();
@@ -38,7 +38,7 @@ final class UdpRelay implements AutoCloseable {
     return (InetSocketAddress) front.getLocalAddress();
   }
 
-  /// How many the node has sent.
+  /// Returns the number of packets that the node has sent.
   int packetsBack() {
     return packetsBack.get();
   }
@@ -48,11 +48,11 @@ final class UdpRelay implements AutoCloseable {
   }
 
   /// Drops larger packets from now on, in both directions.
-  void narrow(int toBytes) {
+  void limitPacketSize(int toBytes) {
     bytesMax = toBytes;
   }
 
-  void mend(InetSocketAddress newTarget) {
+  void restore(InetSocketAddress newTarget) {
     target = newTarget;
     cut = false;
   }
@@ -68,12 +68,12 @@ final class UdpRelay implements AutoCloseable {
             sender != null;
             sender = front.receive(packet.clear())) {
           client = (InetSocketAddress) sender;
-          pass(back, packet, target);
+          forward(back, packet, target);
         }
         while (back.receive(packet.clear()) != null) {
           packetsBack.incrementAndGet();
           if (client != null) {
-            pass(front, packet, client);
+            forward(front, packet, client);
           }
         }
       }
@@ -82,7 +82,7 @@ final class UdpRelay implements AutoCloseable {
     }
   }
 
-  private void pass(DatagramChannel channel, ByteBuffer packet, InetSocketAddress to)
+  private void forward(DatagramChannel channel, ByteBuffer packet, InetSocketAddress to)
       throws IOException {
     packet.flip();
     if (!cut && packet.remaining() <= bytesMax) {

@@ -48,21 +48,21 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// A certificate authority for one cluster: ECDSA P-384 keys, SHA-384 signatures.
+/// A certificate authority (CA) for one cluster, with ECDSA P-384 keys and SHA-384 signatures.
 ///
-/// Whoever holds its key can join the cluster, so the key belongs on no node.
+/// Anyone with its key can join the cluster, so do not store the key on a node.
 public final class CertificateAuthority {
-  /// How long the authority's own certificate is valid.
+  /// How long the CA's own certificate is valid.
   public static final Duration AUTHORITY_LIFETIME = Duration.ofDays(5 * 365);
 
-  /// How long an issued certificate is valid; never longer than the authority's.
+  /// How long an issued certificate is valid. It never outlives the CA's certificate.
   public static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(365);
 
-  /// Certificates are valid from this long before they are issued, for nodes whose clock is late.
+  /// Certificates are backdated by this much, for nodes whose clock is behind.
   public static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
-  /// Java makes the first keys of this curve in half the time that it takes for secp256r1, and a
-  /// node that checks no certificates has new ones at each start.
+  /// The JDK generates the first key for this curve in half the time that secp256r1 takes, and a
+  /// node without certificates generates one at every start.
   private static final String CURVE = "secp384r1";
 
   private static final String SIGNATURE = "SHA384withECDSA";
@@ -76,12 +76,13 @@ public final class CertificateAuthority {
     this.lifetime = lifetime;
   }
 
-  /// The same, whose certificates are valid for `lifetime` instead of [#CERTIFICATE_LIFETIME].
+  /// Returns the same CA, issuing certificates that are valid for `lifetime` instead of
+  /// [#CERTIFICATE_LIFETIME].
   public CertificateAuthority issuingFor(Duration lifetime) {
     return new CertificateAuthority(credentials, lifetime);
   }
 
-  /// Makes a new self-signed authority, valid from `now`.
+  /// Creates a self-signed CA that is valid from `now`.
   public static CertificateAuthority create(Instant now) {
     KeyPair keys = newKeys();
     X500Name name = commonName("Verdigris Root CA");
@@ -102,12 +103,12 @@ public final class CertificateAuthority {
       return new CertificateAuthority(
           new Credentials(keys.getPrivate(), List.of(certificate)), CERTIFICATE_LIFETIME);
     } catch (CertIOException e) {
-      throw new IllegalStateException("cannot encode our own extensions", e);
+      throw new IllegalStateException("cannot encode the certificate extensions", e);
     }
   }
 
-  /// A certificate that signs itself, for nodes that check none.
-  static Credentials throwAway(Instant now) {
+  /// Creates a self-signed certificate, for nodes that do not verify certificates.
+  static Credentials selfSigned(Instant now) {
     KeyPair keys = newKeys();
     X500Name name = commonName("Verdigris");
     var builder =
@@ -121,29 +122,29 @@ public final class CertificateAuthority {
     return new Credentials(keys.getPrivate(), List.of(sign(builder, keys.getPrivate())));
   }
 
-  /// Reads an authority that this tool or another made.
+  /// Reads a CA that Verdigris or another tool created.
   ///
-  /// @throws TlsException if the files are unreadable, do not belong together, or if the
-  ///     certificate may not sign others
+  /// @throws TlsException if the files are unreadable or do not match, or if the certificate is not
+  ///     a CA certificate
   public static CertificateAuthority load(Path certificateFile, Path keyFile) throws TlsException {
     var credentials = Credentials.load(certificateFile, keyFile);
     if (credentials.certificate().getBasicConstraints() < 0) {
       throw new TlsException(
           Code.NOT_AN_AUTHORITY,
-          "the certificate in " + certificateFile + " is not a certificate authority's");
+          "the certificate in " + certificateFile + " is not a CA certificate");
     }
     return new CertificateAuthority(credentials, CERTIFICATE_LIFETIME);
   }
 
-  /// Key and certificate of the authority itself.
+  /// Returns the CA's own key and certificate.
   public Credentials credentials() {
     return credentials;
   }
 
-  /// Issues a certificate for a node that is dialled at `addresses` or under `dnsNames`.
+  /// Issues a server certificate for a node with the given `addresses` and `dnsNames`.
   ///
-  /// Peers check the address they dial, so `addresses` must hold every address that the node is
-  /// known by. At least one address or name is needed.
+  /// Peers verify the address that they dial, so `addresses` must contain every advertised address
+  /// of the node. At least one address or name is required.
   public Credentials issueServer(List<InetAddress> addresses, List<String> dnsNames, Instant now) {
     if (addresses.isEmpty() && dnsNames.isEmpty()) {
       throw new IllegalArgumentException("a server certificate needs an address or a name");
@@ -155,47 +156,48 @@ public final class CertificateAuthority {
     for (String name : dnsNames) {
       names.add(new GeneralName(GeneralName.dNSName, name));
     }
-    var alternatives = new GeneralNames(names.toArray(new GeneralName[0]));
-    return issue(commonName("Verdigris node"), KeyPurposeId.id_kp_serverAuth, alternatives, now);
+    var alternativeNames = new GeneralNames(names.toArray(new GeneralName[0]));
+    return issue(
+        commonName("Verdigris node"), KeyPurposeId.id_kp_serverAuth, alternativeNames, now);
   }
 
-  /// Issues the certificate that a node shows when it dials others.
+  /// Issues the certificate that a node presents on outbound connections.
   public Credentials issueClient(Instant now) {
     return issueClient("Verdigris client", now);
   }
 
-  /// Issues a certificate with which somebody proves to be `name`.
+  /// Issues a client certificate for the user `name`.
   public Credentials issueClient(String name, Instant now) {
     return issue(commonName(name), KeyPurposeId.id_kp_clientAuth, null, now);
   }
 
-  /// Issues a certificate for the same use and names as another one, with a new key.
-  public Credentials renew(X509Certificate former, Instant now) throws TlsException {
+  /// Issues a certificate with a new key, for the same purpose and names as an existing one.
+  public Credentials renew(X509Certificate previous, Instant now) throws TlsException {
     try {
-      List<String> uses = former.getExtendedKeyUsage();
-      if (uses != null
-          && uses.contains(KeyPurposeId.id_kp_clientAuth.getId())
-          && !uses.contains(KeyPurposeId.id_kp_serverAuth.getId())) {
+      List<String> purposes = previous.getExtendedKeyUsage();
+      if (purposes != null
+          && purposes.contains(KeyPurposeId.id_kp_clientAuth.getId())
+          && !purposes.contains(KeyPurposeId.id_kp_serverAuth.getId())) {
         return issue(
-            X500Name.getInstance(former.getSubjectX500Principal().getEncoded()),
+            X500Name.getInstance(previous.getSubjectX500Principal().getEncoded()),
             KeyPurposeId.id_kp_clientAuth,
             null,
             now);
       }
     } catch (CertificateParsingException e) {
-      throw new TlsException(Code.FORMAT, "the certificate does not say what for: " + e);
+      throw new TlsException(Code.FORMAT, "cannot read the certificate's extended key usage: " + e);
     }
-    CertificateNames names = CertificateNames.of(former);
+    CertificateNames names = CertificateNames.of(previous);
     return issueServer(names.addresses(), names.dnsNames(), now);
   }
 
-  /// Makes the list of all certificates that this authority has revoked.
+  /// Creates the certificate revocation list (CRL) of this CA.
   ///
-  /// @param former the last list, which the new one goes on with; null if there is none
-  /// @param revoked certificates to add, each issued by this authority
-  /// @param now from when on they are revoked
-  /// @throws TlsException if somebody else has signed `former` or one of `revoked`
-  public X509CRL revoke(@Nullable X509CRL former, List<X509Certificate> revoked, Instant now)
+  /// @param previous the previous CRL, whose entries are kept; null if there is none
+  /// @param revoked the certificates to add, each issued by this CA
+  /// @param now the time of revocation
+  /// @throws TlsException if another CA signed `previous` or one of `revoked`
+  public X509CRL revoke(@Nullable X509CRL previous, List<X509Certificate> revoked, Instant now)
       throws TlsException {
     X509Certificate authority = credentials.certificate();
     var builder =
@@ -203,13 +205,13 @@ public final class CertificateAuthority {
             X500Name.getInstance(authority.getSubjectX500Principal().getEncoded()), Date.from(now));
     builder.setNextUpdate(Date.from(now.plus(lifetime)));
     try {
-      if (former != null) {
-        former.verify(authority.getPublicKey());
-        builder.addCRL(new JcaX509CRLHolder(former));
+      if (previous != null) {
+        previous.verify(authority.getPublicKey());
+        builder.addCRL(new JcaX509CRLHolder(previous));
       }
       for (X509Certificate each : revoked) {
         each.verify(authority.getPublicKey());
-        if (former == null || former.getRevokedCertificate(each) == null) {
+        if (previous == null || previous.getRevokedCertificate(each) == null) {
           builder.addCRLEntry(each.getSerialNumber(), Date.from(now), CRLReason.unspecified);
         }
       }
@@ -217,17 +219,19 @@ public final class CertificateAuthority {
     } catch (SignatureException | InvalidKeyException foreign) {
       throw new TlsException(
           Code.MISMATCH,
-          "what is to be revoked, or the list that is to go"
-              + " on, was signed by another authority than "
+          "the certificate to revoke, or the existing revocation list, was not signed by the CA "
               + authority.getSubjectX500Principal(),
           foreign);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot make a revocation list", e);
+      throw new IllegalStateException("cannot create a revocation list", e);
     }
   }
 
   private Credentials issue(
-      X500Name subject, KeyPurposeId purpose, @Nullable GeneralNames alternatives, Instant now) {
+      X500Name subject,
+      KeyPurposeId purpose,
+      @Nullable GeneralNames alternativeNames,
+      Instant now) {
     X509Certificate authority = credentials.certificate();
     KeyPair keys = newKeys();
     var end = now.plus(lifetime);
@@ -249,17 +253,18 @@ public final class CertificateAuthority {
           Extension.authorityKeyIdentifier,
           false,
           new AuthorityKeyIdentifier(identifierOf(authority)));
-      if (alternatives != null) {
-        builder.addExtension(Extension.subjectAlternativeName, false, alternatives);
+      if (alternativeNames != null) {
+        builder.addExtension(Extension.subjectAlternativeName, false, alternativeNames);
       }
     } catch (CertIOException e) {
-      throw new IllegalStateException("cannot encode our own extensions", e);
+      throw new IllegalStateException("cannot encode the certificate extensions", e);
     }
     var chain = List.of(sign(builder, credentials.key()));
     return new Credentials(keys.getPrivate(), chain);
   }
 
-  /// The identifier the authority gives itself, which need not be the hash that we would choose.
+  /// Returns the key identifier in the CA's certificate, which another tool may have computed
+  /// differently.
   private static byte[] identifierOf(X509Certificate authority) {
     byte[] stated = authority.getExtensionValue(Extension.subjectKeyIdentifier.getId());
     if (stated == null) {
@@ -281,22 +286,22 @@ public final class CertificateAuthority {
     try {
       return new JcaX509CertificateConverter().getCertificate(builder.build(signer(key)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot read what we have signed", e);
+      throw new IllegalStateException("cannot parse the newly signed certificate", e);
     }
   }
 
-  /// An authority loaded from elsewhere may hold a key of another kind; the signature follows it.
+  /// An externally created CA may have another key type, so the algorithm depends on the key.
   private static ContentSigner signer(PrivateKey key) {
     String algorithm =
         switch (key.getAlgorithm()) {
           case "RSA" -> "SHA384withRSA";
           case "EC" -> SIGNATURE;
-          default -> "Ed25519"; // no other kind is read from files
+          default -> "Ed25519"; // the only other key type that can be loaded
         };
     try {
       return new JcaContentSignerBuilder(algorithm).build(key);
     } catch (OperatorCreationException e) {
-      throw new IllegalStateException("cannot sign with the authority's key", e);
+      throw new IllegalStateException("cannot sign with the CA's key", e);
     }
   }
 

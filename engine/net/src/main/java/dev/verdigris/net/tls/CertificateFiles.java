@@ -43,12 +43,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and writes certificates and private keys.
 ///
-/// A file may hold PEM or DER, whatever its name. Keys are written as PKCS #8.
+/// A file may contain PEM or DER, regardless of its name. Keys are written as PKCS #8.
 public final class CertificateFiles {
-  /// A certificate or key file larger than this is refused: something else was meant.
+  /// A larger certificate or key file is rejected, because it must be the wrong file.
   static final int FILE_BYTES_MAX = 1 << 20;
 
-  /// What to do when the file to write is there already.
+  /// What to do if the file to write already exists.
   public enum Existing {
     /// Fail with [TlsException.Code#EXISTS] and change nothing.
     REFUSE,
@@ -56,7 +56,7 @@ public final class CertificateFiles {
     REPLACE
   }
 
-  /// What a file holds first.
+  /// The kind of the first object in a file.
   public enum Content {
     CERTIFICATES,
     REVOCATIONS,
@@ -65,7 +65,7 @@ public final class CertificateFiles {
 
   private CertificateFiles() {}
 
-  /// @throws TlsException if the file is unreadable or holds nothing of that
+  /// @throws TlsException if the file is unreadable or contains no certificate, CRL or key
   public static Content contentOf(Path file) throws TlsException {
     byte[] content = read(file, Revocations.LIST_BYTES_MAX);
     for (PemText.Block block : PemText.of(content).blocks()) {
@@ -79,7 +79,7 @@ public final class CertificateFiles {
     }
     if (isDer(content)) {
       for (Content each : Content.values()) {
-        if (holds(file, each)) {
+        if (contains(file, each)) {
           return each;
         }
       }
@@ -88,11 +88,11 @@ public final class CertificateFiles {
         Code.FORMAT,
         "no certificate, revocation list or key in "
             + file
-            + ", which holds "
-            + PemText.of(content).described());
+            + ", which contains "
+            + PemText.of(content).describe());
   }
 
-  private static boolean holds(Path file, Content what) {
+  private static boolean contains(Path file, Content what) {
     try {
       return switch (what) {
         case CERTIFICATES -> !readCertificates(file).isEmpty();
@@ -104,13 +104,13 @@ public final class CertificateFiles {
     }
   }
 
-  /// All certificates of a file in their order; at least one.
+  /// Returns all certificates of a file, in order.
   ///
-  /// @throws TlsException if the file is unreadable or holds none
+  /// @throws TlsException if the file is unreadable or contains no certificate
   public static List<X509Certificate> readCertificates(Path file) throws TlsException {
     byte[] content = read(file, FILE_BYTES_MAX);
     PemText pem = PemText.of(content);
-    List<PemText.Block> blocks = pem.ending("CERTIFICATE");
+    List<PemText.Block> blocks = pem.withTypeSuffix("CERTIFICATE");
     var certificates = new ArrayList<X509Certificate>();
     try {
       var factory = CertificateFactory.getInstance("X.509");
@@ -128,7 +128,7 @@ public final class CertificateFiles {
     }
     if (certificates.isEmpty()) {
       throw new TlsException(
-          Code.FORMAT, "no certificate in " + file + ", which holds " + pem.described());
+          Code.FORMAT, "no certificate in " + file + ", which contains " + pem.describe());
     }
     return List.copyOf(certificates);
   }
@@ -137,10 +137,11 @@ public final class CertificateFiles {
     found.forEach(each -> to.add((X509Certificate) each));
   }
 
-  /// The private key of a file: PKCS #8, or the older `EC`/`RSA PRIVATE KEY` PEM blocks.
+  /// Returns the private key in a file: PKCS #8, or the older `EC PRIVATE KEY` or `RSA PRIVATE KEY`
+  /// PEM block.
   ///
-  /// @param password that opens it; null for none, and not looked at if the key needs none
-  /// @throws TlsException if the file is unreadable or holds no key, or the password is wrong
+  /// @param password the key's password or null; ignored if the key is not encrypted
+  /// @throws TlsException if the file is unreadable or contains no key, or the password is wrong
   public static PrivateKey readKey(Path file, @Nullable String password) throws TlsException {
     Object key = keyIn(file);
     if (isEncrypted(key) && password == null) {
@@ -148,9 +149,8 @@ public final class CertificateFiles {
           Code.FORMAT,
           "the private key in "
               + file
-              + " is encrypted:"
-              + " name a file with its password as key_password-file beside key_file, or save"
-              + " the key without one (openssl pkey -in "
+              + " is encrypted: set key_password-file next to key_file to a file with its password,"
+              + " or remove the password (openssl pkey -in "
               + file
               + " -out NEW_FILE)");
     }
@@ -161,24 +161,24 @@ public final class CertificateFiles {
                 case PrivateKeyInfo plain -> plain;
                 case PEMKeyPair pair -> pair.getPrivateKeyInfo();
                 case PKCS8EncryptedPrivateKeyInfo encrypted ->
-                    EncryptedKeys.open(encrypted, String.valueOf(password));
+                    EncryptedKeys.decrypt(encrypted, String.valueOf(password));
                 case PEMEncryptedKeyPair encrypted ->
-                    EncryptedKeys.open(encrypted, String.valueOf(password));
+                    EncryptedKeys.decrypt(encrypted, String.valueOf(password));
                 default -> throw new IOException("no key");
               });
     } catch (IOException | IllegalArgumentException _) {
-      // The cause may quote the input, and the input is a key: it is left out on purpose.
+      // The cause is omitted on purpose, because it may quote the key.
       throw new TlsException(
           Code.FORMAT,
           isEncrypted(key)
-              ? "the password does not open the private key in " + file
+              ? "the password is wrong for the private key in " + file
               : "cannot read a private key from " + file);
     }
   }
 
-  /// Whether a password is needed for the private key of a file.
+  /// Returns whether the private key in a file needs a password.
   ///
-  /// @throws TlsException if the file is unreadable or holds no key
+  /// @throws TlsException if the file is unreadable or contains no key
   public static boolean isKeyEncrypted(Path file) throws TlsException {
     return isEncrypted(keyIn(file));
   }
@@ -187,7 +187,7 @@ public final class CertificateFiles {
     return key instanceof PKCS8EncryptedPrivateKeyInfo || key instanceof PEMEncryptedKeyPair;
   }
 
-  /// One of the types that BouncyCastle has for keys, encrypted or not.
+  /// Returns one of Bouncy Castle's types for plain or encrypted keys.
   private static Object keyIn(Path file) throws TlsException {
     byte[] content = read(file, FILE_BYTES_MAX);
     PemText pem = PemText.of(content);
@@ -195,20 +195,20 @@ public final class CertificateFiles {
       if (isDer(content)) {
         return derKey(content);
       }
-      List<PemText.Block> keys = pem.ending("PRIVATE KEY");
+      List<PemText.Block> keys = pem.withTypeSuffix("PRIVATE KEY");
       if (!keys.isEmpty()) {
         try (var parser = new PEMParser(new StringReader(keys.getFirst().text()))) {
           return parser.readObject();
         }
       }
-    } catch (IOException | IllegalArgumentException _) { // may quote the key
+    } catch (IOException | IllegalArgumentException _) { // the cause may quote the key
       throw new TlsException(Code.FORMAT, "cannot read a private key from " + file);
     }
     throw new TlsException(
-        Code.FORMAT, "no private key in " + file + ", which holds " + pem.described());
+        Code.FORMAT, "no private key in " + file + ", which contains " + pem.describe());
   }
 
-  /// A key begins with the number of its version, an encrypted one with how it was encrypted.
+  /// A plain key starts with its version number, and an encrypted one with its encryption algorithm.
   private static Object derKey(byte[] content) throws IOException {
     boolean isPlain = ASN1Sequence.getInstance(content).getObjectAt(0) instanceof ASN1Integer;
     return isPlain
@@ -222,7 +222,7 @@ public final class CertificateFiles {
         file, pem(List.of(new PemObject("PRIVATE KEY", key.getEncoded()))), "rw-------", existing);
   }
 
-  /// Writes `chain` as PEM, own certificate first.
+  /// Writes `chain` as PEM, leaf certificate first.
   public static void writeCertificates(Path file, List<X509Certificate> chain, Existing existing)
       throws TlsException {
     var blocks = new ArrayList<PemObject>();
@@ -236,7 +236,7 @@ public final class CertificateFiles {
     write(file, pem(blocks), "rw-r--r--", existing);
   }
 
-  /// Writes a list of revoked certificates as PEM, in the place of the former.
+  /// Writes a CRL as PEM, replacing an existing file.
   public static void writeRevocations(Path file, X509CRL list) throws TlsException {
     try {
       write(
@@ -249,16 +249,17 @@ public final class CertificateFiles {
     }
   }
 
-  /// Fails if one of `files` exists and may not be replaced, so that a pair is written whole.
-  static void refuseExisting(Existing existing, Path... files) throws TlsException {
+  /// Fails if one of `files` exists and may not be replaced, so that a key pair is never written
+  /// partially.
+  static void requireAbsent(Existing existing, Path... files) throws TlsException {
     for (Path file : files) {
       if (existing == Existing.REFUSE && Files.exists(file)) {
-        throw new TlsException(Code.EXISTS, file + " exists already");
+        throw new TlsException(Code.EXISTS, file + " already exists");
       }
     }
   }
 
-  /// Whether it begins as ASN.1 structures do, and text hardly ever.
+  /// Returns whether the content starts like an ASN.1 sequence, which text almost never does.
   static boolean isDer(byte[] content) {
     return content.length > 1
         && content[0] == 0x30
@@ -271,7 +272,10 @@ public final class CertificateFiles {
       if (content.length > bytesMax) {
         throw new TlsException(
             Code.FORMAT,
-            file + " is too large for what it should hold:" + " more than " + bytesMax + " bytes");
+            file
+                + " is too large for a certificate, key or revocation list: the limit is "
+                + bytesMax
+                + " bytes");
       }
       return content;
     } catch (IOException e) {
@@ -279,10 +283,10 @@ public final class CertificateFiles {
     }
   }
 
-  /// The JDK says no more than the file's name where it means these.
+  /// For these failures, the JDK's message contains only the file name.
   private static String reason(IOException failure) {
     return switch (failure) {
-      case NoSuchFileException _ -> "there is no such file or folder";
+      case NoSuchFileException _ -> "no such file or directory";
       case AccessDeniedException _ -> "permission denied";
       default -> String.valueOf(failure.getMessage());
     };
@@ -300,19 +304,21 @@ public final class CertificateFiles {
     return text.toString().getBytes(StandardCharsets.US_ASCII);
   }
 
-  /// Temporary file, fsync, then one step into place: a reader sees the old file or the new one.
+  /// Writes a temporary file, calls fsync and installs it atomically, so a reader sees the old file
+  /// or the new one.
   ///
-  /// Where a file may not be replaced the step is a hard link, which unlike a rename fails when
-  /// the name is taken, however close the race.
+  /// If an existing file must not be replaced, the new one is installed as a hard link. Unlike a
+  /// rename, that fails atomically when the name exists.
   private static void write(Path file, byte[] content, String mode, Existing existing)
       throws TlsException {
     Path target = file.toAbsolutePath();
-    Path folder = target.getParent();
-    if (folder == null) {
+    Path directory = target.getParent();
+    if (directory == null) {
       throw new TlsException(Code.FILE, "not a file: " + file);
     }
     try {
-      Path temporary = Files.createTempFile(folder, ".verdigris", ".tmp", attributes(folder, mode));
+      Path temporary =
+          Files.createTempFile(directory, ".verdigris", ".tmp", attributes(directory, mode));
       try {
         writeAndSync(temporary, content);
         if (existing == Existing.REPLACE) {
@@ -320,19 +326,19 @@ public final class CertificateFiles {
         } else {
           Files.createLink(target, temporary);
         }
-        syncFolder(folder);
+        syncDirectory(directory);
       } finally {
         Files.deleteIfExists(temporary);
       }
     } catch (FileAlreadyExistsException e) {
-      throw new TlsException(Code.EXISTS, file + " exists already", e);
+      throw new TlsException(Code.EXISTS, file + " already exists", e);
     } catch (IOException e) {
       throw new TlsException(Code.FILE, "cannot write " + file + ": " + reason(e), e);
     }
   }
 
-  private static FileAttribute<?>[] attributes(Path folder, String mode) {
-    if (!folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+  private static FileAttribute<?>[] attributes(Path directory, String mode) {
+    if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       return new FileAttribute<?>[0];
     }
     Set<PosixFilePermission> permissions = PosixFilePermissions.fromString(mode);
@@ -349,8 +355,8 @@ public final class CertificateFiles {
     }
   }
 
-  private static void syncFolder(Path folder) throws IOException {
-    try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+  private static void syncDirectory(Path directory) throws IOException {
+    try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }

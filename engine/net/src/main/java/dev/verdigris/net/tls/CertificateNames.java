@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 
-/// Whom a certificate is for: its alternative names (RFC 5280 4.2.1.6).
+/// The subject alternative names of a certificate (RFC 5280 section 4.2.1.6).
 public record CertificateNames(List<InetAddress> addresses, List<String> dnsNames) {
   private static final Integer DNS = 2;
   private static final Integer IP = 7;
@@ -17,19 +17,20 @@ public record CertificateNames(List<InetAddress> addresses, List<String> dnsName
     dnsNames = List.copyOf(dnsNames);
   }
 
-  /// Names that cannot be read are none.
+  /// Returns no names if they cannot be parsed.
   public static CertificateNames of(X509Certificate certificate) {
     try {
       Collection<List<?>> names =
           Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
       return new CertificateNames(
-          texts(names, IP).stream().map(InetAddress::ofLiteral).toList(), texts(names, DNS));
+          namesOfKind(names, IP).stream().map(InetAddress::ofLiteral).toList(),
+          namesOfKind(names, DNS));
     } catch (CertificateParsingException _) {
       return new CertificateNames(List.of(), List.of());
     }
   }
 
-  private static List<String> texts(Collection<List<?>> names, Integer kind) {
+  private static List<String> namesOfKind(Collection<List<?>> names, Integer kind) {
     return names.stream()
         .filter(name -> kind.equals(name.get(0)))
         .map(name -> (String) name.get(1))

@@ -20,16 +20,17 @@ import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// What nodes hold of a certificate: those of peers, and our own before a peer refuses them.
+/// Validates certificates: those of peers, and this node's own before a peer rejects them.
 public final class CertificateValidator {
-  /// RFC 5280 section 4.2.1.6: `iPAddress` among the alternative names.
-  /// How a handshake of TLS 1.3 says that the certificate does not depend on the cipher.
+  /// The authentication type of a TLS 1.3 handshake, in which the certificate does not depend on the
+  /// cipher suite.
   private static final String ANY_CIPHER = "UNKNOWN";
 
   private CertificateValidator() {}
 
-  /// Accepts what chains to one of `authorities` and is not revoked.
-  public static X509ExtendedTrustManager judge(
+  /// Returns a trust manager that accepts certificates that chain to one of `authorities` and are
+  /// not revoked.
+  public static X509ExtendedTrustManager trustManager(
       List<X509Certificate> authorities, Revocations revocations) {
     try {
       var anchors = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -42,7 +43,7 @@ public final class CertificateValidator {
         factory.init(anchors);
       } else {
         var parameters = new PKIXBuilderParameters(anchors, null);
-        parameters.setRevocationEnabled(false); // ours is in its place
+        parameters.setRevocationEnabled(false); // RevocationCheck replaces it
         parameters.addCertPathChecker(new RevocationCheck(revocations, authorities));
         factory.init(new CertPathTrustManagerParameters(parameters));
       }
@@ -52,89 +53,88 @@ public final class CertificateValidator {
     }
   }
 
-  /// Why a certificate was refused.
-  public static String words(CertificateException refused, Instant now) {
-    Throwable reason = reason(refused);
+  /// Describes why a certificate was rejected.
+  public static String describeRejection(CertificateException rejection, Instant now) {
+    Throwable reason = rootCause(rejection);
     return switch (reason) {
       case CertificateExpiredException _ ->
-          "it has expired (" + reason.getMessage() + "), if our clock is right: it says " + now;
+          "it has expired (" + reason.getMessage() + "); this node's clock reads " + now;
       case CertificateNotYetValidException _ ->
-          "it is not valid yet ("
-              + reason.getMessage()
-              + "), if our clock is right: it says "
-              + now;
-      default -> text(reason);
+          "it is not valid yet (" + reason.getMessage() + "); this node's clock reads " + now;
+      default -> describe(reason);
     };
   }
 
-  /// The JDK speaks of trust anchors and targets.
-  private static String text(Throwable reason) {
+  /// Replaces the JDK's wording about trust anchors and targets.
+  private static String describe(Throwable reason) {
     boolean unknown =
         reason instanceof CertPathBuilderException
             || reason instanceof CertPathValidatorException invalid
                 && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR;
     return unknown
-        ? "no authority in gossip.tls.ca_file has signed it, or a certificate"
-            + " between them is missing in its file"
+        ? "it is not signed by a CA in gossip.tls.ca_file, or its file lacks an intermediate"
+            + " certificate"
         : String.valueOf(reason.getMessage());
   }
 
-  /// What peers with the same authorities will have against our own certificates for ever, each
-  /// with the key of the configuration that it concerns. Empty if peers are not checked.
+  /// Returns the reasons, other than validity dates, why peers with the same CAs would reject this
+  /// node's certificates. Each starts with the relevant configuration key. The list is empty if
+  /// peers are not verified.
   ///
-  /// @param dialled where peers reach us
-  public static List<String> ofPeers(TlsIdentity own, InetAddress dialled) {
-    var objections = new ArrayList<String>();
-    if (!own.authenticatesPeers()) {
-      return objections;
+  /// @param advertised the address at which peers reach this node
+  public static List<String> ofPeers(TlsIdentity identity, InetAddress advertised) {
+    var problems = new ArrayList<String>();
+    if (!identity.authenticatesPeers()) {
+      return problems;
     }
-    X509ExtendedTrustManager judge = judge(own.authorities(), own.revocations());
-    note(
-        objections,
+    X509ExtendedTrustManager trustManager =
+        trustManager(identity.authorities(), identity.revocations());
+    addProblem(
+        problems,
         "gossip.tls.cert_file",
-        () -> judge.checkServerTrusted(chain(own.server()), ANY_CIPHER));
-    List<InetAddress> named = CertificateNames.of(own.server().certificate()).addresses();
-    if (!named.contains(dialled)) {
-      objections.add(
-          "gossip.tls.cert_file: peers dial "
-              + dialled.getHostAddress()
-              + ", and it names "
-              + (named.isEmpty()
+        () -> trustManager.checkServerTrusted(chain(identity.server()), ANY_CIPHER));
+    List<InetAddress> addresses = CertificateNames.of(identity.server().certificate()).addresses();
+    if (!addresses.contains(advertised)) {
+      problems.add(
+          "gossip.tls.cert_file: peers connect to "
+              + advertised.getHostAddress()
+              + ", but the certificate contains "
+              + (addresses.isEmpty()
                   ? "no IP address"
                   : "only "
-                      + named.stream()
+                      + addresses.stream()
                           .map(InetAddress::getHostAddress)
                           .collect(Collectors.joining(", "))));
     }
-    Credentials client = own.client();
+    Credentials client = identity.client();
     if (client != null) {
-      note(
-          objections,
+      addProblem(
+          problems,
           "gossip.tls.client.cert_file",
-          () -> judge.checkClientTrusted(chain(client), ANY_CIPHER));
+          () -> trustManager.checkClientTrusted(chain(client), ANY_CIPHER));
     }
-    return objections;
+    return problems;
   }
 
   private interface Check {
     void run() throws CertificateException;
   }
 
-  /// Without what time heals or brings.
-  private static void note(List<String> objections, String key, Check check) {
+  /// Adds the reason for a failed check, unless it is an expired or not yet valid certificate.
+  private static void addProblem(List<String> problems, String key, Check check) {
     try {
       check.run();
-    } catch (CertificateException refused) {
-      Throwable reason = reason(refused);
+    } catch (CertificateException rejection) {
+      Throwable reason = rootCause(rejection);
       if (!(reason instanceof CertificateExpiredException
           || reason instanceof CertificateNotYetValidException)) {
-        objections.add(key + ": " + text(reason));
+        problems.add(key + ": " + describe(reason));
       }
     }
   }
 
-  private static Throwable reason(CertificateException refused) {
-    Throwable reason = refused;
+  private static Throwable rootCause(CertificateException rejection) {
+    Throwable reason = rejection;
     while (reason.getCause() != null) {
       reason = reason.getCause();
     }

@@ -10,15 +10,16 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
 
-/// Opens private keys that a password protects.
+/// Decrypts password-protected private keys.
 final class EncryptedKeys {
   private EncryptedKeys() {}
 
-  /// PKCS #8, `ENCRYPTED PRIVATE KEY`. The JDK has but some of the ways in which OpenSSL
-  /// encrypts them.
+  /// Decrypts a PKCS #8 `ENCRYPTED PRIVATE KEY`. The JDK supports only some of the ciphers that
+  /// OpenSSL uses for these.
   ///
   /// @throws IOException if the password is wrong
-  static PrivateKeyInfo open(PKCS8EncryptedPrivateKeyInfo key, String password) throws IOException {
+  static PrivateKeyInfo decrypt(PKCS8EncryptedPrivateKeyInfo key, String password)
+      throws IOException {
     try {
       return key.decryptPrivateKeyInfo(
           new JcePKCSPBEInputDecryptorProviderBuilder()
@@ -29,11 +30,11 @@ final class EncryptedKeys {
     }
   }
 
-  /// As OpenSSL wrote them before 1.0: `Proc-Type: 4,ENCRYPTED`.
+  /// Decrypts the format of OpenSSL before 1.0: `Proc-Type: 4,ENCRYPTED`.
   ///
   /// @throws IOException if the password is wrong
-  static PrivateKeyInfo open(PEMEncryptedKeyPair key, String password) throws IOException {
-    // It takes the low byte of each character, and OpenSSL took the bytes that were typed.
+  static PrivateKeyInfo decrypt(PEMEncryptedKeyPair key, String password) throws IOException {
+    // Bouncy Castle uses the low byte of each character, while OpenSSL used the typed bytes.
     var bytes = new String(password.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     return key.decryptKeyPair(new BcPEMDecryptorProvider(bytes.toCharArray())).getPrivateKeyInfo();
   }

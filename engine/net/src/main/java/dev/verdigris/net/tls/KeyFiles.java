@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The files of a key pair.
 ///
-/// @param certificate the certificate or a chain
+/// @param certificate the certificate or certificate chain
 /// @param key its private key
-/// @param password that opens the key; null if it has none
+/// @param password the key's password; null if it is not encrypted
 public record KeyFiles(Path certificate, Path key, @Nullable String password) {
-  /// Of a key without a password.
+  /// Creates the pair for a key without a password.
   public KeyFiles(Path certificate, Path key) {
     this(certificate, key, null);
   }

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The blocks of a PEM file as people save it: with the marks and line ends of any editor, indented
-/// as it was in a YAML file, and with other text around them.
+/// The blocks of a PEM file. Parsing tolerates byte-order marks, any line endings, indentation (as
+/// in a YAML file) and other text around the blocks.
 ///
-/// @param blocks in their order
+/// @param blocks in file order
 record PemText(List<Block> blocks) {
   private static final Pattern BLOCK =
       Pattern.compile("(?s)-----BEGIN ([^\n]{1,100})-----\n.*?\n-----END \\1-----");
 
-  /// @param type as it stands after BEGIN
-  /// @param text with its first and last line
+  /// @param type the label after BEGIN
+  /// @param text the block, including its BEGIN and END lines
   record Block(String type, String text) {}
 
   PemText {
@@ -33,20 +33,20 @@ record PemText(List<Block> blocks) {
 
   private static String decoded(byte[] content) {
     int first = content.length < 2 ? 0 : (content[0] & 0xff) << 8 | content[1] & 0xff;
-    return first == 0xfeff || first == 0xfffe // the order of the bytes of UTF-16
+    return first == 0xfeff || first == 0xfffe // a UTF-16 byte-order mark
         ? new String(content, StandardCharsets.UTF_16)
         : new String(content, StandardCharsets.ISO_8859_1);
   }
 
-  /// Those whose type ends so.
-  List<Block> ending(String type) {
+  /// Returns the blocks whose type ends with `type`.
+  List<Block> withTypeSuffix(String type) {
     return blocks.stream().filter(block -> block.type().endsWith(type)).toList();
   }
 
-  /// What is there instead of what was looked for.
-  String described() {
+  /// Describes the file's contents, for an error message.
+  String describe() {
     return blocks.isEmpty()
-        ? "nothing in PEM or DER"
+        ? "no PEM or DER data"
         : blocks.stream().map(Block::type).distinct().collect(Collectors.joining(", "));
   }
 }

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses a path with a certificate that is revoked. The JDK's own check would also refuse those
-/// of whose authority there is no list, or none in time.
+/// Rejects a certificate path that contains a revoked certificate. The JDK's own check would also
+/// reject a certificate whose CA has no CRL, or only an expired one.
 ///
-/// It is cloned for each path.
+/// The JDK clones this checker for each path.
 final class RevocationCheck extends PKIXCertPathChecker {
   private final Revocations revocations;
   private final List<X509Certificate> authorities;
@@ -30,7 +30,7 @@ final class RevocationCheck extends PKIXCertPathChecker {
     issuer = null;
   }
 
-  /// The first is the one below the authority.
+  /// Paths are checked in reverse order, starting with the certificate that the CA issued.
   @Override
   public boolean isForwardCheckingSupported() {
     return false;
@@ -46,7 +46,7 @@ final class RevocationCheck extends PKIXCertPathChecker {
       throws CertPathValidatorException {
     var next = (X509Certificate) certificate;
     Optional<String> revoked =
-        revocations.against(next, issuer == null ? authorities : List.of(issuer));
+        revocations.findRevocation(next, issuer == null ? authorities : List.of(issuer));
     if (revoked.isPresent()) {
       throw new CertPathValidatorException(revoked.get(), null, null, -1, BasicReason.REVOKED);
     }

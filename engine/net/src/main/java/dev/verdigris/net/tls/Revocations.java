@@ -22,23 +22,23 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The certificates that authorities have revoked, as their lists say (RFC 5280 section 5).
+/// The certificate revocation lists (CRLs) of the trusted CAs (RFC 5280 section 5).
 ///
-/// A list whose time is over still counts: whom it names is refused, and whoever is not on it is
-/// let in. Else one that is late on all hosts would part the whole cluster. That it is late is
-/// said instead.
+/// An expired CRL still applies: certificates on it are rejected and all others are accepted.
+/// Otherwise one CRL that expired on all hosts would partition the whole cluster. The node reports
+/// the expiry instead.
 public record Revocations(List<RevocationList> lists) {
   public static final Revocations NONE = new Revocations(List.of());
 
-  /// A list larger than this is refused. 32 MiB name a million certificates.
+  /// A larger CRL is rejected. 32 MiB is enough for a million certificates.
   static final int LIST_BYTES_MAX = 32 << 20;
 
-  /// Of a list that says only what has changed since another.
+  /// The OID of the extension that marks a delta CRL.
   private static final String DELTA = "2.5.29.27";
 
-  /// @param file where it stands
+  /// @param file the file that contains the CRL
   public record RevocationList(Path file, X509CRL content) {
-    /// Until when the authority wanted to make another one; null if it does not say.
+    /// Returns the CRL's `nextUpdate` time, or null if it has none.
     public @Nullable Instant renewal() {
       Date next = content.getNextUpdate();
       return next == null ? null : next.toInstant();
@@ -63,9 +63,9 @@ public record Revocations(List<RevocationList> lists) {
     lists = List.copyOf(lists);
   }
 
-  /// Reads files of which each holds one list or more, PEM or DER.
+  /// Reads files that each contain one or more CRLs, as PEM or DER.
   ///
-  /// @throws TlsException if a file is unreadable or holds none, or one that is not whole
+  /// @throws TlsException if a file is unreadable, contains no CRL, or contains a delta CRL
   public static Revocations load(List<Path> files) throws TlsException {
     var lists = new ArrayList<RevocationList>();
     for (Path file : files) {
@@ -75,9 +75,7 @@ public record Revocations(List<RevocationList> lists) {
         if (critical != null && critical.contains(DELTA)) {
           throw new TlsException(
               Code.FORMAT,
-              "the revocation list in "
-                  + file
-                  + " holds changes only (a delta CRL): name the whole list");
+              "the revocation list in " + file + " is a delta CRL; specify the complete list");
         }
         lists.add(new RevocationList(file, content));
       }
@@ -94,7 +92,7 @@ public record Revocations(List<RevocationList> lists) {
       if (CertificateFiles.isDer(content)) {
         lists.addAll(factory.generateCRLs(new ByteArrayInputStream(content)));
       }
-      for (PemText.Block block : pem.ending("CRL")) {
+      for (PemText.Block block : pem.withTypeSuffix("CRL")) {
         lists.addAll(
             factory.generateCRLs(
                 new ByteArrayInputStream(block.text().getBytes(StandardCharsets.US_ASCII))));
@@ -104,19 +102,19 @@ public record Revocations(List<RevocationList> lists) {
     }
     if (lists.isEmpty()) {
       throw new TlsException(
-          Code.FORMAT, "no revocation list in " + file + ", which holds " + pem.described());
+          Code.FORMAT, "no revocation list in " + file + ", which contains " + pem.describe());
     }
     return lists;
   }
 
-  /// The authorities in a file that no other of them has revoked.
+  /// Returns the CAs in a file, except those that another of them has revoked.
   ///
-  /// @throws TlsException if the file is unreadable or none is left, or a list names an authority
-  ///     that has not signed it
+  /// @throws TlsException if the file is unreadable, all CAs are revoked, or a CRL is not signed by
+  ///     its stated issuer
   public List<X509Certificate> authorities(Path file) throws TlsException {
     List<X509Certificate> authorities = CertificateFiles.readCertificates(file);
     for (RevocationList list : lists) {
-      List<X509Certificate> named =
+      List<X509Certificate> matchingIssuers =
           authorities.stream()
               .filter(
                   authority ->
@@ -124,12 +122,12 @@ public record Revocations(List<RevocationList> lists) {
                           .getSubjectX500Principal()
                           .equals(list.content().getIssuerX500Principal()))
               .toList();
-      if (!named.isEmpty() && named.stream().noneMatch(list::isSignedBy)) {
+      if (!matchingIssuers.isEmpty() && matchingIssuers.stream().noneMatch(list::isSignedBy)) {
         throw new TlsException(
             Code.MISMATCH,
             "the revocation list in "
                 + list.file()
-                + " is not signed by the authority that it names, "
+                + " is not signed by its stated issuer, "
                 + list.content().getIssuerX500Principal()
                 + " in "
                 + file);
@@ -137,18 +135,18 @@ public record Revocations(List<RevocationList> lists) {
     }
     List<X509Certificate> valid =
         authorities.stream()
-            .filter(authority -> against(authority, authorities).isEmpty())
+            .filter(authority -> findRevocation(authority, authorities).isEmpty())
             .toList();
     if (valid.isEmpty()) {
-      throw new TlsException(Code.CONFIGURATION, "all authorities in " + file + " are revoked");
+      throw new TlsException(Code.CONFIGURATION, "all CAs in " + file + " are revoked");
     }
     return valid;
   }
 
-  /// What says that a certificate is revoked, for people; empty if nothing does.
+  /// Returns a description of the certificate's revocation, or empty if it is not revoked.
   ///
-  /// @param issuers who may have signed it and the list
-  Optional<String> against(X509Certificate certificate, List<X509Certificate> issuers) {
+  /// @param issuers the CAs that may have signed the certificate and the CRL
+  Optional<String> findRevocation(X509Certificate certificate, List<X509Certificate> issuers) {
     for (RevocationList list : lists) {
       X509CRLEntry entry = list.content().getRevokedCertificate(certificate);
       if (entry != null && issuers.stream().anyMatch(list::isSignedBy)) {
@@ -164,7 +162,7 @@ public record Revocations(List<RevocationList> lists) {
                             .toLowerCase(Locale.ROOT)
                             .replace('_', ' ')
                         + ")")
-                + ", says "
+                + ", according to "
                 + list.file()
                 + " serial="
                 + certificate.getSerialNumber().toString(16));

@@ -1,26 +1,26 @@
 package dev.verdigris.net.tls;
 
-/// A certificate or key that cannot be used, or a combination of them that makes no sense.
+/// Thrown for a certificate or key that cannot be used, or for an invalid combination of them.
 ///
-/// The message names the file where there is one and never shows key material.
+/// The message includes the file name if there is one, and never includes key material.
 public final class TlsException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /// What is wrong, for callers that map errors to exit codes.
+  /// The kind of error, for callers that map errors to exit codes.
   public enum Code {
     /// The file cannot be read or written.
     FILE,
-    /// The file holds no certificate or key in a form we know.
+    /// The file contains no certificate or key in a supported format.
     FORMAT,
-    /// The key is of a kind that nodes do not speak.
-    KIND,
-    /// The key does not belong to the certificate.
+    /// The key type is not supported.
+    KEY_TYPE,
+    /// The key does not match the certificate.
     MISMATCH,
-    /// The settings contradict each other, or a needed one is missing.
+    /// The settings contradict each other, or a required one is missing.
     CONFIGURATION,
-    /// The target file is there already and overwriting was not asked for.
+    /// The target file already exists and overwriting was not requested.
     EXISTS,
-    /// The certificate may not sign others.
+    /// The certificate is not a CA certificate.
     NOT_AN_AUTHORITY
   }
 
@@ -36,7 +36,6 @@ public final class TlsException extends Exception {
     this.code = code;
   }
 
-  /// What is wrong.
   public Code code() {
     return code;
   }

@@ -6,13 +6,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The files that `[gossip.tls]` names.
+/// The files that `[gossip.tls]` specifies.
 ///
-/// @param server what whoever dials us sees
-/// @param authority the `ca_file`; null needs `insecure`
-/// @param revocations lists of certificates that the authorities have revoked
-/// @param insecure accept any peer; ignored when there is an `authority`
-/// @param client turns mutual TLS on in both directions; needs an `authority`
+/// @param server the key pair presented on inbound connections
+/// @param authority the `ca_file`; if null, `insecure` must be set
+/// @param revocations the CAs' certificate revocation lists
+/// @param insecure whether to accept any peer; ignored if there is an `authority`
+/// @param client the key pair presented on outbound connections, which enables mutual TLS; requires
+///     an `authority`
 public record TlsFiles(
     KeyFiles server,
     @Nullable Path authority,
@@ -23,7 +24,7 @@ public record TlsFiles(
     revocations = List.copyOf(revocations);
   }
 
-  /// Each of them.
+  /// Returns all of the files.
   public List<Path> all() {
     Stream<KeyFiles> pairs = Stream.of(server, client).filter(Objects::nonNull);
     return Stream.of(

@@ -8,13 +8,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a node shows its peers and what it expects of them.
+/// The certificates that a node presents to its peers, and the CAs that it trusts.
 ///
-/// @param server shown to whoever dials us
-/// @param authorities peers' certificates must chain to one of these; empty means that any
-///     certificate is accepted: traffic is encrypted, but peers are not authenticated
-/// @param revocations certificates that are refused though an authority has signed them
-/// @param client shown to whom we dial; if present, whoever dials us must show one as well
+/// @param server presented on inbound connections
+/// @param authorities the certificates of peers must chain to one of these CAs. If the list is
+///     empty, any certificate is accepted: traffic is encrypted, but peers are not authenticated
+/// @param revocations certificates that are rejected although a trusted CA signed them
+/// @param client presented on outbound connections; if set, inbound connections must present a
+///     certificate too
 public record TlsIdentity(
     Credentials server,
     List<X509Certificate> authorities,
@@ -23,11 +24,11 @@ public record TlsIdentity(
   public TlsIdentity {
     authorities = List.copyOf(authorities);
     if (client != null && authorities.isEmpty()) {
-      throw new IllegalArgumentException("client certificates need an authority to check them");
+      throw new IllegalArgumentException("client certificates require a CA to verify them");
     }
   }
 
-  /// One of whose authorities no list of revoked certificates is known.
+  /// Creates an identity without revocation lists.
   public TlsIdentity(
       Credentials server, List<X509Certificate> authorities, @Nullable Credentials client) {
     this(server, authorities, Revocations.NONE, client);
@@ -41,7 +42,7 @@ public record TlsIdentity(
     if (authority == null && !files.insecure()) {
       throw new TlsException(
           Code.CONFIGURATION,
-          "gossip.tls.ca_file is missing: name one, " + "or accept any peer with insecure = true");
+          "gossip.tls.ca_file is missing: set it, or accept any peer with insecure = true");
     }
     if (authority == null && files.client() != null) {
       throw new TlsException(
@@ -56,15 +57,15 @@ public record TlsIdentity(
         files.client() == null ? null : Credentials.load(files.client()));
   }
 
-  /// A key pair that lives as long as this process, for `gossip.plaintext = true`.
+  /// Returns an identity with an ephemeral key pair, for `gossip.plaintext = true`.
   ///
-  /// Traffic stays encrypted, against a listener but not against an impostor.
+  /// Traffic is still encrypted, which protects against eavesdropping but not impersonation.
   public static TlsIdentity throwAway() {
-    return new TlsIdentity(CertificateAuthority.throwAway(Instant.now()), List.of(), null);
+    return new TlsIdentity(CertificateAuthority.selfSigned(Instant.now()), List.of(), null);
   }
 
-  /// All that peers look at and that expires one day, each once: our own certificates and the
-  /// authorities'.
+  /// Returns, without duplicates, all certificates whose expiry matters to peers: this node's and
+  /// the CAs'.
   public List<X509Certificate> certificates() {
     var all = new LinkedHashSet<>(List.of(server.certificate()));
     if (client != null) {
@@ -74,12 +75,13 @@ public record TlsIdentity(
     return List.copyOf(all);
   }
 
-  /// Whether the peers we dial must prove who they are. If not, say so once in the log.
+  /// Returns whether servers are authenticated on outbound connections. If not, the caller should
+  /// log that once.
   public boolean authenticatesPeers() {
     return !authorities.isEmpty();
   }
 
-  /// Whether peers that dial us must show a certificate.
+  /// Returns whether inbound connections must present a certificate.
   public boolean requiresClientCertificates() {
     return client != null;
   }

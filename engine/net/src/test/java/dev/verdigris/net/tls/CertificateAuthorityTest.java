@@ -25,10 +25,10 @@ class CertificateAuthorityTest {
   private final Instant now = Instant.now();
   private final CertificateAuthority authority = CertificateAuthority.create(now);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
-  void theAuthorityMaySignAndNothingElse() {
+  void caCertificateAllowsOnlySigning() {
     var certificate = authority.credentials().certificate();
     assertThat(certificate.getSubjectX500Principal().getName()).isEqualTo("CN=Verdigris Root CA");
     assertThat(certificate.getBasicConstraints()).isEqualTo(Integer.MAX_VALUE);
@@ -44,7 +44,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void aServerCertificateCoversItsAddressesAndNames() throws Exception {
+  void serverCertificateContainsItsAddressesAndNames() throws Exception {
     var addresses =
         List.of(InetAddress.getByName("192.0.2.7"), InetAddress.getByName("2001:db8::7"));
     var server = authority.issueServer(addresses, List.of("db.example"), now).certificate();
@@ -65,7 +65,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void aStrictVerifierOfAnotherMakeAcceptsWhatWasIssued() throws Exception {
+  void opensslAcceptsIssuedCertificatesInStrictMode() throws Exception {
     Assumptions.assumeThat(hasOpenssl()).isTrue();
     var loopback = List.of(InetAddress.getLoopbackAddress());
     save(authority.credentials(), "ca");
@@ -97,7 +97,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void keysAndChainsMadeElsewhereAreRead() throws Exception {
+  void readsKeysAndChainsCreatedByOpenssl() throws Exception {
     Assumptions.assumeThat(hasOpenssl()).isTrue();
     openssl("ecparam", "-name", "secp384r1", "-genkey", "-out", path("sec1.key"));
     openssl("pkcs8", "-topk8", "-nocrypt", "-in", path("sec1.key"), "-out", path("pkcs8.key"));
@@ -125,14 +125,14 @@ class CertificateAuthorityTest {
         "-out",
         path("cert.pem"));
     openssl("x509", "-in", path("cert.pem"), "-outform", "DER", "-out", path("cert.der"));
-    var chain = Files.readString(folder.resolve("cert.pem"));
+    var chain = Files.readString(directory.resolve("cert.pem"));
     save(authority.credentials(), "ca");
     Files.writeString(
-        folder.resolve("chain.pem"), chain + Files.readString(folder.resolve("ca.pem")));
+        directory.resolve("chain.pem"), chain + Files.readString(directory.resolve("ca.pem")));
 
     for (String key : List.of("sec1.key", "pkcs8.key", "key.der")) {
       for (String certificate : List.of("cert.pem", "cert.der", "chain.pem")) {
-        var loaded = Credentials.load(folder.resolve(certificate), folder.resolve(key));
+        var loaded = Credentials.load(directory.resolve(certificate), directory.resolve(key));
         assertThat(loaded.certificate().getSubjectX500Principal().getName())
             .as("%s with %s", certificate, key)
             .isEqualTo("CN=other");
@@ -142,44 +142,46 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void whatIsSavedIsLoadedAgainAndTheKeyIsPrivate() throws Exception {
+  void savedCaLoadsAgainAndItsKeyFileIsPrivate() throws Exception {
     save(authority.credentials(), "ca");
-    var loaded = CertificateAuthority.load(folder.resolve("ca.pem"), folder.resolve("ca.key"));
+    var loaded =
+        CertificateAuthority.load(directory.resolve("ca.pem"), directory.resolve("ca.key"));
     assertThat(loaded.credentials()).isEqualTo(authority.credentials());
     assertThat(
-            PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("ca.key"))))
+            PosixFilePermissions.toString(
+                Files.getPosixFilePermissions(directory.resolve("ca.key"))))
         .isEqualTo("rw-------");
-    try (var files = Files.list(folder)) {
+    try (var files = Files.list(directory)) {
       assertThat(files.map(file -> String.valueOf(file.getFileName())))
           .containsExactlyInAnyOrder("ca.pem", "ca.key");
     }
   }
 
   @Test
-  void anExistingFileIsReplacedOnlyWhenAskedFor() throws Exception {
+  void replacesExistingFileOnlyOnRequest() throws Exception {
     save(authority.credentials(), "ca");
-    byte[] before = Files.readAllBytes(folder.resolve("ca.key"));
-    Files.delete(folder.resolve("ca.pem"));
+    byte[] before = Files.readAllBytes(directory.resolve("ca.key"));
+    Files.delete(directory.resolve("ca.pem"));
     var other = CertificateAuthority.create(now).credentials();
     assertCode(Code.EXISTS, () -> save(other, "ca"));
-    assertThat(folder.resolve("ca.key")).hasBinaryContent(before);
-    assertThat(folder.resolve("ca.pem")).doesNotExist();
+    assertThat(directory.resolve("ca.key")).hasBinaryContent(before);
+    assertThat(directory.resolve("ca.pem")).doesNotExist();
 
-    other.save(folder.resolve("ca.pem"), folder.resolve("ca.key"), Existing.REPLACE);
-    assertThat(Credentials.load(folder.resolve("ca.pem"), folder.resolve("ca.key")))
+    other.save(directory.resolve("ca.pem"), directory.resolve("ca.key"), Existing.REPLACE);
+    assertThat(Credentials.load(directory.resolve("ca.pem"), directory.resolve("ca.key")))
         .isEqualTo(other);
   }
 
   @Test
-  void whatCannotBeUsedIsSaidByCode() throws Exception {
+  void reportsEachKindOfErrorWithItsCode() throws Exception {
     save(authority.credentials(), "ca");
     save(authority.issueClient(now), "client");
-    Path junk = Files.writeString(folder.resolve("junk.pem"), "not a certificate");
-    Path missing = folder.resolve("missing.pem");
-    Path ca = folder.resolve("ca.pem");
-    Path caKey = folder.resolve("ca.key");
-    Path client = folder.resolve("client.pem");
-    Path clientKey = folder.resolve("client.key");
+    Path junk = Files.writeString(directory.resolve("junk.pem"), "not a certificate");
+    Path missing = directory.resolve("missing.pem");
+    Path ca = directory.resolve("ca.pem");
+    Path caKey = directory.resolve("ca.key");
+    Path client = directory.resolve("client.pem");
+    Path clientKey = directory.resolve("client.key");
 
     assertCode(Code.FILE, () -> Credentials.load(missing, caKey));
     assertCode(Code.FORMAT, () -> Credentials.load(junk, caKey));
@@ -210,11 +212,12 @@ class CertificateAuthorityTest {
   }
 
   private void save(Credentials credentials, String name) throws TlsException {
-    credentials.save(folder.resolve(name + ".pem"), folder.resolve(name + ".key"), Existing.REFUSE);
+    credentials.save(
+        directory.resolve(name + ".pem"), directory.resolve(name + ".key"), Existing.REFUSE);
   }
 
   private String path(String name) {
-    return folder.resolve(name).toString();
+    return directory.resolve(name).toString();
   }
 
   private static boolean hasOpenssl() {

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// One key, as `openssl pkcs8 -topk8` and `openssl ec` of OpenSSL 3.0 encrypt it.
+/// Tests one key in each encrypted form that `openssl pkcs8 -topk8` and `openssl ec` of OpenSSL 3.0
+/// write.
 class EncryptedKeysTest {
   private static final String PASSWORD = "p\u00e455 w\u00f6rd";
 
@@ -32,20 +33,20 @@ class EncryptedKeysTest {
         "old-aes256.pem",
         "old-des3.pem"
       })
-  void aPasswordOpensAKeyHoweverItIsEncrypted(String name) throws Exception {
+  void decryptsEverySupportedFormat(String name) throws Exception {
     assertThat(secret(file(name), PASSWORD)).isEqualTo(secret(file("plain.pem"), null));
   }
 
-  /// Without what some files add to it, as the public key.
+  /// Returns only the private scalar, because some files also contain the public key.
   private static BigInteger secret(Path file, @Nullable String password) throws TlsException {
     return ((ECPrivateKey) CertificateFiles.readKey(file, password)).getS();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"pkcs8-aes256.pem", "pkcs8-aes256.der", "old-aes256.pem"})
-  void aWrongPasswordAndNoneAreToldApart(String name) throws Exception {
+  void distinguishesWrongPasswordFromMissingOne(String name) throws Exception {
     assertThatThrownBy(() -> CertificateFiles.readKey(file(name), "other"))
-        .hasMessageContaining("the password does not open the private key in " + file(name))
+        .hasMessageContaining("the password is wrong for the private key in " + file(name))
         .hasNoCause();
     assertThatThrownBy(() -> CertificateFiles.readKey(file(name), null))
         .hasMessageContaining("is encrypted")

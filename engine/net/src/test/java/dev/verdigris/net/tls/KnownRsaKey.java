@@ -7,7 +7,7 @@ import java.security.KeyPair;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
 
-/// An RSA key of 2,048 bits for tests: to find the primes of a new one takes seconds, often many.
+/// A fixed 2,048-bit RSA key for tests, because generating one often takes several seconds.
 public final class KnownRsaKey {
   private static final BigInteger P =
       new BigInteger(

@@ -32,97 +32,106 @@ class RevocationsTest {
   private final X509Certificate root = authority.credentials().certificate();
   private final Credentials stolen = authority.issueClient("stolen", now);
   private final Credentials good = authority.issueClient("good", now);
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path file(String name, X509CRL list) throws Exception {
-    Path file = folder.resolve(name);
+    Path file = directory.resolve(name);
     CertificateFiles.writeRevocations(file, list);
     return file;
   }
 
-  private static void judge(
+  private static void validate(
       List<X509Certificate> authorities, Revocations revocations, List<X509Certificate> chain)
       throws CertificateException {
-    X509ExtendedTrustManager judge = CertificateValidator.judge(authorities, revocations);
-    judge.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+    X509ExtendedTrustManager trustManager =
+        CertificateValidator.trustManager(authorities, revocations);
+    trustManager.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
   }
 
-  private void assertRefused(
+  private void assertRevoked(
       List<X509Certificate> authorities, Revocations revocations, List<X509Certificate> chain) {
-    assertThatThrownBy(() -> judge(authorities, revocations, chain))
+    assertThatThrownBy(() -> validate(authorities, revocations, chain))
         .isInstanceOfSatisfying(
             CertificateException.class,
-            refused ->
-                assertThat(CertificateValidator.words(refused, now)).contains("it was revoked at"));
+            rejection ->
+                assertThat(CertificateValidator.describeRejection(rejection, now))
+                    .contains("it was revoked at"));
   }
 
   @Test
-  void whoIsOnAListIsRefusedAndWhoIsNotIsLetIn() throws Exception {
+  void rejectsOnlyCertificatesOnTheCrl() throws Exception {
     X509CRL list = authority.revoke(null, stolen.chain(), now);
     for (Path file :
         List.of(
-            file("list.pem", list), Files.write(folder.resolve("list.der"), list.getEncoded()))) {
+            file("list.pem", list),
+            Files.write(directory.resolve("list.der"), list.getEncoded()))) {
       var revocations = Revocations.load(List.of(file));
-      assertRefused(List.of(root), revocations, stolen.chain());
-      judge(List.of(root), revocations, good.chain());
+      assertRevoked(List.of(root), revocations, stolen.chain());
+      validate(List.of(root), revocations, good.chain());
     }
   }
 
   @Test
-  void aListThatIsLateStillCountsAndRefusesNobodyElse() throws Exception {
+  void expiredCrlStillAppliesAndRejectsNoOtherCertificate() throws Exception {
     X509CRL list =
         authority
             .issuingFor(Duration.ofDays(1))
             .revoke(null, stolen.chain(), now.minus(Duration.ofDays(9)));
     var revocations = Revocations.load(List.of(file("list.pem", list)));
     assertThat(revocations.lists().getFirst().isLate(now)).isTrue();
-    assertRefused(List.of(root), revocations, stolen.chain());
-    judge(List.of(root), revocations, good.chain());
+    assertRevoked(List.of(root), revocations, stolen.chain());
+    validate(List.of(root), revocations, good.chain());
   }
 
   @Test
-  void aListGoesOnWithWhatAnotherHasRevoked() throws Exception {
+  void newCrlKeepsEntriesOfThePreviousOne() throws Exception {
     X509CRL first = authority.revoke(null, stolen.chain(), now);
     X509CRL second = authority.revoke(first, good.chain(), now);
     var revocations = Revocations.load(List.of(file("list.pem", second)));
-    assertRefused(List.of(root), revocations, stolen.chain());
-    assertRefused(List.of(root), revocations, good.chain());
+    assertRevoked(List.of(root), revocations, stolen.chain());
+    assertRevoked(List.of(root), revocations, good.chain());
     assertThatThrownBy(() -> CertificateAuthority.create(now).revoke(null, good.chain(), now))
-        .hasMessageContaining("another authority");
+        .hasMessageContaining("was not signed by the CA");
   }
 
   @Test
-  void aListThatItsAuthorityHasNotSignedIsNotTaken() throws Exception {
-    CertificateAuthority impostor = CertificateAuthority.create(now); // of the same name
+  void rejectsCrlNotSignedByItsIssuer() throws Exception {
+    CertificateAuthority impostor = CertificateAuthority.create(now); // with the same subject name
     Path list = file("list.pem", impostor.revoke(null, impostor.issueClient(now).chain(), now));
     assertThatThrownBy(
             () -> Revocations.load(List.of(list)).authorities(authorityFile(List.of(root))))
-        .hasMessageContaining("is not signed by the authority that it names");
+        .hasMessageContaining("is not signed by its stated issuer");
   }
 
   @Test
-  void anAuthorityBetweenHasAListOfItsOwnAndCanBeRevokedItself() throws Exception {
-    CertificateAuthority between = between();
-    X509Certificate itself = between.credentials().certificate();
-    List<X509Certificate> chain = List.of(between.issueClient(now).certificate(), itself);
-    judge(
+  void intermediateCaHasItsOwnCrlAndCanBeRevoked() throws Exception {
+    CertificateAuthority intermediate = intermediate();
+    X509Certificate intermediateCertificate = intermediate.credentials().certificate();
+    List<X509Certificate> chain =
+        List.of(intermediate.issueClient(now).certificate(), intermediateCertificate);
+    validate(
         List.of(root),
         Revocations.load(List.of(file("list.pem", authority.revoke(null, stolen.chain(), now)))),
         chain);
 
-    var ofLeaf =
-        Revocations.load(List.of(file("list.pem", between.revoke(null, chain.subList(0, 1), now))));
-    assertRefused(List.of(root), ofLeaf, chain);
-    assertRefused(List.of(root, itself), ofLeaf, chain);
+    var leafRevoked =
+        Revocations.load(
+            List.of(file("list.pem", intermediate.revoke(null, chain.subList(0, 1), now))));
+    assertRevoked(List.of(root), leafRevoked, chain);
+    assertRevoked(List.of(root, intermediateCertificate), leafRevoked, chain);
 
-    var ofBetween =
-        Revocations.load(List.of(file("list.pem", authority.revoke(null, List.of(itself), now))));
-    assertRefused(List.of(root), ofBetween, chain);
-    assertThat(ofBetween.authorities(authorityFile(List.of(itself, root)))).containsExactly(root);
+    var intermediateRevoked =
+        Revocations.load(
+            List.of(
+                file("list.pem", authority.revoke(null, List.of(intermediateCertificate), now))));
+    assertRevoked(List.of(root), intermediateRevoked, chain);
+    assertThat(
+            intermediateRevoked.authorities(authorityFile(List.of(intermediateCertificate, root))))
+        .containsExactly(root);
   }
 
-  /// An authority whose certificate the other has signed.
-  private CertificateAuthority between() throws Exception {
+  /// Creates an intermediate CA that the root CA has signed.
+  private CertificateAuthority intermediate() throws Exception {
     KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     var builder =
         new JcaX509v3CertificateBuilder(
@@ -140,12 +149,12 @@ class RevocationsTest {
                     new JcaContentSignerBuilder("SHA384withECDSA")
                         .build(authority.credentials().key())));
     new Credentials(keys.getPrivate(), List.of(certificate))
-        .save(folder.resolve("b.pem"), folder.resolve("b.key"), Existing.REFUSE);
-    return CertificateAuthority.load(folder.resolve("b.pem"), folder.resolve("b.key"));
+        .save(directory.resolve("b.pem"), directory.resolve("b.key"), Existing.REFUSE);
+    return CertificateAuthority.load(directory.resolve("b.pem"), directory.resolve("b.key"));
   }
 
   private Path authorityFile(List<X509Certificate> authorities) throws Exception {
-    Path file = folder.resolve("ca.pem");
+    Path file = directory.resolve("ca.pem");
     CertificateFiles.writeCertificates(file, authorities, Existing.REPLACE);
     return file;
   }

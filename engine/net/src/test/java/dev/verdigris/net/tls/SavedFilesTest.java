@@ -31,21 +31,21 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Certificates and keys as people have them.
+/// Tests certificate and key files in the forms that editors and other tools save them.
 class SavedFilesTest {
   private final Instant now = Instant.now();
   private final CertificateAuthority authority = CertificateAuthority.create(now);
-  private final Credentials own =
+  private final Credentials credentials =
       authority.issueServer(List.of(InetAddress.getLoopbackAddress()), List.of(), now);
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path certificate = Path.of("");
   private Path key = Path.of("");
 
   @BeforeEach
   void save() throws Exception {
-    certificate = folder.resolve("cert.pem");
-    key = folder.resolve("key.pem");
-    own.save(certificate, key, Existing.REFUSE);
+    certificate = directory.resolve("cert.pem");
+    key = directory.resolve("key.pem");
+    credentials.save(certificate, key, Existing.REFUSE);
   }
 
   private void rewrite(Charset charset, UnaryOperator<String> change) throws Exception {
@@ -55,47 +55,48 @@ class SavedFilesTest {
   }
 
   @Test
-  void filesOfOtherEditorsAndSystemsAreReadAsCleanOnes() throws Exception {
+  void toleratesLineEndingsEncodingsAndIndentation() throws Exception {
     rewrite(
         StandardCharsets.US_ASCII,
         pem ->
             "Bag Attributes\r\n    friendlyName: n\r\n\r\n" + pem.replace("\n", "\r\n") + "\r\n");
-    assertThat(Credentials.load(certificate, key)).isEqualTo(own);
+    assertThat(Credentials.load(certificate, key)).isEqualTo(credentials);
     rewrite(StandardCharsets.UTF_8, pem -> "\ufeff" + pem.replace("-----BEGIN", "  -----BEGIN"));
-    assertThat(Credentials.load(certificate, key)).isEqualTo(own);
+    assertThat(Credentials.load(certificate, key)).isEqualTo(credentials);
     rewrite(StandardCharsets.UTF_16, pem -> pem.replace("\ufeff", "").strip());
-    assertThat(Credentials.load(certificate, key)).isEqualTo(own);
+    assertThat(Credentials.load(certificate, key)).isEqualTo(credentials);
   }
 
   @Test
-  void derIsKnownByItsContentAndNotByItsName() throws Exception {
-    Files.write(certificate, own.certificate().getEncoded());
-    Files.write(key, own.key().getEncoded());
-    assertThat(Credentials.load(certificate, key)).isEqualTo(own);
+  void detectsDerByContent() throws Exception {
+    Files.write(certificate, credentials.certificate().getEncoded());
+    Files.write(key, credentials.key().getEncoded());
+    assertThat(Credentials.load(certificate, key)).isEqualTo(credentials);
   }
 
   @Test
-  void theOwnCertificateMayStandAnywhereInTheChain() throws Exception {
+  void findsLeafCertificateAnywhereInTheChain() throws Exception {
     var root = authority.credentials().certificate();
     CertificateFiles.writeCertificates(
-        certificate, List.of(root, own.certificate()), Existing.REPLACE);
-    assertThat(Credentials.load(certificate, key).chain()).containsExactly(own.certificate(), root);
+        certificate, List.of(root, credentials.certificate()), Existing.REPLACE);
+    assertThat(Credentials.load(certificate, key).chain())
+        .containsExactly(credentials.certificate(), root);
   }
 
   @Test
-  void aKeyInTheOlderFormOfRsaIsRead() throws Exception {
-    PrivateKey made = KnownRsaKey.pair().getPrivate();
+  void readsPkcs1RsaKey() throws Exception {
+    PrivateKey original = KnownRsaKey.pair().getPrivate();
     var text = new StringWriter();
     try (var writer = new JcaPEMWriter(text)) {
-      writer.writeObject(made);
+      writer.writeObject(original);
     }
     assertThat(text.toString()).startsWith("-----BEGIN RSA PRIVATE KEY");
     Files.writeString(key, text.toString());
-    assertThat(CertificateFiles.readKey(key, null)).isEqualTo(made);
+    assertThat(CertificateFiles.readKey(key, null)).isEqualTo(original);
   }
 
   @Test
-  void anAuthorityMadeElsewhereIssuesWithItsOwnKindOfKey() throws Exception {
+  void externalCaSignsWithItsOwnKeyType() throws Exception {
     KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     var name = new X500Name("CN=elsewhere");
     var builder =
@@ -119,9 +120,9 @@ class SavedFilesTest {
   }
 
   @Test
-  void whatIsInAFileInsteadIsSaid() throws Exception {
+  void errorDescribesWhatAWrongFileContains() throws Exception {
     assertThatThrownBy(() -> Credentials.load(key, certificate))
-        .hasMessageContaining("no certificate in " + key + ", which holds PRIVATE KEY");
+        .hasMessageContaining("no certificate in " + key + ", which contains PRIVATE KEY");
     assertThatThrownBy(() -> Credentials.load(certificate, certificate))
         .hasMessageContaining("no private key in")
         .hasMessageContaining("CERTIFICATE");
@@ -131,13 +132,13 @@ class SavedFilesTest {
         .hasMessageContaining("private key");
     Files.writeString(key, pem.substring(0, pem.length() / 2));
     assertThatThrownBy(() -> Credentials.load(certificate, key))
-        .hasMessageContaining("nothing in PEM or DER");
+        .hasMessageContaining("no PEM or DER data");
   }
 
   @Test
-  void aKeyOfAKindThatNodesDoNotSpeakIsRefusedWithThoseThatWork() throws Exception {
-    var goldilocks = KeyPairGenerator.getInstance("Ed448").generateKeyPair();
-    assertThatThrownBy(() -> KeyKind.check(goldilocks.getPublic(), certificate))
+  void rejectsUnsupportedKeyTypeAndListsSupportedOnes() throws Exception {
+    var ed448 = KeyPairGenerator.getInstance("Ed448").generateKeyPair();
+    assertThatThrownBy(() -> KeyTypes.check(ed448.getPublic(), certificate))
         .hasMessageContaining("Ed448")
         .hasMessageContaining("P-384")
         .hasMessageContaining("Ed25519")
@@ -145,32 +146,34 @@ class SavedFilesTest {
   }
 
   @Test
-  void whatPeersWillHaveAgainstOurCertificatesIsKnownBeforeTheyRefuseThem() {
-    InetAddress dialled = InetAddress.getLoopbackAddress();
+  void findsProblemsThatWouldMakePeersRejectThisNode() {
+    InetAddress advertised = InetAddress.getLoopbackAddress();
     List<X509Certificate> trusted = authority.credentials().chain();
     var client = authority.issueClient(now);
-    assertThat(CertificateValidator.ofPeers(new TlsIdentity(own, trusted, client), dialled))
+    assertThat(
+            CertificateValidator.ofPeers(new TlsIdentity(credentials, trusted, client), advertised))
         .isEmpty();
 
     assertThat(
             CertificateValidator.ofPeers(
-                new TlsIdentity(own, trusted, own), InetAddress.ofLiteral("192.0.2.1")))
+                new TlsIdentity(credentials, trusted, credentials),
+                InetAddress.ofLiteral("192.0.2.1")))
         .satisfiesExactly(
             address ->
                 assertThat(address)
                     .contains("cert_file")
-                    .contains("peers dial 192.0.2.1")
+                    .contains("peers connect to 192.0.2.1")
                     .contains("only 127.0.0.1"),
             use -> assertThat(use).startsWith("gossip.tls.client.cert_file"));
     var others = CertificateAuthority.create(now).credentials().chain();
-    assertThat(CertificateValidator.ofPeers(new TlsIdentity(own, others, null), dialled))
+    assertThat(CertificateValidator.ofPeers(new TlsIdentity(credentials, others, null), advertised))
         .singleElement()
         .asString()
         .contains("cert_file")
-        .contains("no authority in gossip.tls.ca_file has signed it");
+        .contains("not signed by a CA in gossip.tls.ca_file");
     var expired =
-        authority.issueServer(List.of(dialled), List.of(), now.minus(Duration.ofDays(400)));
-    assertThat(CertificateValidator.ofPeers(new TlsIdentity(expired, trusted, null), dialled))
+        authority.issueServer(List.of(advertised), List.of(), now.minus(Duration.ofDays(400)));
+    assertThat(CertificateValidator.ofPeers(new TlsIdentity(expired, trusted, null), advertised))
         .isEmpty();
   }
 }

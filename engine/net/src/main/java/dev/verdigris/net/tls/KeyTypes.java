@@ -8,17 +8,17 @@ import java.security.interfaces.EdECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Set;
 
-/// Which keys a certificate may have. With any other, nodes would start and never meet.
-final class KeyKind {
+/// The supported key types. With any other type, nodes would start but fail every handshake.
+final class KeyTypes {
   private static final int RSA_BITS_MIN = 1_024;
   private static final int RSA_BITS_MAX = 8_192;
   private static final Set<Integer> CURVE_BITS = Set.of(256, 384, 521);
 
-  private KeyKind() {}
+  private KeyTypes() {}
 
-  /// @throws TlsException with the kinds that work, if this is none of them
+  /// @throws TlsException if the key type is not supported; the message lists the supported ones
   static void check(PublicKey key, Path file) throws TlsException {
-    boolean works =
+    boolean supported =
         switch (key) {
           case RSAPublicKey rsa ->
               key.getAlgorithm().equals("RSA")
@@ -28,15 +28,14 @@ final class KeyKind {
           case EdECPublicKey edwards -> edwards.getParams().getName().equals("Ed25519");
           default -> false;
         };
-    if (!works) {
+    if (!supported) {
       throw new TlsException(
-          Code.KIND,
+          Code.KEY_TYPE,
           "the certificate in "
               + file
-              + " has a key of a kind"
-              + " that nodes do not speak ("
-              + described(key)
-              + "). These work: EC with the"
+              + " has an unsupported key type ("
+              + describe(key)
+              + "). Supported types: EC with the"
               + " curve P-256, P-384 or P-521, Ed25519, and RSA of "
               + RSA_BITS_MIN
               + " to "
@@ -45,7 +44,7 @@ final class KeyKind {
     }
   }
 
-  private static String described(PublicKey key) {
+  private static String describe(PublicKey key) {
     return switch (key) {
       case RSAPublicKey rsa -> key.getAlgorithm() + " of " + rsa.getModulus().bitLength() + " bits";
       case EdECPublicKey edwards -> edwards.getParams().getName();

@@ -27,22 +27,22 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class KeyKindsTest {
+class KeyTypesTest {
   @ParameterizedTest
   @CsvSource({
     "RSA, 2048, SHA256withRSA", "EC, secp256r1, SHA256withECDSA",
     "EC, secp384r1, SHA384withECDSA", "EC, secp521r1, SHA512withECDSA",
     "Ed25519, Ed25519, Ed25519"
   })
-  void nodesMeetWhicheverKindOfKeyTheirCertificatesHave(
-      String algorithm, String kind, String signature) throws Exception {
-    Credentials own = selfSigned(keys(algorithm, kind), signature);
-    var identity = new TlsIdentity(own, own.chain(), own);
-    var heard = new Recorder();
+  void nodesConnectWithEverySupportedKeyType(String algorithm, String kind, String signature)
+      throws Exception {
+    Credentials credentials = selfSigned(keys(algorithm, kind), signature);
+    var identity = new TlsIdentity(credentials, credentials.chain(), credentials);
+    var receiverEvents = new Recorder();
     try (var nodes = new Nodes()) {
-      var receiver = nodes.start(identity, heard);
+      var receiver = nodes.start(identity, receiverEvents);
       nodes.start(identity, new Recorder()).sendUni(receiver.localAddress(), bytes("hello"));
-      await().untilAsserted(() -> assertThat(heard.frames).containsExactly("hello"));
+      await().untilAsserted(() -> assertThat(receiverEvents.frames).containsExactly("hello"));
     }
   }
 

@@ -1,0 +1,87 @@
+package dev.verdigris.net;
+
+/// Decides from packet counts whether a peer still responds.
+///
+/// QUIC abandons a connection only at the idle timeout, so data sent to a killed peer is lost until
+/// then. This class detects the failure earlier, when sent packets stay unacknowledged although they
+/// included an ack-eliciting probe. Not thread-safe.
+final class DeadPathDetector {
+  /// The action that the connection must take.
+  enum Action {
+    /// No action.
+    FINE,
+    /// Send an ack-eliciting packet.
+    PROBE,
+    /// Close the connection.
+    DEAD
+  }
+
+  private final long idleNanos;
+  private final long silenceNanos;
+  private final long unusedNanos;
+  private final long intervalNanos;
+
+  private long sentAtLastReceive;
+  private long received = -1;
+  private long sent;
+  private long lastTrafficNanos;
+  private long unansweredSinceNanos;
+  private boolean unanswered;
+  private boolean probed;
+
+  DeadPathDetector(TransportTimes times) {
+    idleNanos = times.idle().toNanos();
+    silenceNanos = times.silence().toNanos();
+    unusedNanos = times.unused().toNanos();
+    // Frequent enough for both timeouts, however they are configured.
+    intervalNanos = Math.min(times.sample().toNanos(), Math.min(silenceNanos, idleNanos) / 5);
+  }
+
+  /// Returns the time between two checks.
+  long intervalNanos() {
+    return intervalNanos;
+  }
+
+  /// Evaluates the connection's cumulative packet counts.
+  ///
+  /// @param lastUsedNanos when application data was last sent
+  Action check(long sentPackets, long receivedPackets, long nowNanos, long lastUsedNanos) {
+    boolean hasReceived = receivedPackets != received;
+    if (hasReceived || sentPackets != sent) {
+      lastTrafficNanos = nowNanos;
+    }
+    sent = sentPackets;
+    if (hasReceived) {
+      received = receivedPackets;
+      sentAtLastReceive = sentPackets;
+      unanswered = false;
+      return Action.FINE;
+    }
+    if (sentPackets > sentAtLastReceive) {
+      return unanswered(nowNanos);
+    }
+    boolean quiet = nowNanos - lastTrafficNanos >= idleNanos / 2 - intervalNanos;
+    boolean used = nowNanos - lastUsedNanos < unusedNanos;
+    return quiet && used ? Action.PROBE : Action.FINE;
+  }
+
+  /// The packets sent may have been only acknowledgements, which get no response. So the path is
+  /// probed before it is declared dead.
+  private Action unanswered(long nowNanos) {
+    if (!unanswered) {
+      unanswered = true;
+      unansweredSinceNanos = nowNanos;
+      probed = false;
+      return Action.FINE;
+    }
+    long silentNanos = nowNanos - unansweredSinceNanos;
+    if (silentNanos >= silenceNanos && probed) {
+      return Action.DEAD;
+    }
+    if (silentNanos >= silenceNanos / 2 && !probed) {
+      probed = true;
+      return Action.PROBE;
+    }
+    return Action.FINE;
+  }
+}
