@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-access</artifactId>
   <name>Verdigris access</name>
-  <description>Who may ask, and for what.</description>
+  <description>Users, roles and credentials.</description>
 
   <dependencies>
     <!-- A client of SCRAM, as Java programs have it. -->

@@ -11,29 +11,32 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What client and server both know of their TLS connection, and somebody between them does not.
+/// Computes channel binding data: a value that both ends of one TLS connection share, and that
+/// differs if a man in the middle terminates TLS.
 final class ChannelBinding {
   private static final Pattern SHA_WITH = Pattern.compile("SHA(\\d+)WITH.*");
 
   private ChannelBinding() {}
 
-  /// The hash of the server's certificate that is `tls-server-end-point`: RFC 5929, section 4.
+  /// Returns the `tls-server-end-point` hash of the server's certificate (RFC 5929 section 4).
   ///
-  /// @return null if the certificate is signed in a way for which there is none, as with Ed25519
+  /// @return null if no hash is defined for the certificate's signature algorithm, as for Ed25519
   static byte @Nullable [] endPoint(X509Certificate certificate) {
     try {
-      String hash = hash(certificate);
-      return hash == null ? null : MessageDigest.getInstance(hash).digest(certificate.getEncoded());
+      String digestAlgorithm = digestAlgorithm(certificate);
+      return digestAlgorithm == null
+          ? null
+          : MessageDigest.getInstance(digestAlgorithm).digest(certificate.getEncoded());
     } catch (GeneralSecurityException _) {
       return null;
     }
   }
 
-  private static @Nullable String hash(X509Certificate certificate)
+  private static @Nullable String digestAlgorithm(X509Certificate certificate)
       throws GeneralSecurityException {
     String name = certificate.getSigAlgName().toUpperCase(Locale.ROOT);
     if (name.equals("RSASSA-PSS")) {
-      return hashOfPss(certificate);
+      return pssDigestAlgorithm(certificate);
     }
     if (name.startsWith("MD5") || name.startsWith("SHA1")) {
       return "SHA-256";
@@ -42,7 +45,7 @@ final class ChannelBinding {
     return sha.matches() ? "SHA-" + sha.group(1) : null;
   }
 
-  private static @Nullable String hashOfPss(X509Certificate certificate)
+  private static @Nullable String pssDigestAlgorithm(X509Certificate certificate)
       throws GeneralSecurityException {
     byte[] encoded = certificate.getSigAlgParams();
     if (encoded == null) {

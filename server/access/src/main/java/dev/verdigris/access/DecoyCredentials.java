@@ -3,25 +3,28 @@ package dev.verdigris.access;
 import java.util.Arrays;
 import java.util.List;
 
-/// Makes up what is kept of the passwords of users that do not exist, so that asking for a name
-/// does not tell whether it is one.
+/// Generates password hashes for users that do not exist, so that a login attempt does not reveal
+/// whether a user name exists.
 ///
-/// The same name always has the same salt, as real ones do: also after a restart, and on all nodes
-/// with the same users. So it comes from the first password there is, of which only hashes leave
-/// the node.
+/// As with real users, a name always gets the same salt, even after a restart and on all nodes with
+/// the same users. The salt is therefore derived from the first configured password, of which only
+/// hashes leave the node.
 ///
-/// @param model what real ones look like
+/// @param model a real hash, whose iteration count and salt length are imitated
 record DecoyCredentials(PasswordHash model) {
-  private static final PasswordHash OF_NOBODY =
+  private static final PasswordHash DEFAULT_MODEL =
       new PasswordHash(
           PasswordHash.ITERATIONS,
           PasswordHash.encode(new byte[PasswordHash.SALT_BYTES]),
           PasswordHash.encode(new byte[32]),
           PasswordHash.encode(new byte[32]));
 
-  static DecoyCredentials among(List<User> users) {
+  static DecoyCredentials forUsers(List<User> users) {
     return new DecoyCredentials(
-        users.stream().flatMap(user -> user.passwords().stream()).findFirst().orElse(OF_NOBODY));
+        users.stream()
+            .flatMap(user -> user.passwords().stream())
+            .findFirst()
+            .orElse(DEFAULT_MODEL));
   }
 
   PasswordHash hash(String name) {

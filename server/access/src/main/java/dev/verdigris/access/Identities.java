@@ -1,6 +1,6 @@
 package dev.verdigris.access;
 
-import dev.verdigris.access.Login.Proof;
+import dev.verdigris.access.Login.Credential;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -10,119 +10,119 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// The users there are: tells who somebody is from what they show, and what they may do.
+/// The configured users. Authenticates credentials and returns the user's role.
 ///
-/// Safe for any thread. The users may be replaced while all goes on.
+/// Thread-safe. The users can be replaced at any time.
 public final class Identities {
-  private record KnownToken(byte[] hash, User user, TokenHash token) {}
+  private record TokenEntry(byte[] hash, User user, TokenHash token) {}
 
-  private record Known(
-      Map<String, User> users, List<KnownToken> tokens, DecoyCredentials stranger) {}
+  private record Registry(
+      Map<String, User> users, List<TokenEntry> tokens, DecoyCredentials decoys) {}
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private volatile Known known;
+  private volatile Registry registry;
 
   public Identities(List<User> users) {
-    known = known(users);
+    registry = index(users);
   }
 
-  /// Goes by other users from now on, and tells those who listen.
+  /// Replaces the users and notifies the listeners.
   public void use(List<User> users) {
-    known = known(users);
+    registry = index(users);
     listeners.forEach(Runnable::run);
   }
 
-  private static Known known(List<User> users) {
+  private static Registry index(List<User> users) {
     var byName = new LinkedHashMap<String, User>();
-    var tokens = new ArrayList<KnownToken>();
+    var tokens = new ArrayList<TokenEntry>();
     for (User user : users) {
       if (byName.put(user.name(), user) != null) {
-        throw new IllegalArgumentException("two users are called " + user.name());
+        throw new IllegalArgumentException("duplicate user name: " + user.name());
       }
-      user.tokens().forEach(token -> tokens.add(new KnownToken(token.bytes(), user, token)));
+      user.tokens().forEach(token -> tokens.add(new TokenEntry(token.bytes(), user, token)));
     }
-    return new Known(byName, List.copyOf(tokens), DecoyCredentials.among(users));
+    return new Registry(byName, List.copyOf(tokens), DecoyCredentials.forUsers(users));
   }
 
-  /// Has `listener` run after each change, on the thread that makes it; it must not wait. Those
-  /// who have logged in ask [#now] then.
+  /// Registers `listener`, which runs after each change on the thread that made it, and must not
+  /// block. Listeners use it to check existing logins with [#revalidate].
   ///
-  /// @return ends that
+  /// @return an action that removes the listener
   public Runnable onChange(Runnable listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
   }
 
-  /// As whom the owner of a login may go on: with another role perhaps.
+  /// Returns the current identity of an existing login, whose role may have changed.
   ///
-  /// @return null if the proof is no longer good, because it or its user was removed
+  /// @return null if the credential or its user was removed
   public @Nullable Identity now(Login login) {
-    if (login.proof() instanceof Proof.None) {
+    if (login.credential() instanceof Credential.None) {
       return trust(login.identity().name()).identity();
     }
-    Login again = login(login.identity().name(), login.proof());
-    return again == null ? null : again.identity();
+    Login current = login(login.identity().name(), login.credential());
+    return current == null ? null : current.identity();
   }
 
-  /// @return null if `proof` does not prove somebody to be `user`
-  @Nullable Login login(String user, Proof proof) {
-    User asked = known.users().get(user);
-    return asked != null && has(asked, proof) ? new Login(asked.identity(), proof) : null;
+  /// @return null if `credential` is not a credential of `user`
+  @Nullable Login login(String user, Credential credential) {
+    User found = registry.users().get(user);
+    return found != null && has(found, credential) ? new Login(found.identity(), credential) : null;
   }
 
-  private static boolean has(User user, Proof proof) {
-    return switch (proof) {
-      case Proof.Password(var hash) -> user.passwords().contains(hash);
-      case Proof.Token(var hash) -> user.tokens().contains(hash);
-      case Proof.Certificate(var commonName) -> user.certificates().contains(commonName);
-      case Proof.None() -> true;
+  private static boolean has(User user, Credential credential) {
+    return switch (credential) {
+      case Credential.Password(var hash) -> user.passwords().contains(hash);
+      case Credential.Token(var hash) -> user.tokens().contains(hash);
+      case Credential.Certificate(var commonName) -> user.certificates().contains(commonName);
+      case Credential.None() -> true;
     };
   }
 
-  /// Whether anybody has a token; if not, nobody can be asked for one.
+  /// Returns whether any user has a token. If not, clients cannot be required to send one.
   public boolean haveTokens() {
-    return !known.tokens().isEmpty();
+    return !registry.tokens().isEmpty();
   }
 
-  /// Who has `token`. How long it takes does not tell how much of it is right.
+  /// Authenticates a token. The comparison takes constant time.
   ///
-  /// @return null if nobody has
+  /// @return null if no user has this token
   public @Nullable Login byToken(String token) {
     byte[] sent = PasswordHash.sha256(token.getBytes(StandardCharsets.UTF_8));
-    KnownToken found = null;
-    for (KnownToken each : known.tokens()) {
+    TokenEntry found = null;
+    for (TokenEntry each : registry.tokens()) {
       if (MessageDigest.isEqual(each.hash(), sent)) {
         found = each;
       }
     }
     return found == null
         ? null
-        : new Login(found.user().identity(), new Proof.Token(found.token()));
+        : new Login(found.user().identity(), new Credential.Token(found.token()));
   }
 
-  /// Whether a client certificate proves somebody to be `user`.
+  /// Authenticates `user` with a client certificate.
   ///
-  /// @param commonName of a certificate whose signature was checked
-  /// @return null if it does not
+  /// @param commonName the common name of a certificate whose signature has been verified
+  /// @return null if the certificate does not belong to the user
   public @Nullable Login byCertificate(String user, String commonName) {
-    return login(user, new Proof.Certificate(commonName));
+    return login(user, new Credential.Certificate(commonName));
   }
 
-  /// Takes somebody at their word, where the configuration says so. Who is no user may do
-  /// everything: there is nothing to keep them from claiming to be one who may.
+  /// Accepts a user name without a credential, for listeners that are configured that way. An
+  /// unknown name gets the admin role, because the client could claim an admin's name anyway.
   public Login trust(String user) {
-    User asked = known.users().get(user);
+    User found = registry.users().get(user);
     return new Login(
-        asked == null ? new Identity(user, Role.ADMIN) : asked.identity(), new Proof.None());
+        found == null ? new Identity(user, Role.ADMIN) : found.identity(), new Credential.None());
   }
 
-  /// The hashes that a password is compared with, at least one and all alike; for somebody who
-  /// has no password, one that nothing fits.
+  /// Returns the hashes to check a password against: at least one, all with the same salt and
+  /// iteration count. For a user without a password, returns a decoy that no password matches.
   List<PasswordHash> passwords(String user) {
-    Known now = known;
-    User asked = now.users().get(user);
-    return asked == null || asked.passwords().isEmpty()
-        ? List.of(now.stranger().hash(user))
-        : asked.passwords();
+    Registry current = registry;
+    User found = current.users().get(user);
+    return found == null || found.passwords().isEmpty()
+        ? List.of(current.decoys().hash(user))
+        : found.passwords();
   }
 }

@@ -1,8 +1,8 @@
 package dev.verdigris.access;
 
-/// Somebody whose proof was accepted.
+/// An authenticated user.
 ///
-/// @param name as the configuration calls them
+/// @param name the user's name in the configuration
 public record Identity(String name, Role role) {
   public boolean may(Role needed) {
     return role.includes(needed);

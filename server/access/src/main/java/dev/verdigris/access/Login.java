@@ -1,18 +1,18 @@
 package dev.verdigris.access;
 
-/// A proof that was accepted, and whose it is.
+/// An accepted credential and the user that it belongs to.
 ///
-/// Good until the rules change; [Identities#now] says what became of it.
-public record Login(Identity identity, Proof proof) {
-  /// What somebody has shown.
-  public sealed interface Proof {
-    record Password(PasswordHash hash) implements Proof {}
+/// It is valid until the users change; [Identities#revalidate] then returns its current identity.
+public record Login(Identity identity, Credential credential) {
+  /// The credential that a client presented.
+  public sealed interface Credential {
+    record Password(PasswordHash hash) implements Credential {}
 
-    record Token(TokenHash hash) implements Proof {}
+    record Token(TokenHash hash) implements Credential {}
 
-    record Certificate(String commonName) implements Proof {}
+    record Certificate(String commonName) implements Credential {}
 
-    /// Nothing was asked.
-    record None() implements Proof {}
+    /// No credential was required.
+    record None() implements Credential {}
   }
 }

@@ -11,14 +11,14 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// What is kept of a password: enough to tell who knows it, too little to log in with.
+/// A SCRAM-SHA-256 verifier: enough to check a password, but not enough to log in.
 ///
-/// The texts are Base64, as they stand in the configuration and in PostgreSQL's `pg_authid`.
+/// The strings are Base64, as in the configuration and in PostgreSQL's `pg_authid`.
 ///
-/// @param salt is no secret; whoever asks for it gets it
+/// @param salt not secret; it is sent to every client that attempts to log in
 public record PasswordHash(int iterations, String salt, String storedKey, String serverKey) {
-  /// As PostgreSQL has it. Each login costs the client as many, so more of them slow down
-  /// programs that connect often; a long random password needs no more.
+  /// PostgreSQL's default. The client repeats the iterations at each login, so more would slow down
+  /// programs that connect often. A long random password needs no more.
   public static final int ITERATIONS = 4_096;
 
   public static final int SALT_BYTES = 16;
@@ -30,7 +30,7 @@ public record PasswordHash(int iterations, String salt, String storedKey, String
   private static final Pattern TEXT =
       Pattern.compile("SCRAM-SHA-256\\$(\\d{1,8}):" + BASE64 + "\\$" + BASE64 + ":" + BASE64);
 
-  /// @throws IllegalArgumentException if the parts cannot be those of a hash
+  /// @throws IllegalArgumentException if the components are not those of a valid hash
   public PasswordHash {
     int saltBytes = decode(salt).length;
     if (iterations < 1
@@ -39,30 +39,30 @@ public record PasswordHash(int iterations, String salt, String storedKey, String
         || saltBytes > SALT_BYTES_MAX
         || decode(storedKey).length != KEY_BYTES
         || decode(serverKey).length != KEY_BYTES) {
-      throw new IllegalArgumentException("no hash of a password");
+      throw new IllegalArgumentException("not a valid password hash");
     }
   }
 
-  /// Reads what [#text] has written.
+  /// Parses the output of [#text].
   ///
-  /// @throws IllegalArgumentException if it is something else, of which the message tells nothing
+  /// @throws IllegalArgumentException if the text is not a hash; the message does not quote it
   public static PasswordHash parse(String text) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
-      throw new IllegalArgumentException("no hash of a password");
+      throw new IllegalArgumentException("not a valid password hash");
     }
     return new PasswordHash(
         Integer.parseInt(parts.group(1)), parts.group(2), parts.group(3), parts.group(4));
   }
 
-  /// Takes some milliseconds.
+  /// Hashes a password, which takes a few milliseconds.
   ///
-  /// @param password of printable ASCII: clients differ in how they send other characters
+  /// @param password printable ASCII only, because clients encode other characters differently
   public static PasswordHash of(String password, byte[] salt, int iterations) {
     if (password.isEmpty() || !password.chars().allMatch(c -> c >= ' ' && c <= '~')) {
       throw new IllegalArgumentException(
-          "a password is made of letters, digits and signs of"
-              + " ASCII, as clients differ in how they send others");
+          "a password must consist of printable ASCII characters, because clients encode other"
+              + " characters differently");
     }
     byte[] salted = salted(password, salt, iterations);
     return new PasswordHash(
@@ -72,17 +72,18 @@ public record PasswordHash(int iterations, String salt, String storedKey, String
         encode(hmac(salted, "Server Key")));
   }
 
-  /// As the configuration and PostgreSQL have it.
+  /// Returns the form used in the configuration and by PostgreSQL.
   public String text() {
     return "SCRAM-SHA-256$" + iterations + ":" + salt + "$" + storedKey + ":" + serverKey;
   }
 
-  /// Whether both can be those of one user, who is sent the salt before the password is known.
+  /// Returns whether both hashes have the same salt and iteration count. One user's hashes must,
+  /// because the server sends the salt before it knows which password the client uses.
   public boolean isAlike(PasswordHash other) {
     return iterations == other.iterations && salt.equals(other.salt);
   }
 
-  /// Keeps the hash out of logs: a weak password can be guessed from it.
+  /// Keeps the hash out of logs, because a weak password can be guessed from it.
   @Override
   public String toString() {
     return "PasswordHash[…]";

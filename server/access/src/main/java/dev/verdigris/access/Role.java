@@ -1,8 +1,8 @@
 package dev.verdigris.access;
 
-/// What somebody may do. Each role may also do what those before it may.
+/// A user's permissions. Each role includes the permissions of the roles before it.
 public enum Role {
-  /// Read all tables and follow live queries.
+  /// Read all tables and subscribe to live queries.
   READ,
   /// Change rows.
   WRITE,

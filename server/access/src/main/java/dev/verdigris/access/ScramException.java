@@ -1,7 +1,7 @@
 package dev.verdigris.access;
 
-/// A client does not keep to SCRAM, or somebody between it and us does not. The message says how,
-/// for the client to read; nobody has logged in.
+/// Thrown when a login violates the SCRAM protocol or appears to be intercepted. The login has
+/// failed, and the message is sent to the client.
 public final class ScramException extends Exception {
   private static final long serialVersionUID = 1;
 

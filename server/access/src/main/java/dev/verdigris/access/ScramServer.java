@@ -10,28 +10,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The server's side of one login with SCRAM-SHA-256: the client proves that it knows the password
-/// without sending it, and learns that we know it too.
+/// The server side of one SCRAM-SHA-256 login. The client proves that it knows the password without
+/// sending it, and the server proves that it has the password's verifier.
 ///
-/// First [#challenge], then [#finish], once each. Not thread-safe.
+/// Call [#challenge] and then [#finish], once each. Not thread-safe.
 ///
-/// Sources: RFC 5802, section 5; RFC 7677. As in PostgreSQL, the name of the user has come before,
-/// and the one in the first message counts for nothing.
+/// See RFC 5802 section 5 and RFC 7677. As in PostgreSQL, the user name comes from the startup
+/// message, and the one in the first SCRAM message is ignored.
 public final class ScramServer {
   private static final String PLAIN = "SCRAM-SHA-256";
   private static final String BOUND = "SCRAM-SHA-256-PLUS";
   private static final String BINDING = "tls-server-end-point";
 
-  /// Flag of channel binding, authorization identity, what is signed, nonce.
+  /// Groups: the channel binding flag, the authorization identity, the signed part and the nonce.
   private static final Pattern FIRST =
       Pattern.compile("(n|y|p=[^,]*),([^,]*),(n=[^,]*,r=([!-+\\--~]+)(?:,.*)?)");
 
-  /// What is signed, channel binding, nonce, proof.
+  /// Groups: the signed part, the channel binding, the nonce and the proof.
   private static final Pattern FINAL = Pattern.compile("(c=([^,]*),r=([^,]*)(?:,.*)?),p=([^,]*)");
 
-  /// Somebody has logged in.
+  /// A successful login.
   ///
-  /// @param message the last one to the client, which proves us to it
+  /// @param message the final message to the client, which authenticates the server
   public record Accepted(Login login, String message) {}
 
   private final Identities identities;
@@ -43,9 +43,9 @@ public final class ScramServer {
   private String signed = "";
   private String bothNonces = "";
 
-  /// @param user as whom the client wants to log in, whether there is one or not
+  /// @param user the name that the client wants to log in with; the user need not exist
   /// @param nonce at least 18 random bytes in Base64, never used before
-  /// @param certificate that the server has shown to this client; null without TLS
+  /// @param certificate the certificate that the server presented to this client; null without TLS
   public ScramServer(
       Identities identities, String user, String nonce, @Nullable X509Certificate certificate) {
     this.identities = identities;
@@ -55,24 +55,24 @@ public final class ScramServer {
     this.passwords = identities.passwords(user);
   }
 
-  /// What the client may choose from, the best first.
+  /// Returns the mechanisms that the client may choose from, in order of preference.
   public List<String> mechanisms() {
     return certificateHash == null ? List.of(PLAIN) : List.of(BOUND, PLAIN);
   }
 
-  /// Answers the first message of the client with the salt.
+  /// Returns the response to the client's first message, which contains the salt.
   ///
-  /// @param mechanism that the client has chosen
+  /// @param mechanism the mechanism that the client chose
   public String challenge(String mechanism, String first) throws ScramException {
     if (!mechanisms().contains(mechanism)) {
       throw new ScramException("the mechanism must be one of " + mechanisms());
     }
     Matcher parts = FIRST.matcher(first);
     if (!parts.matches()) {
-      throw new ScramException("malformed first message of SCRAM");
+      throw new ScramException("malformed SCRAM client-first message");
     }
     if (!parts.group(2).isEmpty()) {
-      throw new ScramException("logging in for somebody else (a=) is not supported");
+      throw new ScramException("a SCRAM authorization identity (a=) is not supported");
     }
     checkBinding(mechanism, parts.group(1));
     header = parts.group(1) + ",,";
@@ -85,46 +85,48 @@ public final class ScramServer {
 
   private void checkBinding(String mechanism, String flag) throws ScramException {
     if (mechanism.equals(BOUND) != flag.startsWith("p=")) {
-      throw new ScramException("channel binding does not fit " + mechanism);
+      throw new ScramException(
+          "the channel binding flag does not match the mechanism " + mechanism);
     }
     if (mechanism.equals(BOUND) && !flag.equals("p=" + BINDING)) {
       throw new ScramException("channel binding must be " + BINDING);
     }
     if (flag.equals("y") && certificateHash != null) {
       throw new ScramException(
-          "the client was not told that the server can bind channels:"
-              + " somebody between them may have changed what was said");
+          "the client believes that the server does not support channel binding, but it does; the"
+              + " connection may be intercepted");
     }
   }
 
-  /// Judges the last message of the client, which has the proof.
+  /// Verifies the client's final message, which contains the proof.
   ///
-  /// @return null if the password is wrong, or there is no such user
+  /// @return null if the password is wrong or the user does not exist
   public @Nullable Accepted finish(String last) throws ScramException {
     Matcher parts = FINAL.matcher(last);
     if (signed.isEmpty() || !parts.matches()) {
-      throw new ScramException("malformed last message of SCRAM");
+      throw new ScramException("malformed SCRAM client-final message");
     }
     if (!parts.group(2).equals(PasswordHash.encode(binding()))) {
       throw new ScramException(
-          "the client sees another certificate than the server's:" + " somebody is between them");
+          "channel binding failed: the client sees a different certificate than the server's; the"
+              + " connection may be intercepted");
     }
     if (!parts.group(3).equals(bothNonces)) {
-      throw new ScramException("the nonce is not that of this login");
+      throw new ScramException("the SCRAM nonce does not match");
     }
-    String all = signed + "," + parts.group(1);
-    PasswordHash known = whoseProof(proof(parts.group(4)), all);
-    if (known == null) {
+    String authMessage = signed + "," + parts.group(1);
+    PasswordHash matched = findMatchingPassword(proof(parts.group(4)), authMessage);
+    if (matched == null) {
       return null;
     }
-    Login login = identities.login(user, new Login.Proof.Password(known));
+    Login login = identities.login(user, new Login.Credential.Password(matched));
     return login == null
         ? null
         : new Accepted(
             login,
             "v="
                 + PasswordHash.encode(
-                    PasswordHash.hmac(PasswordHash.decode(known.serverKey()), all)));
+                    PasswordHash.hmac(PasswordHash.decode(matched.serverKey()), authMessage)));
   }
 
   private byte[] binding() {
@@ -142,15 +144,15 @@ public final class ScramServer {
     try {
       return PasswordHash.decode(base64);
     } catch (IllegalArgumentException _) {
-      throw new ScramException("malformed proof of SCRAM");
+      throw new ScramException("malformed SCRAM proof");
     }
   }
 
-  private @Nullable PasswordHash whoseProof(byte[] proof, String all) {
+  private @Nullable PasswordHash findMatchingPassword(byte[] proof, String authMessage) {
     PasswordHash found = null;
     for (PasswordHash password : passwords) {
       byte[] storedKey = PasswordHash.decode(password.storedKey());
-      byte[] clientKey = PasswordHash.hmac(storedKey, all);
+      byte[] clientKey = PasswordHash.hmac(storedKey, authMessage);
       for (int i = 0; i < Math.min(clientKey.length, proof.length); i++) {
         clientKey[i] ^= proof[i];
       }

@@ -4,17 +4,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/// What is kept of a token. A token is long and random, so its hash needs no salt.
+/// The stored form of a token. A token is long and random, so its hash needs no salt.
 ///
-/// @param hex of SHA-256, in small letters
+/// @param hex the SHA-256 hash in lowercase hexadecimal
 public record TokenHash(String hex) {
   private static final String PREFIX = "sha256:";
   private static final Pattern HEX = Pattern.compile("[0-9a-f]{64}");
 
-  /// @throws IllegalArgumentException if `hex` is no hash, of which the message tells nothing
+  /// @throws IllegalArgumentException if `hex` is not a hash; the message does not quote it
   public TokenHash {
     if (!HEX.matcher(hex).matches()) {
-      throw new IllegalArgumentException("no hash of a token");
+      throw new IllegalArgumentException("not a valid token hash");
     }
   }
 
@@ -23,17 +23,17 @@ public record TokenHash(String hex) {
         HexFormat.of().formatHex(PasswordHash.sha256(token.getBytes(StandardCharsets.UTF_8))));
   }
 
-  /// Reads what [#text] has written.
+  /// Parses the output of [#text].
   ///
-  /// @throws IllegalArgumentException if it is something else, of which the message tells nothing
+  /// @throws IllegalArgumentException if the text is not a hash; the message does not quote it
   public static TokenHash parse(String text) {
     if (!text.startsWith(PREFIX)) {
-      throw new IllegalArgumentException("no hash of a token");
+      throw new IllegalArgumentException("not a valid token hash");
     }
     return new TokenHash(text.substring(PREFIX.length()));
   }
 
-  /// As the configuration has it.
+  /// Returns the form used in the configuration.
   public String text() {
     return PREFIX + hex;
   }
@@ -42,7 +42,7 @@ public record TokenHash(String hex) {
     return HexFormat.of().parseHex(hex);
   }
 
-  /// Keeps the hash out of logs: a token that somebody thought up can be guessed from it.
+  /// Keeps the hash out of logs, because a human-chosen token can be guessed from it.
   @Override
   public String toString() {
     return "TokenHash[…]";

@@ -2,10 +2,10 @@ package dev.verdigris.access;
 
 import java.util.List;
 
-/// Somebody as the configuration has them, with all that proves to be them: any one will do.
+/// A configured user with all of their credentials. Any one of them authenticates the user.
 ///
-/// @param passwords alike in salt and iterations: [PasswordHash#isAlike]
-/// @param certificates common names of client certificates
+/// @param passwords hashes with the same salt and iteration count; see [PasswordHash#isAlike]
+/// @param certificates the common names of client certificates
 public record User(
     String name,
     Role role,
@@ -18,12 +18,13 @@ public record User(
     certificates = List.copyOf(certificates);
     for (PasswordHash password : passwords) {
       if (!password.isAlike(passwords.getFirst())) {
-        throw new IllegalArgumentException("the passwords of " + name + " are not alike");
+        throw new IllegalArgumentException(
+            "the passwords of " + name + " must have the same salt and iteration count");
       }
     }
   }
 
-  /// The one who has the single token that every request to the HTTP API may have to carry.
+  /// Returns the admin user that represents the single bearer token of the HTTP API.
   public static User ofBearerToken(String token) {
     return new User("bearer-token", Role.ADMIN, List.of(), List.of(TokenHash.of(token)), List.of());
   }

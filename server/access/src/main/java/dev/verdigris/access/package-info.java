@@ -1,11 +1,8 @@
-/// Who asks, and what they may do: users, passwords, tokens and certificates.
+/// Authentication and authorization: users, roles, passwords, tokens and client certificates. The
+/// HTTP and PostgreSQL modules extract credentials from their protocols and check them here.
 ///
-/// - Not here: how a protocol carries a password or token (`verdigris.http`, `verdigris.postgres`);
-///   the keys of the configuration (`verdigris.config`).
-/// - Imports: nothing of ours. Imported by: agent, cli, http, postgres.
-/// - Thread: values, and one holder of them that any thread may ask.
-/// - Start at: `Identities`, then `Role`.
-/// - Sources: RFC 5802 and RFC 7677 for what is kept of a password.
+/// Start with [dev.verdigris.access.Identities], which is thread-safe, and then `Role`. Passwords
+/// are stored as in RFC 5802 and RFC 7677.
 @NullMarked
 package dev.verdigris.access;
 

@@ -24,7 +24,7 @@ class IdentitiesTest {
   }
 
   @Test
-  void aTokenTellsWhoAsks() {
+  void tokenIdentifiesItsUser() {
     assertThat(login("two").identity()).isEqualTo(READER.identity());
     assertThat(login("secret").identity().role()).isEqualTo(Role.ADMIN);
     assertThat(identities.byToken("")).isNull();
@@ -32,14 +32,14 @@ class IdentitiesTest {
   }
 
   @Test
-  void aCertificateProvesOnlyWhoHasIt() {
+  void certificateAuthenticatesOnlyItsUser() {
     assertThat(identities.byCertificate("reader", "reader.example")).isNotNull();
     assertThat(identities.byCertificate("reader", "other.example")).isNull();
     assertThat(identities.byCertificate("bearer-token", "reader.example")).isNull();
   }
 
   @Test
-  void whoHasLoggedInIsOutOnceTheProofIsNoLongerGood() {
+  void loginBecomesInvalidWhenItsCredentialIsRemoved() {
     Login one = login("one");
     Login two = login("two");
 
@@ -52,25 +52,26 @@ class IdentitiesTest {
   }
 
   @Test
-  void thoseWhoListenHearOfChangesAfterTheyAreInForce() {
+  void listenersRunAfterTheChangeTakesEffect() {
     var tokens = new AtomicInteger();
-    Runnable end = identities.onChange(() -> tokens.addAndGet(identities.haveTokens() ? 1 : 10));
+    Runnable removeListener =
+        identities.onChange(() -> tokens.addAndGet(identities.haveTokens() ? 1 : 10));
 
     identities.use(List.of());
-    end.run();
+    removeListener.run();
     identities.use(List.of(READER));
 
     assertThat(tokens).hasValue(10);
   }
 
   @Test
-  void whereNothingIsAskedAUserKeepsTheirRoleAndAnyoneElseMayDoAll() {
+  void trustKeepsTheRoleOfKnownUsersAndMakesOthersAdmins() {
     assertThat(identities.trust("reader").identity().role()).isEqualTo(Role.READ);
     assertThat(identities.trust("anna").identity()).isEqualTo(new Identity("anna", Role.ADMIN));
   }
 
   @Test
-  void whatIsKeptOfSecretsIsNotPrinted() {
+  void toStringOmitsHashes() {
     assertThat(login("one").toString() + READER).doesNotContain(TokenHash.of("one").hex());
   }
 }

@@ -11,7 +11,7 @@ class PasswordHashTest {
   private static final PasswordHash HASH = PasswordHash.of("pencil", new byte[16], 4_096);
 
   @Test
-  void isWrittenAsPostgresHasIt() {
+  void usesPostgresTextFormat() {
     assertThat(HASH.text()).startsWith("SCRAM-SHA-256$4096:AAAAAAAAAAAAAAAAAAAAAA==$");
     assertThat(PasswordHash.parse(HASH.text())).isEqualTo(HASH);
   }
@@ -26,7 +26,7 @@ class PasswordHashTest {
         "SCRAM-SHA-256$4096:?$?:?",
         "md5abc"
       })
-  void whatIsNoHashIsNotRepeated(String text) {
+  void rejectsInvalidHashWithoutQuotingIt(String text) {
     assertThatThrownBy(() -> PasswordHash.parse(text)).isInstanceOf(IllegalArgumentException.class);
     if (!text.isEmpty()) {
       assertThatThrownBy(() -> PasswordHash.parse(text)).message().doesNotContain(text);
@@ -34,7 +34,7 @@ class PasswordHashTest {
   }
 
   @Test
-  void isNotPrinted() {
+  void toStringOmitsTheHash() {
     assertThat(HASH.toString()).doesNotContain(HASH.storedKey()).doesNotContain(HASH.salt());
   }
 }

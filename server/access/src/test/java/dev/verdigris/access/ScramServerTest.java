@@ -44,7 +44,7 @@ class ScramServerTest {
   }
 
   @Test
-  void speaksAsTheExampleOfRfc7677() throws ScramException {
+  void matchesTheExampleOfRfc7677() throws ScramException {
     ScramServer server = server("user", null);
 
     assertThat(server.challenge("SCRAM-SHA-256", FIRST))
@@ -57,24 +57,24 @@ class ScramServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"old", "new"})
-  void eachPasswordOfAUserIsGood(String password) throws Exception {
+  void acceptsEachPasswordOfAUser(String password) throws Exception {
     assertThat(logIn("app", password, null)).isTrue();
   }
 
   @Test
-  void aWrongPasswordIsNot() throws Exception {
+  void rejectsWrongPassword() throws Exception {
     assertThat(logIn("app", "pencil", null)).isFalse();
   }
 
   @Test
-  void aClientOverTlsBindsTheLoginToTheCertificate() throws Exception {
+  void bindsLoginOverTlsToTheCertificate() throws Exception {
     X509Certificate certificate = certificate();
 
     assertThat(server("app", certificate).mechanisms()).first().isEqualTo("SCRAM-SHA-256-PLUS");
     assertThat(logIn("app", "new", certificate)).isTrue();
   }
 
-  /// The driver of PostgreSQL for Java is the client.
+  /// Logs in with the SCRAM client of the PostgreSQL JDBC driver.
   private boolean logIn(String user, String password, @Nullable X509Certificate certificate)
       throws Exception {
     ScramServer server = server(user, certificate);
@@ -97,7 +97,7 @@ class ScramServerTest {
     if (accepted == null) {
       return false;
     }
-    client.serverFinalMessage(accepted.message()); // throws if we do not know the password
+    client.serverFinalMessage(accepted.message()); // throws if the server's signature is wrong
     return true;
   }
 
@@ -108,7 +108,7 @@ class ScramServerTest {
   }
 
   @Test
-  void theChallengeDoesNotTellWhetherThereIsSuchAUser() throws ScramException {
+  void challengeDoesNotRevealWhetherTheUserExists() throws ScramException {
     String real = server("user", null).challenge("SCRAM-SHA-256", FIRST);
     String unknown = server("nobody", null).challenge("SCRAM-SHA-256", FIRST);
 
@@ -121,7 +121,7 @@ class ScramServerTest {
   }
 
   @Test
-  void aUserThatIsRemovedWhileLoggingInIsNotLetIn() throws ScramException {
+  void rejectsUserRemovedDuringLogin() throws ScramException {
     ScramServer server = server("user", null);
     server.challenge("SCRAM-SHA-256", FIRST);
     identities.use(List.of());
@@ -130,11 +130,11 @@ class ScramServerTest {
   }
 
   @Test
-  void aClientThatWasNotToldOfChannelBindingIsWarned() {
+  void rejectsChannelBindingDowngrade() {
     assertThatThrownBy(
             () -> server("user", certificate()).challenge("SCRAM-SHA-256", "y,,n=,r=abc"))
         .isInstanceOf(ScramException.class)
-        .hasMessageContaining("between them");
+        .hasMessageContaining("may be intercepted");
   }
 
   @ParameterizedTest
@@ -150,7 +150,7 @@ class ScramServerTest {
         "n,,m=ext,n=,r=abc",
         "n,,n=,r=a c"
       })
-  void aFirstMessageThatIsNoneIsRefused(String first) {
+  void rejectsMalformedFirstMessage(String first) {
     assertThatThrownBy(() -> server("user", null).challenge("SCRAM-SHA-256", first))
         .isInstanceOf(ScramException.class);
   }
@@ -163,7 +163,7 @@ class ScramServerTest {
         "c=eSws,r=x,p=AAAA",
         "c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=?"
       })
-  void aLastMessageThatIsNoneIsRefused(String last) throws ScramException {
+  void rejectsMalformedFinalMessage(String last) throws ScramException {
     ScramServer server = server("user", null);
     server.challenge("SCRAM-SHA-256", FIRST);
 
