@@ -7,12 +7,12 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/// A version of our own.
+/// A committed local version.
 ///
-/// @param book what we hold of ourselves, this version included
-/// @param lastSeq the position of the last row it touched
-/// @param changes all of the version, if it is small and the listener wants that; else null, and
-///     [Store#readVersion] has it
+/// @param actorVersions the local actor's entry in the version vector, including this version
+/// @param lastSeq the sequence number of the last row that it touched
+/// @param changes the whole version, if it is small and the listener requested changes; otherwise
+///     null, and [Replication#readVersion] reads it
 public record Commit(
     ActorVersions book,
     DbVersion version,

@@ -2,22 +2,21 @@ package dev.verdigris.store;
 
 import dev.verdigris.crr.check.Digests;
 
-/// What a database holds, in two numbers that are equal for equal content and hardly ever for
-/// other.
+/// Hashes of a database's contents, which are equal for equal contents and almost never otherwise.
 ///
-/// Does not depend on the order in which rows came, nor on numbers that differ between nodes.
+/// They depend neither on the order in which rows arrived nor on node-specific numbering.
 ///
-/// @param rowCount rows in replicated tables
-/// @param rows of the rows of all replicated tables
-/// @param clocks of what is known of who wrote them
-/// @param tombstones of what is known of who deleted others; differs between nodes that agree, if
-///     one has forgotten more than the other
+/// @param rowCount the number of rows in replicated tables
+/// @param rows the hash of those rows
+/// @param clocks the hash of their CRDT metadata
+/// @param tombstones the hash of the metadata of deleted rows; it differs between converged nodes if
+///     one has garbage-collected more tombstones
 public record ContentDigest(long rowCount, long rows, long clocks, long tombstones) {
   static ContentDigest of(Digests.Sums sums) {
     return new ContentDigest(sums.rowCount(), sums.rows(), sums.clocks(), sums.tombstones());
   }
 
-  /// The digest of the rows, as it is shown to people: 16 hexadecimal digits.
+  /// Returns the hash of the rows as 16 hexadecimal digits, for display.
   @Override
   public String toString() {
     return "%016x".formatted(rows);

@@ -6,15 +6,15 @@ import dev.verdigris.crr.check.Checker;
 import dev.verdigris.store.connection.DatabaseFiles;
 import java.nio.file.Path;
 
-/// Checks a database file, whether a node runs on it or not: it reads one snapshot, and hinders
-/// nobody but the log, which cannot shrink meanwhile.
+/// Checks the integrity of a database file, whether or not a node is running on it. The check uses
+/// one read transaction, so it blocks only the truncation of the write-ahead log.
 public final class DatabaseCheck {
   private DatabaseCheck() {}
 
-  /// On a platform thread.
+  /// Runs the check. Call this on a platform thread.
   ///
-  /// @throws IllegalStateException if the file is no database of ours
-  /// @throws dev.verdigris.sqlite.SqliteException if it cannot be read
+  /// @throws IllegalStateException if the file is not a Verdigris database
+  /// @throws dev.verdigris.sqlite.SqliteException if the file cannot be read
   public static CheckReport run(Path file, CheckProgress progress) {
     return DatabaseFiles.read(file, connection -> Checker.check(connection, progress));
   }

@@ -3,10 +3,9 @@ package dev.verdigris.store;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// When somebody stops waiting: at a moment of `System.nanoTime`, on a condition, on either, or
-/// never.
+/// When a caller stops waiting: at a `System.nanoTime` instant, on a condition, on either, or never.
 ///
-/// Safe for any thread.
+/// Thread-safe.
 public final class Deadline {
   public static final Deadline NONE = new Deadline(false, 0, () -> false);
 
@@ -20,29 +19,30 @@ public final class Deadline {
     this.condition = condition;
   }
 
-  /// @param duration up to some centuries from now
+  /// @param duration at most a few centuries
   public static Deadline after(Duration duration) {
     return new Deadline(true, System.nanoTime() + duration.toNanos(), NONE.condition);
   }
 
-  /// This deadline, which also passes once `other` is true, as when the client goes away.
+  /// Returns a deadline that also passes once `other` is true, for example when the client
+  /// disconnects.
   ///
-  /// @param other asked often and from any thread: must be quick, and must stay true
+  /// @param other polled often and from any thread; it must be fast and, once true, stay true
   public Deadline orWhen(BooleanSupplier other) {
-    BooleanSupplier own = condition;
-    return new Deadline(isTimed, nanos, () -> own.getAsBoolean() || other.getAsBoolean());
+    BooleanSupplier current = condition;
+    return new Deadline(isTimed, nanos, () -> current.getAsBoolean() || other.getAsBoolean());
   }
 
   public boolean hasPassed() {
     return isTimed && System.nanoTime() - nanos >= 0 || condition.getAsBoolean();
   }
 
-  /// False if it never passes.
+  /// Returns false if this deadline never passes.
   public boolean canPass() {
     return this != NONE;
   }
 
-  /// How long is left, at most `limitNanos`; the condition is not looked at.
+  /// Returns the remaining time, at most `limitNanos`. The condition is ignored.
   public long remainingNanos(long limitNanos) {
     return isTimed ? Math.min(limitNanos, nanos - System.nanoTime()) : limitNanos;
   }

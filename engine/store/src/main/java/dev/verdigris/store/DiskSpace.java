@@ -2,37 +2,37 @@ package dev.verdigris.store;
 
 import java.io.File;
 
-/// How much room is left on a database's disk.
+/// The free space on a database's disk.
 ///
-/// @param freeBytes that this process may still use
-/// @param allBytes of the disk; 0 if its file system does not say
+/// @param freeBytes the space available to this process
+/// @param totalBytes the size of the disk, or 0 if the file system does not report it
 public record DiskSpace(long freeBytes, long allBytes) {
-  /// With less than this a checkpoint or a merge may find no room.
+  /// With less free space, a checkpoint or a merge may fail.
   private static final long FREE_BYTES_MIN = 256L << 20;
 
-  /// Who has as much left on a large disk has time, whatever part of it that is.
+  /// This much free space is sufficient on a disk of any size.
   private static final long FREE_BYTES_AMPLE = 10L << 30;
 
-  /// Of the disk, the part that is to be free, one in so many.
-  private static final int FREE_PART_MIN = 20;
+  /// 1/20, or 5 %, of the disk should be free.
+  private static final int FREE_SHARE_DIVISOR = 20;
 
-  /// @param file or a folder, which must be there
+  /// @param file an existing file or directory
   public static DiskSpace of(File file) {
     return new DiskSpace(file.getUsableSpace(), file.getTotalSpace());
   }
 
-  /// Whether it is time to do something: writes fail when the disk is full.
+  /// Returns whether an operator should free space. Writes fail once the disk is full.
   public boolean isNearlyFull() {
-    return allBytes > 0 && freeBytes < enoughBytes();
+    return allBytes > 0 && freeBytes < warningThresholdBytes();
   }
 
-  /// Whether larger work than small commits may already find no room.
+  /// Returns whether anything larger than a small commit may already fail.
   public boolean isAlmostGone() {
     return allBytes > 0 && freeBytes < FREE_BYTES_MIN;
   }
 
-  /// With so much free the disk is not nearly full.
-  public long enoughBytes() {
-    return Math.clamp(allBytes / FREE_PART_MIN, FREE_BYTES_MIN, FREE_BYTES_AMPLE);
+  /// Returns the free space below which the disk counts as nearly full.
+  public long warningThresholdBytes() {
+    return Math.clamp(allBytes / FREE_SHARE_DIVISOR, FREE_BYTES_MIN, FREE_BYTES_AMPLE);
   }
 }

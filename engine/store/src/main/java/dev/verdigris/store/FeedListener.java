@@ -2,17 +2,18 @@ package dev.verdigris.store;
 
 import java.time.Duration;
 
-/// Who listens to a [Feed], with snapshots of its own. Called on the writer's thread, which waits.
+/// The consumer of a [Feed], which holds its own read snapshots. Called on the writer thread, which
+/// blocks meanwhile.
 public interface FeedListener {
-  /// A transaction that touches something has ended. Must be quick.
+  /// Called when a transaction that touched something has ended. Must be fast.
   void finished();
 
-  /// The write-ahead log is to be begun anew, which a snapshot would hinder: lets go of those
-  /// that are held. Nothing is written until [#holdAgain] has returned, which is always called.
+  /// Releases the listener's read snapshots so that the write-ahead log can be restarted.
+  /// [#reacquireSnapshot] is always called afterwards, and nothing is written until it has returned.
   ///
-  /// @return false if it cannot within `wait`; then it holds what it held
-  boolean letGo(Duration wait);
+  /// @return false if the snapshots could not be released within `timeout`; they are then still held
+  boolean letGo(Duration timeout);
 
-  /// Takes a snapshot again, of what was there when [#letGo] returned.
+  /// Opens a new read snapshot of the state at the time [#releaseSnapshots] returned.
   void holdAgain();
 }

@@ -4,13 +4,13 @@ import java.time.Instant;
 
 /// Whether a store can write.
 public sealed interface Health {
-  /// It can, as far as is known.
+  /// No write failure is known.
   record Well() implements Health {}
 
-  /// The disk is full, read-only or fails. Reading goes on; every write is tried and fails with
-  /// the disk's error until the disk takes writes again, which is tried by itself.
+  /// The disk is full, read-only or failing. Reads continue. Every write is attempted and fails with
+  /// the disk's error until the disk recovers, which the store tests automatically.
   ///
-  /// @param since when it was first noticed, to be shown
-  /// @param reason for people
+  /// @param since when the failure was first noticed, for display
+  /// @param reason a human-readable description
   record Unwell(Instant since, String reason) implements Health {}
 }

@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The latest transactions of a database, whoever wrote them, also while a node runs on it.
+/// Reads the most recent transactions in a database, from any actor. A node may be running on it.
 public final class LatestChanges {
   private LatestChanges() {}
 
-  /// Reads their changesets, the latest first, on a platform thread.
+  /// Passes their changesets to `sink`, newest first. Call this on a platform thread.
   ///
-  /// @param limit how many transactions at most
+  /// @param limit the maximum number of transactions
   public static void read(Path database, int limit, Consumer<Changeset.Full> sink) {
     DatabaseFiles.read(
         database,

@@ -2,8 +2,8 @@ package dev.verdigris.store;
 
 import org.jspecify.annotations.Nullable;
 
-/// A local transaction that is durable.
+/// The result of a committed local transaction.
 ///
 /// @param value what the work returned
-/// @param commit null if no replicated row was touched: then no version was used
+/// @param commit the new version, or null if no replicated row was touched
 public record LocalResult<T extends @Nullable Object>(T value, @Nullable Commit commit) {}

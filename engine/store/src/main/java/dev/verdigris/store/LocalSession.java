@@ -73,5 +73,5 @@ public interface LocalSession {
 
   /// Disables foreign key enforcement for the rest of the transaction. Rows without a parent are
   /// then listed as conflicts, like those received from other nodes.
-  void leaveReferences();
+  void disableForeignKeys();
 }

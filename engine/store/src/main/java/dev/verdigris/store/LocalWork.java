@@ -2,11 +2,11 @@ package dev.verdigris.store;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a client wants done in one transaction.
+/// The body of a client transaction.
 ///
-/// @param <T> what it makes of it
-/// @param <X> how it fails of its own accord; then, as with every other throwable, nothing is
-///     changed
+/// @param <T> the result
+/// @param <X> the checked exception that it may throw; like any other exception, it rolls back the
+///     transaction
 @FunctionalInterface
 public interface LocalWork<T extends @Nullable Object, X extends Exception> {
   T run(LocalSession session) throws X;

@@ -23,80 +23,87 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Writes again what the node of a database that was set aside has written and no peer holds.
+/// Replays into a new database the local writes of a retired database that no peer has received.
 ///
-/// Rows that the node has made are inserted, with what else it has written to them. Rows of others
-/// that it has changed or deleted are changed or deleted, if they are still there.
+/// Rows that the node created are inserted with their current values. Its updates and deletions of
+/// other nodes' rows are repeated if those rows still exist.
 public final class LocalWriteReplayer {
-  private static final int OWN_SITE = 0;
+  private static final int LOCAL_SITE = 0;
 
-  /// Statements of one transaction.
-  private static final int BATCH = 500;
+  /// The number of statements per transaction.
+  private static final int BATCH_SIZE = 500;
 
   private final EngineSql sql;
   private final Tables tables;
-  private final RangeSet known;
-  private final boolean hadCompany;
+  private final RangeSet replicatedVersions;
+  private final boolean hasUnsharedRemoteWrites;
 
-  /// A statement and its values, in the order of its parameters.
+  /// A statement and its parameter values, in order.
   private record Write(String sql, List<SqlValue> values) {}
 
-  /// @param written statements that did what they say, or found nothing to change
-  /// @param refused those that the database did not take, as it has another schema
-  /// @param reason why it refused the first; null if it refused none
+  /// The result of a replay.
+  ///
+  /// @param written the number of statements that succeeded, including those that matched no row
+  /// @param rejected the number of statements that the new database rejected because its schema
+  ///     differs
+  /// @param reason the error of the first rejected statement, or null if there was none
   public record Outcome(long written, long refused, @Nullable String reason) {}
 
-  /// Runs a transaction; throws what its work throws.
+  /// Runs a transaction and rethrows any exception from its work.
   @FunctionalInterface
   public interface Transactions {
     void run(LocalWork<Boolean, RuntimeException> work);
   }
 
-  private LocalWriteReplayer(EngineSql sql, Tables tables, RangeSet known, boolean hadCompany) {
+  private LocalWriteReplayer(
+      EngineSql sql, Tables tables, RangeSet replicatedVersions, boolean hasUnsharedRemoteWrites) {
     this.sql = sql;
     this.tables = tables;
-    this.known = known;
-    this.hadCompany = hadCompany;
+    this.replicatedVersions = replicatedVersions;
+    this.hasUnsharedRemoteWrites = hasUnsharedRemoteWrites;
   }
 
-  /// @param former the database that was set aside
-  /// @param held what the new one holds, which is all that peers do
-  /// @param to of the new one
+  /// Replays the writes that are in `retired` and not in `versionVector`.
+  ///
+  /// @param versionVector the version vector of the new database, which includes everything that
+  ///     peers have
+  /// @param target runs transactions on the new database
   public static Outcome writeAgain(
-      Replica former, SortedMap<ActorId, ActorVersions> held, Transactions to) {
-    boolean hadCompany =
-        former.books().entrySet().stream()
+      Replica retired, SortedMap<ActorId, ActorVersions> versionVector, Transactions target) {
+    boolean hasUnsharedRemoteWrites =
+        retired.books().entrySet().stream()
             .anyMatch(
-                book ->
-                    !book.getKey().equals(former.actor())
-                        && !held.getOrDefault(book.getKey(), ActorVersions.EMPTY)
+                entry ->
+                    !entry.getKey().equals(retired.actor())
+                        && !versionVector
+                            .getOrDefault(entry.getKey(), ActorVersions.EMPTY)
                             .held()
-                            .containsAll(book.getValue().held()));
-    var writes =
+                            .containsAll(entry.getValue().held()));
+    var replayer =
         new LocalWriteReplayer(
-            former.sql(),
-            former.tables(),
-            held.getOrDefault(former.actor(), ActorVersions.EMPTY).held(),
-            hadCompany);
+            retired.sql(),
+            retired.tables(),
+            versionVector.getOrDefault(retired.actor(), ActorVersions.EMPTY).held(),
+            hasUnsharedRemoteWrites);
     var batch = new ArrayList<Write>();
-    var done = new Outcome[] {new Outcome(0, 0, null)};
-    writes.forEach(
+    var outcome = new Outcome[] {new Outcome(0, 0, null)};
+    replayer.forEach(
         write -> {
           batch.add(write);
-          if (batch.size() == BATCH) {
-            done[0] = run(batch, to, done[0]);
+          if (batch.size() == BATCH_SIZE) {
+            outcome[0] = run(batch, target, outcome[0]);
             batch.clear();
           }
         });
-    return run(batch, to, done[0]);
+    return run(batch, target, outcome[0]);
   }
 
-  private static Outcome run(List<Write> batch, Transactions to, Outcome before) {
+  private static Outcome run(List<Write> batch, Transactions target, Outcome previous) {
     List<Write> writes = List.copyOf(batch);
     try {
-      to.run(
+      target.run(
           session -> {
-            session.leaveReferences(); // children may stand before their parents
+            session.disableForeignKeys(); // Child rows may come before their parents.
             for (Write write : writes) {
               try (Statement statement = session.prepare(write.sql())) {
                 for (int i = 0; i < write.values().size(); i++) {
@@ -107,19 +114,19 @@ public final class LocalWriteReplayer {
             }
             return true;
           });
-      return new Outcome(before.written() + writes.size(), before.refused(), before.reason());
+      return new Outcome(previous.written() + writes.size(), previous.refused(), previous.reason());
     } catch (SqliteException e) {
       if (writes.size() == 1) {
         return new Outcome(
-            before.written(),
-            before.refused() + 1,
-            before.reason() == null ? e.message() : before.reason());
+            previous.written(),
+            previous.refused() + 1,
+            previous.reason() == null ? e.message() : previous.reason());
       }
-      Outcome done = before;
+      Outcome outcome = previous;
       for (Write write : writes) {
-        done = run(List.of(write), to, done);
+        outcome = run(List.of(write), target, outcome);
       }
-      return done;
+      return outcome;
     }
   }
 
@@ -142,27 +149,27 @@ public final class LocalWriteReplayer {
           key.put(table.keys().get(i), SqlValues.read(all, i));
         }
         if (!clock.isAlive()) {
-          if (isUnheard(clock.site(), clock.version())) {
+          if (isUnreplicated(clock.site(), clock.version())) {
             action.accept(delete(table, key, clock.causalLength()));
           }
           continue;
         }
-        boolean isOurs = isOurs(clock);
+        boolean createdLocally = wasCreatedLocally(clock);
         var row = new LinkedHashMap<String, SqlValue>();
         var written = new ArrayList<String>();
         for (int column = 0; column < table.columns().size(); column++) {
           PackedCells cells = clock.cells();
-          boolean unheard =
-              cells.isPresent(column) && isUnheard(cells.site(column), cells.version(column));
-          if (table.hasColumn(column) && (isOurs || unheard)) {
+          boolean unreplicated =
+              cells.isPresent(column) && isUnreplicated(cells.site(column), cells.version(column));
+          if (table.hasColumn(column) && (createdLocally || unreplicated)) {
             String name = table.columns().get(column);
             row.put(name, SqlValues.read(all, keys + ClockRow.COLUMNS + column));
-            if (unheard) {
+            if (unreplicated) {
               written.add(name);
             }
           }
         }
-        if (isOurs) {
+        if (createdLocally) {
           action.accept(insert(table, key, row, written));
         } else if (!row.isEmpty()) {
           action.accept(update(table, key, clock.causalLength(), row));
@@ -171,33 +178,36 @@ public final class LocalWriteReplayer {
     }
   }
 
-  private boolean isUnheard(long site, long version) {
-    return site == OWN_SITE && !known.contains(version);
+  private boolean isUnreplicated(long site, long version) {
+    return site == LOCAL_SITE && !replicatedVersions.contains(version);
   }
 
-  /// Whether the node has made the row. After a merge its clock names who has written most of it:
-  /// then only a cell that was written once proves it.
-  private boolean isOurs(ClockRow clock) {
-    if (!isUnheard(clock.site(), clock.version())) {
+  /// Returns whether this node created the row. After a merge, the row clock names the actor that
+  /// wrote most of its cells, so only a cell that was written exactly once proves it.
+  private boolean wasCreatedLocally(ClockRow clock) {
+    if (!isUnreplicated(clock.site(), clock.version())) {
       return false;
     }
-    boolean proven = !hadCompany || clock.hasRecord();
+    boolean proven = !hasUnsharedRemoteWrites || clock.hasRecord();
     for (int column = 0; column < clock.cells().columns() && !proven; column++) {
       proven = clock.cells().columnVersion(column) == 1;
     }
     return proven;
   }
 
-  private static Write delete(ReplicatedTable table, Map<String, SqlValue> key, long life) {
+  private static Write delete(ReplicatedTable table, Map<String, SqlValue> key, long causalLength) {
     var values = new ArrayList<SqlValue>();
-    String where = where(table, key, life, values);
+    String where = where(table, key, causalLength, values);
     return new Write("DELETE FROM " + Names.quoted(table.name()) + where, values);
   }
 
   private static Write update(
-      ReplicatedTable table, Map<String, SqlValue> key, long life, Map<String, SqlValue> row) {
+      ReplicatedTable table,
+      Map<String, SqlValue> key,
+      long causalLength,
+      Map<String, SqlValue> row) {
     var values = new ArrayList<>(row.values());
-    String where = where(table, key, life, values);
+    String where = where(table, key, causalLength, values);
     return new Write(
         "UPDATE "
             + Names.quoted(table.name())
@@ -215,7 +225,7 @@ public final class LocalWriteReplayer {
       Map<String, SqlValue> row,
       List<String> written) {
     var all = new LinkedHashMap<>(key);
-    all.putAll(row); // how a key is spelled is a column of the same name
+    all.putAll(row); // The original key text is a column with the key's name.
     return new Write(
         "INSERT INTO "
             + Names.quoted(table.name())
@@ -235,12 +245,12 @@ public final class LocalWriteReplayer {
         List.copyOf(all.values()));
   }
 
-  /// Of the row, unless it was deleted and made again since.
+  /// Returns a `WHERE` clause that matches the row unless it was deleted and reinserted since.
   private static String where(
-      ReplicatedTable table, Map<String, SqlValue> key, long life, List<SqlValue> values) {
+      ReplicatedTable table, Map<String, SqlValue> key, long causalLength, List<SqlValue> values) {
     values.addAll(key.values());
     values.addAll(key.values());
-    values.add(SqlValue.of(life));
+    values.add(SqlValue.of(causalLength));
     return " WHERE "
         + key.keySet().stream()
             .map(name -> Names.quoted(name) + " = ?")

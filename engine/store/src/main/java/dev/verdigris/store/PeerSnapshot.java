@@ -24,29 +24,30 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/// A node's database on its way to a peer that lacks nearly all of it, instead of row by row.
+/// Creates and installs the database snapshot that a node sends to a peer which lacks almost all
+/// data, instead of syncing row by row.
 ///
-/// Only what is replicated goes along: tables, views and triggers that somebody has made on one
-/// node alone stay there. On platform threads.
+/// A snapshot contains only replicated objects, not the local tables, views and triggers of the
+/// sender. Call these methods on a platform thread.
 public final class PeerSnapshot {
-  private static final int FAULTS_MAX = 20;
+  private static final int INTEGRITY_ERRORS_MAX = 20;
 
   private PeerSnapshot() {}
 
-  /// Makes a snapshot of what a database holds now, also while a node writes to it.
+  /// Creates a snapshot of a database, which a node may be writing to.
   ///
-  /// @param to may be there if it is empty
-  /// @param stop is asked often
-  /// @throws dev.verdigris.sqlite.SqliteException if it fails or was stopped; something may be
-  ///     left at `to`
-  public static void make(Path database, Path to, BooleanSupplier stop) {
-    DatabaseFiles.copyWithoutSync(database, to, stop);
-    if (hasLocal(to)) {
-      DatabaseFiles.rewrite(to, stop, PeerSnapshot::dropLocal);
+  /// @param target must not exist, or be empty
+  /// @param shouldStop polled frequently
+  /// @throws dev.verdigris.sqlite.SqliteException if it fails or is stopped; a partial file may
+  ///     remain at `target`
+  public static void make(Path database, Path target, BooleanSupplier shouldStop) {
+    DatabaseFiles.copyWithoutSync(database, target, shouldStop);
+    if (hasLocal(target)) {
+      DatabaseFiles.rewrite(target, shouldStop, PeerSnapshot::dropLocalObjects);
     }
   }
 
-  /// Whether a database has anything that is on its node alone.
+  /// Returns whether a database has any table, view or trigger that is not replicated.
   public static boolean hasLocal(Path database) {
     return DatabaseFiles.peek(
         database,
@@ -55,37 +56,38 @@ public final class PeerSnapshot {
           try (var sql = new EngineSql(connection)) {
             var tables = new Tables(sql);
             tables.refresh();
-            return !local(connection, tables).isEmpty();
+            return !localObjects(connection, tables).isEmpty();
           }
         });
   }
 
-  /// Begins a new actor in a snapshot that a peer has sent, of which nothing is believed that
-  /// could run here: triggers are made anew.
+  /// Opens a snapshot received from a peer under a new actor ID. No executable content of the
+  /// snapshot is trusted: all triggers are recreated.
   ///
-  /// @param stop is asked often; once it is true, this fails and the file is of no use
-  /// @throws IllegalStateException if the file is damaged or none of ours
-  /// @throws dev.verdigris.sqlite.SqliteException if it cannot be read or was stopped
+  /// @param shouldStop polled frequently; once it is true, this method fails and the file is
+  ///     unusable
+  /// @throws IllegalStateException if the file is corrupt or not a Verdigris database
+  /// @throws dev.verdigris.sqlite.SqliteException if the file cannot be read or the work is stopped
   public static Replica receive(
-      Path snapshot, ActorId fresh, HybridClock clock, BooleanSupplier stop) {
+      Path snapshot, ActorId newActor, HybridClock clock, BooleanSupplier shouldStop) {
     DatabaseFiles.peek(
         snapshot,
         connection -> {
-          connection.stopWhen(stop);
-          requireWhole(connection);
+          connection.stopWhen(shouldStop);
+          requireIntegrity(connection);
           Layout.check(connection);
           return true;
         });
     DatabaseFiles.rewrite(
         snapshot,
-        stop,
+        shouldStop,
         (sql, tables) -> {
-          dropLocal(sql, tables);
+          dropLocalObjects(sql, tables);
           names(sql.connection(), "type = 'trigger'")
               .forEach(trigger -> sql.connection().exec("DROP TRIGGER " + Names.quoted(trigger)));
           NewIdentity.leave(sql, tables);
         });
-    Replica replica = Replica.open(ReplicaConfig.file(snapshot, fresh), clock);
+    Replica replica = Replica.open(ReplicaConfig.file(snapshot, newActor), clock);
     try {
       replica.core().schema().recreateTriggers();
       return replica;
@@ -95,60 +97,64 @@ public final class PeerSnapshot {
     }
   }
 
-  /// Brings what a node has got or written while the snapshot was on its way, and whom it knows.
+  /// Copies into the snapshot the member list, and the versions that the node received or wrote
+  /// during the download.
   ///
-  /// @param replica on the snapshot
-  /// @param before the node's database until now
-  public static void takeOver(Replica replica, Path before) {
+  /// @param replica the replica opened on the snapshot
+  /// @param previousDatabase the database that the node has used until now
+  public static void takeOver(Replica replica, Path previousDatabase) {
     List<RememberedMember> members =
         DatabaseFiles.read(
-            before,
+            previousDatabase,
             connection -> {
               try (var sql = new EngineSql(connection)) {
-                SortedMap<ActorId, ActorVersions> books =
+                SortedMap<ActorId, ActorVersions> versionVector =
                     new BookTables(sql, new Sites(sql)).load();
-                books.forEach((actor, book) -> SnapshotFile.takeOver(replica, sql, actor, book));
+                versionVector.forEach(
+                    (actor, versions) ->
+                        SnapshotFile.copyMissingVersions(replica, sql, actor, versions));
                 return new MemberTable(sql).load();
               }
             });
     replica.remember(members);
   }
 
-  private record Local(String type, String name) {}
+  private record LocalObject(String type, String name) {}
 
-  /// In an order in which they can be dropped.
-  private static List<Local> local(Connection connection, Tables tables) {
+  /// Returns the objects that are not replicated, in an order in which they can be dropped.
+  private static List<LocalObject> localObjects(Connection connection, Tables tables) {
     var replicated = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     tables.present().stream().map(ReplicatedTable::name).forEach(replicated::add);
-    var local = new ArrayList<Local>();
+    var objects = new ArrayList<LocalObject>();
     names(connection, "type = 'trigger'").stream()
         .filter(name -> !Names.isInternal(name))
-        .forEach(name -> local.add(new Local("TRIGGER", name)));
+        .forEach(name -> objects.add(new LocalObject("TRIGGER", name)));
     names(connection, "type = 'view'").stream()
         .filter(name -> !Names.isInternal(name))
-        .forEach(name -> local.add(new Local("VIEW", name)));
-    // Virtual ones first, which take tables with them that nobody else can drop.
+        .forEach(name -> objects.add(new LocalObject("VIEW", name)));
+    // Virtual tables come first, because their shadow tables can only be dropped with them.
     names(connection, "type = 'table' ORDER BY rootpage > 0").stream()
         .filter(
             name ->
                 !Names.isInternal(name)
                     && !replicated.contains(name)
                     && !name.startsWith("sqlite_"))
-        .forEach(name -> local.add(new Local("TABLE", name)));
-    return local;
+        .forEach(name -> objects.add(new LocalObject("TABLE", name)));
+    return objects;
   }
 
-  private static void dropLocal(EngineSql sql, Tables tables) {
-    sql.connection().exec("PRAGMA secure_delete = ON"); // what is dropped is nobody's business
-    local(sql.connection(), tables)
+  private static void dropLocalObjects(EngineSql sql, Tables tables) {
+    sql.connection().exec("PRAGMA secure_delete = ON"); // Dropped data must not reach the peer.
+    localObjects(sql.connection(), tables)
         .forEach(
-            one ->
-                sql.connection().exec("DROP " + one.type + " IF EXISTS " + Names.quoted(one.name)));
+            object ->
+                sql.connection()
+                    .exec("DROP " + object.type + " IF EXISTS " + Names.quoted(object.name)));
   }
 
-  private static List<String> names(Connection connection, String which) {
+  private static List<String> names(Connection connection, String condition) {
     var names = new ArrayList<String>();
-    try (Statement rows = connection.prepare("SELECT name FROM sqlite_schema WHERE " + which)) {
+    try (Statement rows = connection.prepare("SELECT name FROM sqlite_schema WHERE " + condition)) {
       while (rows.step()) {
         names.add(Objects.requireNonNull(rows.columnText(0)));
       }
@@ -156,16 +162,16 @@ public final class PeerSnapshot {
     return names;
   }
 
-  /// Rows may break what their table says, as they do at the peer: a stand-in for a unique value
-  /// does.
-  private static void requireWhole(Connection connection) {
-    try (Statement rows = connection.prepare("PRAGMA quick_check(" + FAULTS_MAX + ")")) {
+  /// Runs an integrity check. `CHECK` and `NOT NULL` violations are accepted, because the
+  /// placeholder for a conflicting unique value can cause them on the peer too.
+  private static void requireIntegrity(Connection connection) {
+    try (Statement rows = connection.prepare("PRAGMA quick_check(" + INTEGRITY_ERRORS_MAX + ")")) {
       while (rows.step()) {
-        String fault = Objects.requireNonNull(rows.columnText(0));
-        if (!fault.equals("ok")
-            && !fault.startsWith("CHECK constraint failed in ")
-            && !fault.startsWith("NULL value in ")) {
-          throw new IllegalStateException("the snapshot is damaged: " + fault.strip());
+        String error = Objects.requireNonNull(rows.columnText(0));
+        if (!error.equals("ok")
+            && !error.startsWith("CHECK constraint failed in ")
+            && !error.startsWith("NULL value in ")) {
+          throw new IllegalStateException("the snapshot is corrupt: " + error.strip());
         }
       }
     }

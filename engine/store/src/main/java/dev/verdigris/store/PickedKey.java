@@ -1,6 +1,6 @@
 package dev.verdigris.store;
 
-/// A key that this node has picked for a row.
+/// A primary key that this node generated for an inserted row.
 ///
-/// @param column of the table's key
+/// @param column the name of the table's key column
 public record PickedKey(String table, String column, long value) {}

@@ -2,10 +2,10 @@ package dev.verdigris.store;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a client wants read. Runs on a thread of the reader pool, in one snapshot.
+/// The body of a client query. It runs on a reader connection, in one read transaction.
 ///
-/// @param <T> what it makes of it
-/// @param <X> how it fails of its own accord
+/// @param <T> the result
+/// @param <X> the checked exception that it may throw
 @FunctionalInterface
 public interface QueryWork<T extends @Nullable Object, X extends Exception> {
   T run(QuerySession session) throws X;

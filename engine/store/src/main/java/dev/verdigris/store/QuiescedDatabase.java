@@ -7,10 +7,11 @@ import dev.verdigris.store.connection.Connections;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// A database to which nobody can write until this is closed, and of which all is in its one file,
-/// so that a copy of the file is whole. Reading goes on. For one platform thread.
+/// Blocks all writes to a database and checkpoints its write-ahead log, so that a plain copy of the
+/// file is complete. Reads continue, and closing it allows writes again. Confined to one platform
+/// thread.
 public final class QuiescedDatabase implements AutoCloseable {
-  private static final long PAUSE_MILLIS = 20;
+  private static final long RETRY_MILLIS = 20;
 
   private final Connection writer;
 
@@ -18,36 +19,41 @@ public final class QuiescedDatabase implements AutoCloseable {
     this.writer = writer;
   }
 
-  /// @param wait how long to wait, first for who writes and then for who reads an old state
-  /// @throws dev.verdigris.sqlite.SqliteException that is busy if somebody writes for longer
-  /// @throws IllegalStateException if somebody reads for longer
-  public static QuiescedDatabase hold(Path database, Duration wait) throws InterruptedException {
+  /// Acquires the write lock and checkpoints the log.
+  ///
+  /// @param timeout how long to wait for the current writer, and then again for readers of an old
+  ///     snapshot
+  /// @throws dev.verdigris.sqlite.SqliteException with a busy code if a writer holds the lock for
+  ///     longer
+  /// @throws IllegalStateException if a reader holds an old snapshot for longer
+  public static QuiescedDatabase hold(Path database, Duration timeout) throws InterruptedException {
     Connection writer = Connection.open(database, OpenMode.READ_WRITE);
-    boolean held = false;
+    boolean acquired = false;
     try {
-      writer.busyTimeout(wait);
+      writer.busyTimeout(timeout);
       writer.exec("BEGIN IMMEDIATE");
-      emptyLog(database, System.nanoTime() + wait.toNanos());
-      held = true;
+      checkpointFully(database, System.nanoTime() + timeout.toNanos());
+      acquired = true;
       return new QuiescedDatabase(writer);
     } finally {
-      if (!held) {
+      if (!acquired) {
         writer.close();
       }
     }
   }
 
-  private static void emptyLog(Path database, long deadlineNanos) throws InterruptedException {
-    try (Connection copier = Connections.checkpointer(database)) {
-      Checkpoint done = copier.checkpoint(Checkpoint.Mode.PASSIVE);
-      while (!done.complete() || done.copiedFrames() < done.walFrames()) {
+  private static void checkpointFully(Path database, long deadlineNanos)
+      throws InterruptedException {
+    try (Connection checkpointer = Connections.checkpointer(database)) {
+      Checkpoint result = checkpointer.checkpoint(Checkpoint.Mode.PASSIVE);
+      while (!result.complete() || result.copiedFrames() < result.walFrames()) {
         if (System.nanoTime() - deadlineNanos > 0) {
           throw new IllegalStateException(
-              "somebody reads an old state of the database,"
-                  + " which keeps its write-ahead log from being copied into the file");
+              "timed out waiting for a long-running reader that prevents the write-ahead log from"
+                  + " being copied into the database file");
         }
-        Thread.sleep(PAUSE_MILLIS);
-        done = copier.checkpoint(Checkpoint.Mode.PASSIVE);
+        Thread.sleep(RETRY_MILLIS);
+        result = checkpointer.checkpoint(Checkpoint.Mode.PASSIVE);
       }
     }
   }

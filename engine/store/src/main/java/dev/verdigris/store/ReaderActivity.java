@@ -3,24 +3,24 @@ package dev.verdigris.store;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// What one reader is at, so that others can say who holds an old snapshot, and end it. For any
-/// thread.
+/// Tracks the current job of one reader, so that a job which holds an old read snapshot can be
+/// logged and interrupted. Thread-safe.
 public final class ReaderActivity {
-  /// Characters of a statement that are kept to be shown.
+  /// The number of characters of a statement that are kept for the log.
   static final int SQL_CHARS_MAX = 500;
 
   private final String reader;
   private @Nullable Job current;
   private volatile boolean interrupted;
 
-  /// @param reader its thread's name
+  /// @param reader the name of the reader's thread
   public ReaderActivity(String reader) {
     this.reader = reader;
   }
 
-  /// A job under way.
+  /// A running job.
   ///
-  /// @param sql the statement compiled last, perhaps cut; empty if none is
+  /// @param sql the most recently compiled statement, possibly truncated; empty if there is none
   public record Job(String reader, long startedNanos, String sql) {
     public long seconds(long nowNanos) {
       return TimeUnit.NANOSECONDS.toSeconds(nowNanos - startedNanos);
@@ -51,16 +51,16 @@ public final class ReaderActivity {
     return current;
   }
 
-  /// Has the statement under way interrupted if it is still of this job.
+  /// Interrupts the running statement if it still belongs to `job`.
   ///
-  /// @return false if it is not, or was interrupted before
+  /// @return false if it does not, or if the job was already interrupted
   public synchronized boolean interrupt(Job job) {
     boolean first = !interrupted && current != null && current.startedNanos() == job.startedNanos();
     interrupted |= first;
     return first;
   }
 
-  /// Whether the job under way is to end.
+  /// Returns whether the current job has been asked to stop.
   public boolean isInterrupted() {
     return interrupted;
   }

@@ -6,12 +6,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which tombstones a store removes, once it is told that the cluster can do without them.
+/// Which tombstones a store removes once the cluster no longer needs them.
 ///
-/// @param checkInterval between the beginnings of two looks at all clocks
-/// @param rowsPerStep tombstones that one write transaction removes at most
-/// @param tables what holds for single tables
-/// @param others for how long tombstones of all other tables are kept; null for ever
+/// @param checkInterval the interval between the starts of two scans of all clocks
+/// @param rowsPerStep the maximum number of tombstones removed in one write transaction
+/// @param tables the retention of individual tables
+/// @param defaultRetention how long the tombstones of all other tables are kept; null to keep them
+///     forever
 public record ReaperConfig(
     Duration checkInterval,
     int rowsPerStep,
@@ -20,20 +21,25 @@ public record ReaperConfig(
   public static final Duration CHECK_INTERVAL = Duration.ofHours(1);
   public static final int ROWS_PER_STEP = 500;
 
-  /// Removes nothing.
+  /// Keeps all tombstones.
   public static final ReaperConfig OFF =
       new ReaperConfig(CHECK_INTERVAL, ROWS_PER_STEP, Collections.emptySortedMap(), null);
 
-  /// @param least for how long a tombstone is kept at least
-  /// @param filter a condition in SQL on the key's columns; tombstones that do not meet it stay.
-  ///     Null for none
+  /// The tombstone retention of one table.
+  ///
+  /// @param minAge the minimum time for which a tombstone is kept
+  /// @param filter a SQL condition on the key columns; only matching tombstones are removed. Null
+  ///     for no condition.
   public record Retention(Duration least, @Nullable String filter) {}
 
   public ReaperConfig {
     tables = Collections.unmodifiableSortedMap(new TreeMap<>(tables));
     if (!checkInterval.isPositive() || rowsPerStep < 1) {
       throw new IllegalArgumentException(
-          "check interval " + checkInterval + ", " + rowsPerStep + " rows per step");
+          "checkInterval and rowsPerStep must be positive, but are "
+              + checkInterval
+              + " and "
+              + rowsPerStep);
     }
   }
 
@@ -41,9 +47,9 @@ public record ReaperConfig(
     return tables.isEmpty() && others == null;
   }
 
-  /// What holds for a table; null if its tombstones are kept for ever.
-  public @Nullable Retention of(String table) {
-    Retention named = tables.get(table);
-    return named != null || others == null ? named : new Retention(others, null);
+  /// Returns the retention of a table, or null if its tombstones are kept forever.
+  public @Nullable Retention retentionOf(String table) {
+    Retention specific = tables.get(table);
+    return specific != null || others == null ? specific : new Retention(others, null);
   }
 }

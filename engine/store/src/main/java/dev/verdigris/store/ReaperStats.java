@@ -1,7 +1,7 @@
 package dev.verdigris.store;
 
-/// What has become of tombstones.
+/// Statistics of tombstone garbage collection.
 ///
-/// @param held how many there were at the last look; −1 if there was none yet
-/// @param removed since the start
+/// @param remaining the number of tombstones after the last scan, or −1 before the first scan
+/// @param removed the number removed since the store was opened
 public record ReaperStats(long held, long removed) {}

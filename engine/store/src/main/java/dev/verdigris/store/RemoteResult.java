@@ -13,16 +13,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Changesets of others that are durable.
+/// The result of merging and committing remote changesets.
 ///
-/// @param books what is now held of every actor the batch told something new about
-/// @param touched what has changed
-/// @param parked the versions that could not be merged; they are kept and tried again when the
-///     schema changes
-/// @param hasParked whether any version is, of this batch or an earlier one
-/// @param schema what following the cluster's schema has done; null if it is as before
-/// @param settled a version of our own that does what the schema says with rows of ours whose
-///     parent the batch has deleted; null if there is none
+/// @param updatedVersions the new version vector entry of every actor that the batch added versions
+///     for
+/// @param touched the rows that changed
+/// @param parked the versions that could not be merged; they are kept and retried when the schema
+///     changes
+/// @param hasParked whether any version is parked, from this batch or an earlier one
+/// @param schema the result of applying the cluster schema, or null if the batch did not change it
+/// @param orphanCommit the local version that ran the `ON DELETE` action for locally written rows
+///     whose parent the batch deleted, or null if there is none
 public record RemoteResult(
     SortedMap<ActorId, ActorVersions> books,
     Touched touched,
@@ -30,8 +31,10 @@ public record RemoteResult(
     boolean hasParked,
     @Nullable SchemaResult schema,
     @Nullable Commit settled) {
-  /// @param rows of which something changed; one that several versions changed counts for each
-  /// @param tables the names of their tables, and perhaps of others
+  /// A summary of the changed rows.
+  ///
+  /// @param rows their number; a row counts once for each version that changed it
+  /// @param tables the names of their tables, and possibly of others
   public record Touched(long rows, Set<String> tables) {
     static final Touched NOTHING = new Touched(0, Set.of());
 
@@ -48,29 +51,29 @@ public record RemoteResult(
   }
 
   public static RemoteResult of(
-      SortedMap<ActorId, ActorVersions> books, Engine.Taken taken, boolean hasParked) {
-    var touched = new Touched(taken.touched().count(), taken.touched().tables());
-    return new RemoteResult(books, touched, taken.parked(), hasParked, null, null);
+      SortedMap<ActorId, ActorVersions> books, Engine.Taken merged, boolean hasParked) {
+    var touched = new Touched(merged.touched().count(), merged.touched().tables());
+    return new RemoteResult(books, touched, merged.parked(), hasParked, null, null);
   }
 
-  /// The same, after which the tables were made what the cluster says.
-  public RemoteResult and(SchemaResult followed) {
-    RemoteResult unparked = followed.unparked();
+  /// Returns this result combined with that of applying the cluster schema afterwards.
+  public RemoteResult and(SchemaResult schemaResult) {
+    RemoteResult unparked = schemaResult.unparked();
     return new RemoteResult(
         books,
         touched.and(unparked.touched()),
         Stream.concat(
                 parked.stream().filter(version -> !version.held()), unparked.parked().stream())
-            .toList(), // held ones were tried again
+            .toList(), // The stored ones have been retried.
         unparked.hasParked(),
-        followed,
+        schemaResult,
         settled);
   }
 
-  /// The same, after which rows of ours were settled.
-  public RemoteResult and(@Nullable Commit settledNow) {
-    return settledNow == null
+  /// Returns this result with the commit that resolved orphaned rows, if there is one.
+  public RemoteResult and(@Nullable Commit commit) {
+    return commit == null
         ? this
-        : new RemoteResult(books, touched, parked, hasParked, schema, settledNow);
+        : new RemoteResult(books, touched, parked, hasParked, schema, commit);
   }
 }

@@ -4,45 +4,45 @@ import dev.verdigris.model.ActorId;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Where a database is and how it is run.
+/// The location and settings of a database.
 ///
-/// @param location where it is
-/// @param actorIfNew the identity a new database gets: 16 random bytes in the form of a UUIDv4;
-///     null if the database must exist. One that exists keeps its own
-/// @param cacheKib memory for pages, from 64; more saves reads of a working set larger than that.
-///     In a [Store] all connections share it
+/// @param actorIfNew the actor ID of a new database, a random UUIDv4; null if the database must
+///     already exist. An existing database keeps its own ID.
+/// @param cacheKib the page cache size, at least 64. A larger cache saves reads if the working set
+///     exceeds it. In a [Store], it is divided among the connections.
 /// @param durability what a commit waits for
 public record ReplicaConfig(
     Location location, @Nullable ActorId actorIfNew, int cacheKib, Durability durability) {
-  /// Modest: a node shares its host with the service it serves.
+  /// The default is modest because a node shares its host with the application that uses it.
   public static final int CACHE_KIB_DEFAULT = 16 * 1024;
 
   public static final int CACHE_KIB_MIN = 64;
 
-  /// Where a database is.
+  /// Where a database is stored.
   public sealed interface Location {
-    /// A file, made if there is none, in write-ahead-log mode.
+    /// A file in WAL mode, which is created if it does not exist.
     record File(Path path) implements Location {}
 
-    /// A new database that ends with the replica.
+    /// A new in-memory database, which is discarded when the replica is closed.
     record Memory() implements Location {}
 
-    /// A database in memory that begins as what [Replica#image] once gave.
+    /// An in-memory database initialized from the result of [Replica#image].
     record Image(byte[] bytes) implements Location {}
   }
 
-  /// What a commit waits for.
+  /// What a commit waits for, as in SQLite's `PRAGMA synchronous`.
   public enum Durability {
-    /// Survives the end of the process. The last transactions may be lost with the power; then
-    /// [Replica#takeIdentity] must keep the numbers of our own from being given out anew.
+    /// Commits survive a process crash. A power failure may lose the last transactions;
+    /// [Replica#assignNewActor] must then prevent their version numbers from being reused.
     NORMAL,
-    /// Survives the loss of power, for one wait on the disk per transaction.
+    /// Commits survive a power failure, at the cost of one disk sync per transaction.
     FULL
   }
 
   public ReplicaConfig {
     if (cacheKib < CACHE_KIB_MIN) {
-      throw new IllegalArgumentException("a page cache of " + cacheKib + " KiB");
+      throw new IllegalArgumentException(
+          "the page cache must be at least " + CACHE_KIB_MIN + " KiB, but is " + cacheKib + " KiB");
     }
   }
 

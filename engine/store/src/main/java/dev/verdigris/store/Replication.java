@@ -73,7 +73,7 @@ public interface Replication {
   void forget(long beforeEpochSecond);
 
   /// Returns the causal length given to a row for which no clock exists.
-  long firstLife();
+  long initialCausalLength();
 
   /// Raises the initial causal length, and rewrites, as local transactions, the rows that only this
   /// node has written.

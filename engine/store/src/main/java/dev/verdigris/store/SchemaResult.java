@@ -5,11 +5,11 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A schema that is applied.
+/// The result of applying a schema.
 ///
-/// @param commit the version that tells peers of rows a table had before it was replicated, or of
-///     those that got new keys; or null
-/// @param unparked what became of versions that waited for the schema
+/// @param commit the version that replicates the existing rows of a newly replicated table, or rows
+///     whose keys changed; null if there are none
+/// @param unparked the result of retrying the versions that were waiting for the schema
 public record SchemaResult(
     SchemaChange.Outcome outcome, @Nullable Commit commit, RemoteResult unparked) {
   public static final SchemaResult NOTHING =
@@ -24,7 +24,7 @@ public record SchemaResult(
               null,
               null));
 
-  /// The tables that changed.
+  /// Returns the tables that changed.
   public List<String> changed() {
     return outcome.changed();
   }

@@ -27,42 +27,42 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A database on its way from one node to another: copied from a node's, then nobody's, then the
-/// next one's.
+/// Operations on a database file for backup and restore: copying it from a node, removing its actor
+/// ID, and preparing it for another node.
 ///
-/// But for [#copy], nobody else may use the file meanwhile, and an end of the process may leave it
-/// broken. On platform threads.
+/// Except for [#copy], the methods that write need exclusive use of the file, and a crash may leave
+/// it corrupt. Call these methods on a platform thread.
 public final class SnapshotFile {
 
-  /// When the rows of a new cluster were written, as far as it knows: 2025.
-  private static final long BEGIN_UNIX_NANOS = 1_735_689_600_000_000_000L;
+  /// The timestamp given to all rows of a new cluster: 1 January 2025.
+  private static final long NEW_CLUSTER_UNIX_NANOS = 1_735_689_600_000_000_000L;
 
   private static final int CLUSTER_ID_MAX = 0xffff;
 
-  /// Stands for who wrote them until all are there.
-  private static final ActorId BEGINNER = new ActorId(0, 1);
+  /// The temporary author of those rows, until all of them have been written.
+  private static final ActorId TEMPORARY_AUTHOR = new ActorId(0, 1);
 
   private SnapshotFile() {}
 
-  /// Copies a database as it is now, also while a node writes to it.
+  /// Writes a consistent copy of a database, which a node may be writing to.
   ///
-  /// @param to may be there if it is empty
-  /// @param stop is asked often
-  /// @throws dev.verdigris.sqlite.SqliteException if it fails or was stopped; something may be
-  ///     left at `to`
-  public static void copy(Path database, Path to, BooleanSupplier stop) {
-    DatabaseFiles.copy(database, to, stop);
+  /// @param target must not exist, or be empty
+  /// @param shouldStop polled frequently
+  /// @throws dev.verdigris.sqlite.SqliteException if it fails or is stopped; a partial file may
+  ///     remain at `target`
+  public static void copy(Path database, Path target, BooleanSupplier shouldStop) {
+    DatabaseFiles.copy(database, target, shouldStop);
   }
 
-  /// Whose database it is; null if it is a snapshot, which is nobody's.
+  /// Returns the actor ID of a database, or null if it is a snapshot without one.
   ///
-  /// @throws ForeignDatabase if it is none of ours, or of a newer program
+  /// @throws ForeignDatabase if it is not a Verdigris database, or was written by a newer version
   public static @Nullable ActorId actor(Path database) {
     return DatabaseFiles.peek(
         database,
         connection -> {
           if (!Layout.isPresent(connection)) {
-            throw new ForeignDatabase("there is no database of a node in the file");
+            throw new ForeignDatabase("the file is not a Verdigris database");
           }
           Layout.check(connection);
           try (var sql = new EngineSql(connection)) {
@@ -71,7 +71,7 @@ public final class SnapshotFile {
         });
   }
 
-  /// The id of the cluster that a node's database or a snapshot is of.
+  /// Returns the cluster ID stored in a database or snapshot.
   public static int cluster(Path database) {
     return DatabaseFiles.peek(
         database,
@@ -82,30 +82,37 @@ public final class SnapshotFile {
         });
   }
 
-  /// Whether cr-sqlite keeps clocks in the database, so that it has to be imported.
+  /// Returns whether the database contains cr-sqlite clocks, and so has to be imported.
   public static boolean isOfCorrosion(Path database) {
     return DatabaseFiles.peek(database, Layout::isOfCorrosion);
   }
 
-  /// Makes a copy nobody's: whichever node is started on it is a new actor. What the former has
-  /// written stays that one's. The members that it knew are forgotten.
+  /// Removes the actor ID and the member list from a copy, so that any node started on it becomes a
+  /// new actor. Existing versions still belong to the previous actor.
   ///
-  /// @param stop is asked often; once it is true, this fails and the file is of no use
-  public static void leaveIdentity(Path copy, BooleanSupplier stop) {
-    DatabaseFiles.rewrite(copy, stop, NewIdentity::leave);
+  /// @param shouldStop polled frequently; once it is true, this method fails and the file is
+  ///     unusable
+  public static void leaveIdentity(Path copy, BooleanSupplier shouldStop) {
+    DatabaseFiles.rewrite(copy, shouldStop, NewIdentity::leave);
   }
 
-  /// Has an actor go on in a snapshot that is nobody's, with all that it has written.
+  /// Lets an existing actor continue in a snapshot that has no actor ID, with all versions that it
+  /// has written.
   ///
-  /// @param meanwhile an actor that is none otherwise
-  /// @param before the database in which the actor has been until now; null if there is none
-  /// @return whether the snapshot now holds all transactions of the actor that it has heard of.
-  ///     If not, it must not be used: peers do not send a node what is its own
+  /// @param temporaryActor an otherwise unused actor ID
+  /// @param previousDatabase the database that the actor has used until now, or null if there is
+  ///     none
+  /// @return whether the snapshot now contains all known versions of the actor. If not, it must not
+  ///     be used, because peers never send a node its own versions.
   public static boolean resume(
-      Path snapshot, ActorId actor, ActorId meanwhile, @Nullable Path before, HybridClock clock) {
-    try (Replica replica = Replica.open(ReplicaConfig.file(snapshot, meanwhile), clock)) {
-      if (before != null) {
-        takeOver(replica, actor, before);
+      Path snapshot,
+      ActorId actor,
+      ActorId temporaryActor,
+      @Nullable Path previousDatabase,
+      HybridClock clock) {
+    try (Replica replica = Replica.open(ReplicaConfig.file(snapshot, temporaryActor), clock)) {
+      if (previousDatabase != null) {
+        copyMissingVersions(replica, actor, previousDatabase);
       }
       if (!replica.books().getOrDefault(actor, ActorVersions.EMPTY).isComplete()) {
         return false;
@@ -116,13 +123,13 @@ public final class SnapshotFile {
     return true;
   }
 
-  /// Brings what the actor has written and the snapshot lacks.
-  private static void takeOver(Replica replica, ActorId actor, Path before) {
+  /// Copies the versions of `actor` that the snapshot lacks from the actor's previous database.
+  private static void copyMissingVersions(Replica replica, ActorId actor, Path previousDatabase) {
     DatabaseFiles.read(
-        before,
+        previousDatabase,
         connection -> {
           try (var sql = new EngineSql(connection)) {
-            takeOver(
+            copyMissingVersions(
                 replica,
                 sql,
                 actor,
@@ -134,10 +141,11 @@ public final class SnapshotFile {
         });
   }
 
-  /// Brings what another database holds of an actor and the replica lacks.
-  static void takeOver(Replica replica, EngineSql from, ActorId actor, ActorVersions held) {
+  /// Copies the versions of `actor` that another database has and `replica` lacks.
+  static void copyMissingVersions(
+      Replica replica, EngineSql from, ActorId actor, ActorVersions available) {
     RangeSet missing =
-        held.held().minus(replica.books().getOrDefault(actor, ActorVersions.EMPTY).held());
+        available.held().minus(replica.books().getOrDefault(actor, ActorVersions.EMPTY).held());
     var reader = new ChangesReader(from);
     for (RangeSet.Range range : missing.ranges()) {
       for (long version = range.first(); version <= range.last(); version++) {
@@ -148,33 +156,33 @@ public final class SnapshotFile {
     }
   }
 
-  /// Makes all rows of a copy new ones, in a cluster that is yet to begin: without clocks, logs,
-  /// or any actor of before. What no schema has is gone.
+  /// Prepares a copy for a new cluster: all rows become new rows, and the previous clocks, version
+  /// log and actors are discarded. So are values that the schema does not show.
   ///
-  /// Equal rows give equal clocks, of one actor that is made from them: nodes that each do this
-  /// to a copy of one snapshot agree when they meet.
+  /// Equal rows produce equal clocks, under an actor ID derived from them. Nodes that each do this
+  /// to a copy of the same snapshot are therefore already converged.
   ///
-  /// @param stop as for [#leaveIdentity]
-  /// @return the id of the new cluster, which is not the former's
-  public static int beginAnew(Path copy, BooleanSupplier stop) {
+  /// @param shouldStop as for [#removeActorId]
+  /// @return the ID of the new cluster, which differs from the previous one
+  public static int beginAnew(Path copy, BooleanSupplier shouldStop) {
     List<String> tables = new ArrayList<>();
     var cluster = new AtomicInteger();
     DatabaseFiles.rewrite(
         copy,
-        stop,
-        (sql, known) -> {
+        shouldStop,
+        (sql, replicated) -> {
           cluster.set(new MemberTable(sql).clusterId() + 1 & CLUSTER_ID_MAX);
-          known.present().forEach(table -> tables.add(table.name()));
+          replicated.present().forEach(table -> tables.add(table.name()));
           PendingUniqueValues.pack(sql);
           for (String type : List.of("trigger", "view", "table")) {
-            internal(sql, type).stream()
+            internalObjects(sql, type).stream()
                 .filter(name -> !tables.contains(name) && !PendingUniqueValues.is(name))
                 .forEach(name -> sql.connection().exec("DROP " + type + " " + Names.quoted(name)));
           }
         });
     ContentDigest content;
-    var clock = new HybridClock(() -> BEGIN_UNIX_NANOS);
-    try (Replica replica = Replica.open(ReplicaConfig.file(copy, BEGINNER), clock)) {
+    var clock = new HybridClock(() -> NEW_CLUSTER_UNIX_NANOS);
+    try (Replica replica = Replica.open(ReplicaConfig.file(copy, TEMPORARY_AUTHOR), clock)) {
       replica.setClusterId(cluster.get());
       tables.forEach(replica.core().schema()::replicate);
       replica.core().schema().restorePendingUniqueValues();
@@ -182,25 +190,25 @@ public final class SnapshotFile {
     }
     DatabaseFiles.rewrite(
         copy,
-        stop,
-        (sql, known) -> {
-          NewIdentity.leave(sql, known);
+        shouldStop,
+        (sql, replicated) -> {
+          NewIdentity.leave(sql, replicated);
           sql.get("UPDATE __vg_site SET site_id = ?1 WHERE site_id = ?2")
-              .bindBlob(1, writerOf(content).toBytes())
-              .bindBlob(2, BEGINNER.toBytes())
+              .bindBlob(1, deriveActorId(content).toBytes())
+              .bindBlob(2, TEMPORARY_AUTHOR.toBytes())
               .run();
         });
     return cluster.get();
   }
 
-  /// In the form of a UUIDv8, so that it is nobody who was drawn by chance.
-  private static ActorId writerOf(ContentDigest content) {
+  /// Derives an actor ID from the contents. It is a UUIDv8, so it cannot collide with a random ID.
+  private static ActorId deriveActorId(ContentDigest content) {
     return new ActorId(
         content.rows() & ~0xf000L | 0x8000L,
         content.clocks() & Long.MAX_VALUE >> 1 | Long.MIN_VALUE);
   }
 
-  private static List<String> internal(EngineSql sql, String type) {
+  private static List<String> internalObjects(EngineSql sql, String type) {
     var names = new ArrayList<String>();
     try (Statement rows =
         sql.connection().prepare("SELECT name FROM sqlite_schema WHERE type = ?1")) {

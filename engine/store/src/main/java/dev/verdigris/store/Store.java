@@ -15,18 +15,18 @@ import dev.verdigris.schema.SchemaText;
 import dev.verdigris.schema.SchemaView;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.store.maintenance.Checkpointer;
-import dev.verdigris.store.maintenance.LogPruning;
-import dev.verdigris.store.maintenance.Maintenance;
+import dev.verdigris.store.maintenance.LogPruningTask;
+import dev.verdigris.store.maintenance.MaintenanceThread;
 import dev.verdigris.store.maintenance.OnlineVacuum;
 import dev.verdigris.store.maintenance.OrphanResolver;
-import dev.verdigris.store.maintenance.Reaping;
+import dev.verdigris.store.maintenance.TombstoneGcTask;
 import dev.verdigris.store.maintenance.WalPolicy;
 import dev.verdigris.store.reader.ReadService;
 import dev.verdigris.store.replica.ReplicaCore;
 import dev.verdigris.store.replica.TransactionManager;
 import dev.verdigris.store.writer.ClusterWrites;
 import dev.verdigris.store.writer.CommitNotifier;
-import dev.verdigris.store.writer.DiskWatch;
+import dev.verdigris.store.writer.DiskMonitor;
 import dev.verdigris.store.writer.GroupCommit;
 import dev.verdigris.store.writer.LocalTransaction;
 import dev.verdigris.store.writer.ReplayableTransaction;
@@ -60,16 +60,16 @@ public final class Store
         AutoCloseable {
   private final ActorId actor;
   private final Path file;
-  private final DiskWatch disk = new DiskWatch();
+  private final DiskMonitor disk = new DiskMonitor();
   private final CommitNotifier commits;
   private final GroupCommit groupCommit;
   private final Writer writer;
   private final ClusterWrites clusterWrites;
   private final ReadService reads;
   private final Checkpointer checkpointer;
-  private final LogPruning pruning;
-  private final Reaping reaping;
-  private final Maintenance maintenance;
+  private final LogPruningTask pruning;
+  private final TombstoneGcTask tombstoneGc;
+  private final MaintenanceThread maintenance;
 
   private Store(
       StoreConfig config,
@@ -81,24 +81,25 @@ public final class Store
     TransactionManager transactions = replica.transactions();
     this.actor = transactions.actor();
     this.file = file;
-    this.disk.sees(DiskSpace.of(file.toFile()));
+    this.disk.recordSpace(DiskSpace.of(file.toFile()));
     this.commits = new CommitNotifier(actor, transactions.versionVector().snapshot(), listener);
     this.groupCommit =
-        new GroupCommit(replica, disk, System::nanoTime, commits::add, commits::tell);
+        new GroupCommit(replica, disk, System::nanoTime, commits::add, commits::deliver);
     this.writer =
         new Writer(replica, groupCommit, config.localJobsMax(), commits, disk, listener::stopped);
     this.clusterWrites = new ClusterWrites(writer, commits, disk);
     this.reads = new ReadService(file, config, transactions::schemaGeneration);
     this.checkpointer = new Checkpointer(file, wal, reads.monitoredReaders(), writer, disk);
-    this.pruning = new LogPruning(file, writer, replica.storage()::logGrowth);
-    this.reaping =
-        new Reaping(config.reaper(), clock, file, writer, pruning::sweepSoon, listener::livesBegin);
+    this.pruning = new LogPruningTask(file, writer, replica.storage()::logGrowth);
+    this.tombstoneGc =
+        new TombstoneGcTask(
+            config.reaper(), clock, file, writer, pruning::requestSweep, listener::livesBegin);
     this.maintenance =
-        new Maintenance(
+        new MaintenanceThread(
             file,
             checkpointer,
             pruning,
-            reaping,
+            tombstoneGc,
             new OrphanResolver(actor, replica.orphans()::mayHaveOrphans, writer, commits::publish),
             writer,
             disk);
@@ -118,9 +119,10 @@ public final class Store
 
   static Store open(StoreConfig config, WalPolicy wal, HybridClock clock, StoreListener listener) {
     if (!(config.replica().location() instanceof ReplicaConfig.Location.File(Path file))) {
-      throw new IllegalArgumentException("a store needs a file");
+      throw new IllegalArgumentException(
+          "a store requires a database file, because readers cannot share an in-memory database");
     }
-    OnlineVacuum.forget(file);
+    OnlineVacuum.deleteCopy(file);
     ReplicaCore replica = ReplicaCore.open(writerConfig(config), clock);
     try {
       return new Store(config, wal, file, replica, clock, listener);
@@ -170,7 +172,7 @@ public final class Store
         new LocalTransaction<>(
             deadline, work, true, true, done -> onCompletion.accept(done::await));
     if (isSmall) {
-      writer.runBriefly(transaction);
+      writer.runInlineOrQueue(transaction);
     } else {
       writer.addLocal(transaction);
     }
@@ -178,7 +180,7 @@ public final class Store
 
   @Override
   public void announce() {
-    writer.announce();
+    writer.deliverPendingNotifications();
   }
 
   @Override
@@ -289,11 +291,11 @@ public final class Store
 
   @Override
   public void forget(long beforeEpochSecond) {
-    reaping.allow(beforeEpochSecond);
+    tombstoneGc.allowRemovalBefore(beforeEpochSecond);
   }
 
   @Override
-  public long firstLife() {
+  public long initialCausalLength() {
     return writer.callLocal(Deadline.NONE, replica -> replica.tombstones().initialCausalLength());
   }
 
@@ -335,7 +337,7 @@ public final class Store
 
   @Override
   public @Nullable Throwable failure() {
-    return writer.death();
+    return writer.failureCause();
   }
 
   @Override
@@ -345,7 +347,7 @@ public final class Store
 
   @Override
   public DiskSpace room() {
-    return disk.room();
+    return disk.space();
   }
 
   @Override
@@ -357,12 +359,12 @@ public final class Store
   public StoreStats stats() {
     return new StoreStats(
         disk.health(),
-        disk.room(),
+        disk.space(),
         groupCommit.transactions(),
         groupCommit.groups(),
         checkpointer.stats(),
         pruning.prunedBytes(),
-        reaping.stats());
+        tombstoneGc.stats());
   }
 
   @Override
@@ -388,8 +390,8 @@ public final class Store
           replica.storage().reconfigure(writerConfig(config), wal.restartBytes());
           return true;
         });
-    checkpointer.use(wal);
-    reaping.use(config.reaper());
+    checkpointer.setPolicy(wal);
+    tombstoneGc.setConfig(config.reaper());
     reads.reconfigure(config);
   }
 

@@ -1,13 +1,14 @@
 package dev.verdigris.store;
 
-/// How the store of a running node is set up.
+/// The settings of a running node's store.
 ///
-/// @param replica the database and how it is run
-/// @param readers connections that read, 1 to 64; more help while queries wait for the disk
-/// @param localJobsMax local transactions that may wait for the writer; beyond it clients are told
-///     to try later
-/// @param walThresholdBytes size of the write-ahead log at which all is done to empty it, from
-///     1 MiB: queries that hinder that are reported, and ended at twice the size
+/// @param replica the location and settings of the database
+/// @param readers the number of read connections for clients, 1 to 64; more help when queries wait
+///     for the disk
+/// @param localJobsMax the number of local transactions that may be queued for the writer; further
+///     ones are rejected with a retryable error
+/// @param walThresholdBytes the write-ahead log size at which the log is truncated, at least 1 MiB.
+///     Queries that block this are logged, and are interrupted at twice the size.
 /// @param reaper which tombstones are removed
 public record StoreConfig(
     ReplicaConfig replica,
@@ -26,16 +27,17 @@ public record StoreConfig(
         || localJobsMax < 1
         || walThresholdBytes < WAL_THRESHOLD_BYTES_MIN) {
       throw new IllegalArgumentException(
-          readers
-              + " readers, "
+          "readers must be 1 to 64, localJobsMax positive and walThresholdBytes at least 1 MiB, but"
+              + " they are "
+              + readers
+              + ", "
               + localJobsMax
-              + " waiting jobs, a write-ahead log of "
-              + walThresholdBytes
-              + " bytes");
+              + " and "
+              + walThresholdBytes);
     }
   }
 
-  /// One that keeps all tombstones.
+  /// Creates a configuration that keeps all tombstones.
   public StoreConfig(ReplicaConfig replica, int readers, int localJobsMax, long walThresholdBytes) {
     this(replica, readers, localJobsMax, walThresholdBytes, ReaperConfig.OFF);
   }

@@ -2,21 +2,21 @@ package dev.verdigris.store;
 
 import org.jspecify.annotations.Nullable;
 
-/// The store could not do what was asked for a reason that is not in the request. Nothing was
-/// changed.
+/// Thrown when the store cannot run a request for a reason unrelated to the request itself. The
+/// database is unchanged.
 public final class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /// Why.
+  /// Why the request failed.
   public enum Reason {
-    /// As much work is waiting as the store allows; trying again later may work.
+    /// The queue is full. A later retry may succeed.
     BUSY,
-    /// The deadline passed while the work waited for its turn.
+    /// The deadline passed while the request was queued.
     DEADLINE,
-    /// The query was ended, as its snapshot kept the write-ahead log from being emptied and the
-    /// log had outgrown its limit.
+    /// The query was interrupted because its read snapshot prevented the truncation of a write-ahead
+    /// log that had exceeded its limit.
     SNAPSHOT_TOO_OLD,
-    /// The store is closed, or its writer has stopped because of a bug or an unfit disk.
+    /// The store is closed, or its writer has stopped because of a bug or an unusable database.
     CLOSED
   }
 

@@ -1,24 +1,25 @@
 package dev.verdigris.store;
 
-/// Told what happens to a store, on the writer's thread. Must be quick and must not call the store.
+/// Receives the events of a store, normally on the writer thread. The methods must be fast and must
+/// not call the store.
 @FunctionalInterface
 public interface StoreListener {
-  /// A version of our own is durable. Called in the order of the versions, on any platform thread
-  /// or on that of who wrote it, before [Store#transact] returns.
+  /// Called when a local version has been committed, in version order and before
+  /// [ClientSql#transact] returns. It runs on any platform thread or on the thread that submitted
+  /// the transaction.
   void committed(Commit commit);
 
-  /// Whether [#committed] wants the [changes][Commit#changes] of small versions. The writer reads
-  /// them while their pages are at hand, for a fraction of what it costs to read them back. Asked
-  /// once.
+  /// Returns whether [#committed] should receive the [changes][Commit#changes] of small versions.
+  /// The writer reads them while their pages are cached, at a fraction of the cost of reading them
+  /// later. Called once.
   default boolean wantsChanges() {
     return false;
   }
 
-  /// Rows of which nothing is known begin with this causal length from now on, since tombstones
-  /// may be missing here.
-  default void livesBegin(long from) {}
+  /// Called when the causal length of new rows has been raised, because tombstones may now be
+  /// missing on this node.
+  default void livesBegin(long causalLength) {}
 
-  /// The writer has stopped because of a bug or a database that is unfit: nothing is written any
-  /// more.
+  /// Called when the writer has stopped permanently because of a bug or an unusable database.
   default void stopped(Throwable cause) {}
 }

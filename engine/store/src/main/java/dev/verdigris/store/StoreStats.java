@@ -1,10 +1,10 @@
 package dev.verdigris.store;
 
-/// Figures of a store since its start.
+/// Statistics of a store since it was opened.
 ///
-/// @param transactions of clients that were committed
-/// @param groups commits that they shared
-/// @param logPrunedBytes of chunks of the version log that were removed or made smaller
+/// @param transactions the number of committed client transactions
+/// @param groups the number of SQLite commits that they shared
+/// @param logPrunedBytes the bytes freed by removing or shrinking chunks of the version log
 public record StoreStats(
     Health health,
     DiskSpace room,

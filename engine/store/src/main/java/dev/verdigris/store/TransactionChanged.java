@@ -1,7 +1,7 @@
 package dev.verdigris.store;
 
-/// A client's transaction cannot go on, since others have changed what it was told. Nothing of it
-/// is kept; done once more from its beginning it may succeed.
+/// Thrown when an interactive transaction cannot continue because a concurrent write changed a
+/// result that it had returned. It is rolled back, and a retry from the start may succeed.
 public final class TransactionChanged extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -51,7 +51,7 @@ public interface Vacuum {
     record NoRoom(long neededBytes, long freeBytes) implements Outcome {}
 
     /// The vacuum was stopped or would have blocked writes for too long. The database is unchanged.
-    record GivenUp(Progress at) implements Outcome {}
+    record GivenUp(Progress progress) implements Outcome {}
   }
 
   /// Runs the vacuum and waits for it. May be called from any thread.

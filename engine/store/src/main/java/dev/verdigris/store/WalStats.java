@@ -1,14 +1,15 @@
 package dev.verdigris.store;
 
-/// Figures of the write-ahead log since the start.
+/// Statistics of the write-ahead log since the store was opened.
 ///
-/// @param bytes of the log that are in use now
-/// @param checkpoints times it was copied beside everything else
-/// @param restarts times it was begun anew by the writer
-/// @param restartsHindered times that failed because somebody was reading from it
-/// @param longReaders queries under way that hinder that
-/// @param readersReported queries that were reported since the log was over its threshold
-/// @param readersEnded queries that were ended for it
+/// @param bytes the size currently in use
+/// @param checkpoints the number of passive checkpoints
+/// @param restarts how often the writer restarted the log
+/// @param blockedRestarts how often a reader prevented a restart
+/// @param longReaders the number of running queries that block a restart
+/// @param readersReported the number of queries logged for blocking a log that exceeded its
+///     threshold
+/// @param readersInterrupted the number of queries interrupted for that reason
 public record WalStats(
     long bytes,
     long checkpoints,

@@ -10,7 +10,7 @@ public interface WriteSet {
 
   /// Returns whether the schema changed, in which case any table or view may have different columns
   /// or rows.
-  boolean isOfSchema();
+  boolean changesSchema();
 
   /// Returns the position of this transaction in its feed, starting at 1. Transactions that touch
   /// nothing are not counted.

@@ -12,8 +12,8 @@ import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.concurrent.Checked;
-import dev.verdigris.store.writer.DiskWatch;
+import dev.verdigris.store.concurrent.WrappedCheckedException;
+import dev.verdigris.store.writer.DiskMonitor;
 import dev.verdigris.store.writer.GroupCommit;
 import dev.verdigris.store.writer.LocalTransaction;
 import dev.verdigris.time.HybridClock;
@@ -46,7 +46,7 @@ class GroupCommitTest {
   private final GroupCommit groups =
       new GroupCommit(
           replica.core(),
-          new DiskWatch(),
+          new DiskMonitor(),
           () -> nanos += nanosPerLook,
           commits -> commits.forEach(commit -> announced.add(commit.version().value())),
           () -> {});
@@ -216,11 +216,11 @@ class GroupCommitTest {
 
   @Test
   void whoeverIsStoppedWhileATransactionBeginsLeavesNoneOpen() {
-    nanosPerLook = GroupCommit.BRIEF_NANOS_MAX; // each is stopped when SQLite asks
+    nanosPerLook = GroupCommit.INLINE_NANOS_MAX; // each is stopped when SQLite asks
     for (int i = 0; i < Connection.INSTRUCTIONS_PER_STOP_CHECK; i++) {
       enqueue("UPDATE t SET a = 1");
       var transaction = waiting.remove();
-      if (!groups.runBriefly(transaction)) {
+      if (!groups.tryRunInline(transaction)) {
         groups.run(transaction, () -> null);
       }
       assertThatCode(transaction::await).doesNotThrowAnyException();
@@ -290,7 +290,7 @@ class GroupCommitTest {
   void aGroupDoesNotGatherForLong() {
     var one = enqueue("INSERT INTO t VALUES (1, 1)");
     var two = enqueue("INSERT INTO t VALUES (2, 2)");
-    nanosPerLook = GroupCommit.GATHER_NANOS_MAX;
+    nanosPerLook = GroupCommit.BATCH_NANOS_MAX;
     runAll();
     assertThat(commits).isEqualTo(2);
     assertThat(List.of(version(one), version(two))).containsExactly(1L, 2L);
@@ -339,7 +339,7 @@ class GroupCommitTest {
     assertThat(replica.digest()).as("seed %d", seed).isEqualTo(oneByOne.digest());
   }
 
-  private static String outcome(Checked.Work<LocalResult<Long>> work) {
+  private static String outcome(WrappedCheckedException.Work<LocalResult<Long>> work) {
     try {
       LocalResult<Long> result = work.run();
       Commit commit = result.commit();

@@ -10,7 +10,7 @@ import dev.verdigris.model.Timestamp;
 import dev.verdigris.model.VersionRange;
 import dev.verdigris.protocol.Need;
 import dev.verdigris.sqlite.Statement;
-import dev.verdigris.store.maintenance.LogPruning;
+import dev.verdigris.store.maintenance.LogPruningTask;
 import dev.verdigris.time.HybridClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -144,11 +144,12 @@ class LogPruningTest {
 
   @Test
   void aLogIsLookedAtOnceItIsTwiceAsLongAndAQuarterOfItMayBeOverwritten() {
-    long much = 10 * LogPruning.SWEEP_BYTES_MIN;
-    assertThat(LogPruning.isWorthIt(much, much, much / 2)).isTrue();
-    assertThat(LogPruning.isWorthIt(much, much, much / 2 - 1)).isFalse();
-    assertThat(LogPruning.isWorthIt(much, much - 1, much - 1)).isFalse();
-    assertThat(LogPruning.isWorthIt(0, LogPruning.SWEEP_BYTES_MIN - 1, much)).isFalse();
+    long much = 10 * LogPruningTask.SWEEP_BYTES_MIN;
+    assertThat(LogPruningTask.isSweepWorthwhile(much, much, much / 2)).isTrue();
+    assertThat(LogPruningTask.isSweepWorthwhile(much, much, much / 2 - 1)).isFalse();
+    assertThat(LogPruningTask.isSweepWorthwhile(much, much - 1, much - 1)).isFalse();
+    assertThat(LogPruningTask.isSweepWorthwhile(0, LogPruningTask.SWEEP_BYTES_MIN - 1, much))
+        .isFalse();
   }
 
   @Test

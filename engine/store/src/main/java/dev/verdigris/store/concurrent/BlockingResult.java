@@ -7,20 +7,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// The result of work on another thread, waited for by one. The work begins only if it is still
-/// waited for.
+/// The result of work on another thread, awaited by one caller. The work starts only if the caller
+/// is still waiting.
 public final class BlockingResult<T extends @Nullable Object> {
-  /// How often whoever waits looks whether its deadline has passed.
+  /// How often the waiting caller checks its deadline.
   private static final int DEADLINE_CHECK_MILLIS = 100;
 
-  private final AtomicBoolean settled = new AtomicBoolean();
+  private final AtomicBoolean claimed = new AtomicBoolean();
   private final CountDownLatch done = new CountDownLatch(1);
   private @Nullable T value;
   private @Nullable Throwable thrown;
 
-  /// To be asked before the work begins: false if nobody waits for it any more.
-  public boolean begin() {
-    return settled.compareAndSet(false, true);
+  /// Claims the work before it starts. Returns false if the caller has stopped waiting.
+  public boolean tryStart() {
+    return claimed.compareAndSet(false, true);
   }
 
   public void complete(T result) {
@@ -33,12 +33,12 @@ public final class BlockingResult<T extends @Nullable Object> {
     done.countDown();
   }
 
-  /// Waits, and throws what the work threw, as it is. Once the work has begun it is waited for to
-  /// its end, which is near when the deadline passes. An interrupt does not end the wait, since
-  /// the work goes on; it is kept for later.
+  /// Waits for the result, and rethrows the work's exception unchanged. Work that has started is
+  /// awaited to completion, which follows shortly after the deadline. An interrupt does not end the
+  /// wait, because the work continues; the interrupt status is restored afterwards.
   ///
-  /// @throws StoreException if the deadline passed before the work began; then it never will
-  @SuppressWarnings({"unchecked", "NullAway"}) // null is a value if T allows it
+  /// @throws StoreException if the deadline passed before the work started; it will then never run
+  @SuppressWarnings({"unchecked", "NullAway"}) // Null is a valid result if T is nullable.
   public <X extends Exception> T get(Deadline deadline) throws X {
     boolean interrupted = false;
     while (true) {
@@ -50,11 +50,11 @@ public final class BlockingResult<T extends @Nullable Object> {
         if (done.await(DEADLINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
           break;
         }
-        if (deadline.hasPassed() && begin()) {
+        if (deadline.hasPassed() && tryStart()) {
           thrown =
               new StoreException(
                   StoreException.Reason.DEADLINE,
-                  "the database was busy for as long as the request may take");
+                  "the request timed out while waiting for the database");
           break;
         }
       } catch (InterruptedException e) {
@@ -74,6 +74,6 @@ public final class BlockingResult<T extends @Nullable Object> {
     if (failure instanceof RuntimeException unchecked) {
       throw unchecked;
     }
-    throw (X) failure; // only what the work declares is left
+    throw (X) failure; // Only the checked exception that the work declares remains.
   }
 }

@@ -2,11 +2,12 @@ package dev.verdigris.store.concurrent;
 
 import java.util.concurrent.CountDownLatch;
 
-/// The end of the store's own threads.
+/// Uninterruptible waits for the store's own threads.
 public final class Threads {
   private Threads() {}
 
-  /// Waits for a thread that is ending. An interrupt does not end the wait; it is kept for later.
+  /// Waits for a thread that is terminating. An interrupt does not end the wait; the interrupt
+  /// status is restored afterwards.
   public static void join(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {
@@ -21,7 +22,7 @@ public final class Threads {
     }
   }
 
-  /// Waits for another thread, which is sure to come soon. An interrupt is kept for later.
+  /// Waits for a latch that is certain to open soon. The interrupt status is restored afterwards.
   public static void await(CountDownLatch latch) {
     boolean interrupted = false;
     while (true) {

@@ -15,14 +15,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps clients away from what is ours: transactions, files, settings, the engine's tables, and
-/// the shape of replicated tables.
+/// The SQLite authorizer for client SQL. It denies transaction control, access to other files,
+/// changes to settings and internal tables, and direct changes to the definition of replicated
+/// tables.
 ///
-/// Installed once per connection, since SQLite compiles all statements again whenever an authorizer
-/// is set; asked only while a client's statement is compiled.
+/// It is installed once per connection, because setting an authorizer makes SQLite recompile every
+/// statement, and it is enabled only while a client statement is compiled.
 public final class ClientSqlAuthorizer implements Authorizer {
-  /// Those that show something. With an argument they show a part of it.
-  private static final Set<String> PRAGMAS_THAT_SHOW =
+  /// Pragmas that only return information. Their argument selects what is returned.
+  private static final Set<String> READ_ONLY_PRAGMAS =
       new TreeSet<>(
           Set.of(
               "collation_list",
@@ -44,8 +45,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
               "table_list",
               "table_xinfo"));
 
-  /// Those that show something unless they are given an argument.
-  private static final Set<String> PRAGMAS_THAT_SET =
+  /// Pragmas that return a setting, and change it when given an argument.
+  private static final Set<String> SETTING_PRAGMAS =
       new TreeSet<>(
           Set.of(
               "application_id",
@@ -59,7 +60,8 @@ public final class ClientSqlAuthorizer implements Authorizer {
               "synchronous",
               "user_version"));
 
-  /// Refused on a read-only connection before triggers are compiled, whose functions it lacks.
+  /// On a read-only connection, these are denied before SQLite compiles triggers, which call
+  /// functions that the connection lacks.
   private static final Set<Action> WRITES =
       EnumSet.of(
           Action.INSERT,
@@ -79,59 +81,60 @@ public final class ClientSqlAuthorizer implements Authorizer {
           Action.REINDEX,
           Action.ANALYZE);
 
-  /// What SQLite writes into for each table, view, index and trigger, and for temporary ones.
-  private static final String SCHEMA = "sqlite_master";
+  /// The tables that SQLite writes for every permanent or temporary table, view, index and trigger.
+  private static final String SCHEMA_TABLE = "sqlite_master";
 
-  private static final String TEMPORARY_SCHEMA = "sqlite_temp_master";
+  private static final String TEMP_SCHEMA_TABLE = "sqlite_temp_master";
 
-  private static final String REFUSED =
-      "the schema is not for clients to change: db.ddl is \"refuse\" on this node, or its"
-          + " schema files cannot be applied";
+  private static final String DDL_DISABLED_MESSAGE =
+      "clients cannot change the schema: db.ddl is \"refuse\" on this node, or its schema files"
+          + " cannot be applied";
 
   private final @Nullable Tables replicated;
-  private boolean on;
-  private boolean isForShow;
+  private boolean enabled;
+  private boolean describeOnly;
   private boolean merging;
   private boolean needsClocks;
   private boolean changesSchema;
-  private boolean isOfSchema;
-  private @Nullable String schemaRule;
-  private Ddl ddl = Ddl.LOCAL;
-  private Map<String, SourceLocation> files = Map.of();
-  private @Nullable String insertInto;
-  private @Nullable String refusal;
+  private boolean statementIsDdl;
+  private @Nullable String schemaLockReason;
+  private Ddl ddlMode = Ddl.LOCAL;
+  private Map<String, SourceLocation> fileTables = Map.of();
+  private @Nullable String insertTarget;
+  private @Nullable String denialReason;
   private @Nullable String notice;
 
-  /// @param replicated the tables whose shape is guarded; null on a read-only connection
+  /// @param replicated the tables whose definitions are protected; null on a read-only connection
   public ClientSqlAuthorizer(@Nullable Tables replicated) {
     this.replicated = replicated;
   }
 
-  public void on() {
-    on = true;
-    refusal = null;
+  public void enable() {
+    enabled = true;
+    denialReason = null;
   }
 
-  /// As [#on], after something was done for the statement that is judged.
+  /// Like [#enable], but keeps the last denial reason. Used after internal work for the same
+  /// statement.
   public void resume() {
-    on = true;
+    enabled = true;
   }
 
-  public void off() {
-    on = false;
-    isForShow = false;
+  public void disable() {
+    enabled = false;
+    describeOnly = false;
   }
 
-  /// As [#on], for a statement that is compiled to learn about it and never run.
-  public void onForShow() {
-    on();
-    isForShow = true;
+  /// Like [#enable], for a statement that is compiled for inspection and never run.
+  public void enableForDescribe() {
+    enable();
+    describeOnly = true;
   }
 
-  /// From now on, statements are compiled for merging what others wrote: in triggers, ours and
-  /// users', what writes replicated tables is left out. What a trigger did at the writer is part
-  /// of what comes from there; done once more here it would be in nobody's clocks. Statements so
-  /// compiled must run at no other time.
+  /// Enters merge mode, in which statements are compiled for merging remote changes. Writes to
+  /// replicated tables are omitted from both internal and user-defined triggers. The effects of a
+  /// trigger on the originating node arrive as changes of their own, and repeating them here would
+  /// create changes that no clock records. Statements compiled in this mode must not run outside it.
   public void beginMerging() {
     merging = true;
   }
@@ -140,99 +143,99 @@ public final class ClientSqlAuthorizer implements Authorizer {
     merging = false;
   }
 
-  /// Refuses statements that change the schema, with `reason`; null allows them again.
-  public void keepSchema(@Nullable String reason) {
-    schemaRule = reason;
+  /// Denies schema changes with the message `reason`. Null allows them again.
+  public void forbidSchemaChanges(@Nullable String reason) {
+    schemaLockReason = reason;
   }
 
-  /// What statements that change tables do from now on.
-  public void govern(Ddl now) {
-    ddl = now;
+  /// Sets the effect of client DDL.
+  public void setDdlMode(Ddl mode) {
+    ddlMode = mode;
   }
 
-  /// The tables that schema files define, and where.
-  public void useFiles(Map<String, SourceLocation> places) {
-    files = places;
+  /// Sets the tables that schema files define, with the location of each definition.
+  public void setFileTables(Map<String, SourceLocation> locations) {
+    fileTables = locations;
   }
 
-  /// Where a schema file defines a table; null if none does.
-  public @Nullable SourceLocation placeOf(String table) {
-    return files.get(table);
+  /// Returns where a schema file defines a table, or null if none does.
+  public @Nullable SourceLocation locationOf(String table) {
+    return fileTables.get(table);
   }
 
-  /// Whether clients' statements may change the tables of the cluster.
-  public boolean isOfCluster() {
-    return ddl == Ddl.CLUSTER && schemaRule == null;
+  /// Returns whether client DDL may change cluster-wide tables.
+  public boolean allowsClusterDdl() {
+    return ddlMode == Ddl.CLUSTER && schemaLockReason == null;
   }
 
-  /// Whether clients' statements may change any tables.
-  public boolean allowsSchema() {
-    return ddl != Ddl.REFUSE && schemaRule == null;
+  /// Returns whether client DDL may change any table.
+  public boolean allowsDdl() {
+    return ddlMode != Ddl.REFUSE && schemaLockReason == null;
   }
 
-  /// A client's statement is refused that SQLite was not asked about.
-  public SqliteException refused(SchemaRefused refused) {
-    refusal = refused.problem();
-    return SqliteException.denied(refused.problem(), refused);
+  /// Records the denial of a client statement that SQLite did not compile, and returns the exception
+  /// to throw.
+  public SqliteException deny(SchemaRefused rejection) {
+    denialReason = rejection.problem();
+    return SqliteException.denied(rejection.problem(), rejection);
   }
 
-  /// A client's statement has changed replicated tables.
-  public void noteSchemaChange() {
+  /// Records that a client statement has changed the definition of replicated tables.
+  public void recordSchemaChange() {
     changesSchema = true;
   }
 
-  /// Has the client know something of its statement.
-  public void say(String remark) {
-    notice = remark;
+  /// Sets the notice that the client receives for its statement.
+  public void setNotice(String text) {
+    notice = text;
   }
 
-  /// Whether the transaction under way has changed the schema.
+  /// Returns whether the current transaction has changed the schema.
   public boolean hasSchemaChange() {
     return changesSchema;
   }
 
-  /// Whether a client's statement compiled since this was last asked reads clocks, or makes a
-  /// trigger: then clocks must be written as rows are.
-  public boolean takeNeedOfClocks() {
+  /// Returns whether a client statement compiled since the last call reads clocks or creates a
+  /// trigger. Clocks must then be written together with their rows instead of being deferred.
+  public boolean takeNeedsClocks() {
     boolean needed = needsClocks;
     needsClocks = false;
     return needed;
   }
 
-  /// Whether a client's statement compiled since this was last asked changes the schema.
+  /// Returns whether any client statement compiled since the last call changes the schema.
   public boolean takeSchemaChange() {
     boolean changes = changesSchema;
     changesSchema = false;
     return changes;
   }
 
-  /// Whether the client's statement that was compiled since this was last asked changes the
-  /// schema.
-  public boolean takeIsOfSchema() {
-    boolean is = isOfSchema;
-    isOfSchema = false;
-    return is;
+  /// Returns whether the client statement compiled since the last call is DDL.
+  public boolean takeStatementIsDdl() {
+    boolean isDdl = statementIsDdl;
+    statementIsDdl = false;
+    return isDdl;
   }
 
-  /// What the client must know of its statement that was compiled since this was last asked;
-  /// null if nothing.
+  /// Returns the notice for the client statement compiled since the last call, or null if there is
+  /// none.
   public @Nullable String takeNotice() {
-    String said = notice;
+    String taken = notice;
     notice = null;
-    return said;
+    return taken;
   }
 
-  /// The replicated table into which the client's statement inserts that was last compiled since
-  /// this was last asked; null if there was none.
-  public @Nullable String takeInsertInto() {
-    String table = insertInto;
-    insertInto = null;
+  /// Returns the replicated table into which the most recent client statement inserts, or null if no
+  /// such statement was compiled since the last call.
+  public @Nullable String takeInsertTarget() {
+    String table = insertTarget;
+    insertTarget = null;
     return table;
   }
 
-  /// Why a statement was last refused, for people; null if none was since [#on].
-  public @Nullable String refusal() {
-    return refusal;
+  /// Returns why the last statement was denied, or null if none was since [#enable].
+  public @Nullable String denialReason() {
+    return denialReason;
   }
 
   @Override
@@ -241,63 +244,68 @@ public final class ClientSqlAuthorizer implements Authorizer {
       @Nullable String first,
       @Nullable String second,
       @Nullable String database,
-      @Nullable String within) {
-    if (merging && within != null && !Names.isKeeper(within) && isCapture(action, first, second)) {
+      @Nullable String triggerOrView) {
+    if (merging
+        && triggerOrView != null
+        && !Names.isKeeper(triggerOrView)
+        && isOmittedWhenMerging(action, first, second)) {
       return Verdict.IGNORE;
     }
-    String reason = on ? refuse(action, first, second, within) : null;
+    String reason = enabled ? checkAction(action, first, second, triggerOrView) : null;
     if (reason == null) {
-      needsClocks |= on && needsClocks(action, first, within);
-      if (on && action != Action.READ && SCHEMA.equals(first)) {
-        isOfSchema = true;
+      needsClocks |= enabled && needsClocks(action, first, triggerOrView);
+      if (enabled && action != Action.READ && SCHEMA_TABLE.equals(first)) {
+        statementIsDdl = true;
         changesSchema = true;
       }
-      if (on
+      if (enabled
           && action == Action.INSERT
-          && within == null
+          && triggerOrView == null
           && replicated != null
           && first != null
           && replicated.find(first) != null) {
-        insertInto = first;
+        insertTarget = first;
       }
-      if (on && notice == null && first != null) {
-        notice = notice(action, first);
+      if (enabled && notice == null && first != null) {
+        notice = noticeFor(action, first);
       }
       return Verdict.ALLOW;
     }
-    refusal = reason;
+    denialReason = reason;
     return Verdict.DENY;
   }
 
-  /// Only what schema files define is on all nodes.
-  private @Nullable String notice(Action action, String name) {
+  /// Returns a notice if the statement creates an object that is not replicated.
+  private @Nullable String noticeFor(Action action, String name) {
     return switch (action) {
       case CREATE_TABLE, CREATE_VIRTUAL_TABLE ->
           replicated != null && replicated.contains(name)
               ? null
               : "table "
                   + name
-                  + " is on this node only, and so are its rows"
-                  + (!isOfCluster()
-                      ? ": to have it on all nodes, define it in their schema files and run"
-                          + " `verdigris reload`"
+                  + " and its rows exist only on this node"
+                  + (!allowsClusterDdl()
+                      ? "; to replicate it, define it in the schema files of all nodes and run"
+                            + " `verdigris reload`"
                       : action == Action.CREATE_TABLE
-                          ? ", until ALTER TABLE … ADD PRIMARY KEY (…) names its rows"
+                          ? "; to replicate it, add a primary key with ALTER TABLE … ADD PRIMARY"
+                                + " KEY (…)"
                           : "");
       case CREATE_VIEW ->
-          "view " + name + " is on this node only: make it on each node" + " that shall have it";
+          "view " + name + " exists only on this node; create it on each node that needs it";
       case CREATE_TRIGGER ->
           "trigger "
               + name
-              + " is on this node only: what it writes to"
-              + " replicated tables is on all";
+              + " exists only on this node; its writes to replicated tables are replicated";
       default -> null;
     };
   }
 
-  private boolean needsClocks(Action action, @Nullable String first, @Nullable String within) {
+  private boolean needsClocks(
+      Action action, @Nullable String first, @Nullable String triggerOrView) {
     return switch (action) {
-      case READ -> isInternal(first) && (within == null || !Names.keepsClocks(within));
+      case READ ->
+          isInternal(first) && (triggerOrView == null || !Names.keepsClocks(triggerOrView));
       case CREATE_TRIGGER, CREATE_TEMP_TRIGGER -> {
         if (replicated != null) {
           replicated.expectTriggers();
@@ -308,9 +316,11 @@ public final class ClientSqlAuthorizer implements Authorizer {
     };
   }
 
-  /// `DELETE` cannot be left out: SQLite knows no such verdict. A trigger of ours keeps the rows,
-  /// see [Names#isKeeper].
-  private boolean isCapture(Action action, @Nullable String first, @Nullable String second) {
+  /// Returns whether merge mode omits this action. `DELETE` cannot be omitted, because SQLite does
+  /// not support ignoring it. An internal trigger preserves those rows instead; see
+  /// [Names#isKeeper].
+  private boolean isOmittedWhenMerging(
+      Action action, @Nullable String first, @Nullable String second) {
     return switch (action) {
       case FUNCTION -> Names.isInternalFunction(second);
       case INSERT, UPDATE ->
@@ -319,29 +329,35 @@ public final class ClientSqlAuthorizer implements Authorizer {
     };
   }
 
-  private @Nullable String refuse(
-      Action action, @Nullable String first, @Nullable String second, @Nullable String within) {
-    boolean ours = within != null && Names.isInternal(within);
-    if (replicated == null && !isForShow && WRITES.contains(action)) {
+  private @Nullable String checkAction(
+      Action action,
+      @Nullable String first,
+      @Nullable String second,
+      @Nullable String triggerOrView) {
+    boolean inInternalTrigger = triggerOrView != null && Names.isInternal(triggerOrView);
+    if (replicated == null && !describeOnly && WRITES.contains(action)) {
       return "statement is not readonly";
     }
     return switch (action) {
-      case TRANSACTION, SAVEPOINT -> "the transaction is not the statement's to control";
+      case TRANSACTION, SAVEPOINT ->
+          "transaction control statements are not allowed here; the node manages the transaction";
       case ATTACH, DETACH -> "databases cannot be attached, detached or vacuumed";
-      case PRAGMA -> refusePragma(first, second);
+      case PRAGMA -> checkPragma(first, second);
       case FUNCTION ->
-          !ours && Names.isInternalFunction(second) && !KeyGenerator.isPick(second)
+          !inInternalTrigger && Names.isInternalFunction(second) && !KeyGenerator.isPick(second)
               ? "function " + second + " is internal"
               : null;
       case INSERT, UPDATE, DELETE ->
-          TEMPORARY_SCHEMA.equals(first)
-              ? "all clients share the connection, and what is temporary would hide tables"
-                  + " from them: make a plain one, and drop it in the same transaction"
-              : SCHEMA.equals(first) && schemaRule != null
-                  ? schemaRule
-                  : SCHEMA.equals(first) && ddl == Ddl.REFUSE
-                      ? REFUSED
-                      : !ours && isInternal(first) ? "table " + first + " is internal" : null;
+          TEMP_SCHEMA_TABLE.equals(first)
+              ? "temporary objects are not supported because all clients share one connection;"
+                    + " create a regular object and drop it in the same transaction"
+              : SCHEMA_TABLE.equals(first) && schemaLockReason != null
+                  ? schemaLockReason
+                  : SCHEMA_TABLE.equals(first) && ddlMode == Ddl.REFUSE
+                      ? DDL_DISABLED_MESSAGE
+                      : !inInternalTrigger && isInternal(first)
+                          ? "table " + first + " is internal"
+                          : null;
       case CREATE_TABLE,
           CREATE_VIEW,
           CREATE_TEMP_TABLE,
@@ -351,49 +367,55 @@ public final class ClientSqlAuthorizer implements Authorizer {
           DROP_TEMP_TABLE,
           DROP_TEMP_VIEW,
           DROP_VIRTUAL_TABLE ->
-          refuseName(first);
-      case DROP_TABLE -> firstOf(refuseName(first), refuseShape(first));
-      case ALTER_TABLE -> firstOf(refuseName(second), refuseShape(second));
-      case CREATE_TRIGGER, DROP_TRIGGER -> firstOf(refuseName(first), refuseName(second));
+          checkName(first);
+      case DROP_TABLE -> firstOf(checkName(first), checkTableDefinition(first));
+      case ALTER_TABLE -> firstOf(checkName(second), checkTableDefinition(second));
+      case CREATE_TRIGGER, DROP_TRIGGER -> firstOf(checkName(first), checkName(second));
       case CREATE_TEMP_TRIGGER,
           DROP_TEMP_TRIGGER,
           CREATE_INDEX,
           CREATE_TEMP_INDEX,
           DROP_INDEX,
           DROP_TEMP_INDEX ->
-          firstOf(refuseName(first), firstOf(refuseName(second), refuseShape(second)));
-      case OTHER -> "the statement does what this version does not know";
+          firstOf(checkName(first), firstOf(checkName(second), checkTableDefinition(second)));
+      case OTHER -> "the statement uses an operation that this version does not support";
       case READ, SELECT, RECURSIVE, REINDEX, ANALYZE -> null;
     };
   }
 
-  private static @Nullable String refusePragma(@Nullable String name, @Nullable String argument) {
+  private static @Nullable String checkPragma(@Nullable String name, @Nullable String argument) {
     String pragma = name == null ? "" : name.toLowerCase(Locale.ROOT);
-    boolean shows =
-        PRAGMAS_THAT_SHOW.contains(pragma) || argument == null && PRAGMAS_THAT_SET.contains(pragma);
-    return shows ? null : "PRAGMA " + pragma + " is not for clients";
+    boolean isReadOnly =
+        READ_ONLY_PRAGMAS.contains(pragma) || argument == null && SETTING_PRAGMAS.contains(pragma);
+    return isReadOnly ? null : "PRAGMA " + pragma + " is not allowed for clients";
   }
 
-  private static @Nullable String refuseName(@Nullable String name) {
+  private static @Nullable String checkName(@Nullable String name) {
     return isInternal(name) ? "the name " + name + " is internal" : null;
   }
 
-  private @Nullable String refuseShape(@Nullable String table) {
+  private @Nullable String checkTableDefinition(@Nullable String table) {
     if (replicated == null || table == null || !replicated.contains(table)) {
       return null;
     }
-    if (schemaRule != null) {
-      return schemaRule;
+    if (schemaLockReason != null) {
+      return schemaLockReason;
     }
-    SourceLocation place =
-        files.entrySet().stream()
+    SourceLocation location =
+        fileTables.entrySet().stream()
             .filter(file -> Names.lowerAscii(file.getKey()).equals(Names.lowerAscii(table)))
             .map(Map.Entry::getValue)
             .findFirst()
             .orElse(null);
-    return place != null
-        ? "table " + table + " is defined by " + place + ": change it there, and reload"
-        : "table " + table + " is replicated: change it in the schema files, and reload";
+    return location != null
+        ? "table "
+            + table
+            + " is defined by "
+            + location
+            + "; change it there and run `verdigris reload`"
+        : "table "
+            + table
+            + " is replicated; change it in the schema files and run `verdigris reload`";
   }
 
   private static @Nullable String firstOf(@Nullable String a, @Nullable String b) {

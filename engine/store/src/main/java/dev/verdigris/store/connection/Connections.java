@@ -20,18 +20,19 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// How connections to a replica are set up.
+/// Opens and configures the SQLite connections to a replica.
 public final class Connections {
-  /// How long to wait for a lock that somebody outside holds; inside, the writer is alone.
+  /// How long to wait for a lock that another process holds. Within a node, there is only one
+  /// writer.
   public static final Duration BUSY_TIMEOUT = Duration.ofSeconds(5);
 
-  /// A connection that has had nothing to do for this long gives its memory back.
-  public static final Duration IDLE = Duration.ofSeconds(30);
+  /// A connection that has been idle for this long frees its memory.
+  public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// What the engine may: chunks hold a row and what goes with it.
+  /// The row size limit for internal writes. A chunk contains a row and its metadata.
   static final int ENGINE_ROW_BYTES_MAX = 2 * WireFormat.CHANGES_BYTES_MAX;
 
-  // sqlite.org/fileformat2.html: the bytes that say whether the file is in write-ahead-log mode.
+  // The header bytes that mark a file as being in WAL mode; see sqlite.org/fileformat2.html.
   private static final int WRITE_FORMAT_OFFSET = 18;
   private static final int READ_FORMAT_OFFSET = 19;
   private static final byte ROLLBACK_JOURNAL = 1;
@@ -57,10 +58,10 @@ public final class Connections {
       if (config.location() instanceof ReplicaConfig.Location.File) {
         connection.exec("PRAGMA journal_mode = WAL");
       }
-      common(connection, config.cacheKib());
-      functions(connection);
-      tune(connection, config);
-      limitRows(connection, false);
+      applyCommonSettings(connection, config.cacheKib());
+      registerFunctions(connection);
+      reconfigure(connection, config);
+      limitRowSize(connection, false);
       return connection;
     } catch (Throwable e) {
       connection.close();
@@ -68,21 +69,21 @@ public final class Connections {
     }
   }
 
-  /// What can change between two transactions.
-  public static void tune(Connection writer, ReplicaConfig config) {
+  /// Applies the settings that can change between two transactions.
+  public static void reconfigure(Connection writer, ReplicaConfig config) {
     writer.exec("PRAGMA synchronous = " + config.durability().name());
-    useCache(writer, config.cacheKib());
+    setCacheSize(writer, config.cacheKib());
   }
 
-  public static void useCache(Connection connection, int kib) {
+  public static void setCacheSize(Connection connection, int kib) {
     connection.exec("PRAGMA cache_size = -" + kib);
   }
 
-  /// @param file of a replica that is open for writing
+  /// @param file the file of a replica that is open for writing
   public static Connection reader(Path file, int cacheKib) {
-    Connection connection = plainReader(file, cacheKib);
+    Connection connection = internalReader(file, cacheKib);
     try {
-      functions(connection);
+      registerFunctions(connection);
       return connection;
     } catch (Throwable e) {
       connection.close();
@@ -90,14 +91,14 @@ public final class Connections {
     }
   }
 
-  /// For the engine's own tables, without the functions that clients' SQL may call.
+  /// Opens a reader for the internal tables, without the functions that client SQL may call.
   ///
-  /// @param file of a replica that is open for writing
-  public static Connection plainReader(Path file, int cacheKib) {
+  /// @param file the file of a replica that is open for writing
+  public static Connection internalReader(Path file, int cacheKib) {
     Connection connection = Connection.open(file, OpenMode.READ_ONLY);
     try {
       connection.busyTimeout(BUSY_TIMEOUT);
-      common(connection, cacheKib);
+      applyCommonSettings(connection, cacheKib);
       connection.exec("PRAGMA query_only = ON");
       connection.limit(Limit.VALUE_BYTES, QuerySession.VALUE_BYTES_MAX);
       return connection;
@@ -107,12 +108,12 @@ public final class Connections {
     }
   }
 
-  /// @param file that nobody can write, without a write-ahead log
-  static Connection ofReadOnlyDisk(Path file) {
+  /// @param file a file that no process can write and that has no write-ahead log
+  static Connection immutableReader(Path file) {
     Connection connection = Connection.openImmutable(file);
     try {
-      common(connection, ReplicaConfig.CACHE_KIB_DEFAULT);
-      functions(connection);
+      applyCommonSettings(connection, ReplicaConfig.CACHE_KIB_DEFAULT);
+      registerFunctions(connection);
       return connection;
     } catch (Throwable e) {
       connection.close();
@@ -120,12 +121,12 @@ public final class Connections {
     }
   }
 
-  /// For checkpoints alone; waits for nobody.
+  /// Opens a connection that is used only for checkpoints and never waits for a lock.
   public static Connection checkpointer(Path file) {
     Connection connection = Connection.open(file, OpenMode.READ_WRITE);
     try {
       connection.exec("PRAGMA wal_autocheckpoint = 0");
-      // One that has read nothing yet does not know of the log, and would copy nothing.
+      // Until its first read, a connection has not opened the WAL and would copy nothing.
       connection.exec("SELECT 1 FROM sqlite_schema");
       return connection;
     } catch (Throwable e) {
@@ -134,23 +135,23 @@ public final class Connections {
     }
   }
 
-  /// Gives back the memory for pages and prepared statements that nobody uses. What is read next
-  /// comes from the system's cache of the file, if that still has it.
-  public static void release(Connection connection) {
+  /// Frees the page cache and other unused memory. Later reads are served by the operating system's
+  /// file cache, if it still has the pages.
+  public static void releaseMemory(Connection connection) {
     connection.exec("PRAGMA shrink_memory");
   }
 
-  private static void common(Connection connection, int cacheKib) {
+  private static void applyCommonSettings(Connection connection, int cacheKib) {
     connection.set(Setting.TRUSTED_SCHEMA, false);
     connection.set(Setting.DEFENSIVE, true);
-    // A replaced row must fire its delete trigger: its clock has to learn of the death.
+    // A replaced row must fire its delete trigger, so that its clock records the deletion.
     connection.exec("PRAGMA recursive_triggers = ON");
     connection.exec("PRAGMA foreign_keys = ON");
-    useCache(connection, cacheKib);
+    setCacheSize(connection, cacheKib);
   }
 
-  /// What upstream's nodes offer to SQL beside what SQLite has.
-  private static void functions(Connection connection) {
+  /// Registers the SQL functions that Corrosion offers in addition to those of SQLite.
+  private static void registerFunctions(Connection connection) {
     ViewFunctions.register(connection);
     CrsqliteFunctions.register(connection);
     connection.createTableFunction("generate_series", new GenerateSeries());
@@ -175,13 +176,13 @@ public final class Connections {
     }
   }
 
-  public static void limitRows(Connection connection, boolean client) {
+  public static void limitRowSize(Connection connection, boolean client) {
     connection.limit(Limit.VALUE_BYTES, client ? LocalSession.ROW_BYTES_MAX : ENGINE_ROW_BYTES_MAX);
   }
 
   public static byte[] image(Connection connection) {
     byte[] image = connection.serialize();
-    if (image.length > READ_FORMAT_OFFSET) { // without its log, and read from memory
+    if (image.length > READ_FORMAT_OFFSET) { // An in-memory database cannot use WAL mode.
       image[WRITE_FORMAT_OFFSET] = ROLLBACK_JOURNAL;
       image[READ_FORMAT_OFFSET] = ROLLBACK_JOURNAL;
     }

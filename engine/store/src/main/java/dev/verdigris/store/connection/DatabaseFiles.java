@@ -50,7 +50,7 @@ public final class DatabaseFiles {
 
   private static <T extends @Nullable Object> T readImmutable(
       Path file, Function<Connection, T> work) {
-    try (Connection connection = Connections.ofReadOnlyDisk(file)) {
+    try (Connection connection = Connections.immutableReader(file)) {
       return work.apply(connection);
     }
   }

@@ -20,7 +20,7 @@ public final class FeedQueue implements Feed {
   private volatile long finished;
   private volatile boolean stopped;
 
-  // The writer's.
+  // Used only by the writer thread.
   private MutableWriteSet current = new MutableWriteSet();
 
   public FeedQueue(FeedListener listener) {
@@ -61,7 +61,7 @@ public final class FeedQueue implements Feed {
     return stopped;
   }
 
-  // The writer's.
+  // Used only by the writer thread.
 
   public void begin() {
     if (!current.isEmpty()) {
@@ -69,15 +69,15 @@ public final class FeedQueue implements Feed {
     }
   }
 
-  /// Notes a row of the transaction under way.
+  /// Records a row that the current transaction has touched.
   public void touch(String table, byte[] bytes, int start, int end) {
-    KeyBuffer keys = current.of(table);
+    KeyBuffer keys = current.keysOf(table);
     if (keys.isAll()) {
       return;
     }
     keys.add(bytes, start, end);
     if (keys.count() > KEYS_MAX || keys.sizeBytes() + waitingBytes.get() > WAITING_BYTES_MAX) {
-      keys.becomeAll();
+      keys.markAllTouched();
     }
   }
 
@@ -92,21 +92,21 @@ public final class FeedQueue implements Feed {
     current.touchSchema();
   }
 
-  /// To be called before COMMIT.
+  /// Offers the current transaction to the consumer. Call this before `COMMIT`.
   public void offer() {
     if (!current.isEmpty()) {
-      current.offerAs(lastOffered + 1);
+      current.setNumber(lastOffered + 1);
       waitingBytes.addAndGet(current.sizeBytes());
       offered.add(current);
       lastOffered = current.number();
     }
   }
 
-  /// To be called after COMMIT, whether it worked or not.
-  public void finish(boolean durable) {
+  /// Marks the current transaction as finished. Call this after `COMMIT`, even if it failed.
+  public void finish(boolean committed) {
     if (!current.isEmpty()) {
-      if (!durable) {
-        current.undo();
+      if (!committed) {
+        current.markRolledBack();
       }
       current = new MutableWriteSet();
       finished = lastOffered;

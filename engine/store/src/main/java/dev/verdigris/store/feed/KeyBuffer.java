@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 /// Stores touched keys compactly, as one array of bytes and one of end offsets, because there may be
 /// many of them.
 final class KeyBuffer implements TouchedKeys {
-  private static final int FIRST_BYTES = 64;
+  private static final int INITIAL_BYTES = 64;
 
-  private byte[] bytes = new byte[FIRST_BYTES];
+  private byte[] bytes = new byte[INITIAL_BYTES];
   private int[] ends = new int[4];
   private int count;
   private boolean all;
@@ -35,25 +35,25 @@ final class KeyBuffer implements TouchedKeys {
     }
   }
 
-  /// What it takes of memory, about.
+  /// Returns the approximate memory use.
   long sizeBytes() {
     return bytes.length + 4L * ends.length;
   }
 
   void add(byte[] from, int start, int end) {
-    int before = count == 0 ? 0 : ends[count - 1];
-    int after = Math.addExact(before, end - start);
-    if (after > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(after, bytes.length * 2));
+    int oldLength = count == 0 ? 0 : ends[count - 1];
+    int newLength = Math.addExact(oldLength, end - start);
+    if (newLength > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(newLength, bytes.length * 2));
     }
     if (count == ends.length) {
       ends = Arrays.copyOf(ends, count * 2);
     }
-    System.arraycopy(from, start, bytes, before, end - start);
-    ends[count++] = after;
+    System.arraycopy(from, start, bytes, oldLength, end - start);
+    ends[count++] = newLength;
   }
 
-  void becomeAll() {
+  void markAllTouched() {
     all = true;
     count = 0;
     bytes = new byte[0];

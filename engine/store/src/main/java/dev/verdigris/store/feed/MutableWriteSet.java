@@ -9,9 +9,9 @@ import java.util.Map;
 /// A [WriteSet] that the writer thread fills. The consumer of the feed only reads it.
 final class MutableWriteSet implements WriteSet {
   private final Map<String, KeyBuffer> byTable = new LinkedHashMap<>();
-  private boolean schemaToo;
+  private boolean schemaChanged;
   private long number;
-  private volatile boolean undone;
+  private volatile boolean rolledBack;
 
   MutableWriteSet() {}
 
@@ -21,8 +21,8 @@ final class MutableWriteSet implements WriteSet {
   }
 
   @Override
-  public boolean isOfSchema() {
-    return schemaToo;
+  public boolean changesSchema() {
+    return schemaChanged;
   }
 
   @Override
@@ -32,27 +32,27 @@ final class MutableWriteSet implements WriteSet {
 
   @Override
   public boolean isUndone() {
-    return undone;
+    return rolledBack;
   }
 
   boolean isEmpty() {
-    return byTable.isEmpty() && !schemaToo;
+    return byTable.isEmpty() && !schemaChanged;
   }
 
-  KeyBuffer of(String table) {
+  KeyBuffer keysOf(String table) {
     return byTable.computeIfAbsent(table, _ -> new KeyBuffer());
   }
 
   void touchSchema() {
-    schemaToo = true;
+    schemaChanged = true;
   }
 
-  void offerAs(long offered) {
-    number = offered;
+  void setNumber(long newNumber) {
+    number = newNumber;
   }
 
-  void undo() {
-    undone = true;
+  void markRolledBack() {
+    rolledBack = true;
   }
 
   long sizeBytes() {

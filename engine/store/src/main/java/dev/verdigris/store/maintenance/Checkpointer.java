@@ -9,7 +9,7 @@ import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.Store;
 import dev.verdigris.store.WalStats;
 import dev.verdigris.store.connection.Connections;
-import dev.verdigris.store.writer.DiskWatch;
+import dev.verdigris.store.writer.DiskMonitor;
 import dev.verdigris.store.writer.Writer;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -20,39 +20,41 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Keeps the write-ahead log short, on its own schedule instead of in some client's commit. The
-/// maintenance thread's, but for what says otherwise.
+/// Keeps the write-ahead log (WAL) short by running checkpoints in the background instead of in a
+/// client's commit. Confined to the maintenance thread unless documented otherwise.
 ///
-/// 1. When [#PASSIVE_FRAMES] more frames are in the log, or some are and nobody writes, they are
-///    copied into the database file while readers and the writer go on.
-/// 2. SQLite begins the log anew when all of it is copied and nobody reads from it. Under steady
-///    writing that never comes by itself, since the writer is always ahead of the copying. So at
-///    [WalPolicy#restartBytes] the writer copies the little that is left, between two transactions.
-/// 3. A reader with an old snapshot hinders both. At [WalPolicy#thresholdBytes] it is reported; at
-///    [WalPolicy#END_READERS_AT] times that it is ended, if it is a client's of this process.
+/// 1. When the WAL has grown by [#PASSIVE_FRAMES], or has uncopied frames and the writer is idle, a
+/// passive checkpoint copies them into the database file while reads and writes continue.
+/// 2. SQLite restarts the WAL when all of it has been copied and no reader uses it. Under a steady
+/// write load that never happens, because the writer stays ahead of the checkpoint. At
+/// [WalPolicy#restartBytes], the writer therefore copies the small remainder between two
+/// transactions.
+/// 3. A reader with an old snapshot blocks both steps. At [WalPolicy#thresholdBytes] it is logged.
+/// At [WalPolicy#INTERRUPT_FACTOR] times that size it is interrupted, if it is a client query in
+/// this process.
 ///
-/// Sources: sqlite.org/wal.html, "Avoiding Excessively Large WAL Files".
+/// See sqlite.org/wal.html, "Avoiding Excessively Large WAL Files".
 public final class Checkpointer implements AutoCloseable {
-  /// 32 MiB of pages, half of what the log grows to. While a checkpoint syncs its files, the file
-  /// system can hold up whoever appends to the log: SQLite's own 1,000 pages make that happen
-  /// several times a second on a busy node.
+  /// 32 MiB of pages, half the usual maximum size of the WAL. While a checkpoint syncs its files,
+  /// the file system can stall appends to the WAL. With SQLite's default of 1,000 pages, a busy node
+  /// would stall several times per second.
   static final int PASSIVE_FRAMES = 8_000;
 
-  /// A log that has not grown for so long is one that nobody writes. Less than is between two
-  /// looks that nothing calls for.
-  private static final long QUIET_NANOS = Maintenance.TICK_NANOS / 2;
+  /// The writer counts as idle when the WAL has not grown for this long. Shorter than the interval
+  /// between two scheduled maintenance passes.
+  private static final long WRITER_IDLE_NANOS = MaintenanceThread.TICK_NANOS / 2;
 
-  /// How often what has come meanwhile is copied before the writer does the rest.
-  private static final int CATCH_UPS = 3;
+  /// The number of extra passive checkpoints before the writer copies the remainder.
+  private static final int CATCH_UP_ROUNDS = 3;
 
-  /// Between two attempts of the writer to begin the log anew.
-  static final long RESTART_PAUSE_NANOS = 1_000_000_000;
+  /// The minimum interval between two attempts to restart the WAL.
+  static final long RESTART_INTERVAL_NANOS = 1_000_000_000;
 
-  /// How long the writer waits for readers to leave the log, if none is known to stay for longer.
-  static final Duration READERS_LEAVE = Duration.ofMillis(50);
+  /// How long the writer waits for readers to finish, unless a long-running reader is known.
+  static final Duration READER_TIMEOUT = Duration.ofMillis(50);
 
-  /// Between two reports that somebody outside this process seems to read.
-  private static final long OUTSIDER_PAUSE_NANOS = 60_000_000_000L;
+  /// The minimum interval between two warnings about a reader in another process.
+  private static final long EXTERNAL_READER_WARNING_INTERVAL_NANOS = 60_000_000_000L;
 
   private static final System.Logger LOG = System.getLogger(Store.class.getName());
   private static final int FRAME_HEADER_BYTES = 24;
@@ -60,85 +62,87 @@ public final class Checkpointer implements AutoCloseable {
   private final Connection connection;
   private final List<ReaderActivity> readers;
   private final Writer writer;
-  private final DiskWatch disk;
-  private final WalPrefetcher ahead;
+  private final DiskMonitor disk;
+  private final WalPrefetcher prefetcher;
   private final int frameBytes;
   private final Set<ReaderActivity.Job> reported = new HashSet<>();
-  private int framesBefore = -1;
-  private long grownNanos;
-  private long restartTriedNanos = System.nanoTime() - RESTART_PAUSE_NANOS;
-  private long outsiderReportedNanos = System.nanoTime() - OUTSIDER_PAUSE_NANOS;
+  private int previousFrames = -1;
+  private long lastGrowthNanos;
+  private long lastRestartAttemptNanos = System.nanoTime() - RESTART_INTERVAL_NANOS;
+  private long lastExternalReaderWarningNanos =
+      System.nanoTime() - EXTERNAL_READER_WARNING_INTERVAL_NANOS;
 
   private volatile WalPolicy policy;
 
-  // Shared with the writer.
+  // Shared with the writer thread.
   private volatile int walFrames;
   private volatile int copiedFrames;
   private volatile int passiveAtFrames = PASSIVE_FRAMES;
 
-  // Shared with whoever asks for figures.
-  private final LongAdder passives = new LongAdder();
+  // Shared with the threads that read statistics.
+  private final LongAdder passiveCheckpoints = new LongAdder();
   private final LongAdder restarts = new LongAdder();
-  private final LongAdder restartsHindered = new LongAdder();
+  private final LongAdder blockedRestarts = new LongAdder();
   private final LongAdder readersReported = new LongAdder();
-  private final LongAdder readersEnded = new LongAdder();
+  private final LongAdder readersInterrupted = new LongAdder();
 
-  /// @param readers those who may hold an old snapshot
+  /// @param readers the readers that may hold an old snapshot
   public Checkpointer(
-      Path file, WalPolicy policy, List<ReaderActivity> readers, Writer writer, DiskWatch disk) {
+      Path file, WalPolicy policy, List<ReaderActivity> readers, Writer writer, DiskMonitor disk) {
     this.connection = Connections.checkpointer(file);
     this.policy = policy;
     this.readers = readers;
     this.writer = writer;
     this.disk = disk;
-    this.ahead = new WalPrefetcher(file);
+    this.prefetcher = new WalPrefetcher(file);
     try (Statement pageSize = connection.prepare("PRAGMA page_size")) {
       pageSize.step();
       frameBytes = (int) pageSize.columnLong(0) + FRAME_HEADER_BYTES;
     }
   }
 
-  /// Has another say when the log is emptied. From any thread.
-  public void use(WalPolicy other) {
-    policy = other;
+  /// Replaces the policy. May be called from any thread.
+  public void setPolicy(WalPolicy newPolicy) {
+    policy = newPolicy;
   }
 
-  /// Notes a commit. On the writer's thread.
+  /// Records a commit. Called on the writer thread.
   ///
-  /// @param frames of the log, this commit's included
-  /// @return whether [#step] has something to do
-  boolean committed(int frames) {
-    if (frames < walFrames) { // the log was begun anew
+  /// @param frames the length of the WAL, including this commit
+  /// @return whether [#step] has work to do
+  boolean recordCommit(int frames) {
+    if (frames < walFrames) { // The WAL was restarted.
       copiedFrames = 0;
       passiveAtFrames = PASSIVE_FRAMES;
     }
     walFrames = frames;
-    return frames >= passiveAtFrames || ahead.isDue(walBytes());
+    return frames >= passiveAtFrames || prefetcher.isDue(walBytes());
   }
 
-  /// Does what is due.
+  /// Runs the checkpoints that are due.
   ///
-  /// @throws SqliteException if the database is unfit
+  /// @throws SqliteException if the database is unusable
   void step() {
     int frames = walFrames;
-    ahead.keepAheadOf(walBytes());
-    if (frames != framesBefore) {
-      grownNanos = System.nanoTime();
+    prefetcher.prefetch(walBytes());
+    if (frames != previousFrames) {
+      lastGrowthNanos = System.nanoTime();
     }
-    boolean quiet = System.nanoTime() - grownNanos >= QUIET_NANOS;
-    boolean first = framesBefore < 0; // a crash may have left a log
-    framesBefore = frames;
+    boolean writerIdle = System.nanoTime() - lastGrowthNanos >= WRITER_IDLE_NANOS;
+    boolean firstPass = previousFrames < 0; // A crash may have left frames in the WAL.
+    previousFrames = frames;
     try {
-      if (first || frames >= passiveAtFrames || quiet && copiedFrames < frames) {
-        copy();
-        disk.checkpointed();
+      if (firstPass || frames >= passiveAtFrames || writerIdle && copiedFrames < frames) {
+        runPassiveCheckpoint();
+        disk.checkpointSucceeded();
       }
       long now = System.nanoTime();
-      if (walBytes() >= policy.restartBytes() && now - restartTriedNanos >= RESTART_PAUSE_NANOS) {
-        restartTriedNanos = now;
+      if (walBytes() >= policy.restartBytes()
+          && now - lastRestartAttemptNanos >= RESTART_INTERVAL_NANOS) {
+        lastRestartAttemptNanos = now;
         catchUp();
-        beginAnew(now);
-        disk.checkpointed();
+        restartWal(now);
+        disk.checkpointSucceeded();
       }
     } catch (SqliteException failure) {
       if (failure.isOfDisk()) {
@@ -149,98 +153,100 @@ public final class Checkpointer implements AutoCloseable {
     }
   }
 
-  private void copy() {
-    Checkpoint done = connection.checkpoint(Checkpoint.Mode.PASSIVE);
-    passives.increment();
-    if (done.complete() && done.copiedFrames() >= 0) {
-      walFrames = Math.max(walFrames, done.walFrames());
-      copiedFrames = done.copiedFrames();
+  private void runPassiveCheckpoint() {
+    Checkpoint result = connection.checkpoint(Checkpoint.Mode.PASSIVE);
+    passiveCheckpoints.increment();
+    if (result.complete() && result.copiedFrames() >= 0) {
+      walFrames = Math.max(walFrames, result.walFrames());
+      copiedFrames = result.copiedFrames();
     }
     passiveAtFrames = Math.max(copiedFrames, walFrames) + PASSIVE_FRAMES;
   }
 
-  /// Leaves the writer little to copy, and little to wait for. Each round is shorter than the one
-  /// before, so that less comes meanwhile.
+  /// Reduces what the writer has to copy and sync. Each round is shorter than the previous one, so
+  /// fewer new frames arrive during it.
   private void catchUp() {
-    for (int round = 0; round < CATCH_UPS && copiedFrames < walFrames; round++) {
-      copy();
+    for (int round = 0; round < CATCH_UP_ROUNDS && copiedFrames < walFrames; round++) {
+      runPassiveCheckpoint();
       connection.sync();
     }
   }
 
-  /// Has the writer copy the rest and begin the log anew.
-  private void beginAnew(long now) {
-    boolean over = walBytes() >= policy.thresholdBytes();
-    List<ReaderActivity.Job> hindering = longReaders(now);
-    Duration wait = hindering.isEmpty() ? READERS_LEAVE : Duration.ZERO;
-    boolean done =
+  /// Makes the writer copy the remaining frames and restart the WAL.
+  private void restartWal(long now) {
+    boolean overThreshold = walBytes() >= policy.thresholdBytes();
+    List<ReaderActivity.Job> blockers = longReaders(now);
+    Duration wait = blockers.isEmpty() ? READER_TIMEOUT : Duration.ZERO;
+    boolean restarted =
         writer.call(
             replica -> {
-              boolean begun =
+              boolean completed =
                   replica
                       .storage()
-                      .checkpoint(over ? Checkpoint.Mode.TRUNCATE : Checkpoint.Mode.RESTART, wait);
-              if (begun) {
+                      .checkpoint(
+                          overThreshold ? Checkpoint.Mode.TRUNCATE : Checkpoint.Mode.RESTART, wait);
+              if (completed) {
                 walFrames = 0;
                 copiedFrames = 0;
                 passiveAtFrames = PASSIVE_FRAMES;
               }
-              return begun;
+              return completed;
             });
-    if (done) {
+    if (restarted) {
       restarts.increment();
       reported.clear();
     } else {
-      restartsHindered.increment();
-      if (over) {
-        hindered(hindering, now);
+      blockedRestarts.increment();
+      if (overThreshold) {
+        handleBlockedRestart(blockers, now);
       }
     }
   }
 
-  private void hindered(List<ReaderActivity.Job> by, long now) {
-    boolean end = walBytes() >= WalPolicy.END_READERS_AT * policy.thresholdBytes();
-    for (ReaderActivity.Job job : by) {
+  private void handleBlockedRestart(List<ReaderActivity.Job> blockers, long now) {
+    boolean shouldInterrupt = walBytes() >= WalPolicy.INTERRUPT_FACTOR * policy.thresholdBytes();
+    for (ReaderActivity.Job job : blockers) {
       if (reported.add(job)) {
         readersReported.increment();
         LOG.log(
             Level.WARNING,
-            "a query keeps the write-ahead log from being emptied"
-                + " reader={0} seconds={1,number,#} wal_bytes={2,number,#} sql={3}",
+            "long-running query blocks write-ahead log truncation reader={0} seconds={1,number,#}"
+                + " wal_bytes={2,number,#} sql={3}",
             job.reader(),
             job.seconds(now),
             walBytes(),
             job.sql());
       }
     }
-    if (end) {
+    if (shouldInterrupt) {
       for (ReaderActivity reader : readers) {
-        end(reader, by, now);
+        interruptIfBlocking(reader, blockers, now);
       }
     }
-    boolean ours =
-        !by.isEmpty()
+    boolean hasLocalReader =
+        !blockers.isEmpty()
             || readers.stream()
                 .map(ReaderActivity::current)
                 .anyMatch(job -> job != null && job.startedNanos() < now);
-    if (!ours && now - outsiderReportedNanos >= OUTSIDER_PAUSE_NANOS) {
-      outsiderReportedNanos = now;
+    if (!hasLocalReader
+        && now - lastExternalReaderWarningNanos >= EXTERNAL_READER_WARNING_INTERVAL_NANOS) {
+      lastExternalReaderWarningNanos = now;
       LOG.log(
           Level.WARNING,
-          "the write-ahead log cannot be emptied, and no query of this"
-              + " process reads it: another process may be reading wal_bytes={0}",
+          "write-ahead log truncation is blocked, probably by a reader in another process"
+              + " wal_bytes={0}",
           walBytes());
     }
   }
 
-  private void end(ReaderActivity reader, List<ReaderActivity.Job> jobs, long now) {
+  private void interruptIfBlocking(ReaderActivity reader, List<ReaderActivity.Job> jobs, long now) {
     ReaderActivity.Job job = reader.current();
     if (job != null && jobs.contains(job) && reader.interrupt(job)) {
-      readersEnded.increment();
+      readersInterrupted.increment();
       LOG.log(
           Level.WARNING,
-          "the query is ended, the write-ahead log is too long"
-              + " reader={0} seconds={1,number,#} wal_bytes={2,number,#} sql={3}",
+          "query interrupted because the write-ahead log is too large reader={0}"
+              + " seconds={1,number,#} wal_bytes={2,number,#} sql={3}",
           job.reader(),
           job.seconds(now),
           walBytes(),
@@ -268,12 +274,12 @@ public final class Checkpointer implements AutoCloseable {
         replica -> replica.storage().checkpoint(Checkpoint.Mode.TRUNCATE, readerTimeout));
   }
 
-  /// Whether the rest of the log is copied in no time. For any thread.
+  /// Returns whether few enough frames remain that copying them is fast. Thread-safe.
   boolean isNearlyCopied() {
     return walFrames - copiedFrames < PASSIVE_FRAMES;
   }
 
-  /// What of the log is in use; its file may be larger. On any thread, as is [#stats].
+  /// Returns the used size of the WAL; its file may be larger. Thread-safe, as is [#stats].
   private long walBytes() {
     return (long) walFrames * frameBytes;
   }
@@ -281,12 +287,12 @@ public final class Checkpointer implements AutoCloseable {
   public WalStats stats() {
     return new WalStats(
         walBytes(),
-        passives.sum(),
+        passiveCheckpoints.sum(),
         restarts.sum(),
-        restartsHindered.sum(),
+        blockedRestarts.sum(),
         longReaders(System.nanoTime()).size(),
         readersReported.sum(),
-        readersEnded.sum());
+        readersInterrupted.sum());
   }
 
   @Override

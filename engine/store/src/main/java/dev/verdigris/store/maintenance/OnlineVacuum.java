@@ -19,58 +19,59 @@ import java.util.function.Supplier;
 
 /// Implements the three steps of a [Vacuum].
 public final class OnlineVacuum implements Vacuum {
-  /// What the disk is to have left in any case.
+  /// The free space that must remain on the disk.
   private static final long RESERVE_BYTES = 64L << 20;
 
-  /// What a copy may consist of.
-  private static final List<String> ENDS = List.of("", "-journal");
+  /// The file name suffixes of the copy and its journal.
+  private static final List<String> COPY_SUFFIXES = List.of("", "-journal");
 
-  /// How long writers wait once more, at the end, for who reads what was there before.
-  private static final Duration READERS_LEAVE = Duration.ofSeconds(1);
+  /// How long the final truncation blocks writes while waiting for readers of the old contents.
+  private static final Duration READER_TIMEOUT = Duration.ofSeconds(1);
 
-  /// How long the log may take to be copied; it goes on afterwards.
-  private static final long CUT_NANOS_MAX = 120_000_000_000L;
+  /// How long to wait for the write-ahead log to be checkpointed. The checkpoint continues
+  /// afterwards.
+  private static final long TRUNCATE_NANOS_MAX = 120_000_000_000L;
 
-  private static final long LOOK_NANOS = 50_000_000;
+  private static final long POLL_NANOS = 50_000_000;
 
   private final Writer writer;
   private final Path file;
   private final Path copy;
-  private final Checkpointer log;
-  private final Duration writersWaitMax;
-  private final Supplier<DiskSpace> room;
+  private final Checkpointer checkpointer;
+  private final Duration maxWritePause;
+  private final Supplier<DiskSpace> diskSpace;
   private volatile Progress progress = new Progress(Stage.WAITING, 0, 0);
   private volatile boolean isStopped;
 
   public OnlineVacuum(
       Writer writer,
       Path file,
-      Checkpointer log,
-      Duration writersWaitMax,
-      Supplier<DiskSpace> room) {
+      Checkpointer checkpointer,
+      Duration maxWritePause,
+      Supplier<DiskSpace> diskSpace) {
     this.writer = writer;
     this.file = file;
     this.copy = copyOf(file);
-    this.log = log;
-    this.writersWaitMax = writersWaitMax;
-    this.room = room;
+    this.checkpointer = checkpointer;
+    this.maxWritePause = maxWritePause;
+    this.diskSpace = diskSpace;
   }
 
   private static Path copyOf(Path file) {
     return file.resolveSibling(file.getFileName() + "-vacuum");
   }
 
-  /// Removes the copy, also one that a process has left which was killed.
-  public static void forget(Path file) {
-    ENDS.forEach(end -> new File(copyOf(file) + end).delete());
+  /// Deletes the temporary copy, including one left by a process that was killed.
+  public static void deleteCopy(Path file) {
+    COPY_SUFFIXES.forEach(suffix -> new File(copyOf(file) + suffix).delete());
   }
 
   @Override
   public Progress progress() {
-    Progress now = progress;
-    return now.stage() == Stage.COPYING // SQLite does not say how far it has come
-        ? new Progress(now.stage(), copy.toFile().length(), now.allBytes())
-        : now;
+    Progress current = progress;
+    return current.stage() == Stage.COPYING // SQLite reports no progress for this step.
+        ? new Progress(current.stage(), copy.toFile().length(), current.allBytes())
+        : current;
   }
 
   @Override
@@ -84,91 +85,96 @@ public final class OnlineVacuum implements Vacuum {
         writer.call(
             replica -> {
               try {
-                forget(file);
+                deleteCopy(file);
                 return replace(replica.connection());
               } finally {
-                forget(file);
+                deleteCopy(file);
               }
             });
     return outcome instanceof Outcome.Done done
-        ? new Outcome.Done(done.bytesBefore(), done.bytesNow(), done.writersWaited(), cut())
+        ? new Outcome.Done(done.bytesBefore(), done.bytesNow(), done.writersWaited(), truncate())
         : outcome;
   }
 
-  /// The first two steps, on the writer's thread.
+  /// Runs steps 1 and 2, on the writer thread.
   private Outcome replace(Connection connection) {
-    long pageBytes = number(connection, "page_size");
-    long used = pageBytes * number(connection, "page_count") - freePages(connection).bytes();
+    long pageBytes = pragmaValue(connection, "page_size");
+    long used = pageBytes * pragmaValue(connection, "page_count") - freePages(connection).bytes();
     long needed = 2 * used + RESERVE_BYTES;
-    DiskSpace now = room.get();
-    if (now.allBytes() > 0 && now.freeBytes() < needed) {
-      return new Outcome.NoRoom(needed, now.freeBytes());
+    DiskSpace space = diskSpace.get();
+    if (space.allBytes() > 0 && space.freeBytes() < needed) {
+      return new Outcome.NoRoom(needed, space.freeBytes());
     }
-    long before = file.toFile().length();
-    long began = System.nanoTime();
-    BooleanSupplier isOver =
-        () -> isStopped || System.nanoTime() - began >= writersWaitMax.toNanos();
+    long bytesBefore = file.toFile().length();
+    long startNanos = System.nanoTime();
+    BooleanSupplier shouldAbandon =
+        () -> isStopped || System.nanoTime() - startNanos >= maxWritePause.toNanos();
     try {
       progress = new Progress(Stage.COPYING, 0, used);
-      DatabaseFiles.copyWithoutSync(file, copy, isOver);
-      if (isOver.getAsBoolean()) {
+      DatabaseFiles.copyWithoutSync(file, copy, shouldAbandon);
+      if (shouldAbandon.getAsBoolean()) {
         return new Outcome.GivenUp(progress());
       }
       long bytes = copy.toFile().length();
-      try (Connection fresh = Connection.open(copy, OpenMode.READ_ONLY)) {
+      try (Connection compacted = Connection.open(copy, OpenMode.READ_ONLY)) {
         connection.replaceBy(
-            fresh,
+            compacted,
             pagesLeft -> {
               progress = new Progress(Stage.REPLACING, bytes - pageBytes * pagesLeft, bytes);
-              if (pagesLeft > 0 && isOver.getAsBoolean()) { // else it is committed
-                throw new StoreException(StoreException.Reason.DEADLINE, "given up");
+              // With no pages left, it has already committed.
+              if (pagesLeft > 0 && shouldAbandon.getAsBoolean()) {
+                throw new StoreException(
+                    StoreException.Reason.DEADLINE, "the vacuum was abandoned");
               }
             });
       }
-      connection.exec("SELECT 1 FROM sqlite_schema"); // by which SQLite tells of the commit
-      return new Outcome.Done(before, bytes, Duration.ofNanos(System.nanoTime() - began), false);
+      // A statement makes SQLite report the commit.
+      connection.exec("SELECT 1 FROM sqlite_schema");
+      return new Outcome.Done(
+          bytesBefore, bytes, Duration.ofNanos(System.nanoTime() - startNanos), false);
     } catch (SqliteException failure) {
       if (!failure.isInterrupted()) {
         throw failure;
       }
     } catch (StoreException _) {
-      // Given up, as above.
+      // Abandoned by the progress callback above.
     }
     return new Outcome.GivenUp(progress());
   }
 
   public static FreePages freePages(Connection connection) {
-    long count = number(connection, "freelist_count");
-    return new FreePages(count, count * number(connection, "page_size"));
+    long count = pragmaValue(connection, "freelist_count");
+    return new FreePages(count, count * pragmaValue(connection, "page_size"));
   }
 
   /// Returns the total size of the pages that are not free.
   public static long usedBytes(Connection connection) {
-    return (number(connection, "page_count") - number(connection, "freelist_count"))
-        * number(connection, "page_size");
+    return (pragmaValue(connection, "page_count") - pragmaValue(connection, "freelist_count"))
+        * pragmaValue(connection, "page_size");
   }
 
-  private static long number(Connection connection, String pragma) {
-    try (Statement answer = connection.prepare("PRAGMA " + pragma)) {
-      answer.step();
-      return answer.columnLong(0);
+  private static long pragmaValue(Connection connection, String pragma) {
+    try (Statement statement = connection.prepare("PRAGMA " + pragma)) {
+      statement.step();
+      return statement.columnLong(0);
     }
   }
 
-  /// Has the log copied beside everything else, as after all that is written, and then emptied.
+  /// Waits for the background checkpoint to copy most of the write-ahead log, then truncates the
+  /// log.
   ///
-  /// @return whether that is done
-  private boolean cut() {
+  /// @return whether the log was truncated
+  private boolean truncate() {
     progress = new Progress(Stage.CUTTING, 0, 0);
-    long began = System.nanoTime();
-    while (!log.isNearlyCopied()) {
+    long startNanos = System.nanoTime();
+    while (!checkpointer.isNearlyCopied()) {
       if (isStopped
-          || System.nanoTime() - began >= CUT_NANOS_MAX
+          || System.nanoTime() - startNanos >= TRUNCATE_NANOS_MAX
           || Thread.currentThread().isInterrupted()) {
         return false;
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
-    return log.truncate(READERS_LEAVE);
+    return checkpointer.truncate(READER_TIMEOUT);
   }
 }

@@ -7,48 +7,50 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Does what the schema says with rows whose parent was deleted elsewhere. An object of it is the
-/// maintenance thread's, and knows when that is due in the place of a node that is away.
+/// Periodically resolves rows whose parent was deleted on another node, in case the node that wrote
+/// them is offline and cannot do so. Confined to the maintenance thread.
 public final class OrphanResolver {
 
-  /// Long enough for whoever wrote a reference to do it, if he is there at all.
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  /// Long enough for the node that wrote the referencing row to resolve it, if that node is online.
+  private static final Duration GRACE_PERIOD = Duration.ofMinutes(1);
 
-  /// Nodes wait for up to so much longer, each for a time of its own: the first does it, and the
-  /// others hear of that.
-  private static final Duration SPREAD = Duration.ofMinutes(4);
+  /// Each node waits up to this much longer, so that usually one node resolves the row and the
+  /// others receive its change.
+  private static final Duration MAX_JITTER = Duration.ofMinutes(4);
 
-  /// Between two looks; longer than the writer [counts as busy][Connections#IDLE] after one.
-  private static final long PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
+  /// The interval between two checks. It exceeds [Connections#IDLE_TIMEOUT], so that the writer can
+  /// become idle in between.
+  private static final long CHECK_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final Duration patience;
+  private final Duration gracePeriod;
   private final BooleanSupplier hasOrphans;
   private final Writer writer;
   private final Consumer<Commit> listener;
-  private long lookedNanos = System.nanoTime();
+  private long lastCheckNanos = System.nanoTime();
 
-  /// @param hasOrphans whether there may be something to do
-  /// @param listener told, on the writer's thread, of what was written
+  /// @param hasOrphans whether there may be rows to resolve
+  /// @param listener receives the resulting commit on the writer thread
   public OrphanResolver(
       ActorId actor, BooleanSupplier hasOrphans, Writer writer, Consumer<Commit> listener) {
-    this.patience = PATIENCE.plusSeconds(Math.floorMod(actor.hashCode(), SPREAD.toSeconds()));
+    this.gracePeriod =
+        GRACE_PERIOD.plusSeconds(Math.floorMod(actor.hashCode(), MAX_JITTER.toSeconds()));
     this.hasOrphans = hasOrphans;
     this.writer = writer;
     this.listener = listener;
   }
 
-  /// Looks if that is due.
+  /// Checks for orphans if a check is due.
   void step() {
     long now = System.nanoTime();
-    if (now - lookedNanos < PAUSE_NANOS || !hasOrphans.getAsBoolean()) {
+    if (now - lastCheckNanos < CHECK_INTERVAL_NANOS || !hasOrphans.getAsBoolean()) {
       return;
     }
-    lookedNanos = now;
+    lastCheckNanos = now;
     writer.call(
         replica -> {
-          Commit settled = replica.orphans().resolveOverdue(patience);
-          if (settled != null) {
-            listener.accept(settled);
+          Commit commit = replica.orphans().resolveOverdue(gracePeriod);
+          if (commit != null) {
+            listener.accept(commit);
           }
           return true;
         });

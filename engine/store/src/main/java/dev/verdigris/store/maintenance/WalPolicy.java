@@ -2,16 +2,16 @@ package dev.verdigris.store.maintenance;
 
 import java.time.Duration;
 
-/// When the write-ahead log is emptied, and who may hinder it.
+/// When the write-ahead log is restarted or truncated, and which readers count as blocking it.
 ///
-/// @param thresholdBytes the log is cut to nothing at this size, and queries that hinder it are
-///     reported; at [#END_READERS_AT] times this size they are ended. From 1 MiB. More lets long
-///     queries run on beside heavy writing, for as much disk, and a longer recovery after a crash
-/// @param restartBytes the log is begun anew at this size, at most `thresholdBytes`; what its file
-///     keeps of the disk
-/// @param longReader a query that runs for so long is one that hinders
+/// @param thresholdBytes the size at which the log is truncated and blocking queries are logged, at
+///     least 1 MiB. They are interrupted at [#INTERRUPT_FACTOR] times this size. A higher value lets
+///     long queries run during heavy writes, at the cost of disk space and a longer crash recovery.
+/// @param restartBytes the size at which the log is restarted, and the size that its file keeps; at
+///     most `thresholdBytes`
+/// @param longReader the run time after which a query counts as blocking
 public record WalPolicy(long thresholdBytes, long restartBytes, Duration longReader) {
-  static final int END_READERS_AT = 2;
+  static final int INTERRUPT_FACTOR = 2;
   static final long RESTART_BYTES = 64L << 20;
   static final Duration LONG_READER = Duration.ofSeconds(10);
 

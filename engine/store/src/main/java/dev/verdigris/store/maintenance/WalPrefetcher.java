@@ -7,53 +7,54 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/// Reads that part of the write-ahead log's file which the writer is about to write over.
+/// Reads the part of the write-ahead log file that the writer is about to overwrite.
 ///
-/// Frames do not end where the system's pages do. So to write one over what stood there in the
-/// last round, the system needs the page, and if it has dropped that from its cache meanwhile, the
-/// commit waits for the disk: for each page, as nothing is read ahead for who writes.
+/// WAL frames are not aligned with the pages of the operating system, which must therefore load a
+/// page before overwriting part of it. If the page has been evicted from the cache, the commit waits
+/// for the disk. That happens for every page, because there is no read-ahead for writes.
 ///
-/// The maintenance thread's, but for [#isDue]. SQLite has no locks on this file that closing it
-/// could end.
+/// Confined to the maintenance thread, except for [#isDue]. SQLite holds no locks on this file, so
+/// closing it cannot release any.
 final class WalPrefetcher {
-  /// How far ahead is read, once half of it is used up.
+  /// How far to read ahead. The window is refilled when half of it has been used.
   static final int AHEAD_BYTES = 4 << 20;
 
-  private static final int PIECE_BYTES = 64 << 10;
+  private static final int BUFFER_BYTES = 64 << 10;
   private static final System.Logger LOG = System.getLogger(Store.class.getName());
 
   private final Path file;
-  private final ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
+  private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private volatile long readUntil;
 
   WalPrefetcher(Path database) {
     this.file = Path.of(database + "-wal");
   }
 
-  /// @param position where the writer is
+  /// @param position the writer's offset in the file
   boolean isDue(long position) {
     long ahead = readUntil - position;
-    return ahead < AHEAD_BYTES / 2 || ahead > AHEAD_BYTES; // the latter if it was begun anew
+    // The latter means that the log was restarted.
+    return ahead < AHEAD_BYTES / 2 || ahead > AHEAD_BYTES;
   }
 
-  /// Reads what [is due][#isDue].
+  /// Reads ahead if that [is due][#isDue].
   ///
-  /// @return how many bytes
-  long keepAheadOf(long position) {
+  /// @return the number of bytes read
+  long prefetch(long position) {
     if (!isDue(position)) {
       return 0;
     }
     long until = position + AHEAD_BYTES;
     long from = readUntil > until ? position : Math.max(position, readUntil);
     readUntil = until;
-    long at = from;
+    long offset = from;
     try (FileChannel log = FileChannel.open(file)) {
-      while (at < until && log.read(piece.clear(), at) > 0) {
-        at += piece.position();
+      while (offset < until && log.read(buffer.clear(), offset) > 0) {
+        offset += buffer.position();
       }
-    } catch (IOException failure) { // the writer meets it where it matters
-      LOG.log(Level.DEBUG, "the write-ahead log is not read ahead reason={0}", failure);
+    } catch (IOException failure) { // The writer reports the error if it matters.
+      LOG.log(Level.DEBUG, "write-ahead log prefetch failed reason={0}", failure);
     }
-    return at - from;
+    return offset - from;
   }
 }

@@ -14,30 +14,30 @@ import org.jspecify.annotations.Nullable;
 
 /// A [ClientReader] with its own read-only connection and authorizer.
 final class DedicatedReader implements ClientReader {
-  /// Memory for pages; there may be a hundred of these. What is missing comes from the system's
-  /// cache of the file.
+  /// The page cache is small because there may be a hundred of these readers. Cache misses are
+  /// served by the operating system's file cache.
   private static final int CACHE_KIB = 512;
 
   private final Connection connection;
-  private final ClientSqlAuthorizer guard = new ClientSqlAuthorizer(null);
+  private final ClientSqlAuthorizer authorizer = new ClientSqlAuthorizer(null);
   private final ReaderActivity activity;
-  private final LongSupplier schemaChanges;
-  private final Runnable closed;
-  private long knownChanges = -1;
+  private final LongSupplier schemaGeneration;
+  private final Runnable onClose;
+  private long knownGeneration = -1;
 
   DedicatedReader(
       Path file,
       ReaderActivity activity,
-      BooleanSupplier stop,
-      LongSupplier schemaChanges,
-      Runnable closed) {
+      BooleanSupplier shouldInterrupt,
+      LongSupplier schemaGeneration,
+      Runnable onClose) {
     this.activity = activity;
-    this.schemaChanges = schemaChanges;
-    this.closed = closed;
+    this.schemaGeneration = schemaGeneration;
+    this.onClose = onClose;
     this.connection = Connections.reader(file, CACHE_KIB);
     Capture.createForShow(connection);
-    connection.authorizer(guard);
-    connection.stopWhen(() -> activity.isInterrupted() || stop.getAsBoolean());
+    connection.authorizer(authorizer);
+    connection.stopWhen(() -> activity.isInterrupted() || shouldInterrupt.getAsBoolean());
   }
 
   @Override
@@ -47,39 +47,39 @@ final class DedicatedReader implements ClientReader {
 
   @Override
   public boolean refresh() {
-    long changes = schemaChanges.getAsLong();
-    if (changes == knownChanges) {
+    long generation = schemaGeneration.getAsLong();
+    if (generation == knownGeneration) {
       return false;
     }
     connection.refreshSchema();
-    knownChanges = changes;
+    knownGeneration = generation;
     return true;
   }
 
   @Override
   public Statement prepare(String sql) {
     activity.runs(sql);
-    guard.on();
+    authorizer.enable();
     try {
       return connection.cached(sql);
     } finally {
-      guard.off();
+      authorizer.disable();
     }
   }
 
   @Override
   public Statement describe(String sql) {
-    guard.onForShow();
+    authorizer.enableForDescribe();
     try {
       return connection.prepare(sql);
     } finally {
-      guard.off();
+      authorizer.disable();
     }
   }
 
   @Override
   public @Nullable String refusal() {
-    return guard.refusal();
+    return authorizer.denialReason();
   }
 
   @Override
@@ -89,7 +89,7 @@ final class DedicatedReader implements ClientReader {
 
   @Override
   public void close() {
-    closed.run();
+    onClose.run();
     connection.close();
   }
 }

@@ -8,60 +8,61 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Connections that read for threads which serve others as well and must not wait, such as event
-/// loops. Each is opened when it is first needed.
+/// Read connections for threads that must not block, such as event loops. Each connection is opened
+/// on first use.
 ///
-/// After two queries in a row that take too long they rest for a while: pages may have to come from
-/// the disk. One alone was mostly kept from the processor by other threads.
+/// After two consecutive slow queries on a connection, the pool is disabled briefly, because pages
+/// are probably being read from disk. A single slow query has usually just been preempted by another
+/// thread.
 final class InlineReaderPool implements AutoCloseable {
-  /// How many threads may read at a time.
-  private static final int COUNT = 2;
+  /// The number of threads that can read at the same time.
+  private static final int SLOT_COUNT = 2;
 
   private static final int CACHE_KIB = 1024;
 
-  /// How long a query may take.
+  /// The time limit of a query.
   static final long NANOS_MAX = 1_000_000;
 
-  private static final long REST_NANOS = 50_000_000;
+  private static final long BACKOFF_NANOS = 50_000_000;
 
-  private static final class Place {
+  private static final class Slot {
     private final ReentrantLock lock = new ReentrantLock();
-    private Readers.@Nullable Reader reader;
-    private long knownChanges = -1;
+    private ReaderPool.@Nullable Reader reader;
+    private long knownGeneration = -1;
     private long startedNanos;
     private boolean isStopped;
     private boolean wasSlow;
 
-    private boolean hasToStop() {
+    private boolean shouldStop() {
       isStopped |= System.nanoTime() - startedNanos >= NANOS_MAX;
       return isStopped;
     }
   }
 
   private final Path file;
-  private final LongSupplier schemaChanges;
-  private final List<Place> places = Stream.generate(Place::new).limit(COUNT).toList();
-  private volatile long restsUntilNanos = System.nanoTime();
+  private final LongSupplier schemaGeneration;
+  private final List<Slot> slots = Stream.generate(Slot::new).limit(SLOT_COUNT).toList();
+  private volatile long disabledUntilNanos = System.nanoTime();
   private volatile boolean closed;
 
-  /// @param schemaChanges a counter that increases after each committed schema change
-  InlineReaderPool(Path file, LongSupplier schemaChanges) {
+  /// @param schemaGeneration a counter that increases after each committed schema change
+  InlineReaderPool(Path file, LongSupplier schemaGeneration) {
     this.file = file;
-    this.schemaChanges = schemaChanges;
+    this.schemaGeneration = schemaGeneration;
   }
 
-  /// @return null if it took too long, or has to wait
+  /// @return null if the query took too long or no connection is available
   <T extends @Nullable Object, X extends Exception> @Nullable T read(QueryWork<T, X> work)
       throws X {
-    if (System.nanoTime() - restsUntilNanos < 0) {
+    if (System.nanoTime() - disabledUntilNanos < 0) {
       return null;
     }
-    for (Place place : places) {
-      if (place.lock.tryLock()) {
+    for (Slot slot : slots) {
+      if (slot.lock.tryLock()) {
         try {
-          return closed ? null : read(place, work);
+          return closed ? null : read(slot, work);
         } finally {
-          place.lock.unlock();
+          slot.lock.unlock();
         }
       }
     }
@@ -69,52 +70,52 @@ final class InlineReaderPool implements AutoCloseable {
   }
 
   private <T extends @Nullable Object, X extends Exception> @Nullable T read(
-      Place place, QueryWork<T, X> work) throws X {
-    Readers.Reader reader = place.reader;
+      Slot slot, QueryWork<T, X> work) throws X {
+    ReaderPool.Reader reader = slot.reader;
     if (reader == null) {
-      reader = Readers.Reader.open("brief-reader", file, CACHE_KIB);
-      reader.connection().stopWhen(place::hasToStop);
-      place.reader = reader;
+      reader = ReaderPool.Reader.open("brief-reader", file, CACHE_KIB);
+      reader.connection().stopWhen(slot::shouldStop);
+      slot.reader = reader;
     }
-    place.startedNanos = System.nanoTime();
-    place.isStopped = false;
+    slot.startedNanos = System.nanoTime();
+    slot.isStopped = false;
     try {
-      long changes = schemaChanges.getAsLong();
-      if (changes != place.knownChanges) {
+      long generation = schemaGeneration.getAsLong();
+      if (generation != slot.knownGeneration) {
         reader.connection().refreshSchema();
-        place.knownChanges = changes;
+        slot.knownGeneration = generation;
       }
-      reader.guard().on();
+      reader.authorizer().enable();
       return work.run(new ReadSession(reader));
     } catch (Exception failure) {
-      if (place.isStopped) {
+      if (slot.isStopped) {
         return null;
       }
       throw failure;
     } finally {
-      reader.guard().off();
+      reader.authorizer().disable();
       long now = System.nanoTime();
-      boolean isSlow = now - place.startedNanos >= NANOS_MAX;
-      if (isSlow && place.wasSlow) {
-        restsUntilNanos = now + REST_NANOS;
+      boolean isSlow = now - slot.startedNanos >= NANOS_MAX;
+      if (isSlow && slot.wasSlow) {
+        disabledUntilNanos = now + BACKOFF_NANOS;
       }
-      place.wasSlow = isSlow;
+      slot.wasSlow = isSlow;
     }
   }
 
-  /// Waits for those that read.
+  /// Waits for running queries and closes the connections.
   @Override
   public void close() {
     closed = true;
-    for (Place place : places) {
-      place.lock.lock();
+    for (Slot slot : slots) {
+      slot.lock.lock();
       try {
-        if (place.reader != null) {
-          place.reader.close();
-          place.reader = null;
+        if (slot.reader != null) {
+          slot.reader.close();
+          slot.reader = null;
         }
       } finally {
-        place.lock.unlock();
+        slot.lock.unlock();
       }
     }
   }

@@ -12,7 +12,7 @@ import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.ReplicaConfig;
 import dev.verdigris.store.StoreConfig;
 import dev.verdigris.store.StoreException;
-import dev.verdigris.store.concurrent.Checked;
+import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.connection.Connections;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,8 +32,8 @@ public final class ReadService implements AutoCloseable {
 
   private final Path file;
   private final LongSupplier schemaGeneration;
-  private final Readers clientPool;
-  private final Readers internalPool;
+  private final ReaderPool clientPool;
+  private final ReaderPool internalPool;
   private final InlineReaderPool inlinePool;
   private final List<ReaderActivity> monitoredReaders = new CopyOnWriteArrayList<>();
   private volatile int cacheKib;
@@ -43,8 +43,8 @@ public final class ReadService implements AutoCloseable {
     this.file = file;
     this.schemaGeneration = schemaGeneration;
     this.cacheKib = cacheKibPerReader(config);
-    this.clientPool = new Readers("reader", file, config.readers(), cacheKib);
-    this.internalPool = new Readers("own-reader", file, INTERNAL_READERS, cacheKib);
+    this.clientPool = new ReaderPool("reader", file, config.readers(), cacheKib);
+    this.internalPool = new ReaderPool("own-reader", file, INTERNAL_READERS, cacheKib);
     this.inlinePool = new InlineReaderPool(file, schemaGeneration);
     this.monitoredReaders.addAll(clientPool.activities());
   }
@@ -59,34 +59,35 @@ public final class ReadService implements AutoCloseable {
   /// Applies a new page cache size to the pools and to connections that are opened later.
   public void reconfigure(StoreConfig config) {
     cacheKib = cacheKibPerReader(config);
-    clientPool.useCache(cacheKib);
-    internalPool.useCache(cacheKib);
+    clientPool.setCacheSize(cacheKib);
+    internalPool.setCacheSize(cacheKib);
   }
 
   /// See [QueryExecutor#query].
   public <T extends @Nullable Object, X extends Exception> T query(
       Deadline deadline, QueryWork<T, X> work) throws X {
-    return clientPool.call(deadline, reader -> Checked.run(() -> runAsClient(reader, work)));
+    return clientPool.call(
+        deadline, reader -> WrappedCheckedException.run(() -> runAsClient(reader, work)));
   }
 
   private static <T extends @Nullable Object, X extends Exception> T runAsClient(
-      Readers.Reader reader, QueryWork<T, X> work) throws X {
+      ReaderPool.Reader reader, QueryWork<T, X> work) throws X {
     reader.sql().control("BEGIN");
     try {
       reader.connection().refreshSchema();
-      reader.guard().on();
+      reader.authorizer().enable();
       return work.run(new ReadSession(reader));
     } catch (Exception e) {
       if (reader.activity().isInterrupted()) {
         throw new StoreException(
             StoreException.Reason.SNAPSHOT_TOO_OLD,
-            "the query was ended: it ran for so long that what was written meanwhile filled the"
-                + " write-ahead log",
+            "the query was interrupted because it ran so long that the write-ahead log exceeded its"
+                + " size limit",
             e);
       }
       throw e;
     } finally {
-      reader.guard().off();
+      reader.authorizer().disable();
       reader.connection().stopWhen(null);
       reader.sql().control("COMMIT");
     }
@@ -98,7 +99,7 @@ public final class ReadService implements AutoCloseable {
   }
 
   /// Runs `work` on the connection that is reserved for the node itself, and waits for the result.
-  public <T extends @Nullable Object> T readInternal(Function<Readers.Reader, T> work) {
+  public <T extends @Nullable Object> T readInternal(Function<ReaderPool.Reader, T> work) {
     return internalPool.<T, RuntimeException>call(Deadline.NONE, work);
   }
 

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 final class ReadSession implements QuerySession {
 
   private final Connection connection;
-  private final ClientSqlAuthorizer guard;
+  private final ClientSqlAuthorizer authorizer;
   private final ReaderActivity activity;
 
-  ReadSession(Readers.Reader reader) {
+  ReadSession(ReaderPool.Reader reader) {
     this.connection = reader.connection();
-    this.guard = reader.guard();
+    this.authorizer = reader.authorizer();
     this.activity = reader.activity();
   }
 
@@ -34,6 +34,6 @@ final class ReadSession implements QuerySession {
 
   @Override
   public @Nullable String refusal() {
-    return guard.refusal();
+    return authorizer.denialReason();
   }
 }

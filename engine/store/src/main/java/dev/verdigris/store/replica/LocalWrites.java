@@ -128,20 +128,22 @@ public final class LocalWrites {
     engine.sql().enforceReferences(true);
     engine.beginCapture(version);
     connection.lastInsertRowid(0); // Do not reveal the previous client's rowid.
-    authorizer.on();
-    Connections.limitRows(connection, true);
+    authorizer.enable();
+    Connections.limitRowSize(connection, true);
     try {
       T value =
-          work.run(new WriteSession(connection, authorizer, new Privileged(engine, authorizer)));
-      authorizer.off();
+          work.run(
+              new WriteSession(
+                  connection, authorizer, new PrivilegedOperations(engine, authorizer)));
+      authorizer.disable();
       if (authorizer.hasSchemaChange() && connection.inTransaction()) {
-        ClientSchema.passOnNames(engine, authorizer);
+        ClientDdl.reassignFreedNames(engine, authorizer);
       }
       return value;
     } finally {
-      Connections.limitRows(connection, false);
-      authorizer.off();
-      authorizer.keepSchema(null);
+      Connections.limitRowSize(connection, false);
+      authorizer.disable();
+      authorizer.forbidSchemaChanges(null);
       engine.endCapture();
     }
   }

@@ -46,13 +46,13 @@ public final class SchemaManager {
                     texts,
                     permission,
                     usesClusterSchema ? clusterSchema().tables() : List.of()));
-    authorizer.useFiles(result.outcome().places());
+    authorizer.setFileTables(result.outcome().places());
     return result;
   }
 
   /// Sets the effect of client DDL. In cluster mode, also applies the DDL of other nodes.
   public SchemaResult setDdlMode(Ddl mode) {
-    authorizer.govern(mode);
+    authorizer.setDdlMode(mode);
     usesClusterSchema = mode == Ddl.CLUSTER;
     return reconcileWithCluster();
   }
@@ -73,7 +73,7 @@ public final class SchemaManager {
   }
 
   private ClusterSchema clusterSchema() {
-    return new ClusterSchema(engine, table -> authorizer.placeOf(table) != null);
+    return new ClusterSchema(engine, table -> authorizer.locationOf(table) != null);
   }
 
   /// Starts to replicate a local table. Its existing rows become a new local version.

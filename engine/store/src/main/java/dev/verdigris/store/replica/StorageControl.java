@@ -36,7 +36,7 @@ public final class StorageControl {
   ///
   /// @param walBytesKept the size to which the write-ahead log file is truncated when it restarts
   public void reconfigure(ReplicaConfig config, long walBytesKept) {
-    Connections.tune(connection, config);
+    Connections.reconfigure(connection, config);
     connection.exec("PRAGMA journal_size_limit = " + walBytesKept);
   }
 
@@ -106,6 +106,6 @@ public final class StorageControl {
   /// Frees the page cache and the buffers of the last transaction.
   public void releaseMemory() {
     engine.forgetTouched();
-    Connections.release(connection);
+    Connections.releaseMemory(connection);
   }
 }

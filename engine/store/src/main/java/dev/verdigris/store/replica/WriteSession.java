@@ -16,18 +16,19 @@ import org.jspecify.annotations.Nullable;
 /// The [LocalSession] of one client transaction. Every statement passes through the authorizer.
 public final class WriteSession implements LocalSession {
   private final Connection connection;
-  private final ClientSqlAuthorizer guard;
-  private final Privileged privileged;
+  private final ClientSqlAuthorizer authorizer;
+  private final PrivilegedOperations privileged;
 
-  WriteSession(Connection connection, ClientSqlAuthorizer guard, Privileged privileged) {
+  WriteSession(
+      Connection connection, ClientSqlAuthorizer authorizer, PrivilegedOperations privileged) {
     this.connection = connection;
-    this.guard = guard;
+    this.authorizer = authorizer;
     this.privileged = privileged;
   }
 
   @Override
   public void keepSchema(String reason) {
-    guard.keepSchema(reason);
+    authorizer.forbidSchemaChanges(reason);
   }
 
   @Override
@@ -35,9 +36,9 @@ public final class WriteSession implements LocalSession {
     beginStatement();
     Statement statement = connection.prepareFirst(sql);
     if (statement != null) {
-      statement = withKeys(statement);
+      statement = withGeneratedKeys(statement);
     }
-    if (guard.takeNeedOfClocks()) {
+    if (authorizer.takeNeedsClocks()) {
       privileged.writeClocksAtOnce();
     }
     return statement;
@@ -46,30 +47,31 @@ public final class WriteSession implements LocalSession {
   @Override
   public Statement prepare(String sql) {
     beginStatement();
-    if (!LocalSession.changesRows(sql) && isDoneForClient(sql)) {
-      return privileged.nothing();
+    if (!LocalSession.changesRows(sql) && tryRunInternally(sql)) {
+      return privileged.noOpStatement();
     }
-    Statement statement = withKeys(connection.cached(sql));
-    if (guard.takeNeedOfClocks()) {
-      statement.keepNoLonger(); // else nobody would be asked the next time
+    Statement statement = withGeneratedKeys(connection.cached(sql));
+    if (authorizer.takeNeedsClocks()) {
+      statement.keepNoLonger(); // A cached statement would bypass the authorizer.
       privileged.writeClocksAtOnce();
     }
-    if (guard.takeIsOfSchema()) {
-      statement.keepNoLonger(); // others may not be allowed to run it
+    if (authorizer.takeStatementIsDdl()) {
+      statement.keepNoLonger(); // The next client may not be allowed to run DDL.
     }
     return statement;
   }
 
-  /// Does what a statement says, if SQLite alone cannot.
-  private boolean isDoneForClient(String sql) {
-    return privileged.leavesReferences(sql)
+  /// Runs the statement here if SQLite cannot run it by itself, and returns whether it did.
+  private boolean tryRunInternally(String sql) {
+    return privileged.tryRunForeignKeysOff(sql)
         || ClusterStatement.mayBe(sql)
-            && (privileged.takeSteps(sql, this::execute) || privileged.changeTables(sql));
+            && (privileged.tryRunPostgresSteps(sql, this::execute) || privileged.tryRunDdl(sql));
   }
 
-  /// One that was kept is complete already, and the guard was not asked about it.
-  private Statement withKeys(Statement statement) {
-    String table = guard.takeInsertInto();
+  /// Adds key generation to an `INSERT`. A cached statement already has it, and was not seen by the
+  /// authorizer.
+  private Statement withGeneratedKeys(Statement statement) {
+    String table = authorizer.takeInsertTarget();
     return table == null ? statement : privileged.keys().complete(statement, table);
   }
 
@@ -102,12 +104,12 @@ public final class WriteSession implements LocalSession {
 
   @Override
   public @Nullable String takeNotice() {
-    return guard.takeNotice();
+    return authorizer.takeNotice();
   }
 
   @Override
   public @Nullable String refusal() {
-    return guard.refusal();
+    return authorizer.denialReason();
   }
 
   @Override
@@ -129,21 +131,21 @@ public final class WriteSession implements LocalSession {
   }
 
   @Override
-  public void leaveReferences() {
-    privileged.leaveReferences();
+  public void disableForeignKeys() {
+    privileged.disableForeignKeys();
   }
 
   /// See [KeyGenerator#note].
-  public void noteKeys(List<Long> former) {
-    privileged.keys().note(former);
+  public void recordGeneratedKeys(List<Long> keysToReuse) {
+    privileged.keys().note(keysToReuse);
   }
 
-  public List<Long> takeNotedKeys() {
+  public List<Long> takeGeneratedKeys() {
     return privileged.keys().takeNoted();
   }
 
-  /// Has statements interrupted once the deadline passes.
-  public void stopAt(Deadline deadline) {
+  /// Interrupts statements once the deadline passes.
+  public void interruptAt(Deadline deadline) {
     connection.stopWhen(deadline.canPass() ? deadline::hasPassed : null);
   }
 
@@ -153,8 +155,8 @@ public final class WriteSession implements LocalSession {
     }
     privileged.fireFirst();
     privileged.keys().beginStatement();
-    guard.takeNotice(); // of a statement whose client did not ask
-    guard.takeIsOfSchema();
-    guard.takeInsertInto(); // of a statement that SQLite has compiled again by itself
+    authorizer.takeNotice(); // Discard the notice of an earlier statement.
+    authorizer.takeStatementIsDdl();
+    authorizer.takeInsertTarget(); // SQLite may have recompiled an earlier statement.
   }
 }

@@ -3,20 +3,20 @@ package dev.verdigris.store.writer;
 import dev.verdigris.store.Deadline;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.BlockingResult;
-import dev.verdigris.store.concurrent.Checked;
+import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.connection.Connections;
 import dev.verdigris.store.replica.ReplicaCore;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A writer job with a deadline, whose caller waits for the result.
-final class BlockingJob<T extends @Nullable Object> implements Writer.Alone {
+final class BlockingJob<T extends @Nullable Object> implements Writer.ExclusiveJob {
   private final Deadline deadline;
   private final Function<ReplicaCore, T> work;
-  private final DiskWatch disk;
+  private final DiskMonitor disk;
   private final BlockingResult<T> result = new BlockingResult<>();
 
-  BlockingJob(Deadline deadline, Function<ReplicaCore, T> work, DiskWatch disk) {
+  BlockingJob(Deadline deadline, Function<ReplicaCore, T> work, DiskMonitor disk) {
     this.deadline = deadline;
     this.work = work;
     this.disk = disk;
@@ -24,15 +24,15 @@ final class BlockingJob<T extends @Nullable Object> implements Writer.Alone {
 
   @Override
   public void run(ReplicaCore replica) {
-    if (!result.begin()) {
+    if (!result.tryStart()) {
       return;
     }
     try {
       result.complete(
           Connections.runUntil(deadline, replica.connection(), () -> work.apply(replica)));
     } catch (Throwable e) {
-      disk.suspect(e);
-      result.fail(Checked.unwrap(e));
+      disk.suspectDiskFailure(e);
+      result.fail(WrappedCheckedException.unwrap(e));
       if (Writer.isFatal(e)) {
         throw e;
       }
@@ -40,7 +40,7 @@ final class BlockingJob<T extends @Nullable Object> implements Writer.Alone {
   }
 
   @Override
-  public void refuse(StoreException reason) {
+  public void reject(StoreException reason) {
     result.fail(reason);
   }
 

@@ -25,9 +25,9 @@ public final class ClusterWrites {
 
   private final Writer writer;
   private final CommitNotifier commits;
-  private final DiskWatch disk;
+  private final DiskMonitor disk;
 
-  public ClusterWrites(Writer writer, CommitNotifier commits, DiskWatch disk) {
+  public ClusterWrites(Writer writer, CommitNotifier commits, DiskMonitor disk) {
     this.writer = writer;
     this.commits = commits;
     this.disk = disk;
@@ -36,31 +36,31 @@ public final class ClusterWrites {
   /// See [Replication#apply].
   public void merge(List<Changeset> batch, Consumer<@Nullable RemoteResult> onCompletion) {
     writer.addRemote(
-        new Writer.Alone() {
+        new Writer.ExclusiveJob() {
           @Override
           public void run(ReplicaCore replica) {
             RemoteResult result = null;
             try {
               result = replica.merger().apply(batch);
-              disk.committed();
+              disk.commitSucceeded();
               commits.updateVersionVector(result.books());
               if (result.schema() != null) {
                 reportClusterSchemaChange(result.schema());
               }
               commits.publish(result.settled());
             } catch (RuntimeException e) {
-              disk.suspect(e);
+              disk.suspectDiskFailure(e);
               if (Writer.isFatal(e)) {
                 throw e;
               }
-              LOG.log(Level.WARNING, "store.batch-failed", e);
+              LOG.log(Level.WARNING, "failed to merge a batch of remote changes", e);
             } finally {
               onCompletion.accept(result);
             }
           }
 
           @Override
-          public void refuse(StoreException reason) {
+          public void reject(StoreException reason) {
             onCompletion.accept(null);
           }
 
@@ -100,7 +100,7 @@ public final class ClusterWrites {
   private void reportClusterSchemaChange(SchemaResult result) {
     SchemaChange.Outcome outcome = result.outcome();
     if (!outcome.changed().isEmpty()) {
-      LOG.log(Level.INFO, "schema of the cluster followed changed={0}", outcome.changed());
+      LOG.log(Level.INFO, "applied the cluster schema changed={0}", outcome.changed());
     }
     outcome
         .refused()
@@ -108,17 +108,18 @@ public final class ClusterWrites {
             (table, reason) ->
                 LOG.log(
                     Level.WARNING,
-                    "table of the cluster cannot be here what it is elsewhere table={0} reason={1}",
+                    "cannot apply the cluster definition of a table on this node table={0}"
+                        + " reason={1}",
                     table,
                     reason));
     outcome
         .overruled()
         .forEach(
-            lost ->
+            definition ->
                 LOG.log(
                     Level.WARNING,
-                    "definition overruled by one that another node made at the same time: {0}",
-                    lost));
+                    "schema definition overridden by concurrent DDL on another node definition={0}",
+                    definition));
     commits.publish(result.commit());
   }
 

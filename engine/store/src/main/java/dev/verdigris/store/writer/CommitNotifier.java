@@ -62,12 +62,12 @@ public final class CommitNotifier {
   public void publish(@Nullable Commit commit) {
     if (commit != null) {
       add(List.of(commit));
-      tell();
+      deliver();
     }
   }
 
   /// Delivers all pending notifications, waiting for any other thread that is delivering them.
-  public void tell() {
+  public void deliver() {
     deliveryLock.lock();
     try {
       for (Commit next = pending.poll(); next != null; next = pending.poll()) {
@@ -79,11 +79,11 @@ public final class CommitNotifier {
   }
 
   /// Delivers all pending notifications, unless another thread is already delivering them.
-  void tellRest() {
+  void tryDeliver() {
     // Loops because a thread that failed to get the lock may have added a commit in the meantime.
     while (!pending.isEmpty() && deliveryLock.tryLock()) {
       try {
-        tell();
+        deliver();
       } finally {
         deliveryLock.unlock();
       }

@@ -2,7 +2,7 @@ package dev.verdigris.store.writer;
 
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.Commit;
-import dev.verdigris.store.concurrent.Checked;
+import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.replica.LocalWrites;
 import dev.verdigris.store.replica.ReplicaCore;
 import java.util.ArrayList;
@@ -13,146 +13,147 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs clients' transactions that wait at the same time within one transaction of SQLite, so that
-/// they share the cost of its commit. The writer's.
+/// Runs queued client transactions in one SQLite transaction, so that they share the cost of its
+/// commit. Confined to the writer thread.
 ///
-/// Nobody waits for a group to fill: it is made of what has come while its members ran, and a
-/// transaction that finds the writer idle is committed by itself. Members are answered when the
-/// group is durable; one that fails is answered at once and undone alone.
+/// No transaction waits for a group to fill. A group consists of the transactions that arrive while
+/// its members run, and a transaction that finds the writer idle commits alone. Members complete
+/// when the group has committed. A member that fails completes immediately, and only its own work is
+/// rolled back.
 ///
-/// SQLite may end the transaction of all because of one: a statement with `OR ROLLBACK`, one that
-/// is interrupted while it writes, an immediate end of space. A deferred constraint that one of
-/// them broke makes the commit fail for all. Then the group is dissolved: the others run again,
-/// each by itself.
+/// One member can make SQLite roll back the whole transaction: with `OR ROLLBACK`, by being
+/// interrupted during a write, or by running out of disk space. A deferred constraint that one
+/// member violates makes the commit fail for all. In these cases the group is dissolved, and each of
+/// the other members runs again alone.
 public final class GroupCommit {
-  /// Members of one group. The share of the commit that each bears is below one percent of it by
-  /// then.
+  /// The maximum group size. At this size, each member bears less than 1 % of the commit cost.
   public static final int MEMBERS_MAX = 128;
 
-  /// For how long a group takes in members, so that the first is not kept waiting.
-  public static final long GATHER_NANOS_MAX = 5_000_000;
+  /// How long a group accepts new members, which limits the delay for the first one.
+  public static final long BATCH_NANOS_MAX = 5_000_000;
 
-  /// How long a member may run while others wait for it to be committed. One that takes longer is
-  /// stopped and runs by itself after them; what it did so far is done twice.
+  /// How long a member may run while earlier members wait for the commit. A slower member is
+  /// interrupted and runs again alone after them, repeating its work.
   static final long MEMBER_NANOS_MAX = 10_000_000;
 
-  /// How long a transaction may take on a thread that has more to do than to wait for it.
-  public static final long BRIEF_NANOS_MAX = 1_000_000;
+  /// How long a transaction may run on a thread that must not block, such as an event loop.
+  public static final long INLINE_NANOS_MAX = 1_000_000;
 
   private final ReplicaCore replica;
   private final LongAdder transactions = new LongAdder();
   private final LongAdder groups = new LongAdder();
-  private final DiskWatch disk;
+  private final DiskMonitor disk;
   private final LongSupplier nanoClock;
-  private final Consumer<List<Commit>> durable;
-  private final Runnable announce;
+  private final Consumer<List<Commit>> onCommit;
+  private final Runnable notifyListener;
 
-  /// @param nanoClock monotonic
-  /// @param durable takes versions in their order before whoever wrote them is answered
-  /// @param announce tells others of them, before those are answered who wait for that
+  /// @param nanoClock a monotonic clock
+  /// @param onCommit receives the committed versions, in order, before their transactions complete
+  /// @param notifyListener delivers the commit notifications; called before the transactions that do
+  ///     not defer them complete
   public GroupCommit(
       ReplicaCore replica,
-      DiskWatch disk,
+      DiskMonitor disk,
       LongSupplier nanoClock,
-      Consumer<List<Commit>> durable,
-      Runnable announce) {
+      Consumer<List<Commit>> onCommit,
+      Runnable notifyListener) {
     this.replica = replica;
     this.disk = disk;
     this.nanoClock = nanoClock;
-    this.durable = durable;
-    this.announce = announce;
+    this.onCommit = onCommit;
+    this.notifyListener = notifyListener;
   }
 
-  /// Clients' transactions that were committed. For any thread, as is [#groups].
+  /// Returns the number of committed client transactions. Thread-safe, as is [#groups].
   public long transactions() {
     return transactions.sum();
   }
 
-  /// Commits that they shared.
+  /// Returns the number of SQLite commits that those transactions shared.
   public long groups() {
     return groups.sum();
   }
 
-  /// Runs `first` and what `more` has until it has no more or a limit is reached.
+  /// Runs `first`, followed by transactions from `more` until it returns null or a limit is reached.
   public void run(LocalTransaction<?, ?> first, Supplier<@Nullable LocalTransaction<?, ?>> more) {
-    LocalTransaction<?, ?> setAside = run(first, more, Long.MAX_VALUE);
-    if (setAside != null) {
-      runAlone(setAside);
+    LocalTransaction<?, ?> postponed = run(first, more, Long.MAX_VALUE);
+    if (postponed != null) {
+      runAlone(postponed);
     }
   }
 
-  /// Runs a transaction by itself, for as long as [#BRIEF_NANOS_MAX].
+  /// Runs a transaction alone, for at most [#INLINE_NANOS_MAX].
   ///
-  /// @return false if it takes longer: then nothing of it stands, and it is to be run anew
-  public boolean runBriefly(LocalTransaction<?, ?> transaction) {
-    return run(transaction, () -> null, BRIEF_NANOS_MAX) == null;
+  /// @return false if it took longer; it was rolled back and must be run again
+  public boolean tryRunInline(LocalTransaction<?, ?> transaction) {
+    return run(transaction, () -> null, INLINE_NANOS_MAX) == null;
   }
 
-  /// @param firstNanosMax how long the first may run
-  /// @return the one that has to be run by itself later, if any
+  /// @param firstNanosMax how long the first transaction may run
+  /// @return the transaction that was interrupted and must be run alone later, or null
   private @Nullable LocalTransaction<?, ?> run(
       LocalTransaction<?, ?> first,
       Supplier<@Nullable LocalTransaction<?, ?>> more,
       long firstNanosMax) {
-    var standing = new ArrayList<LocalTransaction<?, ?>>();
-    LocalTransaction<?, ?> setAside = null;
+    var succeeded = new ArrayList<LocalTransaction<?, ?>>();
+    LocalTransaction<?, ?> postponed = null;
     try {
       boolean dissolved;
       try (LocalWrites.Group group = replica.localWrites().newGroup()) {
-        setAside = gather(group, first, more, firstNanosMax, standing);
-        dissolved = group.isAborted() || !commit(group, standing);
+        postponed = runMembers(group, first, more, firstNanosMax, succeeded);
+        dissolved = group.isAborted() || !commit(group, succeeded);
       }
       if (dissolved) {
-        standing.forEach(this::runAlone);
+        succeeded.forEach(this::runAlone);
       } else {
-        committed(standing);
+        completeMembers(succeeded);
       }
-      return setAside;
-    } catch (Throwable e) { // the writer ends
-      standing.forEach(member -> member.fail(e));
-      if (setAside != null) {
-        setAside.fail(e);
+      return postponed;
+    } catch (Throwable e) { // The writer is terminating.
+      succeeded.forEach(member -> member.fail(e));
+      if (postponed != null) {
+        postponed.fail(e);
       }
       throw e;
     }
   }
 
-  /// @param standing gets the members whose work stands
-  /// @return the last, if it has to be run by itself later; else null
-  private @Nullable LocalTransaction<?, ?> gather(
+  /// @param succeeded receives the members that ran successfully
+  /// @return the last member if it must be run alone later, otherwise null
+  private @Nullable LocalTransaction<?, ?> runMembers(
       LocalWrites.Group group,
       LocalTransaction<?, ?> first,
       Supplier<@Nullable LocalTransaction<?, ?>> more,
       long firstNanosMax,
-      List<LocalTransaction<?, ?>> standing) {
+      List<LocalTransaction<?, ?>> succeeded) {
     long started = nanoClock.getAsLong();
     LocalTransaction<?, ?> next = first;
     while (next != null) {
-      long nanosMax = standing.isEmpty() ? firstNanosMax : MEMBER_NANOS_MAX;
-      if (next.begin() && !runMember(next, group, nanosMax, standing)) {
+      long nanosMax = succeeded.isEmpty() ? firstNanosMax : MEMBER_NANOS_MAX;
+      if (next.tryStart() && !runMember(next, group, nanosMax, succeeded)) {
         return next;
       }
-      boolean goesOn =
-          first.shares()
+      boolean acceptsMore =
+          first.groupable()
               && !group.isAborted()
-              && standing.size() < MEMBERS_MAX
-              && nanoClock.getAsLong() - started < GATHER_NANOS_MAX;
-      next = goesOn ? more.get() : null;
+              && succeeded.size() < MEMBERS_MAX
+              && nanoClock.getAsLong() - started < BATCH_NANOS_MAX;
+      next = acceptsMore ? more.get() : null;
     }
     return null;
   }
 
-  /// It has begun, so that somebody waits for it.
+  /// Reruns a transaction that has already started, so its caller is still waiting.
   private void runAlone(LocalTransaction<?, ?> transaction) {
     run(transaction, () -> null);
   }
 
-  /// @return false if it has to be run by itself later; true if it stands or is answered
+  /// @return false if the member must be run alone later; true if it succeeded or has been failed
   private boolean runMember(
       LocalTransaction<?, ?> member,
       LocalWrites.Group group,
       long nanosMax,
-      List<LocalTransaction<?, ?>> standing) {
+      List<LocalTransaction<?, ?>> succeeded) {
     long started = nanoClock.getAsLong();
     var stopped = new boolean[1];
     try {
@@ -162,13 +163,13 @@ public final class GroupCommit {
           nanosMax == Long.MAX_VALUE
               ? null
               : () -> stopped[0] |= nanoClock.getAsLong() - started >= nanosMax);
-      standing.add(member);
+      succeeded.add(member);
     } catch (RuntimeException | Error e) {
       if (stopped[0]) {
         return false;
       }
-      disk.suspect(e);
-      member.fail(Checked.unwrap(e));
+      disk.suspectDiskFailure(e);
+      member.fail(WrappedCheckedException.unwrap(e));
       if (Writer.isFatal(e)) {
         throw e;
       }
@@ -176,26 +177,26 @@ public final class GroupCommit {
     return true;
   }
 
-  /// @return false if the commit is to be tried for each by itself; true if it is done, or has
-  ///     failed and all are answered
-  private boolean commit(LocalWrites.Group group, List<LocalTransaction<?, ?>> standing) {
+  /// @return false if each member must be retried alone; true if the group committed, or if it
+  ///     failed and all members have been failed
+  private boolean commit(LocalWrites.Group group, List<LocalTransaction<?, ?>> succeeded) {
     try {
       group.commit();
     } catch (RuntimeException e) {
-      if (standing.size() > 1 && e instanceof SqliteException failure && failure.isConstraint()) {
+      if (succeeded.size() > 1 && e instanceof SqliteException failure && failure.isConstraint()) {
         return false;
       }
       disk.commitFailed(e);
       if (Writer.isFatal(e)) {
         throw e;
       }
-      standing.forEach(member -> member.fail(e));
-      standing.clear();
+      succeeded.forEach(member -> member.fail(e));
+      succeeded.clear();
     }
     return true;
   }
 
-  private void committed(List<LocalTransaction<?, ?>> members) {
+  private void completeMembers(List<LocalTransaction<?, ?>> members) {
     var commits = new ArrayList<Commit>(members.size());
     for (LocalTransaction<?, ?> member : members) {
       Commit commit = member.commit();
@@ -204,25 +205,25 @@ public final class GroupCommit {
       }
     }
     if (!commits.isEmpty()) {
-      disk.committed();
+      disk.commitSucceeded();
       transactions.add(members.size());
       groups.increment();
     }
     try {
-      durable.accept(commits);
-      boolean areAllAnswered = true;
+      onCommit.accept(commits);
+      boolean allCompleted = true;
       for (LocalTransaction<?, ?> member : members) {
-        if (member.isAnsweredFirst()) {
-          member.done();
+        if (member.defersNotification()) {
+          member.complete();
         } else {
-          areAllAnswered = false;
+          allCompleted = false;
         }
       }
-      if (!areAllAnswered) {
-        announce.run();
+      if (!allCompleted) {
+        notifyListener.run();
       }
     } finally {
-      members.forEach(LocalTransaction::done);
+      members.forEach(LocalTransaction::complete);
     }
   }
 }

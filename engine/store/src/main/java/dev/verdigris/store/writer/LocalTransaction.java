@@ -8,74 +8,78 @@ import dev.verdigris.store.LocalResult;
 import dev.verdigris.store.LocalWork;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.BlockingResult;
-import dev.verdigris.store.concurrent.Checked;
+import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.replica.LocalWrites;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A client's transaction on its way through the writer.
+/// A client transaction that is queued or running.
 ///
-/// Whoever wrote it waits in [#await]. It is answered once, by [#done] or [#fail], and may be run
-/// again until then.
+/// Its caller waits in [#await]. It completes exactly once, through [#complete] or [#fail], and may
+/// be run several times before that.
 public final class LocalTransaction<T extends @Nullable Object, X extends Exception>
     implements Writer.Job {
   private final Deadline deadline;
   private final LocalWork<T, X> work;
-  private final boolean shares;
-  private final boolean isAnsweredFirst;
-  private final Consumer<LocalTransaction<T, X>> whenAnswered;
-  private final BlockingResult<LocalResult<T>> answer = new BlockingResult<>();
+  private final boolean groupable;
+  private final boolean defersNotification;
+  private final Consumer<LocalTransaction<T, X>> onCompletion;
+  private final BlockingResult<LocalResult<T>> completion = new BlockingResult<>();
   private @Nullable LocalResult<T> result;
-  private boolean begun;
-  private boolean answered;
+  private boolean started;
+  private boolean completed;
 
-  /// @param shares whether it may share a transaction of SQLite with others, and so be run again
-  public LocalTransaction(Deadline deadline, LocalWork<T, X> work, boolean shares) {
-    this(deadline, work, shares, false, _ -> {});
+  /// @param groupable whether it may share a SQLite transaction with others, and so may be run again
+  public LocalTransaction(Deadline deadline, LocalWork<T, X> work, boolean groupable) {
+    this(deadline, work, groupable, false, _ -> {});
   }
 
-  /// @param isAnsweredFirst whether others may hear of its version later than whoever wrote it
-  /// @param whenAnswered called when [#await] has nothing to wait for any more. Must be quick
+  /// @param defersNotification whether it may complete before the listener is notified of its
+  ///     version
+  /// @param onCompletion called once [#await] no longer blocks; must be fast
   public LocalTransaction(
       Deadline deadline,
       LocalWork<T, X> work,
-      boolean shares,
-      boolean isAnsweredFirst,
-      Consumer<LocalTransaction<T, X>> whenAnswered) {
+      boolean groupable,
+      boolean defersNotification,
+      Consumer<LocalTransaction<T, X>> onCompletion) {
     this.deadline = deadline;
     this.work = work;
-    this.shares = shares;
-    this.isAnsweredFirst = isAnsweredFirst;
-    this.whenAnswered = whenAnswered;
+    this.groupable = groupable;
+    this.defersNotification = defersNotification;
+    this.onCompletion = onCompletion;
   }
 
-  boolean shares() {
-    return shares;
+  boolean groupable() {
+    return groupable;
   }
 
-  boolean isAnsweredFirst() {
-    return isAnsweredFirst;
+  boolean defersNotification() {
+    return defersNotification;
   }
 
-  /// To be asked before it is run: false if nobody waits for it any more.
-  boolean begin() {
-    begun = begun || answer.begin();
-    return begun;
+  /// Call this before running the transaction. Returns false if its caller has stopped waiting.
+  boolean tryStart() {
+    started = started || completion.tryStart();
+    return started;
   }
 
-  /// Runs it as the next member of a group.
+  /// Runs the transaction as the next member of a group. If the client's work throws, the member is
+  /// rolled back and the exception propagates, in a [WrappedCheckedException] if it is checked.
   ///
-  /// @param stop whether it has to make room for others, null if never
-  /// What the client's work throws comes out, as [Checked] if it must; nothing of it stands then.
-  void runIn(LocalWrites.Group group, Connection connection, @Nullable BooleanSupplier stop) {
-    boolean stoppable = stop != null || deadline.canPass();
+  /// @param shouldYield whether to interrupt it in favour of other members; null for never
+  void runIn(
+      LocalWrites.Group group, Connection connection, @Nullable BooleanSupplier shouldYield) {
+    boolean stoppable = shouldYield != null || deadline.canPass();
     if (stoppable) {
       connection.stopWhen(
-          stop == null ? deadline::hasPassed : () -> deadline.hasPassed() || stop.getAsBoolean());
+          shouldYield == null
+              ? deadline::hasPassed
+              : () -> deadline.hasPassed() || shouldYield.getAsBoolean());
     }
     try {
-      result = Checked.run(() -> group.run(work));
+      result = WrappedCheckedException.run(() -> group.run(work));
     } finally {
       if (stoppable) {
         connection.stopWhen(null);
@@ -83,44 +87,45 @@ public final class LocalTransaction<T extends @Nullable Object, X extends Except
     }
   }
 
-  /// The version it has used; null if none.
+  /// Returns the version that it wrote, or null if it wrote none.
   @Nullable Commit commit() {
-    return stored().commit();
+    return requireResult().commit();
   }
 
-  /// Its group is durable. Answers it, unless it is answered already.
-  void done() {
-    if (!answered) {
-      answered = true;
-      answer.complete(stored());
-      whenAnswered.accept(this);
+  /// Completes the transaction after its group has committed. Does nothing if it has already
+  /// completed.
+  void complete() {
+    if (!completed) {
+      completed = true;
+      completion.complete(requireResult());
+      onCompletion.accept(this);
     }
   }
 
-  private LocalResult<T> stored() {
+  private LocalResult<T> requireResult() {
     if (result == null) {
-      throw new InvariantViolation("only what has run is committed");
+      throw new InvariantViolation("a transaction was committed without having run");
     }
     return result;
   }
 
-  /// It has failed, unless it is answered already.
-  void fail(Throwable why) {
-    if (!answered) {
-      answered = true;
-      answer.fail(why);
-      whenAnswered.accept(this);
+  /// Fails the transaction. Does nothing if it has already completed.
+  void fail(Throwable cause) {
+    if (!completed) {
+      completed = true;
+      completion.fail(cause);
+      onCompletion.accept(this);
     }
   }
 
   /// See [BlockingResult#get].
   public LocalResult<T> await() throws X {
-    return answer.get(deadline);
+    return completion.get(deadline);
   }
 
   @Override
-  public void refuse(StoreException why) {
-    fail(why);
+  public void reject(StoreException cause) {
+    fail(cause);
   }
 
   @Override

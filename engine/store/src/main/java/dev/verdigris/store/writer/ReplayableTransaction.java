@@ -19,124 +19,124 @@ public final class ReplayableTransaction implements InteractiveTransaction {
 
   private static final int BYTES_PER_KEY = 24;
 
-  /// What was done.
+  /// A recorded step or savepoint.
   private sealed interface Entry {}
 
-  private record Done<T extends @Nullable Object>(Step<T> step, long digest, List<Long> keys)
-      implements Entry {
-    /// @throws TransactionChanged if it has another outcome
-    void again(WriteSession session) {
-      session.noteKeys(keys);
-      long now;
+  private record CompletedStep<T extends @Nullable Object>(
+      Step<T> step, long digest, List<Long> keys) implements Entry {
+    /// @throws TransactionChanged if the step has a different result
+    void replay(WriteSession session) {
+      session.recordGeneratedKeys(keys);
+      long newDigest;
       try {
-        now = step.digest(step.run(session));
-      } catch (RuntimeException failed) {
-        if (Writer.isFatal(failed)) {
-          throw failed;
+        newDigest = step.digest(step.run(session));
+      } catch (RuntimeException failure) {
+        if (Writer.isFatal(failure)) {
+          throw failure;
         }
-        throw changed();
+        throw serializationFailure();
       } finally {
-        session.takeNotedKeys();
+        session.takeGeneratedKeys();
       }
-      if (now != digest) {
-        throw changed();
+      if (newDigest != digest) {
+        throw serializationFailure();
       }
     }
 
-    private static TransactionChanged changed() {
+    private static TransactionChanged serializationFailure() {
       return new TransactionChanged(
-          "could not serialize access: others have changed what"
-              + " this transaction has read or written; begin it again");
+          "could not serialize access: a concurrent write changed data that this transaction read"
+              + " or wrote; retry the transaction");
     }
   }
 
   private record Savepoint(String name) implements Entry {}
 
   private final Consumer<LocalTransaction<Boolean, RuntimeException>> writer;
-  private final BooleanSupplier othersWait;
+  private final BooleanSupplier othersWaiting;
 
-  /// The writer's view while [#together] runs; its thread's.
-  private @Nullable WriteSession inside;
+  /// The session while [#runOnWriter] is running. Confined to the writer thread.
+  private @Nullable WriteSession writerSession;
 
   private final List<Entry> entries = new ArrayList<>();
   private long bytes;
-  private @Nullable WriterLease turn;
+  private @Nullable WriterLease lease;
   private @Nullable LocalTransaction<Boolean, RuntimeException> transaction;
 
-  /// @param writer takes transactions to be run
-  /// @param othersWait whether the writer has more to do; from its thread
+  /// @param writer queues a transaction for the writer
+  /// @param othersWaiting whether the writer has other jobs queued; called on the writer thread
   public ReplayableTransaction(
-      Consumer<LocalTransaction<Boolean, RuntimeException>> writer, BooleanSupplier othersWait) {
+      Consumer<LocalTransaction<Boolean, RuntimeException>> writer, BooleanSupplier othersWaiting) {
     this.writer = writer;
-    this.othersWait = othersWait;
+    this.othersWaiting = othersWaiting;
   }
 
   @Override
   public <T extends @Nullable Object> T run(Deadline deadline, Step<T> step) {
     var keys = new ArrayList<Long>(0);
-    T answer =
-        ask(
+    T result =
+        callInSession(
             deadline,
             session -> {
-              session.noteKeys(List.of());
+              session.recordGeneratedKeys(List.of());
               try {
                 return step.run(session);
               } finally {
-                keys.addAll(session.takeNotedKeys());
+                keys.addAll(session.takeGeneratedKeys());
               }
             });
     bytes += step.bytes() + (long) BYTES_PER_KEY * keys.size();
-    if (isRepeatable()) {
-      entries.add(new Done<>(step, step.digest(answer), keys));
-    } else if (turn != null) {
-      turn.isOnce();
-      entries.removeIf(Done.class::isInstance);
+    if (isReplayable()) {
+      entries.add(new CompletedStep<>(step, step.digest(result), keys));
+    } else if (lease != null) {
+      lease.markUnreplayable();
+      entries.removeIf(CompletedStep.class::isInstance);
     }
-    return answer;
+    return result;
   }
 
   @Override
   public void together(Deadline deadline, Runnable work) {
-    tell(
+    runInSession(
         deadline,
         session -> {
-          inside = session;
+          writerSession = session;
           try {
             work.run();
           } finally {
-            inside = null;
+            writerSession = null;
           }
         });
   }
 
-  private boolean isRepeatable() {
+  private boolean isReplayable() {
     return bytes <= STEPS_BYTES_MAX;
   }
 
   @Override
   public void savepoint(Deadline deadline, String name) {
-    tell(deadline, session -> session.savepoint(name));
+    runInSession(deadline, session -> session.savepoint(name));
     entries.add(new Savepoint(name));
   }
 
   @Override
   public boolean rollbackTo(Deadline deadline, String savepoint) {
-    int at = find(savepoint);
-    if (at >= 0) {
-      tell(deadline, session -> session.rollbackTo(savepoint));
-      entries.subList(at + 1, entries.size()).clear();
+    int index = find(savepoint);
+    if (index >= 0) {
+      runInSession(deadline, session -> session.rollbackTo(savepoint));
+      entries.subList(index + 1, entries.size()).clear();
     }
-    return at >= 0;
+    return index >= 0;
   }
 
   @Override
   public boolean release(Deadline deadline, String savepoint) {
-    int at = find(savepoint);
-    if (at >= 0) {
-      tell(deadline, session -> session.release(savepoint));
-      entries.subList(at, entries.size()).removeIf(Savepoint.class::isInstance);
+    int index = find(savepoint);
+    if (index >= 0) {
+      runInSession(deadline, session -> session.release(savepoint));
+      entries.subList(index, entries.size()).removeIf(Savepoint.class::isInstance);
     }
-    return at >= 0;
+    return index >= 0;
   }
 
   private int find(String savepoint) {
@@ -145,29 +145,29 @@ public final class ReplayableTransaction implements InteractiveTransaction {
 
   @Override
   public void pause() {
-    if (turn != null && isRepeatable()) {
-      turn.leave();
-      turn = null;
+    if (lease != null && isReplayable()) {
+      lease.release();
+      lease = null;
     }
   }
 
   @Override
   public @Nullable Commit commit(Deadline deadline) {
     try {
-      WriterLease current = turn(deadline);
+      WriterLease current = acquireLease(deadline);
       while (!current.commit()) {
-        turn = null; // it was undone meanwhile
-        current = turn(deadline);
+        lease = null; // The lease expired in the meantime.
+        current = acquireLease(deadline);
       }
-      turn = null;
+      lease = null;
       return Objects.requireNonNull(transaction).await().commit();
     } finally {
       close();
     }
   }
 
-  private void tell(Deadline deadline, Consumer<WriteSession> work) {
-    this.<@Nullable Object>ask(
+  private void runInSession(Deadline deadline, Consumer<WriteSession> work) {
+    this.<@Nullable Object>callInSession(
         deadline,
         session -> {
           work.accept(session);
@@ -175,48 +175,49 @@ public final class ReplayableTransaction implements InteractiveTransaction {
         });
   }
 
-  private <T extends @Nullable Object> T ask(Deadline deadline, Function<WriteSession, T> work) {
-    if (inside != null) {
-      return work.apply(inside);
+  private <T extends @Nullable Object> T callInSession(
+      Deadline deadline, Function<WriteSession, T> work) {
+    if (writerSession != null) {
+      return work.apply(writerSession);
     }
     var task = new WriterLease.Task<>(deadline, work);
-    while (!turn(deadline).give(task)) {
-      turn = null; // it was undone meanwhile
+    while (!acquireLease(deadline).submit(task)) {
+      lease = null; // The lease expired in the meantime.
     }
     return task.await();
   }
 
-  /// The turn under way, or a new one in which all is done again.
-  private WriterLease turn(Deadline deadline) {
-    if (turn != null) {
-      return turn;
+  /// Returns the current lease, or acquires a new one and replays the recorded steps.
+  private WriterLease acquireLease(Deadline deadline) {
+    if (lease != null) {
+      return lease;
     }
-    if (!isRepeatable()) {
+    if (!isReplayable()) {
       throw new TransactionChanged(
-          "could not serialize access: the transaction was idle"
-              + " while others waited, and is too large to be done again; begin it again");
+          "could not serialize access: the transaction was idle while other writes were waiting and"
+              + " is too large to replay; retry the transaction");
     }
-    var begun = new WriterLease(othersWait);
+    var newLease = new WriterLease(othersWaiting);
     var running =
         new LocalTransaction<Boolean, RuntimeException>(
-            Deadline.NONE, begun::run, false, true, begun::ended);
+            Deadline.NONE, newLease::run, false, true, newLease::onTransactionEnd);
     writer.accept(running);
-    turn = begun;
+    lease = newLease;
     transaction = running;
     if (!entries.isEmpty()) {
-      repeat(begun, deadline);
+      replayAll(newLease, deadline);
     }
-    return begun;
+    return newLease;
   }
 
-  private void repeat(WriterLease begun, Deadline deadline) {
+  private void replayAll(WriterLease newLease, Deadline deadline) {
     var task =
         new WriterLease.Task<@Nullable Object>(
             deadline,
             session -> {
               for (Entry entry : entries) {
                 switch (entry) {
-                  case Done<?> done -> done.again(session);
+                  case CompletedStep<?> done -> done.replay(session);
                   case Savepoint(String name) -> session.savepoint(name);
                 }
               }
@@ -224,22 +225,22 @@ public final class ReplayableTransaction implements InteractiveTransaction {
             });
     boolean done = false;
     try {
-      begun.give(task);
+      newLease.submit(task);
       task.await();
       done = true;
     } finally {
       if (!done) {
-        begun.leave();
-        turn = null;
+        newLease.release();
+        lease = null;
       }
     }
   }
 
   @Override
   public void close() {
-    if (turn != null) {
-      turn.leave();
-      turn = null;
+    if (lease != null) {
+      lease.release();
+      lease = null;
     }
     entries.clear();
   }

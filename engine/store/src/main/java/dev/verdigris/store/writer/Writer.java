@@ -19,52 +19,51 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The thread that owns the [ReplicaCore] of a [Store]: does one job after the other, clients' before
-/// the cluster's, each kind in the order it came.
+/// The thread that owns the [ReplicaCore] of a [Store]. It runs one job at a time, client jobs
+/// before replication jobs, and each kind in arrival order.
 ///
-/// While transactions come one at a time, it lends the replica to the thread that brings one and
-/// would only wait for it: to wake one thread and then the other costs more than to write a row.
-/// Whoever borrows it is the writer until the transaction has ended, and "the writer's thread"
-/// everywhere else means that one too. When several come at a time the thread does them all, in
-/// larger groups.
+/// While transactions arrive one at a time, it lends the replica to the submitting thread, which
+/// would otherwise just wait: two thread wake-ups cost more than writing a row. The borrower acts as
+/// the writer until its transaction ends, and "the writer thread" elsewhere includes it. Under
+/// contention, the writer's own thread runs all transactions, in larger groups.
 public final class Writer implements AutoCloseable {
-  /// Remote batches that may wait. The node sends one and waits for its answer; a few more leave
-  /// room for the odd maintenance job.
+  /// The capacity of the replication queue. The node submits one batch and waits for its result; the
+  /// rest is for occasional maintenance jobs.
   static final int REMOTE_JOBS_MAX = 16;
 
-  /// Clients' jobs done in a row while a remote one waits: the cluster is slowed by a busy node,
-  /// but never stopped.
-  static final int LOCAL_JOBS_IN_A_ROW_MAX = 64;
+  /// The number of consecutive client jobs while a replication job is queued. A busy node slows
+  /// replication down but never starves it.
+  static final int CONSECUTIVE_LOCAL_JOBS_MAX = 64;
 
-  /// Transactions of one client are further apart than this; those of several are cheaper as
-  /// groups.
-  private static final long APART_NANOS = 20_000;
+  /// Transactions from a single client are further apart than this. Those from several clients are
+  /// cheaper in groups.
+  private static final long SINGLE_CLIENT_GAP_NANOS = 20_000;
 
-  /// What the writer does. Unless it means the end of the writer, a failure is told to whoever
-  /// waits for the job and not thrown.
-  sealed interface Job permits Alone, LocalTransaction {
-    /// The job will not run.
-    void refuse(StoreException why);
+  /// Work for the writer. A job reports a failure to its caller, and throws it only if it is fatal
+  /// for the writer.
+  sealed interface Job permits ExclusiveJob, LocalTransaction {
+    /// Called instead of running the job.
+    void reject(StoreException reason);
 
-    /// The deadline for being begun.
+    /// Returns the deadline by which the job must start.
     Deadline deadline();
   }
 
-  /// A job that has the replica to itself.
-  public non-sealed interface Alone extends Job {
-    /// Runs on the writer's thread.
+  /// A job that has exclusive use of the replica and is not part of a group commit.
+  public non-sealed interface ExclusiveJob extends Job {
+    /// Runs the job on the writer thread.
     void run(ReplicaCore replica);
   }
 
-  /// Gives back memory that is for those who write.
-  private record Release() implements Alone {
+  /// Frees the memory of an idle write connection.
+  private record ReleaseMemory() implements ExclusiveJob {
     @Override
     public void run(ReplicaCore replica) {
       replica.storage().releaseMemory();
     }
 
     @Override
-    public void refuse(StoreException why) {}
+    public void reject(StoreException reason) {}
 
     @Override
     public Deadline deadline() {
@@ -75,37 +74,37 @@ public final class Writer implements AutoCloseable {
   private final ReplicaCore replica;
   private final GroupCommit groupCommit;
   private final int localJobsMax;
-  private final CommitNotifier announcements;
-  private final DiskWatch disk;
-  private final Consumer<Throwable> stopped;
+  private final CommitNotifier notifier;
+  private final DiskMonitor disk;
+  private final Consumer<Throwable> onFailure;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Deque<Job> local = new ArrayDeque<>();
   private final Deque<Job> remote = new ArrayDeque<>();
   private final Thread thread;
-  private int localInARow;
-  private boolean isFree; // nobody uses the replica
-  private boolean isCrowded; // somebody came while the last job ran
-  private volatile long usedNanos; // when it was last used
-  private boolean isIdle; // and has given back its memory
+  private int consecutiveLocalJobs;
+  private boolean isFree; // No thread is using the replica.
+  private boolean isContended; // A job arrived while the last one was running.
+  private volatile long lastUsedNanos; // When the replica was last used.
+  private boolean isIdle; // The replica is unused and has freed its memory.
   private boolean closed;
-  private volatile boolean isLeftUntold;
-  private volatile @Nullable Throwable death;
+  private volatile boolean hasPendingNotifications;
+  private volatile @Nullable Throwable failureCause;
 
-  /// @param stopped is told what ended the writer, if not [#close]
+  /// @param onFailure receives the cause if the writer stops for any reason other than [#close]
   public Writer(
       ReplicaCore replica,
       GroupCommit groupCommit,
       int localJobsMax,
-      CommitNotifier announcements,
-      DiskWatch disk,
-      Consumer<Throwable> stopped) {
+      CommitNotifier notifier,
+      DiskMonitor disk,
+      Consumer<Throwable> onFailure) {
     this.replica = replica;
     this.groupCommit = groupCommit;
     this.localJobsMax = localJobsMax;
-    this.announcements = announcements;
+    this.notifier = notifier;
     this.disk = disk;
-    this.stopped = stopped;
+    this.onFailure = onFailure;
     this.thread = Thread.ofPlatform().name("writer").unstarted(this::loop);
   }
 
@@ -113,12 +112,12 @@ public final class Writer implements AutoCloseable {
     thread.start();
   }
 
-  /// @throws StoreException if there is no room
+  /// @throws StoreException if the queue is full or the writer is closed
   public void addLocal(Job job) {
     add(job, local, localJobsMax);
   }
 
-  /// @throws StoreException if there is no room
+  /// @throws StoreException if the queue is full or the writer is closed
   void addRemote(Job job) {
     add(job, remote, REMOTE_JOBS_MAX);
   }
@@ -127,18 +126,18 @@ public final class Writer implements AutoCloseable {
     lock.lock();
     try {
       if (closed) {
-        throw closedNow();
+        throw closedException();
       }
       if (queue.size() >= limit) {
         throw new StoreException(
             StoreException.Reason.BUSY,
-            limit + " transactions are waiting for the database already");
+            limit + " transactions are already waiting for the database; retry later");
       }
       queue.addLast(job);
       if (isFree) {
         changed.signal();
-      } else { // whoever uses the replica looks when done
-        isCrowded = true;
+      } else { // The current user of the replica checks the queues when it is done.
+        isContended = true;
       }
     } finally {
       lock.unlock();
@@ -154,95 +153,97 @@ public final class Writer implements AutoCloseable {
     return transaction.await();
   }
 
-  /// Has a transaction run for a caller that waits for it, on the caller's thread if nobody else
-  /// writes.
+  /// Submits a transaction for a caller that waits for it. Runs it on the calling thread if the
+  /// writer is idle.
   ///
-  /// @throws StoreException if there is no room
+  /// @throws StoreException if the queue is full
   private void run(LocalTransaction<?, ?> transaction) {
-    if (Thread.currentThread().isVirtual() || !borrow()) {
+    if (Thread.currentThread().isVirtual() || !tryBorrow()) {
       addLocal(transaction);
       return;
     }
-    boolean interrupted = Thread.interrupted(); // meant for who waits, and not for the writer
-    announce();
+    boolean interrupted = Thread.interrupted(); // The interrupt is for the caller, not the writer.
+    deliverPendingNotifications();
     try {
-      if (!isLate(transaction)) {
-        groupCommit.run(transaction, this::nextToShare);
+      if (!rejectIfExpired(transaction)) {
+        groupCommit.run(transaction, this::nextGroupMember);
       }
-    } catch (Throwable e) { // as at the root of the writer's own thread
-      die(e);
+    } catch (Throwable e) { // Same handling as in the writer's own thread.
+      stopWithFailure(e);
     } finally {
-      isLeftUntold = true;
-      giveBack();
+      hasPendingNotifications = true;
+      returnReplica();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
     }
   }
 
-  /// As [#run] for a thread that serves others as well and must not wait: the transaction runs
-  /// there if it is brief and nobody else writes, and on the writer's own thread if not.
+  /// Submits a transaction for a thread that must not block. It runs on that thread if the writer is
+  /// idle and it finishes quickly, and otherwise on the writer's own thread.
   ///
-  /// @throws StoreException if there is no room
-  public void runBriefly(LocalTransaction<?, ?> transaction) {
-    if (!isApart() || !borrow()) {
+  /// @throws StoreException if the queue is full
+  public void runInlineOrQueue(LocalTransaction<?, ?> transaction) {
+    if (!looksLikeSingleClient() || !tryBorrow()) {
       addLocal(transaction);
       return;
     }
-    boolean isOver = true;
+    boolean finished = true;
     try {
-      isOver = isLate(transaction) || groupCommit.runBriefly(transaction);
-    } catch (Throwable e) { // as at the root of the writer's own thread
-      die(e);
+      finished = rejectIfExpired(transaction) || groupCommit.tryRunInline(transaction);
+    } catch (Throwable e) { // Same handling as in the writer's own thread.
+      stopWithFailure(e);
     } finally {
-      isLeftUntold = true;
-      giveBack();
+      hasPendingNotifications = true;
+      returnReplica();
     }
-    if (!isOver) {
+    if (!finished) {
       addLocal(transaction);
     }
   }
 
-  /// Whether some time has passed since the last transaction, as it does when one client writes.
-  private boolean isApart() {
-    return System.nanoTime() - usedNanos >= APART_NANOS;
+  /// Returns whether some time has passed since the last transaction, as is typical of a single
+  /// client.
+  private boolean looksLikeSingleClient() {
+    return System.nanoTime() - lastUsedNanos >= SINGLE_CLIENT_GAP_NANOS;
   }
 
-  /// Tells of versions that a borrower has written, if nobody has yet. The writer's own thread
-  /// tells of its own. From any thread.
-  public void announce() {
-    if (isLeftUntold) {
-      isLeftUntold = false;
-      tell();
+  /// Delivers the pending notifications for versions that a borrowing thread has written. The
+  /// writer's own thread delivers its notifications itself. May be called from any thread.
+  public void deliverPendingNotifications() {
+    if (hasPendingNotifications) {
+      hasPendingNotifications = false;
+      deliverNotifications();
     }
   }
 
-  private void tell() {
+  private void deliverNotifications() {
     try {
-      announcements.tellRest();
-    } catch (Throwable e) { // the replica may be lent: its end is waited for
-      die(e);
+      notifier.tryDeliver();
+      // The replica may be lent out, so the writer thread has to close it later.
+    } catch (Throwable e) {
+      stopWithFailure(e);
     }
   }
 
-  private boolean borrow() {
+  private boolean tryBorrow() {
     lock.lock();
     try {
-      boolean isOurs = isFree && !isCrowded && !closed && local.isEmpty() && remote.isEmpty();
-      if (isOurs) {
+      boolean acquired = isFree && !isContended && !closed && local.isEmpty() && remote.isEmpty();
+      if (acquired) {
         isFree = false;
       }
-      return isOurs;
+      return acquired;
     } finally {
       lock.unlock();
     }
   }
 
-  private void giveBack() {
+  private void returnReplica() {
     lock.lock();
     try {
       isFree = true;
-      usedNanos = System.nanoTime();
+      lastUsedNanos = System.nanoTime();
       if (closed || isIdle || !local.isEmpty() || !remote.isEmpty()) {
         isIdle = false;
         changed.signal();
@@ -252,7 +253,7 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /// Whether somebody waits for the job under way to end.
+  /// Returns whether a job or a shutdown is waiting for the current job to end.
   public boolean hasWaiting() {
     lock.lock();
     try {
@@ -262,59 +263,59 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  private StoreException closedNow() {
-    Throwable why = death;
+  private StoreException closedException() {
+    Throwable cause = failureCause;
     return new StoreException(
         StoreException.Reason.CLOSED,
-        why == null ? "the store is closed" : "the store has stopped: " + why);
+        cause == null ? "the store is closed" : "the store has stopped: " + cause);
   }
 
-  /// What ended the writer before it was closed; null while nothing has.
-  public @Nullable Throwable death() {
-    return death;
+  /// Returns the error that stopped the writer, or null if there is none.
+  public @Nullable Throwable failureCause() {
+    return failureCause;
   }
 
   private void loop() {
     try {
-      leave();
+      markFree();
       for (Job job = next(); job != null; job = next()) {
-        if (!isLate(job)) {
+        if (!rejectIfExpired(job)) {
           switch (job) {
-            case Alone alone -> alone.run(replica);
-            case LocalTransaction<?, ?> first -> groupCommit.run(first, this::nextToShare);
+            case ExclusiveJob exclusive -> exclusive.run(replica);
+            case LocalTransaction<?, ?> first -> groupCommit.run(first, this::nextGroupMember);
           }
         }
-        leave();
-        tell();
+        markFree();
+        deliverNotifications();
       }
-      if (death == null) {
-        copyLog();
+      if (failureCause == null) {
+        finalCheckpoint();
       }
-    } catch (Throwable e) { // the root of the thread: a bug, or a database that is unfit
-      die(e);
+    } catch (Throwable e) { // Top of the thread: a bug or an unusable database.
+      stopWithFailure(e);
     } finally {
-      Throwable cause = death;
+      Throwable cause = failureCause;
       if (cause != null) {
-        stopped.accept(cause);
+        onFailure.accept(cause);
       }
-      refuseAll();
+      rejectAll();
       replica.close();
     }
   }
 
-  /// Others may borrow the replica from now on, also while versions are told of.
-  private void leave() {
+  /// Allows other threads to borrow the replica, even while notifications are being delivered.
+  private void markFree() {
     lock.lock();
     try {
       isFree = true;
-      usedNanos = isIdle ? usedNanos : System.nanoTime();
+      lastUsedNanos = isIdle ? lastUsedNanos : System.nanoTime();
     } finally {
       lock.unlock();
     }
   }
 
-  /// SQLite does this by itself when the last connection closes, and does not say what failed.
-  private void copyLog() {
+  /// SQLite runs this checkpoint itself when the last connection closes, but reports no errors.
+  private void finalCheckpoint() {
     try {
       replica.connection().checkpoint(Checkpoint.Mode.PASSIVE);
     } catch (SqliteException failure) {
@@ -324,13 +325,13 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /// Ends the writer because of what somebody has found out about the database. From any thread.
-  public void die(Throwable cause) {
+  /// Stops the writer permanently because of a fatal error. May be called from any thread.
+  public void stopWithFailure(Throwable cause) {
     lock.lock();
     try {
-      if (death == null) {
+      if (failureCause == null) {
         closed = true;
-        death = cause;
+        failureCause = cause;
         changed.signal();
       }
     } finally {
@@ -338,17 +339,17 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /// Has the node's own work done in its turn with remote changes, and waits for it.
+  /// Runs internal work in the replication queue and waits for its result.
   ///
-  /// @throws StoreException if there is no room, or the writer ends before
+  /// @throws StoreException if the queue is full or the writer stops first
   public <T> T call(Function<ReplicaCore, T> work) {
     var result = new BlockingResult<T>();
     addRemote(
-        new Alone() {
+        new ExclusiveJob() {
           @Override
-          public void run(ReplicaCore owned) {
+          public void run(ReplicaCore ownedReplica) {
             try {
-              result.complete(work.apply(owned));
+              result.complete(work.apply(ownedReplica));
             } catch (Throwable e) {
               result.fail(e);
               if (isFatal(e)) {
@@ -358,8 +359,8 @@ public final class Writer implements AutoCloseable {
           }
 
           @Override
-          public void refuse(StoreException why) {
-            result.fail(why);
+          public void reject(StoreException reason) {
+            result.fail(reason);
           }
 
           @Override
@@ -395,7 +396,7 @@ public final class Writer implements AutoCloseable {
     var result = new BlockingResult<T>();
     var resume = new CountDownLatch(1);
     addLocal(
-        new Alone() {
+        new ExclusiveJob() {
           @Override
           public void run(ReplicaCore ownedReplica) {
             result.complete(onWriter.apply(ownedReplica));
@@ -403,7 +404,7 @@ public final class Writer implements AutoCloseable {
           }
 
           @Override
-          public void refuse(StoreException reason) {
+          public void reject(StoreException reason) {
             result.fail(reason);
           }
 
@@ -421,28 +422,28 @@ public final class Writer implements AutoCloseable {
     return value;
   }
 
-  private static boolean isLate(Job job) {
-    boolean late = job.deadline().hasPassed();
-    if (late) {
-      job.refuse(
+  private static boolean rejectIfExpired(Job job) {
+    boolean expired = job.deadline().hasPassed();
+    if (expired) {
+      job.reject(
           new StoreException(
               StoreException.Reason.DEADLINE,
-              "the database was busy for as long as the request may take"));
+              "the request timed out while waiting for the database"));
     }
-    return late;
+    return expired;
   }
 
-  /// The next job if it may join the group under way; null if it is another's turn.
-  private @Nullable LocalTransaction<?, ?> nextToShare() {
+  /// Returns the next job if it may join the current group, otherwise null.
+  private @Nullable LocalTransaction<?, ?> nextGroupMember() {
     lock.lock();
     try {
       while (!closed
-          && isLocalsTurn()
+          && mayRunLocalJob()
           && local.peekFirst() instanceof LocalTransaction<?, ?> transaction
-          && transaction.shares()) {
+          && transaction.groupable()) {
         local.removeFirst();
-        localInARow++;
-        if (!isLate(transaction)) {
+        consecutiveLocalJobs++;
+        if (!rejectIfExpired(transaction)) {
           return transaction;
         }
       }
@@ -456,10 +457,10 @@ public final class Writer implements AutoCloseable {
     lock.lock();
     try {
       while (!isFree || !closed && local.isEmpty() && remote.isEmpty()) {
-        if (rest()) {
+        if (awaitWork()) {
           isFree = false;
           isIdle = true;
-          return new Release();
+          return new ReleaseMemory();
         }
       }
       isFree = false;
@@ -467,49 +468,49 @@ public final class Writer implements AutoCloseable {
         return null;
       }
       isIdle = false;
-      isCrowded = local.size() + remote.size() > 1;
-      if (!local.isEmpty() && isLocalsTurn()) {
-        localInARow++;
+      isContended = local.size() + remote.size() > 1;
+      if (!local.isEmpty() && mayRunLocalJob()) {
+        consecutiveLocalJobs++;
         return local.pollFirst();
       }
-      localInARow = 0;
+      consecutiveLocalJobs = 0;
       return remote.pollFirst();
     } finally {
       lock.unlock();
     }
   }
 
-  /// Waits until something has changed, or the replica was not used for long.
+  /// Waits for a state change or for the idle timeout.
   ///
-  /// @return whether it is to give back its memory
-  @SuppressWarnings("WaitNotInLoop") // that is where it is called
-  private boolean rest() {
+  /// @return whether the idle timeout has elapsed, so that the replica should free its memory
+  @SuppressWarnings("WaitNotInLoop") // The caller loops.
+  private boolean awaitWork() {
     if (isIdle) {
       changed.awaitUninterruptibly();
       return false;
     }
-    long idle = isFree ? System.nanoTime() - usedNanos : 0;
-    if (idle >= Connections.IDLE.toNanos()) {
+    long idle = isFree ? System.nanoTime() - lastUsedNanos : 0;
+    if (idle >= Connections.IDLE_TIMEOUT.toNanos()) {
       return true;
     }
     try {
-      changed.awaitNanos(Connections.IDLE.toNanos() - idle);
+      changed.awaitNanos(Connections.IDLE_TIMEOUT.toNanos() - idle);
     } catch (InterruptedException _) {
-      // Means nothing here: only [#close] ends a writer.
+      // Ignored: only close() stops the writer.
     }
     return false;
   }
 
-  private boolean isLocalsTurn() {
-    return remote.isEmpty() || localInARow < LOCAL_JOBS_IN_A_ROW_MAX;
+  private boolean mayRunLocalJob() {
+    return remote.isEmpty() || consecutiveLocalJobs < CONSECUTIVE_LOCAL_JOBS_MAX;
   }
 
-  private void refuseAll() {
+  private void rejectAll() {
     lock.lock();
     try {
       closed = true;
-      local.forEach(job -> job.refuse(closedNow()));
-      remote.forEach(job -> job.refuse(closedNow()));
+      local.forEach(job -> job.reject(closedException()));
+      remote.forEach(job -> job.reject(closedException()));
       local.clear();
       remote.clear();
     } finally {
@@ -517,14 +518,14 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /// Whether what was thrown means that nothing more can be written. A disk that is full or fails
-  /// is waited for.
+  /// Returns whether an error makes further writes impossible. A full or failing disk does not,
+  /// because it may recover.
   static boolean isFatal(Throwable thrown) {
     return thrown instanceof InvariantViolation
         || thrown instanceof SqliteException failure && failure.isFatal() && !failure.isOfDisk();
   }
 
-  /// Lets the job under way finish, refuses those that wait, and closes the replica.
+  /// Finishes the running job, rejects the queued ones and closes the replica.
   @Override
   public void close() {
     lock.lock();

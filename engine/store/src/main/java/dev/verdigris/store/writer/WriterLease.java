@@ -12,118 +12,120 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction of SQLite in which a [InteractiveTransaction] has its steps run: the meeting of its client's
-/// thread and the writer's.
+/// One SQLite transaction in which an [InteractiveTransaction] runs its steps. It hands each step
+/// from the client's thread to the writer thread.
 final class WriterLease {
-  /// How long the writer waits for the next step while others wait for the writer. A program on
-  /// the same network answers within that.
-  static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  /// How long the writer waits for the next step while other jobs are queued. A program on the same
+  /// network responds within this time.
+  static final long CONTENDED_IDLE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /// The same where much would have to be done again.
-  private static final long PATIENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+  /// The upper limit of that wait, which grows with the work that would have to be replayed.
+  private static final long CONTENDED_IDLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// How long it waits if nobody else does.
-  private static final long HOLD_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  /// How long the writer waits for the next step if no other job is queued.
+  private static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  /// The same for what can only be done once.
-  private static final long HOLD_ONCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  /// The same limit for a transaction that cannot be replayed.
+  private static final long UNREPLAYABLE_IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-  private static final long BETWEEN_LOOKS_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /// What is to be done next, and waited for.
+  /// A step that the client's thread waits for.
   static final class Task<T extends @Nullable Object> {
     private final Deadline deadline;
     private final Function<WriteSession, T> work;
-    private final BlockingResult<T> answer = new BlockingResult<>();
+    private final BlockingResult<T> result = new BlockingResult<>();
 
     Task(Deadline deadline, Function<WriteSession, T> work) {
       this.deadline = deadline;
       this.work = work;
     }
 
-    /// Returns or throws what the work does.
+    /// Returns the step's result or throws its exception.
     T await() {
-      return answer.get(deadline);
+      return result.get(deadline);
     }
 
     private void run(WriteSession session) {
-      if (!answer.begin()) {
-        return; // nobody waits for it any more
+      if (!result.tryStart()) {
+        return; // The caller has stopped waiting.
       }
-      session.stopAt(deadline);
+      session.interruptAt(deadline);
       try {
-        answer.complete(work.apply(session));
+        result.complete(work.apply(session));
       } catch (Throwable e) {
-        answer.fail(e);
+        result.fail(e);
         if (Writer.isFatal(e)) {
           throw e;
         }
       } finally {
-        session.stopAt(Deadline.NONE);
+        session.interruptAt(Deadline.NONE);
       }
     }
   }
 
-  /// Has the transaction undone. Nobody is told.
-  private static final class Undone extends RuntimeException {
+  /// Thrown to roll back the transaction. It is not reported to the client.
+  private static final class LeaseReleasedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Undone() {
-      super("a dialogue was left", null, false, false);
+    LeaseReleasedException() {
+      super("the writer lease was released", null, false, false);
     }
   }
 
   private enum State {
     OPEN,
-    TO_COMMIT,
-    OVER
+    COMMITTING,
+    ENDED
   }
 
-  private final BooleanSupplier othersWait;
+  private final BooleanSupplier othersWaiting;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private @Nullable Task<?> next;
   private State state = State.OPEN;
-  private volatile boolean isOnce;
+  private volatile boolean isUnreplayable;
   private long workedNanos;
 
-  /// @param othersWait whether the writer has more to do
-  WriterLease(BooleanSupplier othersWait) {
-    this.othersWait = othersWait;
+  /// @param othersWaiting whether the writer has other jobs queued
+  WriterLease(BooleanSupplier othersWaiting) {
+    this.othersWaiting = othersWaiting;
   }
 
-  /// The transaction, on the writer's thread.
+  /// Runs the body of the transaction on the writer thread.
   ///
-  /// @return true, if all is to be committed
+  /// @return true when the transaction is to be committed
   boolean run(LocalSession localSession) {
     var session = (WriteSession) localSession; // The only implementation that the writer passes.
     for (Task<?> task = take(); task != null; task = take()) {
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       task.run(session);
-      workedNanos += System.nanoTime() - began;
+      workedNanos += System.nanoTime() - startNanos;
     }
     return true;
   }
 
   /// Waits for the next task.
   ///
-  /// @return null if all is to be committed
+  /// @return null if the transaction is to be committed
   private @Nullable Task<?> take() {
     lock.lock();
     try {
-      long began = System.nanoTime();
-      while (state == State.OPEN && next == null && isPatient(System.nanoTime() - began)) {
+      long startNanos = System.nanoTime();
+      while (state == State.OPEN
+          && next == null
+          && mayKeepWaiting(System.nanoTime() - startNanos)) {
         try {
-          changed.awaitNanos(BETWEEN_LOOKS_NANOS);
+          changed.awaitNanos(POLL_NANOS);
         } catch (InterruptedException _) {
-          // Means nothing here: only its owner ends the writer.
+          // Ignored: only the store stops the writer.
         }
       }
       Task<?> task = next;
       next = null;
-      if (task == null && state != State.TO_COMMIT) {
-        state = State.OVER;
-        throw new Undone();
+      if (task == null && state != State.COMMITTING) {
+        state = State.ENDED;
+        throw new LeaseReleasedException();
       }
       return task;
     } finally {
@@ -131,43 +133,45 @@ final class WriterLease {
     }
   }
 
-  private boolean isPatient(long idleNanos) {
-    long patience = Math.clamp(workedNanos, PATIENCE_NANOS, PATIENCE_NANOS_MAX);
-    long hold = isOnce ? HOLD_ONCE_NANOS_MAX : HOLD_NANOS_MAX;
-    return idleNanos < patience || idleNanos < hold && !othersWait.getAsBoolean();
+  private boolean mayKeepWaiting(long idleNanos) {
+    long contendedLimit =
+        Math.clamp(workedNanos, CONTENDED_IDLE_NANOS_MIN, CONTENDED_IDLE_NANOS_MAX);
+    long uncontendedLimit = isUnreplayable ? UNREPLAYABLE_IDLE_NANOS_MAX : IDLE_NANOS_MAX;
+    return idleNanos < contendedLimit
+        || idleNanos < uncontendedLimit && !othersWaiting.getAsBoolean();
   }
 
-  /// Has a task done next.
+  /// Submits the next task.
   ///
-  /// @return false if the transaction is undone
-  boolean give(Task<?> task) {
-    return change(() -> next = task);
+  /// @return false if the transaction has been rolled back
+  boolean submit(Task<?> task) {
+    return updateIfOpen(() -> next = task);
   }
 
-  /// What was done cannot be done again.
-  void isOnce() {
-    isOnce = true;
+  /// Records that the steps so far cannot be replayed.
+  void markUnreplayable() {
+    isUnreplayable = true;
   }
 
-  /// Has all committed that was done.
+  /// Requests the commit.
   ///
-  /// @return false if it is undone
+  /// @return false if the transaction has been rolled back
   boolean commit() {
-    return change(() -> state = State.TO_COMMIT);
+    return updateIfOpen(() -> state = State.COMMITTING);
   }
 
-  /// Has all undone that was done, if it is not committed.
-  void leave() {
-    change(() -> state = State.OVER);
+  /// Requests a rollback, unless the commit has been requested.
+  void release() {
+    updateIfOpen(() -> state = State.ENDED);
   }
 
-  private boolean change(Runnable change) {
+  private boolean updateIfOpen(Runnable update) {
     lock.lock();
     try {
       if (state != State.OPEN) {
         return false;
       }
-      change.run();
+      update.run();
       changed.signal();
       return true;
     } finally {
@@ -175,13 +179,14 @@ final class WriterLease {
     }
   }
 
-  /// The transaction has ended, or was never begun; whoever waits for a task hears why.
-  void ended(LocalTransaction<?, RuntimeException> transaction) {
+  /// Called when the transaction has ended or could not start. Fails the pending task with the
+  /// cause.
+  void onTransactionEnd(LocalTransaction<?, RuntimeException> transaction) {
     lock.lock();
     try {
-      state = State.OVER;
+      state = State.ENDED;
       if (next != null) {
-        next.answer.fail(reason(transaction));
+        next.result.fail(failureOf(transaction));
         next = null;
       }
     } finally {
@@ -189,7 +194,7 @@ final class WriterLease {
     }
   }
 
-  private static Throwable reason(LocalTransaction<?, RuntimeException> transaction) {
+  private static Throwable failureOf(LocalTransaction<?, RuntimeException> transaction) {
     try {
       transaction.await();
       return new TransactionLost();

@@ -14,8 +14,8 @@ class SweepsTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private final List<Long> begun = new ArrayList<>();
-  private final Sweeps.Sweep idle = longest -> longest;
-  private final Sweeps.Sweep busy =
+  private final SweepScheduler.Sweep idle = longest -> longest;
+  private final SweepScheduler.Sweep busy =
       _ -> {
         begun.add(nanos.getAndAdd(WORK));
         return PAUSE;
@@ -23,7 +23,7 @@ class SweepsTest {
 
   @Test
   void aPauseBeginsAfterTheStepAndIsKeptHoweverOftenSomebodyLooks() {
-    var sweeps = new Sweeps(List.of(idle, busy, idle), nanos::get);
+    var sweeps = new SweepScheduler(List.of(idle, busy, idle), nanos::get);
     for (; nanos.get() < 250; nanos.incrementAndGet()) {
       long left = sweeps.step(LONGEST);
       assertThat(left).isEqualTo(begun.getLast() + WORK + PAUSE - nanos.get());
@@ -34,6 +34,6 @@ class SweepsTest {
 
   @Test
   void withoutWorkThePauseIsTheLongest() {
-    assertThat(new Sweeps(List.of(idle), nanos::get).step(LONGEST)).isEqualTo(LONGEST);
+    assertThat(new SweepScheduler(List.of(idle), nanos::get).step(LONGEST)).isEqualTo(LONGEST);
   }
 }

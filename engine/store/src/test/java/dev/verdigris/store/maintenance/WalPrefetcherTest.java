@@ -20,18 +20,18 @@ class WalPrefetcherTest {
     }
     var ahead = new WalPrefetcher(folder.resolve("db"));
 
-    assertThat(ahead.keepAheadOf(0)).isEqualTo(AHEAD);
-    assertThat(ahead.keepAheadOf(AHEAD / 2)).isZero();
-    assertThat(ahead.keepAheadOf(AHEAD * 3 / 4)).isEqualTo(AHEAD * 3 / 4);
-    assertThat(ahead.keepAheadOf(2 * AHEAD)).as("the writer was faster").isEqualTo(100);
-    assertThat(ahead.keepAheadOf(0)).as("the log was begun anew").isEqualTo(AHEAD);
+    assertThat(ahead.prefetch(0)).isEqualTo(AHEAD);
+    assertThat(ahead.prefetch(AHEAD / 2)).isZero();
+    assertThat(ahead.prefetch(AHEAD * 3 / 4)).isEqualTo(AHEAD * 3 / 4);
+    assertThat(ahead.prefetch(2 * AHEAD)).as("the writer was faster").isEqualTo(100);
+    assertThat(ahead.prefetch(0)).as("the log was begun anew").isEqualTo(AHEAD);
   }
 
   @Test
   void aLogThatCannotBeReadIsNotTriedAgainAtEachCommit() {
     var ahead = new WalPrefetcher(folder.resolve("absent"));
 
-    assertThat(ahead.keepAheadOf(0)).isZero();
+    assertThat(ahead.prefetch(0)).isZero();
     assertThat(ahead.isDue(4096)).isFalse();
   }
 }

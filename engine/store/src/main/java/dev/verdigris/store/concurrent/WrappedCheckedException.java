@@ -2,15 +2,15 @@ package dev.verdigris.store.concurrent;
 
 import org.jspecify.annotations.Nullable;
 
-/// Carries a checked exception of a client's work through code that knows none.
-public final class Checked extends RuntimeException {
+/// Carries a checked exception from client work through code that declares none.
+public final class WrappedCheckedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final Exception carried;
+  private final Exception wrapped;
 
-  private Checked(Exception carried) {
-    super(carried);
-    this.carried = carried;
+  private WrappedCheckedException(Exception wrapped) {
+    super(wrapped);
+    this.wrapped = wrapped;
   }
 
   public interface Work<T extends @Nullable Object> {
@@ -23,11 +23,11 @@ public final class Checked extends RuntimeException {
     } catch (RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new Checked(e);
+      throw new WrappedCheckedException(e);
     }
   }
 
   public static Throwable unwrap(Throwable thrown) {
-    return thrown instanceof Checked checked ? checked.carried : thrown;
+    return thrown instanceof WrappedCheckedException wrapper ? wrapper.wrapped : thrown;
   }
 }

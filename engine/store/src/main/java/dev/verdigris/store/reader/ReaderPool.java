@@ -10,8 +10,8 @@ import dev.verdigris.store.Deadline;
 import dev.verdigris.store.ReaderActivity;
 import dev.verdigris.store.StoreException;
 import dev.verdigris.store.concurrent.BlockingResult;
-import dev.verdigris.store.concurrent.Checked;
 import dev.verdigris.store.concurrent.Threads;
+import dev.verdigris.store.concurrent.WrappedCheckedException;
 import dev.verdigris.store.connection.ClientSqlAuthorizer;
 import dev.verdigris.store.connection.Connections;
 import java.nio.file.Path;
@@ -24,28 +24,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Threads that read, each with a read-only connection of its own from its first job on: a node
-/// that starts does not wait for them, and a quiet one has few.
-public final class Readers implements AutoCloseable {
-  /// Jobs that may wait for a reader; beyond it callers wait to hand theirs over.
-  static final int WAITING_MAX = 256;
+/// A pool of reader threads. Each opens its read-only connection for its first job, so startup does
+/// not wait for the connections and an idle node has few of them.
+public final class ReaderPool implements AutoCloseable {
+  /// The capacity of the job queue. When it is full, callers block.
+  static final int QUEUE_CAPACITY = 256;
 
-  /// What a reader does.
+  /// Work for a reader thread.
   private interface Job {
     void run(Reader reader);
 
-    void refuse(StoreException why);
+    void reject(StoreException reason);
 
     Deadline deadline();
   }
 
-  /// One connection and what stands on it.
+  /// A read connection and the objects that use it.
   ///
-  /// @param guard on while a client's query is compiled
+  /// @param authorizer enabled while a client query is compiled
   public record Reader(
       ReaderActivity activity,
       Connection connection,
-      ClientSqlAuthorizer guard,
+      ClientSqlAuthorizer authorizer,
       EngineSql sql,
       ChangesReader changes,
       Digests digests,
@@ -56,13 +56,13 @@ public final class Readers implements AutoCloseable {
 
     private static Reader open(ReaderActivity activity, Path file, int cacheKib) {
       Connection connection = Connections.reader(file, cacheKib);
-      var guard = new ClientSqlAuthorizer(null);
-      connection.authorizer(guard);
+      var authorizer = new ClientSqlAuthorizer(null);
+      connection.authorizer(authorizer);
       var sql = new EngineSql(connection);
       return new Reader(
           activity,
           connection,
-          guard,
+          authorizer,
           sql,
           new ChangesReader(sql),
           new Digests(sql),
@@ -76,14 +76,14 @@ public final class Readers implements AutoCloseable {
   }
 
   private final Path file;
-  private final BlockingQueue<Job> jobs = new ArrayBlockingQueue<>(WAITING_MAX);
+  private final BlockingQueue<Job> jobs = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final List<ReaderActivity> activities = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean closed;
   private volatile int cacheKib;
 
-  /// @param name of the threads, before their number
-  Readers(String name, Path file, int count, int cacheKib) {
+  /// @param name the prefix of the thread names
+  ReaderPool(String name, Path file, int count, int cacheKib) {
     this.file = file;
     this.cacheKib = cacheKib;
     for (int i = 0; i < count; i++) {
@@ -103,7 +103,7 @@ public final class Readers implements AutoCloseable {
         new Job() {
           @Override
           public void run(Reader reader) {
-            if (!result.begin()) {
+            if (!result.tryStart()) {
               return;
             }
             try {
@@ -111,12 +111,12 @@ public final class Readers implements AutoCloseable {
               result.complete(
                   Connections.runUntil(end, reader.connection(), () -> work.apply(reader)));
             } catch (Throwable e) {
-              result.fail(Checked.unwrap(e));
+              result.fail(WrappedCheckedException.unwrap(e));
             }
           }
 
           @Override
-          public void refuse(StoreException reason) {
+          public void reject(StoreException reason) {
             result.fail(reason);
           }
 
@@ -128,9 +128,9 @@ public final class Readers implements AutoCloseable {
     return result.get(deadline);
   }
 
-  /// Hands a job to the next free reader, and waits for room if too many are waiting.
+  /// Queues a job for the next free reader. Blocks while the queue is full.
   ///
-  /// @throws StoreException if there is none before the job's deadline
+  /// @throws StoreException if the queue is still full at the job's deadline
   private void add(Job job) {
     try {
       long wait = job.deadline().remainingNanos(Long.MAX_VALUE);
@@ -138,69 +138,70 @@ public final class Readers implements AutoCloseable {
         throw new StoreException(StoreException.Reason.CLOSED, "the store is closed");
       }
       if (!jobs.offer(job, wait, TimeUnit.NANOSECONDS)) {
-        throw late();
+        throw timeoutException();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StoreException(StoreException.Reason.CLOSED, "interrupted");
+      throw new StoreException(
+          StoreException.Reason.CLOSED, "interrupted while waiting for a database reader");
     }
-    if (closed) { // closed between the look and the offer: nobody may take it any more
-      refuseWaiting();
+    if (closed) { // The pool was closed after the first check, so no reader may take the job.
+      rejectQueued();
     }
   }
 
-  /// Gives each reader other memory for pages, before its next job.
-  void useCache(int kib) {
+  /// Sets the page cache size of each reader, effective from its next job.
+  void setCacheSize(int kib) {
     cacheKib = kib;
   }
 
-  /// What each reader is at.
+  /// Returns the activity of each reader.
   List<ReaderActivity> activities() {
     return Collections.unmodifiableList(activities);
   }
 
-  private static StoreException late() {
+  private static StoreException timeoutException() {
     return new StoreException(
         StoreException.Reason.DEADLINE,
-        "all readers were busy for as long as the request may take");
+        "the request timed out while waiting for a database reader");
   }
 
   private void loop(ReaderActivity activity) {
     Reader reader = null;
-    int usedKib = cacheKib;
+    int appliedCacheKib = cacheKib;
     try {
       while (!closed) {
-        Job job = jobs.poll(Connections.IDLE.toNanos(), TimeUnit.NANOSECONDS);
+        Job job = jobs.poll(Connections.IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         if (job == null) {
           if (reader != null) {
-            Connections.release(reader.connection());
+            Connections.releaseMemory(reader.connection());
           }
           job = jobs.take();
         }
         if (job.deadline().hasPassed()) {
-          job.refuse(late());
+          job.reject(timeoutException());
           continue;
         }
         try {
-          reader = reader != null ? reader : Reader.open(activity, file, usedKib);
+          reader = reader != null ? reader : Reader.open(activity, file, appliedCacheKib);
         } catch (SqliteException e) {
-          job.refuse(
+          job.reject(
               new StoreException(
                   StoreException.Reason.BUSY,
-                  "the database cannot be opened once more: " + e.getMessage(),
+                  "cannot open another database connection: " + e.getMessage(),
                   e));
           continue;
         }
-        if (usedKib != cacheKib) {
-          usedKib = cacheKib;
-          Connections.useCache(reader.connection(), usedKib);
+        if (appliedCacheKib != cacheKib) {
+          appliedCacheKib = cacheKib;
+          Connections.setCacheSize(reader.connection(), appliedCacheKib);
         }
         activity.begin();
         job.run(reader);
         activity.end();
       }
     } catch (InterruptedException _) {
-      // closing: nobody else interrupts a reader
+      // Only close() interrupts a reader.
     } finally {
       if (reader != null) {
         reader.close();
@@ -208,18 +209,18 @@ public final class Readers implements AutoCloseable {
     }
   }
 
-  private void refuseWaiting() {
+  private void rejectQueued() {
     for (Job job = jobs.poll(); job != null; job = jobs.poll()) {
-      job.refuse(new StoreException(StoreException.Reason.CLOSED, "the store is closed"));
+      job.reject(new StoreException(StoreException.Reason.CLOSED, "the store is closed"));
     }
   }
 
-  /// Lets the jobs under way finish and refuses those that wait.
+  /// Finishes the running jobs and rejects the queued ones.
   @Override
   public void close() {
     closed = true;
     threads.forEach(Thread::interrupt);
     threads.forEach(Threads::join);
-    refuseWaiting();
+    rejectQueued();
   }
 }

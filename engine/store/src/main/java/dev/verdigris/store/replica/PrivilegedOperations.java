@@ -1,0 +1,127 @@
+package dev.verdigris.store.replica;
+
+import dev.verdigris.crr.Engine;
+import dev.verdigris.crr.keys.KeyGenerator;
+import dev.verdigris.schema.PostgresSteps;
+import dev.verdigris.sqlite.Statement;
+import dev.verdigris.store.connection.ClientSqlAuthorizer;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/// Internal operations that a client session needs and that the authorizer would deny to client SQL.
+/// Confined to the writer thread.
+final class PrivilegedOperations {
+  private static final String NO_OP_SQL = "DELETE FROM __vg_state WHERE false";
+
+  /// The statement with which SQLite dumps begin.
+  private static final Pattern FOREIGN_KEYS_OFF =
+      Pattern.compile(
+          "PRAGMA\\s+foreign_keys\\s*=\\s*(?:OFF|0|FALSE|NO)\\s*;?", Pattern.CASE_INSENSITIVE);
+
+  private final Engine engine;
+  private final ClientSqlAuthorizer authorizer;
+
+  PrivilegedOperations(Engine engine, ClientSqlAuthorizer authorizer) {
+    this.engine = engine;
+    this.authorizer = authorizer;
+  }
+
+  KeyGenerator keys() {
+    return engine.keys();
+  }
+
+  /// See [Engine#writeClocksAtOnce].
+  void writeClocksAtOnce() {
+    runUnrestricted(engine::writeClocksAtOnce);
+  }
+
+  /// See [Engine#fireFirst].
+  void fireFirst() {
+    runUnrestricted(engine::fireFirst);
+  }
+
+  /// See [dev.verdigris.crr.tables.EngineSql#enforceReferences].
+  void disableForeignKeys() {
+    engine.sql().enforceReferences(false);
+  }
+
+  /// Applies `PRAGMA foreign_keys = OFF` for the rest of the transaction.
+  ///
+  /// @return false if `sql` is a different statement
+  boolean tryRunForeignKeysOff(String sql) {
+    boolean matches = FOREIGN_KEYS_OFF.matcher(sql).matches();
+    if (matches) {
+      disableForeignKeys();
+    }
+    return matches;
+  }
+
+  /// See [Engine#savepoint].
+  void savepoint(String name) {
+    runUnrestricted(() -> engine.savepoint(name));
+  }
+
+  void rollbackTo(String savepoint) {
+    runUnrestricted(
+        () -> {
+          engine.rollbackTo(savepoint);
+          if (authorizer.hasSchemaChange()) {
+            engine.schemaUndone();
+          }
+        });
+  }
+
+  void release(String savepoint) {
+    runUnrestricted(() -> engine.release(savepoint));
+  }
+
+  /// Runs a PostgreSQL statement that takes several statements in SQLite.
+  ///
+  /// @param executor runs one statement as the client
+  /// @return false if `sql` is not such a statement; nothing was done
+  boolean tryRunPostgresSteps(String sql, Consumer<String> executor) {
+    PostgresSteps steps = PostgresSteps.of(engine.sql().connection(), sql);
+    if (steps == null) {
+      return false;
+    }
+    boolean enforced = engine.sql().enforcesReferences();
+    engine.sql().enforceReferences(enforced && !steps.leavesReferences());
+    try {
+      steps.statements().forEach(executor);
+    } finally {
+      engine.sql().enforceReferences(enforced);
+    }
+    return true;
+  }
+
+  /// Runs a DDL statement that SQLite cannot run by itself.
+  ///
+  /// @return false if `sql` is not such a statement; nothing was done
+  boolean tryRunDdl(String sql) {
+    if (!authorizer.allowsDdl()) {
+      return false;
+    }
+    authorizer.disable();
+    try {
+      return ClientDdl.tryExecute(engine, authorizer, sql);
+    } finally {
+      authorizer.resume(); // Keeps the denial reason, if there is one.
+    }
+  }
+
+  /// Returns a no-op statement, to substitute for one that has already been run.
+  Statement noOpStatement() {
+    var statement = new Statement[1];
+    runUnrestricted(() -> statement[0] = engine.sql().connection().prepare(NO_OP_SQL));
+    return statement[0];
+  }
+
+  private void runUnrestricted(Runnable work) {
+    authorizer.disable();
+    try {
+      work.run();
+    } finally {
+      authorizer.enable();
+    }
+  }
+}
