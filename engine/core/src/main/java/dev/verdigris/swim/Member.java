@@ -71,6 +71,11 @@ final class Member {
     return Members.isNews(held, said);
   }
 
+  /// Returns an update that declares the member's current generation down.
+  MemberUpdate toDownUpdate() {
+    return new MemberUpdate(held.member(), held.incarnation(), Liveness.DOWN);
+  }
+
   boolean isSameSuspicion(MemberUpdate said) {
     return isSameSuspicion(held, said);
   }

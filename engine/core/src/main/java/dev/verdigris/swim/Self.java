@@ -31,6 +31,7 @@ final class Self {
   private Identity identity;
   private long incarnation;
   private int neighbourhood;
+  private boolean left;
 
   /// The latest birth that was seen in our slot, ours included.
   private Timestamp latestBirth;
@@ -49,6 +50,19 @@ final class Self {
 
   long incarnation() {
     return incarnation;
+  }
+
+  /// Returns whether this node has left the cluster, which is final.
+  boolean hasLeft() {
+    return left;
+  }
+
+  void markLeft() {
+    left = true;
+  }
+
+  boolean isSameCluster(Identity member) {
+    return member.cluster().equals(identity.cluster());
   }
 
   boolean is(ActorId actor) {

@@ -1,0 +1,178 @@
+package dev.verdigris.swim;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Effect.StartTimer;
+import dev.verdigris.protocol.Event.DownReason;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
+import dev.verdigris.protocol.SwimBody;
+import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/// SWIM's failure detector with the Lifeguard extensions. It pings members directly and then
+/// through helpers, suspects those that do not respond, and declares them down if they do not
+/// refute the suspicion in time.
+final class FailureDetector {
+  private final SwimConfig config;
+  private final Self self;
+  private final Members members;
+  private final Probe probe;
+  private final LocalHealthMultiplier health;
+  private final SuspicionTimer suspicionTimer;
+  private final MembershipUpdater updater;
+  private final PacketSender sender;
+  private final Counts counters;
+  private final RandomGenerator random;
+
+  /// The members that this node accuses, in the order in which they are pinged again. Entries for
+  /// suspicions that have ended are removed lazily.
+  private final ArrayDeque<ActorId> accused = new ArrayDeque<>();
+
+  private Moment probeDue = Moment.START;
+  private Moment indirectDue = Moment.START;
+
+  /// Whether this node was paused after it sent the pings of the current period.
+  private boolean paused;
+
+  FailureDetector(SwimConfig config, Self self, Members members, Probe probe, LocalHealthMultiplier health, SuspicionTimer suspicionTimer, MembershipUpdater updater, PacketSender sender, Counts counters, RandomGenerator random) {
+    this.config = config;
+    this.self = self;
+    this.members = members;
+    this.probe = probe;
+    this.health = health;
+    this.suspicionTimer = suspicionTimer;
+    this.updater = updater;
+    this.sender = sender;
+    this.counters = counters;
+    this.random = random;
+  }
+
+  /// Schedules the next probe period.
+  void schedulePeriod(Duration delay, Moment now, Consumer<? super Effect> out) {
+    probeDue = now.plus(delay);
+    out.accept(new StartTimer(new TimerKey.ProbeNext(), delay));
+  }
+
+  /// Evaluates the probes of the period that has ended, unless this node was paused during it.
+  void endPeriod(Moment now, Consumer<? super Effect> out) {
+    detectPause(probeDue, now);
+    List<Probe.Round> rounds = probe.end();
+    if (paused) {
+      return;
+    }
+    int penalty = 0;
+    boolean answered = false;
+    for (Probe.Round round : rounds) {
+      answered |= round.isAnswered();
+      if (round.isFailed()) {
+        penalty += round.blameOnUs();
+        suspect(round.pinged, now, out);
+      }
+    }
+    if (penalty > 0) {
+      health.worsen(penalty);
+    } else if (answered) {
+      health.improve();
+    }
+  }
+
+  /// Pings the accused members and the next targets, and starts the timers of the new period.
+  void startPeriod(Moment now, Consumer<? super Effect> out) {
+    paused = false;
+    pingAccused(out);
+    updater.releaseSuppressedUpdates(now);
+    for (Member target : probe.nextTargets(config.probing().targets(), members)) {
+      sender.send(target, new SwimBody.Ping(probe.begin(target, now)), out);
+    }
+    Duration directTimeout = health.scale(config.probing().directTimeout());
+    indirectDue = now.plus(directTimeout);
+    out.accept(new StartTimer(new TimerKey.ProbeIndirect(), directTimeout));
+    schedulePeriod(health.scale(config.probing().period()), now, out);
+  }
+
+  /// Handles [TimerKey.ProbeIndirect] by asking helpers to ping each target that has not responded.
+  void probeIndirectly(Moment now, Consumer<? super Effect> out) {
+    if (detectPause(indirectDue, now)) {
+      return;
+    }
+    for (Probe.Round round : probe.unanswered()) {
+      Member target = members.find(round.target());
+      if (target != null && target.isActive()) {
+        List<Member> helpers = members.drawActive(config.probing().helpers(), target.actor(), random);
+        round.askedOthers(helpers);
+        for (Member helper : helpers) {
+          sender.send(helper, new SwimBody.PingRequest(target.identity(), round.number), out);
+        }
+      }
+    }
+  }
+
+  /// Handles [TimerKey.Suspicion] by declaring the member down if it is still suspected.
+  void onSuspicionTimeout(ActorId actor, Moment now, Consumer<? super Effect> out) {
+    Member member = members.find(actor);
+    if (member == null || member.liveness() != Liveness.SUSPECT) {
+      return;
+    }
+    if (detectPause(member.verdictDue, now)) {
+      // The refutation may have arrived during the pause and still be queued.
+      suspicionTimer.extend(member, now, out);
+      sender.send(member, new SwimBody.Ping(probe.number()), out);
+      return;
+    }
+    counters.verdicts++;
+    updater.apply(member.toDownUpdate(), false, DownReason.SILENT, now, out);
+    sender.send(member, new SwimBody.YouAreDown(), out);
+  }
+
+  /// Returns whether a timer fired so late that this node must have been paused, and records the
+  /// pause. An expected response may then be waiting in the local input queue.
+  private boolean detectPause(Moment due, Moment now) {
+    boolean late = now.since(due).compareTo(config.probing().pauseMax()) > 0;
+    if (late) {
+      paused = true;
+      counters.pauses++;
+      health.worsen(1);
+    }
+    return late;
+  }
+
+  /// Suspects a member that failed a probe and starts its suspicion timer. Only nodes that failed
+  /// to reach the member run a timer; nodes that learn of the suspicion through gossip do not. The
+  /// member is pinged again, because its ack is the fastest way to receive a refutation.
+  ///
+  /// @param pinged the member's state when it was pinged; any later refutation overrides it
+  private void suspect(MemberUpdate pinged, Moment now, Consumer<? super Effect> out) {
+    Member member = members.find(pinged.member().actor());
+    if (member == null) {
+      return;
+    }
+    var suspicion = new MemberUpdate(pinged.member(), pinged.incarnation(), Liveness.SUSPECT, List.of(self.identity().actor()));
+    updater.apply(suspicion, false, DownReason.SILENT, now, out);
+    if (Member.isSameSuspicion(member.held(), suspicion) && member.accuse(now)) {
+      counters.accusations++;
+      suspicionTimer.schedule(member, now, out);
+      if (config.suspecting().remindersMax() > 0) {
+        sender.send(member, new SwimBody.Ping(probe.number()), out);
+        accused.add(member.actor());
+      }
+    }
+  }
+
+  /// Pings some of the accused members again. Each packet starts with the suspicion.
+  private void pingAccused(Consumer<? super Effect> out) {
+    for (int i = Math.min(accused.size(), config.suspecting().remindersMax()); i > 0; i--) {
+      ActorId actor = accused.remove();
+      Member member = members.find(actor);
+      if (member != null && member.accusedAt() != null) {
+        sender.send(member, new SwimBody.Ping(probe.number()), out);
+        accused.add(actor);
+      }
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package dev.verdigris.swim;
+
+import dev.verdigris.model.ActorId;
+
+/// Maintains the latency zones of this node and its members, and queues changes for gossip.
+final class LatencyZones {
+  private final Self self;
+  private final Members members;
+  private final LocalityUpdateQueue pending;
+
+  LatencyZones(Self self, Members members, LocalityUpdateQueue pending) {
+    this.self = self;
+    this.members = members;
+    this.pending = pending;
+  }
+
+  /// Recomputes the zone of this node and its nearest members from the round-trip times.
+  void recompute() {
+    if (self.settleIn(members.neighbourhood(self.neighbourhood(), pending::tell))) {
+      pending.tellOurs();
+    }
+  }
+
+  /// Applies a zone assignment received from a peer.
+  void assign(ActorId actor, int zone) {
+    Member member = members.settle(actor, zone);
+    if (member != null) {
+      pending.tell(member);
+    }
+  }
+
+  void discardPendingUpdates() {
+    pending.clear();
+  }
+}

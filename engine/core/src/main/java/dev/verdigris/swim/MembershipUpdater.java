@@ -1,0 +1,156 @@
+package dev.verdigris.swim;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event.DownReason;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
+import dev.verdigris.protocol.RememberedMember;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Applies updates about other members to the member list, and keeps everything that depends on
+/// the list consistent: the gossip queue, the probe order, timers, events and counters.
+final class MembershipUpdater {
+  private final Duration removeDownAfter;
+  private final Self self;
+  private final Members members;
+  private final Dissemination dissemination;
+  private final Damping damping;
+  private final Probe probe;
+  private final SuspicionTimer suspicionTimer;
+  private final LatencyZones zones;
+  private final Counts counters;
+
+  MembershipUpdater(SwimConfig config, Self self, Members members, Dissemination dissemination, Damping damping, Probe probe, SuspicionTimer suspicionTimer, LatencyZones zones, Counts counters) {
+    this.removeDownAfter = config.joining().forgetDownAfter();
+    this.self = self;
+    this.members = members;
+    this.dissemination = dissemination;
+    this.damping = damping;
+    this.probe = probe;
+    this.suspicionTimer = suspicionTimer;
+    this.zones = zones;
+    this.counters = counters;
+  }
+
+  /// Restores a member from an earlier run. A member that was active counts as alive until a probe
+  /// fails.
+  void restore(RememberedMember persisted, Consumer<? super Effect> out) {
+    MemberUpdate update = persisted.update();
+    if (!Members.isPlausible(update)) {
+      return;
+    }
+    if (self.is(update.member().actor())) {
+      if (self.isPossible(update.member().birth())) {
+        self.noteBirth(update.member().birth());
+      }
+      return;
+    }
+    boolean active = update.liveness().isActive() && self.isSameCluster(update.member());
+    Liveness liveness = active ? Liveness.ALIVE : Liveness.DOWN;
+    MemberUpdate restored = liveness == update.liveness() ? update : new MemberUpdate(update.member(), update.incarnation(), liveness, List.of(), update.neighbourhood());
+    Change change = members.apply(restored, false);
+    if (change != null) {
+      if (persisted.rttMin() != null) {
+        members.measured(change.member(), persisted.rttMin());
+      }
+      onChanged(change, DownReason.TOLD, out);
+    }
+  }
+
+  /// Applies an update about another member and queues it for gossip.
+  ///
+  /// @param direct whether the update comes from the member itself
+  /// @param reason the reason to report if the member goes down
+  /// @return whether the update changed the member's state
+  boolean apply(MemberUpdate update, boolean direct, DownReason reason, Moment now, Consumer<? super Effect> out) {
+    removeImplausibleGeneration(update.member(), out);
+    Change change = members.apply(update, direct);
+    if (change == null) {
+      if (update.neighbourhood() != 0) {
+        zones.assign(update.member().actor(), update.neighbourhood());
+      }
+      return false;
+    }
+    queueForGossip(change, now);
+    onChanged(change, reason, out);
+    if (change.isConfirmation() && change.member().accusedAt() != null) {
+      suspicionTimer.schedule(change.member(), now, out);
+    }
+    return true;
+  }
+
+  /// Queues the current state of flapping members whose allowance has refilled.
+  void releaseSuppressedUpdates(Moment now) {
+    for (Member member : damping.release(members, now)) {
+      dissemination.addDamped(member.held());
+    }
+  }
+
+  /// Discards all pending gossip and probes and marks every member as down, because this node is
+  /// moving to another cluster.
+  void abandonCluster(Consumer<? super Effect> out) {
+    dissemination.clear();
+    zones.discardPendingUpdates();
+    probe.end();
+    for (Member member : members.all()) {
+      markDownWithoutGossip(member, DownReason.OTHER_CLUSTER, out);
+    }
+  }
+
+  /// Handles [TimerKey.Forget] by removing the member if it is still down.
+  void expire(ActorId actor) {
+    members.forget(actor);
+    if (members.find(actor) == null) {
+      probe.remove(actor);
+    }
+  }
+
+  /// Removes a known generation that would supersede `incoming` but lies implausibly far in the
+  /// future. It was accepted while the local clock was also far ahead, which has been corrected.
+  private void removeImplausibleGeneration(Identity incoming, Consumer<? super Effect> out) {
+    Member member = members.find(incoming.actor());
+    if (member == null || !member.identity().supersedes(incoming) || self.isPossible(member.identity().birth())) {
+      return;
+    }
+    markDownWithoutGossip(member, DownReason.TOLD, out);
+    members.forget(incoming.actor());
+    probe.remove(incoming.actor());
+    dissemination.remove(incoming.actor());
+  }
+
+  private void markDownWithoutGossip(Member member, DownReason reason, Consumer<? super Effect> out) {
+    Change change = members.apply(member.toDownUpdate(), false);
+    if (change != null) {
+      onChanged(change, reason, out);
+    }
+  }
+
+  private void queueForGossip(Change change, Moment now) {
+    Member member = change.member();
+    boolean admitted = change.isConfirmation() ? !damping.holds(member.actor()) : damping.admits(member, now);
+    if (admitted) {
+      dissemination.add(member.held());
+    } else {
+      dissemination.remove(member.actor()); // Any queued update is now obsolete.
+    }
+  }
+
+  private void onChanged(Change change, DownReason reason, Consumer<? super Effect> out) {
+    if (change.displaced() != null) {
+      probe.remove(change.displaced());
+      dissemination.remove(change.displaced());
+    }
+    if (change.before() == null) {
+      probe.add(change.member().actor());
+    }
+    counters.ups += change.isUp() ? 1 : 0;
+    counters.downs += change.isDown() ? 1 : 0;
+    counters.suspicions += change.isSuspicion() ? 1 : 0;
+    change.follow(removeDownAfter, reason, out);
+  }
+}

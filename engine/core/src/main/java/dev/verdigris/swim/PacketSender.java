@@ -1,0 +1,78 @@
+package dev.verdigris.swim;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.NodeAddress;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Effect.Send;
+import dev.verdigris.protocol.Effect.StartTimer;
+import dev.verdigris.protocol.Identity;
+import dev.verdigris.protocol.SwimBody;
+import dev.verdigris.protocol.TimerKey;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/// Sends this node's SWIM packets: direct messages, gossip rounds and leave notifications.
+final class PacketSender {
+  private final SwimConfig config;
+  private final Self self;
+  private final Members members;
+  private final Dissemination dissemination;
+  private final Packets packets;
+  private final RandomGenerator random;
+
+  /// Whether [TimerKey.GossipNext] is running, which defers the next gossip round.
+  private boolean gossipScheduled;
+
+  PacketSender(SwimConfig config, Self self, Members members, Dissemination dissemination, Packets packets, RandomGenerator random) {
+    this.config = config;
+    this.self = self;
+    this.members = members;
+    this.dissemination = dissemination;
+    this.packets = packets;
+    this.random = random;
+  }
+
+  void send(Member to, SwimBody body, Consumer<? super Effect> out) {
+    send(to.identity(), body, out);
+  }
+
+  void send(Identity to, SwimBody body, Consumer<? super Effect> out) {
+    send(to.actor(), to.address(), body, out);
+  }
+
+  void send(ActorId to, NodeAddress address, SwimBody body, Consumer<? super Effect> out) {
+    out.accept(new Send(address, packets.to(to, address, body)));
+  }
+
+  /// Gossips urgent updates immediately, unless a round was already sent in the current period.
+  void gossipIfDue(Consumer<? super Effect> out) {
+    if (gossipScheduled || self.hasLeft() || !dissemination.hasUrgent() || members.activeCount() == 0) {
+      return;
+    }
+    gossipScheduled = true;
+    out.accept(new StartTimer(new TimerKey.GossipNext(), config.gossiping().period()));
+    for (Member member : members.drawActive(config.gossiping().fanout(), null, random)) {
+      if (!dissemination.isEmpty()) {
+        send(member, new SwimBody.Gossip(), out);
+      }
+    }
+  }
+
+  /// Handles [TimerKey.GossipNext] by allowing the next round.
+  void onGossipPeriodEnded() {
+    gossipScheduled = false;
+  }
+
+  /// Notifies some random active members that this node is leaving.
+  void sendLeaveToSample(Consumer<? super Effect> out) {
+    for (Member member : members.drawActive(config.joining().goodbyeFanout(), null, random)) {
+      sendLeave(member.identity(), out);
+    }
+  }
+
+  void sendLeave(Identity to, Consumer<? super Effect> out) {
+    if (!self.is(to.actor())) {
+      out.accept(new Send(to.address(), packets.goodbye(to.actor(), to.address())));
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package dev.verdigris.swim;
+
+import dev.verdigris.model.ClusterId;
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Event;
+import dev.verdigris.protocol.Liveness;
+import dev.verdigris.protocol.MemberUpdate;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/// Handles updates about this node: it refutes suspicions, and rejoins with a new generation when
+/// this node is declared down or superseded.
+final class Refuter {
+  private final Duration rejoinPause;
+  private final Self self;
+  private final Dissemination dissemination;
+  private final LocalHealthMultiplier health;
+  private final PacketSender sender;
+  private final Counts counters;
+
+  Refuter(SwimConfig config, Self self, Dissemination dissemination, LocalHealthMultiplier health, PacketSender sender, Counts counters) {
+    this.rejoinPause = config.joining().rejoinPause();
+    this.self = self;
+    this.dissemination = dissemination;
+    this.health = health;
+    this.sender = sender;
+    this.counters = counters;
+  }
+
+  /// Handles an update with this node's actor ID. It may describe the current generation, an
+  /// earlier one, or another identity that has superseded this one.
+  void onUpdateAboutSelf(MemberUpdate update, Moment now, Consumer<? super Effect> out) {
+    if (self.identity().supersedes(update.member())) {
+      if (update.liveness().isActive()) {
+        gossipCurrentState();
+      }
+      return;
+    }
+    if (self.isRival(update)) {
+      out.accept(new Effect.Announce(new Event.ActorShared(update.member())));
+    }
+    self.noteBirth(update.member().birth());
+    if (!self.identity().equals(update.member()) || update.liveness() == Liveness.DOWN) {
+      rejoinUnlessRecentlyDone(now, out);
+    } else if (update.liveness() == Liveness.SUSPECT) {
+      refute(update.incarnation(), now, out);
+    }
+  }
+
+  /// Takes a new identity and gossips it.
+  void rejoin(Moment now, Consumer<? super Effect> out) {
+    self.beReborn(now);
+    counters.rejoins++;
+    dissemination.add(self.as(Liveness.ALIVE));
+    out.accept(new Effect.Announce(new Event.Rejoined(self.identity())));
+    sender.gossipIfDue(out);
+  }
+
+  /// Takes a new identity in another cluster, where there are no members to gossip it to yet.
+  void rejoinIn(ClusterId cluster, Moment now, Consumer<? super Effect> out) {
+    self.beRebornIn(cluster, now);
+    counters.rejoins++;
+    out.accept(new Effect.Announce(new Event.Rejoined(self.identity())));
+  }
+
+  private void refute(long suspectedIncarnation, Moment now, Consumer<? super Effect> out) {
+    if (suspectedIncarnation < self.incarnation()) {
+      gossipCurrentState();
+    } else if (suspectedIncarnation == Self.INCARNATION_MAX) {
+      rejoinUnlessRecentlyDone(now, out);
+    } else {
+      self.refute(suspectedIncarnation);
+      counters.refutations++;
+      health.worsen(1);
+      dissemination.add(self.as(Liveness.ALIVE));
+      out.accept(new Effect.Announce(new Event.SuspicionRefuted(self.incarnation())));
+    }
+  }
+
+  /// Queues this node's state again, because some peer has evidently missed it.
+  private void gossipCurrentState() {
+    if (!dissemination.has(self.identity().actor())) {
+      dissemination.add(self.as(Liveness.ALIVE));
+    }
+  }
+
+  private void rejoinUnlessRecentlyDone(Moment now, Consumer<? super Effect> out) {
+    if (!self.wasRebornWithin(rejoinPause, now)) {
+      rejoin(now, out);
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package dev.verdigris.swim;
+
+import dev.verdigris.protocol.Effect;
+import dev.verdigris.protocol.Effect.StartTimer;
+import dev.verdigris.protocol.TimerKey;
+import dev.verdigris.time.Moment;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/// Computes suspicion timeouts and starts their timers.
+final class SuspicionTimer {
+  private final SwimConfig.Suspecting config;
+  private final Self self;
+  private final Members members;
+  private final Damping damping;
+
+  SuspicionTimer(SwimConfig.Suspecting config, Self self, Members members, Damping damping) {
+    this.config = config;
+    this.self = self;
+    this.members = members;
+    this.damping = damping;
+  }
+
+  /// Starts or restarts the timer for a member that this node has accused. The timeout runs from
+  /// that accusation and shrinks with each independent confirmation, unless the member is flapping.
+  void schedule(Member member, Moment now, Consumer<? super Effect> out) {
+    Duration elapsed = now.since(Objects.requireNonNull(member.accusedAt()));
+    int confirmations = damping.isUnstable(member, now) ? 0 : member.accusersBut(self.identity().actor());
+    Duration timeout = config.timeout(members.activeCount() + 1, confirmations);
+    start(member, timeout.compareTo(elapsed) > 0 ? timeout.minus(elapsed) : Duration.ZERO, now, out);
+  }
+
+  /// Gives the member another minimum timeout, counted from now.
+  void extend(Member member, Moment now, Consumer<? super Effect> out) {
+    start(member, config.least(), now, out);
+  }
+
+  private static void start(Member member, Duration delay, Moment now, Consumer<? super Effect> out) {
+    member.verdictDue = now.plus(delay);
+    out.accept(new StartTimer(new TimerKey.Suspicion(member.actor()), delay));
+  }
+}
