@@ -178,7 +178,7 @@ class BroadcastTest {
     Broadcast broadcast = broadcast(config());
     broadcast.relay(rumor(1, Integer.MAX_VALUE), actor(2), now);
     settle(broadcast, peers(20));
-    assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(new RelayInstruction.Hops(9)));
+    assertThat(rumors()).isNotEmpty().allMatch(rumor -> rumor.duty().equals(new RelayInstruction.Hops(9)));
   }
 
   @Test

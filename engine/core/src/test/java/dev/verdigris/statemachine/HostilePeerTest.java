@@ -17,6 +17,7 @@ import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
 import dev.verdigris.time.HybridClock;
+import dev.verdigris.sync.SyncStats;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.versionvector.VersionVector;
@@ -43,14 +44,25 @@ class HostilePeerTest {
 
   @Test
   void nothingAPeerSaysStopsANode() {
+long received = 0;
+long served = 0;
+long malformed = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
       var victim = new Victim(seed);
       try {
         victim.run();
       } catch (Throwable thrown) {
         fail("seed " + seed + " after " + victim.last, thrown);
-      }
-    }
+}
+SyncStats stats = victim.node.stats().sync();
+received += stats.changesetsReceived();
+served += stats.served();
+malformed += stats.malformed();
+}
+// The inputs must have reached both sides of the sync protocol and its validation.
+assertThat(received).as("changesets received through sync").isPositive();
+assertThat(served).as("sync sessions served").isPositive();
+assertThat(malformed).as("sync sessions closed as malformed").isPositive();
   }
 
   /// The node, and a driver that keeps to the contract of inputs whatever the peers do.

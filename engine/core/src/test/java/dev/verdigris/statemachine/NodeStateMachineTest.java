@@ -8,6 +8,8 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.SyncEnd;
+import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.statemachine.TestCluster.Host;
 import java.time.Duration;
@@ -82,9 +84,14 @@ class NodeStateMachineTest {
     for (int i = 0; i < 120; i++) {
       cluster.hosts.get(i % 12).commit(1 + i % 25);
       cluster.run(Duration.ofMillis(20));
-    }
-    cluster.runUntil(cluster::allEqual, LONG);
-    cluster.assertSame();
+}
+// No node can get this commit through broadcast, or request it after an advertisement.
+cluster.pushLoss = 1;
+cluster.hosts.getFirst().commit(1);
+
+cluster.runUntil(cluster::allEqual, LONG);
+cluster.assertSame();
+assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sync().changesetsReceived() > 0);
   }
 
   /// Its neighbour has kept only the latest until it asks: at first a sync has to help.
@@ -312,20 +319,29 @@ class NodeStateMachineTest {
     cluster.hosts.get(0).commit(5);
     cluster.run(Duration.ofMinutes(1));
     long before = cluster.hosts.get(0).node().stats().sync().rounds();
+cluster.hosts.get(0).events.clear();
     cluster.run(Duration.ofMinutes(5));
     Host host = cluster.hosts.get(0);
     assertThat(host.node().stats().sync().rounds() - before).isBetween(15L, 40L);
-    assertThat(host.events.subList(host.events.size() - 10, host.events.size()))
-        .noneMatch(event -> event instanceof Event.SyncEnded ended && ended.changesets() > 0);
+    assertThat(host.events).filteredOn(Event.SyncEnded.class::isInstance).map(Event.SyncEnded.class::cast).hasSizeGreaterThanOrEqualTo(2 * 15).allMatch(ended -> ended.end() == SyncEnd.DONE && ended.changesets() == 0)
+// A server that responds with Equal never opens a session, so it reports none.
+.allMatch(ended -> ended.session().role() == SyncId.Role.CLIENT);
   }
 
   @Test
   void whoLeavesSyncsNoMoreAndIsGoneForTheOthers() {
     TestCluster cluster = joined(3, 13);
     Host leaver = cluster.hosts.get(2);
-    leaver.feed(new Input.Leave());
-    cluster.run(Duration.ofSeconds(5));
+    cluster.runUntil(() -> leaver.node().stats().sync().clientOpen() > 0, LONG);
+long sessions = leaver.node().stats().sync().clientSessions();
+
+leaver.feed(new Input.Leave());
+assertThat(leaver.node().stats().sync().clientOpen()).isZero();
+cluster.run(Duration.ofSeconds(5));
     assertThat(cluster.hosts.get(0).node().stats().peers()).isOne();
+
+cluster.run(ProtocolConfig.DEFAULT.sync().roundMax().multipliedBy(2));
+assertThat(leaver.node().stats().sync().clientSessions()).isEqualTo(sessions);
     assertThat(leaver.node().stats().sync().clientOpen()).isZero();
   }
 

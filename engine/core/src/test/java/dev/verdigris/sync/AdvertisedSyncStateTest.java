@@ -85,7 +85,13 @@ class AdvertisedSyncStateTest {
       int partialsMax = random.nextInt(12);
       int rangesMax = random.nextInt(30);
       SyncState told = AdvertisedSyncState.of(held, actor(2), 4, partialsMax, rangesMax);
-      int partials = 0;
+      // The local actor is listed first and gets the whole budget, so at least the versions below
+// its first gap or partial version are advertised.
+ActorVersions own = held.books().getOrDefault(actor(2), ActorVersions.EMPTY);
+long prefix = 0;
+while (own.holds(new DbVersion(prefix + 1))) { prefix++; }
+assertThat(told.books().getOrDefault(actor(2), ActorVersions.EMPTY).head().value()).as("seed %d", seed).isGreaterThanOrEqualTo(prefix);
+int partials = 0;
       int ranges = 0;
       for (var entry : told.books().entrySet()) {
         ActorVersions whole = held.books().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
@@ -137,8 +143,8 @@ class AdvertisedSyncStateTest {
                   Collections.singletonMap(new DbVersion(WireFormat.COUNTER_MAX - 1), PARTIAL))));
     }
     SyncState told = AdvertisedSyncState.of(new SyncState(books), actor(3));
-    assertThat(told.books()).hasSizeLessThanOrEqualTo(AdvertisedSyncState.ACTORS_MAX);
-    assertThatCode(() -> SyncCodec.encode(new SyncMessage.State(Timestamp.ZERO, told)))
-        .doesNotThrowAnyException();
+    assertThat(told.books().size()).isEqualTo(AdvertisedSyncState.ACTORS_MAX);
+assertThat(told.books().get(actor(3))).isEqualTo(books.get(actor(3)));
+    assertThat(SyncCodec.encode(new SyncMessage.State(Timestamp.ZERO, told)).length).isBetween(WireFormat.SYNC_BYTES_MAX / 2, WireFormat.SYNC_BYTES_MAX);
   }
 }

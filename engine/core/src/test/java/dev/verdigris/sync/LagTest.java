@@ -53,8 +53,12 @@ class LagTest {
 
   @Test
   void whoHoldsAllThatWasToldIsNotBehind() {
-    hold(A, 10, RangeSet.EMPTY);
     told(A, 10);
+pass(Duration.ofSeconds(1));
+assertThat(lag.view(now).actors()).containsExactly(new LagView.OfActor(A, 10, Duration.ofSeconds(1)));
+
+hold(A, 10, RangeSet.EMPTY);
+told(A, 10);
     assertThat(lag.view(now).actors()).isEmpty();
     assertThat(lag.view(now).versions()).isZero();
     assertThat(lag.view(now).age()).isZero();
@@ -156,7 +160,8 @@ class LagTest {
   void ourOwnVersionsAreNeverMissing() {
     lag.heard(SELF, new DbVersion(3), now);
     told(SELF, 9);
-    assertThat(lag.view(now).actors()).isEmpty();
+told(A, 9);
+assertThat(lag.view(now).actors()).containsExactly(new LagView.OfActor(A, 9, Duration.ZERO));
   }
 
   @Test

@@ -60,8 +60,8 @@ class NeedsTest {
 
   @Test
   void nothingOfOurOwnIsAskedFor() {
-    assertThat(Needs.between(state(SELF, ActorVersions.EMPTY), state(SELF, upTo(5)), SELF))
-        .isEmpty();
+    var remote = new SyncState(new TreeMap<>(Map.of(SELF, upTo(5), A, upTo(5))));
+assertThat(Needs.between(state(SELF, ActorVersions.EMPTY), remote, SELF)).containsExactly(new Need.Whole(A, VersionRange.of(1, 5)));
   }
 
   @Test

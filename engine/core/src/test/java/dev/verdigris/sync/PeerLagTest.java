@@ -38,7 +38,9 @@ class PeerLagTest {
 
   @Test
   void nothingIsKnownOfWhoHasNotBeenAsked() {
-    assertThat(lag.of(PEER, now)).isEmpty();
+    lag.equal(A, now);
+assertThat(lag.of(A, now)).isPresent();
+assertThat(lag.of(PEER, now)).isEmpty();
   }
 
   @Test

@@ -312,6 +312,7 @@ class SyncClientTest {
     learn(SELF, upTo(3));
     settle(PEERS);
     claimOfOurs(FIRST, upTo(1_000_000));
+assertThat(requested()).containsExactly(beginningOf(1_000_000));
     assertThat(lost()).isEmpty();
     receive(FIRST, new SyncMessage.RequestDone());
     assertThat(lost()).isEmpty();
@@ -527,11 +528,15 @@ class SyncClientTest {
   void whatChangedNothingIsNoReasonToHurry() {
     settle(List.of(PEERS.getFirst()));
     state(FIRST, 200);
-    bring(FIRST, Samples.whole(A, 1));
-    client.closed(FIRST, SyncEnd.BROKEN, effects::add);
-    view.learn(SELF, upTo(1));
+    assertThat(bring(FIRST, Samples.whole(A, 1))).isTrue();
+client.closed(FIRST, SyncEnd.BROKEN, effects::add);
+view.learn(SELF, upTo(1));
     settle(PEERS);
-    assertThat(opened()).as("what we wrote ourselves does not count").isEmpty();
+    assertThat(opened()).as("local writes are not sync progress").isEmpty();
+
+now = now.plus(SyncConfig.DEFAULT.roundMin());
+round();
+assertThat(opened()).as("the regular round still starts").hasSize(2);
   }
 
   @Test
