@@ -12,5 +12,5 @@
 
   <artifactId>verdigris-core</artifactId>
   <name>Verdigris core</name>
-  <description>Protocols and rules; depends on java.base only.</description>
+  <description>The replication and membership protocols and the CRDT merge rules, without I/O. Requires only java.base.</description>
 </project>

@@ -1,4 +1,4 @@
-/// Protocols and rules; depends on nothing but `java.base`.
+/// The replication and membership protocols and the CRDT merge rules. Requires only `java.base`.
 module dev.verdigris.core {
   requires static org.jspecify;
 

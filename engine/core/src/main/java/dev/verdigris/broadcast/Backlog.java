@@ -7,17 +7,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What waits to be sent: some may go at once, least sent first; some only after a pause.
+/// Changesets waiting to be sent. Those that are ready go out least-sent first; the others wait for
+/// their resend delay.
 final class Backlog {
   private static final Comparator<BroadcastState> LEAST_SENT_FIRST =
-      Comparator.comparingInt((BroadcastState spread) -> spread.sends)
-          .thenComparingLong(spread -> spread.number);
+      Comparator.comparingInt((BroadcastState state) -> state.sends)
+          .thenComparingLong(state -> state.number);
   private static final Comparator<BroadcastState> EARLIEST_DUE_FIRST =
-      Comparator.comparing((BroadcastState spread) -> spread.due)
-          .thenComparingLong(spread -> spread.number);
+      Comparator.comparing((BroadcastState state) -> state.due)
+          .thenComparingLong(state -> state.number);
   private static final Comparator<BroadcastState> MOST_SENT_FIRST =
-      Comparator.comparingInt((BroadcastState spread) -> -spread.sends)
-          .thenComparingLong(spread -> spread.number);
+      Comparator.comparingInt((BroadcastState state) -> -state.sends)
+          .thenComparingLong(state -> state.number);
 
   private final TreeSet<BroadcastState> ready = new TreeSet<>(LEAST_SENT_FIRST);
   private final TreeSet<BroadcastState> paused = new TreeSet<>(EARLIEST_DUE_FIRST);
@@ -36,44 +37,46 @@ final class Backlog {
     return !ready.isEmpty();
   }
 
-  void addReady(BroadcastState spread) {
-    add(ready, spread);
+  void addReady(BroadcastState state) {
+    add(ready, state);
   }
 
-  void addPaused(BroadcastState spread) {
-    add(paused, spread);
+  void addPaused(BroadcastState state) {
+    add(paused, state);
   }
 
-  private void add(Set<BroadcastState> where, BroadcastState spread) {
-    InvariantViolation.check(all.add(spread) && where.add(spread), "a spread waits once");
-    bytes += spread.bytes;
+  private void add(Set<BroadcastState> queue, BroadcastState state) {
+    InvariantViolation.check(
+        all.add(state) && queue.add(state), "a changeset must not be in the backlog twice");
+    bytes += state.bytes;
   }
 
-  /// Moves what is due by `now` to what may go at once.
-  void wake(Moment now) {
+  /// Marks every changeset that is due at `now` as ready.
+  void releaseDue(Moment now) {
     while (!paused.isEmpty() && !paused.first().due.isAfter(now)) {
       ready.add(paused.removeFirst());
     }
   }
 
-  /// When the first of the paused is due; null if none is paused.
+  /// Returns when the first paused changeset is due, or null if none is paused.
   @Nullable Moment nextDue() {
     return paused.isEmpty() ? null : paused.first().due;
   }
 
-  /// Takes the least sent of what may go at once; not empty.
+  /// Removes and returns the least-sent ready changeset. One must exist.
   BroadcastState takeReady() {
-    BroadcastState spread = ready.removeFirst();
-    all.remove(spread);
-    bytes -= spread.bytes;
-    return spread;
+    BroadcastState state = ready.removeFirst();
+    all.remove(state);
+    bytes -= state.bytes;
+    return state;
   }
 
-  /// Forgets the most sent, of those the oldest; not empty.
+  /// Drops the most-sent changeset, the oldest if there is a tie. The backlog must not be empty.
   void dropOne() {
-    BroadcastState spread = all.removeFirst();
-    bytes -= spread.bytes;
+    BroadcastState state = all.removeFirst();
+    bytes -= state.bytes;
     InvariantViolation.check(
-        ready.remove(spread) || paused.remove(spread), "what waits is ready or paused");
+        ready.remove(state) || paused.remove(state),
+        "a changeset in the backlog must be ready or paused");
   }
 }

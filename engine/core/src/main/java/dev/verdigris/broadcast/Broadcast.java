@@ -20,23 +20,24 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Spreads changesets that are new here. Decides; never acts. Not thread-safe: the caller owns it.
+/// Broadcasts changesets that are new to this node. It performs no I/O and is not thread-safe.
 ///
-/// A rumor is pushed along a [Tree] that every node computes a branch of, so nearly everyone gets
-/// exactly one copy. Beside the tree each node tells a few others the *names* of what it has got;
-/// who hears a name and does not get the rumor asks for it. So a copy that was lost, or a node of
-/// the tree that crashed, costs its branch a few round trips within the neighbourhood.
+/// A rumor (a broadcast changeset) is pushed along a [Tree] of which every node computes its own
+/// branch, so almost every node receives exactly one copy. Each node also advertises the IDs of the
+/// rumors it has received to a few peers. A peer that sees an ID but does not receive the rumor
+/// requests it. A lost copy or a crashed relay therefore delays its branch by only a few round trips
+/// within a latency zone.
 ///
-/// Best effort with a bounded price. The caller must [#relay] a changeset only when it sees it
-/// first; that, not a cache of ours, is what keeps relaying from going round. For one first sight a
-/// node sends what its [RelayInstruction] says, at most once to each peer, and `answersMax` copies to those who
-/// ask. Whatever gets lost beyond that sync repairs.
+/// Delivery is best effort at a bounded cost. The caller must call [#relay] only the first time that
+/// it sees a changeset; this rule, not a cache in this class, prevents relay loops. For each new
+/// changeset, a node follows its [RelayInstruction], pushing at most once to each peer, and sends at
+/// most `responsesMax` requested copies. Sync repairs any remaining loss.
 public final class Broadcast {
-  /// How long a map is good for at least, for each peer on it.
-  private static final long LOOK_NANOS_PER_PEER = 250_000;
+  /// The minimum lifetime of a cluster map, per peer in it.
+  private static final long MAP_TTL_NANOS_PER_PEER = 250_000;
 
-  /// How many peers hear names again, at least.
-  private static final int TOLD_AGAIN_MIN = 2;
+  /// The minimum number of peers to which rumor IDs are advertised a second time.
+  private static final int READVERTISE_PEERS_MIN = 2;
 
   private BroadcastConfig config;
   private final ActorId self;
@@ -44,47 +45,47 @@ public final class Broadcast {
   private final RandomGenerator random;
   private final Fanout fanout;
   private final Backlog backlog = new Backlog();
-  private final RttTimeouts distances = new RttTimeouts();
-  private final PeerSendQueues links;
-  private final RecentChangesetCache kept;
+  private final RttTimeouts timeouts = new RttTimeouts();
+  private final PeerSendQueues sendQueues;
+  private final RecentChangesetCache cache;
   private final MissingRumors missing;
 
-  private @Nullable Moment lookedAt;
+  private @Nullable Moment mapBuiltAt;
   private List<Peer> peers = List.of();
   private ClusterMap map = ClusterMap.EMPTY;
-  private long place;
-  private List<Peer> listeners = List.of();
+  private long position;
+  private List<Peer> lazyPeers = List.of();
 
-  /// Whether a writer next to us tells the whole cluster itself.
-  private boolean isSmall;
+  /// Whether the cluster is small enough for a writer in this zone to push directly to every member.
+  private boolean isSmallCluster;
 
-  private @Nullable Peer listenerElsewhere;
+  private @Nullable Peer remoteLazyPeer;
 
-  /// Names to be told once more, and when.
-  private final ArrayDeque<RumorId> tellAgain = new ArrayDeque<>();
+  /// Rumor IDs to advertise a second time, at `readvertiseAt`.
+  private final ArrayDeque<RumorId> idsToReadvertise = new ArrayDeque<>();
 
-  private @Nullable Moment tellAgainAt;
+  private @Nullable Moment readvertiseAt;
 
   private @Nullable TokenBucket budget;
 
-  /// When [TimerKey.PushDue] fires; null if it does not run.
+  /// When [TimerKey.PushDue] fires; null if the timer is not running.
   private @Nullable Moment wakeAt;
 
-  private long numbers;
-  private int droppedNow;
+  private long nextNumber;
+  private int unreportedDrops;
   private long originated;
   private long relayed;
   private long duplicates;
   private long dropped;
-  private long asked;
-  private long answered;
-  private long refused;
+  private long requested;
+  private long served;
+  private long rejected;
 
-  /// Whom there is to tell.
+  /// Supplies the membership information that broadcasting needs.
   ///
-  /// @param peers all active peers; the same list as long as nothing about them changes
-  /// @param neighbourhood our own
-  public record Roster(Supplier<List<Peer>> peers, IntSupplier neighbourhood) {}
+  /// @param peers all active peers; returns the same list instance until any of them changes
+  /// @param zone this node's latency zone
+  public record Roster(Supplier<List<Peer>> peers, IntSupplier zone) {}
 
   public Broadcast(
       BroadcastConfig config,
@@ -97,65 +98,66 @@ public final class Broadcast {
     this.roster = roster;
     this.random = random;
     fanout = new Fanout(config.gossip(), random);
-    links = new PeerSendQueues(self, cluster, config.limits(), distances);
-    kept = new RecentChangesetCache(config.limits());
-    missing = new MissingRumors(config.tree().asksMax(), config.limits(), distances);
+    sendQueues = new PeerSendQueues(self, cluster, config.limits(), timeouts);
+    cache = new RecentChangesetCache(config.limits());
+    missing = new MissingRumors(config.tree().requestsMax(), config.limits(), timeouts);
   }
 
-  /// Takes up who can be told, if that has changed: at once in a small cluster, and after a while
-  /// in a large one, where something changes all the time and the map takes long to draw.
-  private void look(Moment now) {
-    if (lookedAt != null && now.since(lookedAt).toNanos() < LOOK_NANOS_PER_PEER * map.size()) {
+  /// Rebuilds the cluster map if the membership has changed. Rebuilds are rate-limited in proportion
+  /// to cluster size, because a large cluster changes constantly and its map is expensive to build.
+  private void refreshMap(Moment now) {
+    if (mapBuiltAt != null
+        && now.since(mapBuiltAt).toNanos() < MAP_TTL_NANOS_PER_PEER * map.size()) {
       return;
     }
     List<Peer> active = roster.peers().get();
-    int neighbourhood = roster.neighbourhood().getAsInt();
-    if (active != peers || neighbourhood != ClusterMap.neighbourhoodOf(place)) {
-      lookedAt = now;
+    int zone = roster.zone().getAsInt();
+    if (active != peers || zone != ClusterMap.zoneOf(position)) {
+      mapBuiltAt = now;
       peers = active;
-      map(new ClusterMap(active), neighbourhood);
+      map(new ClusterMap(active), zone);
     }
   }
 
-  /// Takes up a map that was drawn elsewhere, until the roster's list changes. For simulations:
-  /// thousands of nodes that know the same can share one.
-  public void map(ClusterMap shared, int neighbourhood) {
+  /// Uses the given map until the roster's peer list changes. Simulations call this so that
+  /// thousands of nodes with the same membership can share one map.
+  public void map(ClusterMap shared, int zone) {
     map = shared;
-    distances.neighbourhood(neighbourhood);
-    place = ClusterMap.placeOf(self, neighbourhood);
-    isSmall = map.size() <= config.tree().fanoutMax();
-    kept.amongFew(
+    timeouts.setZone(zone);
+    position = ClusterMap.positionOf(self, zone);
+    isSmallCluster = map.size() <= config.tree().fanoutMax();
+    cache.setSmallCluster(
         map.size() == 0
-            || isSmall
-                && neighbourhood != 0
-                && map.all().stream().allMatch(each -> each.number() == neighbourhood));
-    listeners = Tree.listeners(map, place, config.tree().listeners());
-    listenerElsewhere = Tree.listenerElsewhere(map, place, config.tree().listenersElsewhere());
+            || isSmallCluster
+                && zone != 0
+                && map.zones().stream().allMatch(each -> each.number() == zone));
+    lazyPeers = Tree.lazyPeers(map, position, config.tree().lazyPeers());
+    remoteLazyPeer = Tree.remoteLazyPeer(map, position, config.tree().remoteLazyZones());
   }
 
-  /// Changesets of this node start out in another way from now on.
-  public void use(BroadcastConfig.Mode mode) {
+  /// Sets the mode for local changesets that are broadcast from now on.
+  public void setMode(BroadcastConfig.Mode mode) {
     config = config.with(mode);
   }
 
-  /// From now on we belong to another cluster.
+  /// Switches to another cluster.
   public void moveTo(ClusterId other) {
-    links.moveTo(other);
+    sendQueues.moveTo(other);
   }
 
-  /// Spreads a changeset of our own; it goes out with [#settle].
+  /// Queues a local changeset, which [#flush] sends.
   public void originate(Changeset.Full chunk, Moment now) {
-    look(now);
+    refreshMap(now);
     originated++;
     switch (config.mode()) {
       case PLUMTREE -> {
-        spread(new BroadcastState(numbers++, chunk, BroadcastState.EVERYBODY, 1, now));
-        hold(chunk, null, now);
+        enqueue(new BroadcastState(nextNumber++, chunk, BroadcastState.WHOLE_CLUSTER, 1, now));
+        cacheAndAdvertise(chunk, null, now);
       }
       case GOSSIP ->
-          spread(
+          enqueue(
               new BroadcastState(
-                  numbers++,
+                  nextNumber++,
                   chunk,
                   new RelayInstruction.Hops(config.gossip().hopsMax()),
                   config.gossip().originSendsMax(),
@@ -163,22 +165,23 @@ public final class Broadcast {
     }
   }
 
-  /// A peer pushed what we had never seen: does what we owe it, with [#settle].
+  /// Queues a rumor seen for the first time according to its relay instruction. [#flush] sends it.
   public void relay(Message.Rumor rumor, ActorId sender, Moment now) {
-    look(now);
+    refreshMap(now);
     RumorId id = RumorId.of(rumor.changeset());
-    boolean wasAskedFor = missing.seen(id);
+    boolean wasRequested = missing.onReceived(id);
     if (config.mode() == BroadcastConfig.Mode.PLUMTREE) {
-      hold(rumor.changeset(), find(sender), now);
-      if (wasAskedFor) {
-        Tree.beside(map, place).forEach(peer -> links.tell(peer, id, false, now));
+      cacheAndAdvertise(rumor.changeset(), find(sender), now);
+      if (wasRequested) {
+        Tree.adjacentPeers(map, position)
+            .forEach(peer -> sendQueues.advertise(peer, id, false, now));
       }
     }
     switch (rumor.duty()) {
-      case RelayInstruction.Hops(int left) -> {
-        if (left > 0) {
-          // Never trusted beyond our own limit.
-          int onward = Math.min(left, config.gossip().hopsMax()) - 1;
+      case RelayInstruction.Hops(int hopsRemaining) -> {
+        if (hopsRemaining > 0) {
+          // The local hop limit caps the count that a peer specifies.
+          int onward = Math.min(hopsRemaining, config.gossip().hopsMax()) - 1;
           relay(
               rumor.changeset(),
               new RelayInstruction.Hops(onward),
@@ -192,210 +195,216 @@ public final class Broadcast {
   }
 
   private void relay(
-      Changeset.Full chunk, RelayInstruction duty, int sendsMax, ActorId sender, Moment now) {
+      Changeset.Full chunk,
+      RelayInstruction instruction,
+      int sendsMax,
+      ActorId sender,
+      Moment now) {
     relayed++;
-    var spread = new BroadcastState(numbers++, chunk, duty, sendsMax, now);
-    spread.told.add(sender);
-    spread(spread);
+    var state = new BroadcastState(nextNumber++, chunk, instruction, sendsMax, now);
+    state.covered.add(sender);
+    enqueue(state);
   }
 
-  /// Keeps a changeset for those who ask, and tells some of them.
+  /// Caches a changeset for peers that request it, and advertises its ID to some of them.
   ///
-  /// @param from who gave it to us; null if it is ours or the sender is not known
-  private void hold(Changeset.Full chunk, @Nullable Peer from, Moment now) {
+  /// @param from the peer that sent it; null if it is local or the sender is unknown
+  private void cacheAndAdvertise(Changeset.Full chunk, @Nullable Peer from, Moment now) {
     RumorId id = RumorId.of(chunk);
-    kept.keep(id, chunk, now);
-    if (tellAgain.size() < config.limits().namesMax()) {
-      tellAgain.add(id);
+    cache.put(id, chunk, now);
+    if (idsToReadvertise.size() < config.limits().namesMax()) {
+      idsToReadvertise.add(id);
     }
-    if (tellAgainAt == null) {
-      tellAgainAt = now.plus(config.tree().tellAgainAfter());
+    if (readvertiseAt == null) {
+      readvertiseAt = now.plus(config.tree().readvertiseAfter());
     }
-    // Where writers tell everybody themselves, one name is enough: it only helps if the writer
-    // has crashed in between.
-    boolean atEase =
-        isSmall
-            && (from == null || from.actor().equals(chunk.actor()) && distances.isNeighbour(from));
-    for (Peer listener : listeners) {
-      if (from == null || !listener.actor().equals(from.actor())) {
-        links.tell(listener, id, atEase, now);
-        if (atEase) {
+    // If the writer pushes directly to every member, one advertisement is enough: it helps only if
+    // the writer crashes partway through.
+    boolean lowPriority =
+        isSmallCluster
+            && (from == null || from.actor().equals(chunk.actor()) && timeouts.isSameZone(from));
+    for (Peer lazyPeer : lazyPeers) {
+      if (from == null || !lazyPeer.actor().equals(from.actor())) {
+        sendQueues.advertise(lazyPeer, id, lowPriority, now);
+        if (lowPriority) {
           break;
         }
       }
     }
-    boolean fromElsewhere = from != null && !distances.isNeighbour(from);
-    if (listenerElsewhere != null
-        && fromElsewhere
-        && !listenerElsewhere.actor().equals(chunk.actor())) {
-      links.tell(listenerElsewhere, id, false, now);
+    boolean fromOtherZone = from != null && !timeouts.isSameZone(from);
+    if (remoteLazyPeer != null && fromOtherZone && !remoteLazyPeer.actor().equals(chunk.actor())) {
+      sendQueues.advertise(remoteLazyPeer, id, false, now);
     }
   }
 
-  private void tellAgain(Moment now) {
-    if (tellAgainAt == null || tellAgainAt.isAfter(now)) {
+  private void readvertise(Moment now) {
+    if (readvertiseAt == null || readvertiseAt.isAfter(now)) {
       return;
     }
-    // So many that, whatever the cluster's size, hardly anybody is left out by chance.
-    int hearers = Math.max(TOLD_AGAIN_MIN, (int) (Math.log(map.size()) - 1));
-    for (int i = 0; i < hearers; i++) {
-      Peer peer = Tree.anybody(map, place, random);
+    // Grows with the logarithm of the cluster size, so that a node is unlikely to be missed.
+    int recipients = Math.max(READVERTISE_PEERS_MIN, (int) (Math.log(map.size()) - 1));
+    for (int i = 0; i < recipients; i++) {
+      Peer peer = Tree.randomPeer(map, position, random);
       if (peer != null) {
-        tellAgain.forEach(id -> links.tell(peer, id, false, now));
+        idsToReadvertise.forEach(id -> sendQueues.advertise(peer, id, false, now));
       }
     }
-    tellAgain.clear();
-    tellAgainAt = null;
+    idsToReadvertise.clear();
+    readvertiseAt = null;
   }
 
   private @Nullable Peer find(ActorId actor) {
     return map.find(actor);
   }
 
-  /// A changeset was pushed to us in vain.
+  /// Records that a peer pushed a changeset that this node already had.
   public void duplicate(Changeset.Full chunk) {
-    missing.seen(RumorId.of(chunk));
+    missing.onReceived(RumorId.of(chunk));
     duplicates++;
   }
 
-  /// A peer holds a rumor that we have never seen.
-  public void heard(RumorId id, ActorId holder, Moment now) {
-    look(now);
-    Peer peer = find(holder);
+  /// Records that a peer advertised a rumor that this node has not seen.
+  public void heard(RumorId id, ActorId advertiser, Moment now) {
+    refreshMap(now);
+    Peer peer = find(advertiser);
     if (peer != null) {
-      missing.heard(id, peer, now);
+      missing.onAdvertised(id, peer, now);
     }
   }
 
-  /// A changeset has come, but is not for us to pass on: it was seen before, or a sync brought
-  /// it.
-  public void seen(Changeset.Full chunk) {
-    missing.seen(RumorId.of(chunk));
+  /// Records the arrival of a changeset that must not be relayed, because it was seen before or came
+  /// through sync.
+  public void onSeen(Changeset.Full chunk) {
+    missing.onReceived(RumorId.of(chunk));
   }
 
-  /// A peer asks for a rumor; it goes out with [#settle] if we have it.
-  public void wanted(RumorId id, ActorId by, Moment now) {
-    look(now);
-    Peer peer = find(by);
-    Changeset.Full chunk = peer == null ? null : kept.answer(id, by);
+  /// Handles a peer's request for a rumor. If the rumor is cached, [#flush] sends it.
+  public void wanted(RumorId id, ActorId requester, Moment now) {
+    refreshMap(now);
+    Peer peer = find(requester);
+    Changeset.Full chunk = peer == null ? null : cache.serve(id, requester);
     if (peer == null || chunk == null) {
-      refused++;
+      rejected++;
       return;
     }
-    answered++;
+    served++;
     budget(now).take(chunk.estimatedBytes());
-    links.push(
+    sendQueues.push(
         peer, new Message.Rumor(chunk, RelayInstruction.NONE), chunk.estimatedBytes(), false, now);
   }
 
-  private void spread(BroadcastState spread) {
-    spread.told.add(self);
-    spread.told.add(spread.changeset.actor());
-    backlog.addReady(spread);
+  private void enqueue(BroadcastState state) {
+    state.covered.add(self);
+    state.covered.add(state.changeset.actor());
+    backlog.addReady(state);
     while (backlog.count() > config.limits().pendingMax()
         || backlog.bytes() > config.limits().pendingBytesMax()) {
       backlog.dropOne();
-      droppedNow++;
+      unreportedDrops++;
     }
   }
 
-  /// [TimerKey.PushDue] fired: what is due goes out with [#settle].
+  /// Handles [TimerKey.PushDue]. The next [#flush] sends whatever is due.
   public void timerFired() {
     wakeAt = null;
   }
 
-  /// Ends a step: sends what may be sent, what goes to the same peer together.
+  /// Ends a step: sends what the rate limits allow, batched per peer.
   public void settle(Moment now, Consumer<? super Effect> out) {
-    backlog.wake(now);
+    backlog.releaseDue(now);
     TokenBucket bucket = budget(now);
     if (backlog.hasReady()) {
-      look(now);
+      refreshMap(now);
     }
-    while (backlog.hasReady() && bucket.isOpen(now)) {
-      BroadcastState spread = backlog.takeReady();
-      long copies = send(spread, now);
-      bucket.take(spread.bytes * copies);
-      spread.sends++;
-      if (spread.sends < spread.sendsMax) {
-        spread.due = now.plus(config.gossip().resendAfter().multipliedBy(1L << spread.sends - 1));
-        backlog.addPaused(spread);
+    while (backlog.hasReady() && bucket.hasTokens(now)) {
+      BroadcastState state = backlog.takeReady();
+      long copies = send(state, now);
+      bucket.take(state.bytes * copies);
+      state.sends++;
+      if (state.sends < state.sendsMax) {
+        state.due = now.plus(config.gossip().resendAfter().multipliedBy(1L << state.sends - 1));
+        backlog.addPaused(state);
       }
     }
-    tellAgain(now);
-    kept.forget(now); // also when nothing new comes: it can be 40 MB of the heap
-    missing.ask(
+    readvertise(now);
+    cache.evict(now); // Evict even when idle: the cache can use 40 MB of heap.
+    missing.requestDue(
         now,
-        (holder, id) -> {
-          asked++;
-          links.ask(holder, id, now);
+        (advertiser, id) -> {
+          requested++;
+          sendQueues.request(advertiser, id, now);
         });
-    links.send(now, out);
-    announceDropped(out);
-    keepTimer(now, out);
+    sendQueues.send(now, out);
+    reportDropped(out);
+    scheduleTimer(now, out);
   }
 
-  /// @return how many copies
-  private long send(BroadcastState spread, Moment now) {
-    return switch (spread.duty) {
-      case RelayInstruction.Hops(int left) -> sendAtRandom(spread, left, now);
-      case RelayInstruction.Slice slice -> sendDown(spread, slice, now);
+  /// @return the number of copies sent
+  private long send(BroadcastState state, Moment now) {
+    return switch (state.instruction) {
+      case RelayInstruction.Hops(int hopsRemaining) -> sendToRandomPeers(state, hopsRemaining, now);
+      case RelayInstruction.Slice slice -> sendAlongTree(state, slice, now);
     };
   }
 
-  private long sendAtRandom(BroadcastState spread, int left, Moment now) {
-    Fanout.Targets targets = fanout.pick(map.peers(), peer -> !spread.told.contains(peer.actor()));
-    // Who is told by us that everybody is told by us has nobody to tell.
+  private long sendToRandomPeers(BroadcastState state, int hopsRemaining, Moment now) {
+    Fanout.Targets targets =
+        fanout.pick(map.peers(), peer -> !state.covered.contains(peer.actor()));
+    // If this push reaches every peer, the recipients need not relay it.
     var rumor =
         new Message.Rumor(
-            spread.changeset,
-            targets.reachesAll() ? RelayInstruction.NONE : new RelayInstruction.Hops(left));
-    targets.peers().forEach(peer -> push(spread, peer, rumor, now));
+            state.changeset,
+            targets.reachesAll()
+                ? RelayInstruction.NONE
+                : new RelayInstruction.Hops(hopsRemaining));
+    targets.peers().forEach(peer -> push(state, peer, rumor, now));
     if (targets.reachesAll()) {
-      spread.sends = spread.sendsMax;
+      state.sends = state.sendsMax;
     }
     return targets.peers().size();
   }
 
-  private long sendDown(BroadcastState spread, RelayInstruction.Slice slice, Moment now) {
-    ActorId writer = spread.changeset.actor();
-    boolean bulky = spread.bytes >= config.tree().bulkyBytes();
-    // Small rumors of one neighbourhood go one way, so that they meet in few messages; the
-    // load of bulky ones is shared.
-    long salt = bulky ? writer.high() ^ writer.low() : neighbourhoodOf(writer);
-    int before = spread.told.size();
+  private long sendAlongTree(BroadcastState state, RelayInstruction.Slice slice, Moment now) {
+    ActorId writer = state.changeset.actor();
+    boolean bulky = state.bytes >= config.tree().bulkyBytes();
+    // Small rumors from one zone share a tree so that they are batched into few messages. Bulky
+    // rumors use one tree per writer to spread the load.
+    long salt = bulky ? writer.high() ^ writer.low() : zoneOf(writer);
+    int before = state.covered.size();
     var tree =
         new Tree(
             config.tree(),
             map,
-            place,
+            position,
             salt,
             bulky,
-            spread.told,
-            (peer, duty) -> push(spread, peer, new Message.Rumor(spread.changeset, duty), now));
-    if (slice == BroadcastState.EVERYBODY) {
-      tree.growFromRoot();
+            state.covered,
+            (peer, instruction) ->
+                push(state, peer, new Message.Rumor(state.changeset, instruction), now));
+    if (slice == BroadcastState.WHOLE_CLUSTER) {
+      tree.deliverFromRoot();
     } else {
-      tree.grow(slice);
+      tree.deliverToSlice(slice);
     }
-    return (long) spread.told.size() - before;
+    return (long) state.covered.size() - before;
   }
 
-  private int neighbourhoodOf(ActorId actor) {
+  private int zoneOf(ActorId actor) {
     if (actor.equals(self)) {
-      return ClusterMap.neighbourhoodOf(place);
+      return ClusterMap.zoneOf(position);
     }
     Peer peer = find(actor);
-    return peer == null ? 0 : peer.neighbourhood();
+    return peer == null ? 0 : peer.zone();
   }
 
-  private void push(BroadcastState spread, Peer peer, Message.Rumor rumor, Moment now) {
-    spread.told.add(peer.actor());
-    links.push(peer, rumor, spread.bytes, spread.changeset.actor().equals(self), now);
+  private void push(BroadcastState state, Peer peer, Message.Rumor rumor, Moment now) {
+    state.covered.add(peer.actor());
+    sendQueues.push(peer, rumor, state.bytes, state.changeset.actor().equals(self), now);
   }
 
-  private void announceDropped(Consumer<? super Effect> out) {
-    int count = droppedNow + links.takeDropped();
-    droppedNow = 0;
+  private void reportDropped(Consumer<? super Effect> out) {
+    int count = unreportedDrops + sendQueues.takeDropped();
+    unreportedDrops = 0;
     if (count > 0) {
       dropped += count;
       out.accept(new Effect.Announce(new Event.ChangesDropped(Event.Queue.BROADCAST, count)));
@@ -409,11 +418,11 @@ public final class Broadcast {
     return budget;
   }
 
-  private void keepTimer(Moment now, Consumer<? super Effect> out) {
-    Moment next = PeerSendQueues.earlier(backlog.nextDue(), links.nextDue());
-    next = PeerSendQueues.earlier(next, PeerSendQueues.earlier(missing.nextDue(), tellAgainAt));
+  private void scheduleTimer(Moment now, Consumer<? super Effect> out) {
+    Moment next = PeerSendQueues.earlier(backlog.nextDue(), sendQueues.nextDue());
+    next = PeerSendQueues.earlier(next, PeerSendQueues.earlier(missing.nextDue(), readvertiseAt));
     if (backlog.hasReady()) {
-      next = PeerSendQueues.earlier(next, now.plus(budget(now).untilOpen()));
+      next = PeerSendQueues.earlier(next, now.plus(budget(now).timeUntilTokens()));
     }
     if (next != null && (wakeAt == null || wakeAt.isAfter(next))) {
       wakeAt = next;
@@ -424,8 +433,8 @@ public final class Broadcast {
     }
   }
 
-  /// Whether changesets wait to be sent.
-  public boolean hasWaiting() {
+  /// Returns whether any changesets are waiting to be sent.
+  public boolean hasPending() {
     return backlog.count() > 0;
   }
 
@@ -434,18 +443,18 @@ public final class Broadcast {
         originated,
         relayed,
         duplicates,
-        links.rumorsSent(),
-        links.bytesSent(),
-        links.messagesSent(),
-        dropped + droppedNow,
+        sendQueues.rumorsSent(),
+        sendQueues.bytesSent(),
+        sendQueues.messagesSent(),
+        dropped + unreportedDrops,
         backlog.count(),
         backlog.bytes(),
-        asked,
-        answered,
-        refused,
+        requested,
+        served,
+        rejected,
         missing.count(),
-        missing.refused(),
-        kept.count(),
-        kept.bytes());
+        missing.rejected(),
+        cache.count(),
+        cache.bytes());
   }
 }

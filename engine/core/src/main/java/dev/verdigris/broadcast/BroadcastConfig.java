@@ -1,8 +1,9 @@
 package dev.verdigris.broadcast;
 
-/// How changesets are pushed.
+/// Configures how changesets are broadcast.
 ///
-/// @param mode how those of this node start out; those of others go on as they started
+/// @param mode the mode for local changesets; relayed changesets keep the mode that their origin
+///     chose
 public record BroadcastConfig(
     Mode mode, TreeConfig tree, GossipConfig gossip, BroadcastLimits limits) {
   public static final BroadcastConfig DEFAULT =
@@ -10,9 +11,9 @@ public record BroadcastConfig(
           Mode.PLUMTREE, TreeConfig.DEFAULT, GossipConfig.DEFAULT, BroadcastLimits.DEFAULT);
 
   public enum Mode {
-    /// Along a tree, with names of rumors told beside it to repair it.
+    /// Push along a tree, and advertise rumor IDs to other peers to repair losses.
     PLUMTREE,
-    /// To random peers, and from these to random peers.
+    /// Push to random peers, which relay to random peers.
     GOSSIP
   }
 

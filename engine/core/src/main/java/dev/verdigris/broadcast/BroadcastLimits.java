@@ -2,29 +2,31 @@ package dev.verdigris.broadcast;
 
 import java.time.Duration;
 
-/// Budgets and limits of pushing. All bytes are estimated; names of rumors count for nothing, so
-/// they are told and asked for whatever waits.
+/// Rate and size limits of broadcasting. All byte counts are estimates. Rumor IDs are not counted,
+/// so advertisements and requests are sent regardless of any backlog.
 ///
-/// @param bytesPerSecond of changesets over all peers together, in the long run
-/// @param burstBytes what may be sent at once after a pause
-/// @param pendingMax changesets that wait to be sent (again). At the limit the one sent most often
-///     is dropped, of those the oldest
-/// @param pendingBytesMax the same, in bytes
-/// @param peerBytesPerSecond of changesets to one peer, in the long run
-/// @param peerBurstBytes what may be sent to one peer at once after a pause
-/// @param peerWaitingBytesMax changesets that wait for one peer's budget or turn. At the limit the
-///     oldest is dropped; the peer can ask for it, or sync brings it
-/// @param pushBytesMax changesets for one peer go together up to this; a larger one goes alone
-/// @param keptFor how long a changeset is kept for peers that ask for it. Should exceed the slowest
-///     way to hear of it and ask
-/// @param keptMax how many are kept. At the limit the oldest is forgotten
-/// @param keptBytesMax the same, in bytes
-/// @param answersMax how many copies of one changeset are sent to those who ask. Beyond it they
-///     are not answered, and ask others
-/// @param missingMax rumors we have heard of and wait for. At the limit further ones are left to
-///     sync
-/// @param missingPerPeerMax the same for those that one peer was the first to name
-/// @param namesMax names that wait to be told to one peer; at the limit they go at once
+/// @param bytesPerSecond the sustained rate of changesets to all peers combined
+/// @param burstBytes the most bytes sent at once after an idle period
+/// @param pendingMax the most changesets waiting to be sent or resent. At the limit, the oldest of
+///     the most-sent ones is dropped
+/// @param pendingBytesMax the same limit in bytes
+/// @param peerBytesPerSecond the sustained rate of changesets to one peer
+/// @param peerBurstBytes the most bytes sent to one peer at once after an idle period
+/// @param peerWaitingBytesMax the most bytes queued for one peer. At the limit, the oldest changeset
+///     is dropped; the peer can request it or get it through sync
+/// @param pushBytesMax changesets for one peer are batched up to this size; a larger one is sent
+///     alone
+/// @param cacheTtl how long a changeset is cached for peers that request it. It should exceed the
+///     longest time that a peer needs to learn the ID and send a request
+/// @param cacheEntriesMax the most cached changesets. At the limit, the oldest is evicted
+/// @param cacheBytesMax the same limit in bytes
+/// @param responsesMax the most requested copies sent per changeset. Further requests are ignored,
+///     and those peers try other nodes
+/// @param missingMax the most rumors that were advertised but not yet received. Further ones are
+///     left to sync
+/// @param missingPerPeerMax the same limit for the rumors that one peer advertised first
+/// @param pendingIdsMax the most rumor IDs queued for one peer. At the limit, they are sent
+///     immediately
 public record BroadcastLimits(
     long bytesPerSecond,
     long burstBytes,
@@ -75,11 +77,11 @@ public record BroadcastLimits(
         || missingMax < 1
         || missingPerPeerMax < 1
         || namesMax < 1
-        || namesMax > NAMES_MAX) {
-      throw new IllegalArgumentException("a limit of broadcast is out of range: " + this);
+        || namesMax > IDS_PER_MESSAGE_MAX) {
+      throw new IllegalArgumentException("a broadcast limit is out of range: " + this);
     }
   }
 
-  /// What fits one message.
-  private static final int NAMES_MAX = 4_096;
+  /// The most rumor IDs that fit in one message.
+  private static final int IDS_PER_MESSAGE_MAX = 4_096;
 }

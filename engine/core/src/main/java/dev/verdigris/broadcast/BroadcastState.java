@@ -6,34 +6,38 @@ import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.time.Moment;
 import java.util.TreeSet;
 
-/// One changeset while it is being spread from here. Its `sends` and `due` change only while it is
-/// out of the [Backlog], which sorts by them.
+/// The state of one changeset while this node broadcasts it. `sends` and `due` may change only while
+/// it is outside the [Backlog], which sorts by them.
 final class BroadcastState {
-  /// The duty of who writes: everybody is to get it.
-  static final RelayInstruction.Slice EVERYBODY =
-      new RelayInstruction.Slice(0, RelayInstruction.Slice.PLACE_MAX, 0);
+  /// The origin's instruction: deliver to every member.
+  static final RelayInstruction.Slice WHOLE_CLUSTER =
+      new RelayInstruction.Slice(0, RelayInstruction.Slice.POSITION_MAX, 0);
 
   final long number;
   final Changeset.Full changeset;
   final long bytes;
 
-  /// What we owe it.
-  final RelayInstruction duty;
+  /// How this node must relay the changeset.
+  final RelayInstruction instruction;
 
   final int sendsMax;
 
-  /// Peers that got it from us, or need not get it.
-  final TreeSet<ActorId> told = new TreeSet<>();
+  /// Peers that this node has sent the changeset to or that do not need it.
+  final TreeSet<ActorId> covered = new TreeSet<>();
 
   int sends;
   Moment due;
 
   BroadcastState(
-      long number, Changeset.Full changeset, RelayInstruction duty, int sendsMax, Moment due) {
+      long number,
+      Changeset.Full changeset,
+      RelayInstruction instruction,
+      int sendsMax,
+      Moment due) {
     this.number = number;
     this.changeset = changeset;
     this.bytes = changeset.estimatedBytes();
-    this.duty = duty;
+    this.instruction = instruction;
     this.sendsMax = sendsMax;
     this.due = due;
   }

@@ -1,23 +1,23 @@
 package dev.verdigris.broadcast;
 
-/// What was pushed since the start.
+/// Broadcast statistics since the node started.
 ///
-/// @param originated changesets of our own
-/// @param relayed changesets of others that were passed on
-/// @param duplicates changesets pushed to us that were held or waited already
-/// @param rumorsSent changesets times the peers they were sent to
+/// @param originated local changesets broadcast
+/// @param relayed remote changesets relayed
+/// @param duplicates pushed changesets that were already stored or queued
+/// @param rumorsSent copies of changesets sent, counted once per recipient
 /// @param bytesSent their estimated size
-/// @param messagesSent messages they went in, those that hold nothing but names included
-/// @param dropped changesets dropped for want of room, each perhaps after some sending
-/// @param pending changesets that wait to be sent (again) now
+/// @param messagesSent messages sent, including those that carry only rumor IDs
+/// @param dropped changesets dropped because a queue was full, possibly after some copies were sent
+/// @param pending changesets currently waiting to be sent or resent
 /// @param pendingBytes their estimated size
-/// @param asked rumors asked for because they did not come
-/// @param answered rumors sent because a peer asked
-/// @param refused rumors asked for that were not kept, or were asked for too often
-/// @param missing rumors heard of and waited for now
-/// @param missingRefused rumors heard of and left to sync, because too many were waited for
-/// @param kept changesets kept now for peers that ask
-/// @param keptBytes their estimated size
+/// @param requested requests sent for rumors that did not arrive
+/// @param served rumors sent in response to a request
+/// @param rejected requests for rumors that were not cached or were requested too often
+/// @param missing rumors currently advertised but not yet received
+/// @param missingRejected advertised rumors left to sync because too many were missing
+/// @param cached changesets currently cached for peers that request them
+/// @param cachedBytes their estimated size
 public record BroadcastStats(
     long originated,
     long relayed,

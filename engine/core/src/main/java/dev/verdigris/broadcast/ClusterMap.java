@@ -11,103 +11,103 @@ import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All peers on one line, neighbours side by side. Immutable.
+/// An immutable list of all peers sorted by position, so that each latency zone is contiguous.
 ///
-/// A member's *place* is its neighbourhood in the high bits and a hash of its actor in the low 32,
-/// so it is the same for everyone who knows the member, and a range of places is a share of the
-/// cluster that two nodes understand alike even if they know different members.
+/// A member's *position* has its zone in the high bits and a hash of its actor ID in the low 32.
+/// Every node computes the same position for a member, so a range of positions denotes the same
+/// share of the cluster even to nodes with different member lists.
 public final class ClusterMap {
   private static final int HASH_BITS = 32;
   private static final long HASH_MASK = (1L << HASH_BITS) - 1;
 
   static final ClusterMap EMPTY = new ClusterMap(List.of());
 
-  private record Placed(long place, Peer peer) implements Comparable<Placed> {
+  private record PositionedPeer(long position, Peer peer) implements Comparable<PositionedPeer> {
     @Override
-    public int compareTo(Placed other) {
-      int byPlace = Long.compare(place, other.place);
-      return byPlace != 0 ? byPlace : peer.actor().compareTo(other.peer.actor());
+    public int compareTo(PositionedPeer other) {
+      int byPosition = Long.compare(position, other.position);
+      return byPosition != 0 ? byPosition : peer.actor().compareTo(other.peer.actor());
     }
   }
 
-  /// One neighbourhood.
+  /// One latency zone.
   ///
-  /// @param from index of its first peer
-  /// @param to one after the index of its last
-  /// @param rttMin the least round trip to any of it; null if none was measured
-  record Neighbourhood(int number, int from, int to, @Nullable Duration rttMin) {
+  /// @param from the index of its first peer
+  /// @param to the index after its last peer
+  /// @param rttMin the minimum round-trip time to any of its peers; null if none was measured
+  record Zone(int number, int from, int to, @Nullable Duration rttMin) {
     int size() {
       return to - from;
     }
 
     long first() {
-      return firstPlace(number);
+      return firstPosition(number);
     }
 
     long last() {
-      return lastPlace(number);
+      return lastPosition(number);
     }
   }
 
-  private final long[] places;
+  private final long[] positions;
   private final Peer[] peers;
-  private final List<Neighbourhood> neighbourhoods;
+  private final List<Zone> zones;
 
-  /// Looked up only, never walked.
+  /// Never iterated, so its order cannot affect determinism.
   private final HashMap<ActorId, Peer> byActor;
 
   public ClusterMap(List<Peer> members) {
-    var sorted = new Placed[members.size()];
+    var sorted = new PositionedPeer[members.size()];
     for (int i = 0; i < sorted.length; i++) {
-      sorted[i] = new Placed(placeOf(members.get(i)), members.get(i));
+      sorted[i] = new PositionedPeer(positionOf(members.get(i)), members.get(i));
     }
     Arrays.sort(sorted);
-    places = new long[sorted.length];
+    positions = new long[sorted.length];
     peers = new Peer[sorted.length];
     byActor = HashMap.newHashMap(sorted.length);
     for (int i = 0; i < sorted.length; i++) {
-      places[i] = sorted[i].place();
+      positions[i] = sorted[i].position();
       peers[i] = sorted[i].peer();
       byActor.put(peers[i].actor(), peers[i]);
     }
-    neighbourhoods = neighbourhoods();
+    zones = groupByZone();
   }
 
-  private List<Neighbourhood> neighbourhoods() {
-    var found = new ArrayList<Neighbourhood>();
+  private List<Zone> groupByZone() {
+    var found = new ArrayList<Zone>();
     for (int from = 0; from < peers.length; ) {
-      int number = peers[from].neighbourhood();
+      int number = peers[from].zone();
       int to = from;
-      Duration least = null;
-      while (to < peers.length && peers[to].neighbourhood() == number) {
+      Duration rttMin = null;
+      while (to < peers.length && peers[to].zone() == number) {
         Duration rtt = peers[to].rttMin();
-        least = least == null || rtt != null && rtt.compareTo(least) < 0 ? rtt : least;
+        rttMin = rttMin == null || rtt != null && rtt.compareTo(rttMin) < 0 ? rtt : rttMin;
         to++;
       }
-      found.add(new Neighbourhood(number, from, to, least));
+      found.add(new Zone(number, from, to, rttMin));
       from = to;
     }
     return List.copyOf(found);
   }
 
-  static long placeOf(Peer peer) {
-    return placeOf(peer.actor(), peer.neighbourhood());
+  static long positionOf(Peer peer) {
+    return positionOf(peer.actor(), peer.zone());
   }
 
-  static long placeOf(ActorId actor, int neighbourhood) {
-    return firstPlace(neighbourhood) | mix(actor.high() ^ mix(actor.low())) & HASH_MASK;
+  static long positionOf(ActorId actor, int zone) {
+    return firstPosition(zone) | mix(actor.high() ^ mix(actor.low())) & HASH_MASK;
   }
 
-  static long firstPlace(int neighbourhood) {
-    return (long) neighbourhood << HASH_BITS;
+  static long firstPosition(int zone) {
+    return (long) zone << HASH_BITS;
   }
 
-  static long lastPlace(int neighbourhood) {
-    return firstPlace(neighbourhood) | HASH_MASK;
+  static long lastPosition(int zone) {
+    return firstPosition(zone) | HASH_MASK;
   }
 
-  static int neighbourhoodOf(long place) {
-    return (int) (place >>> HASH_BITS);
+  static int zoneOf(long position) {
+    return (int) (position >>> HASH_BITS);
   }
 
   int size() {
@@ -118,38 +118,36 @@ public final class ClusterMap {
     return peers[index];
   }
 
-  /// In the order of their places.
+  /// Returns the peers ordered by position.
   List<Peer> peers() {
     return Collections.unmodifiableList(Arrays.asList(peers));
   }
 
-  long place(int index) {
-    return places[index];
+  long position(int index) {
+    return positions[index];
   }
 
   @Nullable Peer find(ActorId actor) {
     return byActor.get(actor);
   }
 
-  /// By number.
-  List<Neighbourhood> all() {
-    return neighbourhoods;
+  /// Returns the zones ordered by number.
+  List<Zone> zones() {
+    return zones;
   }
 
-  @Nullable Neighbourhood find(int neighbourhood) {
-    int at = indexOf(neighbourhood);
-    return at < neighbourhoods.size() && neighbourhoods.get(at).number() == neighbourhood
-        ? neighbourhoods.get(at)
-        : null;
+  @Nullable Zone find(int zone) {
+    int at = indexOf(zone);
+    return at < zones.size() && zones.get(at).number() == zone ? zones.get(at) : null;
   }
 
-  /// Where a neighbourhood stands in [#all], or would stand.
-  int indexOf(int neighbourhood) {
+  /// Returns the index of a zone in [#zones], or its insertion point.
+  int indexOf(int zone) {
     int low = 0;
-    int high = neighbourhoods.size();
+    int high = zones.size();
     while (low < high) {
       int middle = low + high >>> 1;
-      if (neighbourhoods.get(middle).number() < neighbourhood) {
+      if (zones.get(middle).number() < zone) {
         low = middle + 1;
       } else {
         high = middle;
@@ -158,24 +156,26 @@ public final class ClusterMap {
     return low;
   }
 
-  /// Index of the first peer at or after `place`.
-  int indexFrom(long place) {
-    int found = Arrays.binarySearch(places, place);
+  /// Returns the index of the first peer at or after `position`.
+  int indexFrom(long position) {
+    int found = Arrays.binarySearch(positions, position);
     if (found < 0) {
       return -found - 1;
     }
-    while (found > 0 && places[found - 1] == place) {
+    while (found > 0 && positions[found - 1] == position) {
       found--;
     }
     return found;
   }
 
-  /// Index after the last peer at or before `place`.
-  int indexAfter(long place) {
-    return place == RelayInstruction.Slice.PLACE_MAX ? places.length : indexFrom(place + 1);
+  /// Returns the index after the last peer at or before `position`.
+  int indexAfter(long position) {
+    return position == RelayInstruction.Slice.POSITION_MAX
+        ? positions.length
+        : indexFrom(position + 1);
   }
 
-  /// The finaliser of SplitMix64.
+  /// The SplitMix64 finalizer.
   static long mix(long value) {
     long z = value + 0x9e3779b97f4a7c15L;
     z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;

@@ -10,10 +10,10 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/// To whom a changeset goes next.
+/// Chooses the targets of a changeset in gossip mode.
 ///
-/// A third of the targets are the nearest peers, so that news crosses a region before it crosses an
-/// ocean; the rest are random, without which near peers would only ever tell each other.
+/// A third of the targets are the nearest peers, so that a changeset spreads within its region
+/// first. The rest are random; otherwise nearby peers would send only to each other.
 final class Fanout {
   private static final Comparator<Peer> NEAREST_FIRST =
       Comparator.comparing(Peer::rttMin, Comparator.nullsLast(Comparator.<Duration>naturalOrder()));
@@ -26,7 +26,7 @@ final class Fanout {
     this.random = random;
   }
 
-  /// How many peers each sending goes to.
+  /// Returns the number of targets per send.
   int size(int peerCount) {
     return peerCount <= config.directPeersMax()
         ? peerCount
@@ -35,15 +35,15 @@ final class Fanout {
             (int) Math.ceil(Math.log(peerCount)) + config.fanoutExtra());
   }
 
-  /// @param peers the nearest first
-  /// @param reachesAll whether nobody that may get it is left out
+  /// @param peers the targets, nearest first
+  /// @param reachesAll whether every eligible peer is a target
   record Targets(List<Peer> peers, boolean reachesAll) {}
 
-  /// Picks from the peers that `mayGet` lets through.
-  Targets pick(List<Peer> peers, Predicate<Peer> mayGet) {
+  /// Picks targets among the eligible peers.
+  Targets pick(List<Peer> peers, Predicate<Peer> isEligible) {
     var candidates = new ArrayList<Peer>(peers.size());
     for (Peer peer : peers) {
-      if (mayGet.test(peer)) {
+      if (isEligible.test(peer)) {
         candidates.add(peer);
       }
     }
@@ -52,7 +52,7 @@ final class Fanout {
       candidates.sort(NEAREST_FIRST);
       return new Targets(candidates, true);
     }
-    // Shuffled before the stable sort, so that among equally near ones chance decides.
+    // Shuffling before the stable sort breaks ties between equally near peers randomly.
     Collections.shuffle(candidates, Random.from(random));
     int near = size / 3;
     var byDistance = new ArrayList<>(candidates);

@@ -2,19 +2,19 @@ package dev.verdigris.broadcast;
 
 import java.time.Duration;
 
-/// What random pushing trades.
+/// Tuning parameters for gossip mode, which pushes to random peers.
 ///
-/// @param directPeersMax up to so many peers a node tells everyone itself and nobody relays: no
-///     duplicate at all, at the price of that many copies sent by the writer. Sane: 2 to 20
-/// @param fanoutExtra in larger clusters a changeset goes to ln(peers) and so many peers more at
-///     each hop. A flood with ln(n) + c misses nobody with probability e^(-e^(-c)); what it misses
-///     sync repairs, and each peer more is one duplicate more per node. Sane: 1 to 4
-/// @param hopsMax how often a changeset may be passed on. Must exceed the logarithm of the
-///     cluster's size to the base of the fanout; higher costs nothing, since nodes pass on what
-///     they see first
-/// @param originSendsMax how often the writer's node sends, each time to peers it has not sent to
-/// @param relaySendsMax the same for a relaying node
-/// @param resendAfter from the first to the second sending; twice as long to the next, and so on
+/// @param directPeersMax up to this many peers, the writer pushes to all of them and none relays.
+///     There are no duplicates, but the writer sends every copy. Recommended: 2 to 20
+/// @param fanoutExtra in larger clusters, each hop sends to ln(peers) plus this many peers. A fanout
+///     of ln(n) + c reaches every node with probability e^(-e^(-c)), and sync repairs the rest. Each
+///     extra peer costs one more duplicate per node. Recommended: 1 to 4
+/// @param hopsMax how many times a changeset may be relayed. It must exceed the logarithm of the
+///     cluster size to the base of the fanout. A higher value costs nothing, because nodes relay
+///     only what they see for the first time
+/// @param originSendsMax how many times the origin sends a changeset, each time to different peers
+/// @param relaySendsMax the same limit for a relaying node
+/// @param resendAfter the delay before the second send; it doubles for each further send
 public record GossipConfig(
     int directPeersMax,
     int fanoutExtra,
@@ -25,7 +25,7 @@ public record GossipConfig(
   public static final GossipConfig DEFAULT =
       new GossipConfig(8, 2, 10, 2, 1, Duration.ofMillis(500));
 
-  /// The pause doubles with each sending.
+  /// Limits the exponent of the resend delay, which doubles with each send.
   private static final int SENDS_MAX = 16;
 
   public GossipConfig {
@@ -37,7 +37,7 @@ public record GossipConfig(
         || originSendsMax > SENDS_MAX
         || relaySendsMax > SENDS_MAX
         || !resendAfter.isPositive()) {
-      throw new IllegalArgumentException("a knob of gossip is out of range: " + this);
+      throw new IllegalArgumentException("a gossip setting is out of range: " + this);
     }
   }
 }

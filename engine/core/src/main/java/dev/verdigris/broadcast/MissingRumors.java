@@ -12,102 +12,102 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Rumors that peers hold and we have not seen. Each is waited for a while, since it is probably on
-/// its way; then its holders are asked, the nearest first and in turn, until it comes or was asked
-/// for often enough.
+/// Rumors that peers have advertised but this node has not received. Each gets a grace period,
+/// because it is probably in transit. It is then requested from its advertisers in turn, nearest
+/// first, until it arrives or the request limit is reached.
 final class MissingRumors {
-  /// How many of a rumor's holders are remembered.
-  private static final int HOLDERS_MAX = 4;
+  /// The most advertisers recorded per rumor.
+  private static final int ADVERTISERS_MAX = 4;
 
   private static final class Item {
     final RumorId id;
-    final ActorId firstTeller;
-    final List<Peer> holders = new ArrayList<>();
-    int asked;
+    final ActorId firstAdvertiser;
+    final List<Peer> advertisers = new ArrayList<>();
+    int requests;
     Moment due;
 
-    Item(RumorId id, ActorId firstTeller, Moment due) {
+    Item(RumorId id, ActorId firstAdvertiser, Moment due) {
       this.id = id;
-      this.firstTeller = firstTeller;
+      this.firstAdvertiser = firstAdvertiser;
       this.due = due;
     }
 
-    /// The nearest of those asked least often.
-    Peer nextHolder(RttTimeouts distances) {
-      if (asked % holders.size() == 0) {
-        holders.sort(Comparator.comparing(distances::roundTrip));
+    /// Returns the nearest of the advertisers that have been asked least often.
+    Peer nextAdvertiser(RttTimeouts timeouts) {
+      if (requests % advertisers.size() == 0) {
+        advertisers.sort(Comparator.comparing(timeouts::roundTrip));
       }
-      return holders.get(asked++ % holders.size());
+      return advertisers.get(requests++ % advertisers.size());
     }
   }
 
-  private final int asksMax;
+  private final int requestsMax;
   private final BroadcastLimits limits;
-  private final RttTimeouts distances;
+  private final RttTimeouts timeouts;
   private final TreeMap<RumorId, Item> items = new TreeMap<>();
   private final TreeSet<Item> byDue =
       new TreeSet<>(Comparator.comparing((Item item) -> item.due).thenComparing(item -> item.id));
 
-  /// How many items each peer was the first to name; no zero is noted.
+  /// The number of items that each peer advertised first. Zero counts are removed.
   private final TreeMap<ActorId, Integer> perPeer = new TreeMap<>();
 
-  private long refused;
+  private long rejected;
 
-  MissingRumors(int asksMax, BroadcastLimits limits, RttTimeouts distances) {
-    this.asksMax = asksMax;
+  MissingRumors(int requestsMax, BroadcastLimits limits, RttTimeouts timeouts) {
+    this.requestsMax = requestsMax;
     this.limits = limits;
-    this.distances = distances;
+    this.timeouts = timeouts;
   }
 
-  /// `holder` says that it has a rumor that we have not seen.
-  void heard(RumorId id, Peer holder, Moment now) {
+  /// Records that `advertiser` has a rumor that this node has not seen.
+  void onAdvertised(RumorId id, Peer advertiser, Moment now) {
     Item item = items.get(id);
     if (item == null) {
       if (items.size() >= limits.missingMax()
-          || perPeer.getOrDefault(holder.actor(), 0) >= limits.missingPerPeerMax()) {
-        refused++;
+          || perPeer.getOrDefault(advertiser.actor(), 0) >= limits.missingPerPeerMax()) {
+        rejected++;
         return;
       }
-      item = new Item(id, holder.actor(), now.plus(distances.patience(holder)));
+      item = new Item(id, advertiser.actor(), now.plus(timeouts.requestDelay(advertiser)));
       items.put(id, item);
       byDue.add(item);
-      perPeer.merge(holder.actor(), 1, Integer::sum);
+      perPeer.merge(advertiser.actor(), 1, Integer::sum);
     }
-    if (item.holders.size() < HOLDERS_MAX
-        && item.holders.stream().noneMatch(known -> known.actor().equals(holder.actor()))) {
-      item.holders.add(holder);
+    if (item.advertisers.size() < ADVERTISERS_MAX
+        && item.advertisers.stream().noneMatch(known -> known.actor().equals(advertiser.actor()))) {
+      item.advertisers.add(advertiser);
     }
   }
 
-  /// It has come.
+  /// Records that the rumor has arrived.
   ///
-  /// @return whether it had to be asked for
-  boolean seen(RumorId id) {
+  /// @return whether it had to be requested
+  boolean onReceived(RumorId id) {
     Item item = items.get(id);
     if (item != null) {
       remove(item);
     }
-    return item != null && item.asked > 0;
+    return item != null && item.requests > 0;
   }
 
   private void remove(Item item) {
     items.remove(item.id);
     byDue.remove(item);
-    perPeer.computeIfPresent(item.firstTeller, (_, count) -> count == 1 ? null : count - 1);
+    perPeer.computeIfPresent(item.firstAdvertiser, (_, count) -> count == 1 ? null : count - 1);
   }
 
-  /// Asks for everything that is due.
-  void ask(Moment now, BiConsumer<Peer, RumorId> out) {
+  /// Requests every rumor that is due.
+  void requestDue(Moment now, BiConsumer<Peer, RumorId> out) {
     while (!byDue.isEmpty() && !byDue.first().due.isAfter(now)) {
       Item item = byDue.first();
-      if (item.asked == asksMax) {
+      if (item.requests == requestsMax) {
         remove(item);
         continue;
       }
-      Peer holder = item.nextHolder(distances);
-      out.accept(holder, item.id);
+      Peer advertiser = item.nextAdvertiser(timeouts);
+      out.accept(advertiser, item.id);
       byDue.remove(item);
-      item.due = now.plus(distances.roundTrip(holder)).plus(distances.patience(holder));
+      item.due = now.plus(timeouts.roundTrip(advertiser)).plus(timeouts.requestDelay(advertiser));
       byDue.add(item);
     }
   }
@@ -120,7 +120,7 @@ final class MissingRumors {
     return items.size();
   }
 
-  long refused() {
-    return refused;
+  long rejected() {
+    return rejected;
   }
 }

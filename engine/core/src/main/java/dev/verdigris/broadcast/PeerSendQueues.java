@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What waits to go to each peer, and when it goes: everything for one peer together.
+/// Per-peer send queues that batch all broadcast traffic for a peer.
 ///
-/// A changeset goes at once unless one went to the same peer a fraction of a round trip ago; then
-/// it waits for the rest of that, along with whatever comes meanwhile. So an idle link adds no
-/// delay, and a busy one carries few messages. Names wait a little to gather, and go along with
-/// whatever else goes.
+/// A changeset is sent immediately unless another went to the same peer within a fraction of the
+/// round-trip time. In that case it waits for the rest of that interval and is batched with later
+/// ones. An idle link thus adds no latency, and a busy link carries few messages. Rumor IDs wait
+/// briefly to be batched and are piggybacked on any other message.
 final class PeerSendQueues {
-  /// Links that are remembered although nothing waits on them: for when they last pushed and what
-  /// they may send. The one unused for longest is forgotten first.
+  /// The most idle links retained for their last push time and rate limit. The least recently used
+  /// is evicted first.
   static final int IDLE_MAX = 1_024;
 
   private static final Comparator<Link> NEAREST_FIRST =
@@ -33,36 +33,36 @@ final class PeerSendQueues {
   private final ActorId self;
   private ClusterId cluster;
   private final BroadcastLimits limits;
-  private final RttTimeouts distances;
+  private final RttTimeouts timeouts;
   private final LinkedHashMap<ActorId, Link> idle = new LinkedHashMap<>();
   private final LinkedHashMap<ActorId, Link> waiting = new LinkedHashMap<>();
 
-  /// Nothing that waits is due before; null if nothing waits.
+  /// No queued item is due before this time; null if nothing is queued.
   private @Nullable Moment earliest;
 
   private long rumorsSent;
   private long bytesSent;
   private long messagesSent;
-  private int droppedNow;
+  private int unreportedDrops;
 
-  PeerSendQueues(ActorId self, ClusterId cluster, BroadcastLimits limits, RttTimeouts distances) {
+  PeerSendQueues(ActorId self, ClusterId cluster, BroadcastLimits limits, RttTimeouts timeouts) {
     this.self = self;
     this.cluster = cluster;
     this.limits = limits;
-    this.distances = distances;
+    this.timeouts = timeouts;
   }
 
   private static final class Link {
     Peer peer;
     final ArrayDeque<Message.Rumor> rumors = new ArrayDeque<>();
     long bytes;
-    final ArrayList<RumorId> held = new ArrayList<>();
-    final ArrayList<RumorId> wanted = new ArrayList<>();
+    final ArrayList<RumorId> advertised = new ArrayList<>();
+    final ArrayList<RumorId> requested = new ArrayList<>();
     @Nullable Moment lastPush;
     final TokenBucket budget;
 
-    /// When the names and changesets that wait go; null if none waits.
-    @Nullable Moment namesDue;
+    /// When the queued IDs and the queued changesets are due; null if there are none.
+    @Nullable Moment idsDue;
 
     @Nullable Moment pushDue;
 
@@ -72,11 +72,11 @@ final class PeerSendQueues {
     }
 
     @Nullable Moment due() {
-      return earlier(namesDue, pushDue);
+      return earlier(idsDue, pushDue);
     }
 
     boolean isEmpty() {
-      return rumors.isEmpty() && held.isEmpty() && wanted.isEmpty();
+      return rumors.isEmpty() && advertised.isEmpty() && requested.isEmpty();
     }
   }
 
@@ -91,39 +91,41 @@ final class PeerSendQueues {
     cluster = other;
   }
 
-  /// @param own whether the changeset is one of ours
-  void push(Peer to, Message.Rumor rumor, long rumorBytes, boolean own, Moment now) {
+  /// @param isLocal whether this node wrote the changeset
+  void push(Peer to, Message.Rumor rumor, long rumorBytes, boolean isLocal, Moment now) {
     Link link = link(to, now);
     link.rumors.add(rumor);
     link.bytes += rumorBytes;
     while (link.bytes > limits.peerWaitingBytesMax() && link.rumors.size() > 1) {
       link.bytes -= link.rumors.remove().changeset().estimatedBytes();
-      droppedNow++;
+      unreportedDrops++;
     }
-    Moment turn =
-        link.lastPush == null ? now : link.lastPush.plus(distances.betweenPushes(to, own));
-    link.pushDue = earlier(link.pushDue, turn);
+    Moment nextPushAt =
+        link.lastPush == null ? now : link.lastPush.plus(timeouts.pushInterval(to, isLocal));
+    link.pushDue = earlier(link.pushDue, nextPushAt);
     earliest = earlier(earliest, link.pushDue);
   }
 
-  /// Tells a peer that we hold a rumor.
+  /// Advertises a rumor to a peer.
   ///
-  /// @param atEase see [RttTimeouts#gathering]
-  void tell(Peer to, RumorId id, boolean atEase, Moment now) {
+  /// @param lowPriority see [RttTimeouts#advertiseDelay]
+  void advertise(Peer to, RumorId id, boolean lowPriority, Moment now) {
     Link link = link(to, now);
-    link.held.add(id);
+    link.advertised.add(id);
     Moment due =
-        link.held.size() >= limits.namesMax() ? now : now.plus(distances.gathering(to, atEase));
-    link.namesDue = earlier(link.namesDue, due);
-    earliest = earlier(earliest, link.namesDue);
+        link.advertised.size() >= limits.namesMax()
+            ? now
+            : now.plus(timeouts.advertiseDelay(to, lowPriority));
+    link.idsDue = earlier(link.idsDue, due);
+    earliest = earlier(earliest, link.idsDue);
   }
 
-  /// Asks a peer for a rumor.
-  void ask(Peer holder, RumorId id, Moment now) {
-    Link link = link(holder, now);
-    if (link.wanted.size() < limits.namesMax()) {
-      link.wanted.add(id);
-      link.namesDue = now;
+  /// Requests a rumor from a peer.
+  void request(Peer advertiser, RumorId id, Moment now) {
+    Link link = link(advertiser, now);
+    if (link.requested.size() < limits.namesMax()) {
+      link.requested.add(id);
+      link.idsDue = now;
       earliest = earlier(earliest, now);
     }
   }
@@ -160,7 +162,7 @@ final class PeerSendQueues {
       send(link, now, out);
       if (link.isEmpty()) {
         waiting.remove(link.peer.actor());
-        rest(link);
+        markIdle(link);
       }
     }
     earliest = null;
@@ -169,7 +171,7 @@ final class PeerSendQueues {
     }
   }
 
-  private void rest(Link link) {
+  private void markIdle(Link link) {
     idle.put(link.peer.actor(), link);
     if (idle.size() > IDLE_MAX) {
       idle.pollFirstEntry();
@@ -177,31 +179,32 @@ final class PeerSendQueues {
   }
 
   private void send(Link link, Moment now, Consumer<? super Effect> out) {
-    boolean pushes = link.pushDue != null && !link.pushDue.isAfter(now) && link.budget.isOpen(now);
+    boolean pushes =
+        link.pushDue != null && !link.pushDue.isAfter(now) && link.budget.hasTokens(now);
     if (pushes) {
-      while (!link.rumors.isEmpty() && link.budget.isOpen(now)) {
-        sendOne(link, take(link), out);
+      while (!link.rumors.isEmpty() && link.budget.hasTokens(now)) {
+        sendOne(link, takeBatch(link), out);
       }
       link.lastPush = now;
     }
-    if (!link.held.isEmpty() || !link.wanted.isEmpty()) {
-      boolean namesGo = link.namesDue != null && !link.namesDue.isAfter(now);
-      if (namesGo) {
+    if (!link.advertised.isEmpty() || !link.requested.isEmpty()) {
+      boolean idsAreDue = link.idsDue != null && !link.idsDue.isAfter(now);
+      if (idsAreDue) {
         sendOne(link, List.of(), out);
       }
     }
     link.pushDue = link.rumors.isEmpty() ? null : nextPush(link, now);
   }
 
-  /// A peer whose budget is spent waits until it is not.
+  /// Returns the time of the next push, which is delayed while the peer's rate limit is exhausted.
   private Moment nextPush(Link link, Moment now) {
-    if (!link.budget.isOpen(now)) {
-      return now.plus(link.budget.untilOpen());
+    if (!link.budget.hasTokens(now)) {
+      return now.plus(link.budget.timeUntilTokens());
     }
     return link.pushDue == null ? now : link.pushDue;
   }
 
-  private List<Message.Rumor> take(Link link) {
+  private List<Message.Rumor> takeBatch(Link link) {
     var taken = new ArrayList<Message.Rumor>();
     long bytes = 0;
     while (!link.rumors.isEmpty()) {
@@ -219,26 +222,27 @@ final class PeerSendQueues {
     return taken;
   }
 
-  /// Names that wait go along.
+  /// Sends one message, piggybacking any queued rumor IDs.
   private void sendOne(Link link, List<Message.Rumor> rumors, Consumer<? super Effect> out) {
     messagesSent++;
     out.accept(
         new Effect.Send(
-            link.peer.address(), new Message.Push(self, cluster, rumors, link.held, link.wanted)));
-    link.held.clear();
-    link.wanted.clear();
-    link.namesDue = null;
+            link.peer.address(),
+            new Message.Push(self, cluster, rumors, link.advertised, link.requested)));
+    link.advertised.clear();
+    link.requested.clear();
+    link.idsDue = null;
   }
 
-  /// When something is due; null if nothing waits.
+  /// Returns when the next item is due, or null if nothing is queued.
   @Nullable Moment nextDue() {
     return earliest;
   }
 
-  /// How many changesets were dropped for want of room since this was asked last.
+  /// Returns the number of changesets dropped from full queues since the last call.
   int takeDropped() {
-    int count = droppedNow;
-    droppedNow = 0;
+    int count = unreportedDrops;
+    unreportedDrops = 0;
     return count;
   }
 

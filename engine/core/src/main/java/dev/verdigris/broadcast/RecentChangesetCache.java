@@ -11,90 +11,94 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The changesets of the last seconds, for peers that ask for them.
+/// Caches the changesets of the last few seconds for peers that request them.
 final class RecentChangesetCache {
-  /// How often one peer is sent one changeset because it asks: an answer may be lost.
-  static final int ANSWERS_PER_PEER_MAX = 2;
+  /// How many times one peer may request one changeset. It is more than once because a response can
+  /// be lost.
+  static final int RESPONSES_PER_PEER_MAX = 2;
 
-  /// How many are kept at most in a cluster of a few neighbours, while hardly any is asked for.
-  /// Each of them gets its copy from the writer. What is kept is most of what the collector has
-  /// to copy, and the heap grows with that.
-  static final int AMONG_FEW_MAX = 256;
+  /// The base capacity in a small single-zone cluster, where every member gets its copy from the
+  /// writer and requests are rare. It is low because cached changesets are most of what the garbage
+  /// collector copies, which makes the heap grow.
+  static final int SMALL_CLUSTER_CAPACITY = 256;
 
-  /// There, each question makes room for so many more, and each that is kept takes one back: room
-  /// grows for a neighbour that the writer does not reach, and not for one that is a moment late.
-  static final int ROOM_PER_QUESTION = 4;
+  /// In a small cluster, each request raises the capacity by this amount and each insertion lowers
+  /// it by one. The capacity thus grows for a peer that the writer cannot reach, but not for one
+  /// that is briefly late.
+  static final int CAPACITY_PER_REQUEST = 4;
 
-  /// Bytes for each that there is room for.
-  private static final long ROOM_BYTES = 2 << 10;
+  /// The bytes allowed per entry of capacity.
+  private static final long BYTES_PER_ENTRY = 2 << 10;
 
   private static final class Item {
     final Changeset.Full changeset;
-    final Moment since;
+    final Moment cachedAt;
 
-    /// Who asked, as often as it was answered. Of most nobody asks, so they share one list.
-    List<ActorId> answered = List.of();
+    /// One element per response sent. Most items are never requested and share the empty list.
+    List<ActorId> servedTo = List.of();
 
-    Item(Changeset.Full changeset, Moment since) {
+    Item(Changeset.Full changeset, Moment cachedAt) {
       this.changeset = changeset;
-      this.since = since;
+      this.cachedAt = cachedAt;
     }
   }
 
   private final BroadcastLimits limits;
 
-  /// The oldest first.
+  /// In insertion order, oldest first.
   private final LinkedHashMap<RumorId, Item> items = new LinkedHashMap<>();
 
   private long bytes;
-  private boolean isAmongFew;
-  private int room = AMONG_FEW_MAX;
+  private boolean isSmallCluster;
+  private int capacity = SMALL_CLUSTER_CAPACITY;
 
   RecentChangesetCache(BroadcastLimits limits) {
     this.limits = limits;
   }
 
-  void amongFew(boolean isSo) {
-    isAmongFew = isSo;
+  void setSmallCluster(boolean small) {
+    isSmallCluster = small;
   }
 
-  void keep(RumorId id, Changeset.Full changeset, Moment now) {
+  void put(RumorId id, Changeset.Full changeset, Moment now) {
     if (items.putIfAbsent(id, new Item(changeset, now)) == null) {
       bytes += changeset.estimatedBytes();
-      room = Math.max(room - 1, AMONG_FEW_MAX);
+      capacity = Math.max(capacity - 1, SMALL_CLUSTER_CAPACITY);
     }
-    forget(now);
+    evict(now);
   }
 
-  /// Forgets what nobody asks for any more, and what is too much.
-  void forget(Moment now) {
-    while (!items.isEmpty() && isTooMuch(now.since(items.firstEntry().getValue().since))) {
+  /// Evicts entries that have expired or exceed a size limit.
+  void evict(Moment now) {
+    while (!items.isEmpty() && isOverLimit(now.since(items.firstEntry().getValue().cachedAt))) {
       bytes -= items.pollFirstEntry().getValue().changeset.estimatedBytes();
     }
   }
 
-  private boolean isTooMuch(Duration oldest) {
+  private boolean isOverLimit(Duration oldest) {
     return items.size() > limits.keptMax()
         || bytes > limits.keptBytesMax()
         || oldest.compareTo(limits.keptFor()) > 0
-        || isAmongFew && (items.size() > room || bytes > room * ROOM_BYTES);
+        || isSmallCluster && (items.size() > capacity || bytes > capacity * BYTES_PER_ENTRY);
   }
 
-  /// A copy to answer with.
+  /// Returns the changeset to send in response to a request.
   ///
-  /// @return null if it is not kept, or was asked for too often
-  Changeset.@Nullable Full answer(RumorId id, ActorId asker) {
-    room = Math.min(room + ROOM_PER_QUESTION, Math.max(limits.keptMax(), AMONG_FEW_MAX));
+  /// @return null if it is not cached or was requested too often
+  Changeset.@Nullable Full serve(RumorId id, ActorId requester) {
+    capacity =
+        Math.min(
+            capacity + CAPACITY_PER_REQUEST, Math.max(limits.keptMax(), SMALL_CLUSTER_CAPACITY));
     Item item = items.get(id);
     if (item == null
-        || item.answered.size() >= limits.answersMax()
-        || Collections.frequency(item.answered, asker) >= ANSWERS_PER_PEER_MAX) {
+        || item.servedTo.size() >= limits.answersMax()
+        || Collections.frequency(item.servedTo, requester) >= RESPONSES_PER_PEER_MAX) {
       return null;
     }
-    if (item.answered.isEmpty()) {
-      item.answered = new ArrayList<>();
+    if (item.servedTo.isEmpty()) {
+      item.servedTo = new ArrayList<>();
     }
-    item.answered.add(asker);
+    item.servedTo.add(requester);
     return item.changeset;
   }
 

@@ -3,59 +3,63 @@ package dev.verdigris.broadcast;
 import dev.verdigris.protocol.Peer;
 import java.time.Duration;
 
-/// How long to hold back what is for a peer, and how long to wait for one: shares of the round trip
-/// to it, so that what is cheap to repeat is not waited for.
+/// Computes batching delays and request timeouts as fractions of the round-trip time to a peer, so
+/// that this node waits less when a retry is cheap.
 final class RttTimeouts {
-  /// Of a peer never measured.
+  /// The round-trip time assumed for a peer that was never measured.
   static final Duration ROUND_TRIP_UNKNOWN = Duration.ofMillis(100);
 
-  /// Timers that are shorter would only cost wake-ups.
-  private static final Duration PATIENCE_MIN = Duration.ofMillis(1);
+  /// Shorter timers would only cause extra wake-ups.
+  private static final Duration REQUEST_DELAY_MIN = Duration.ofMillis(1);
 
-  /// How long names gather that hardly anybody can be in need of: above the time in which the
-  /// transport repeats what a short link has lost, and so long that their messages are few beside
-  /// those with rumors.
-  private static final Duration GATHERING_AT_EASE = Duration.ofMillis(250);
+  /// The batching delay for advertisements that are unlikely to be needed. It exceeds the
+  /// transport's retransmission time on a short link, and keeps advertisements rare compared with
+  /// pushes.
+  private static final Duration LOW_PRIORITY_ADVERTISE_DELAY = Duration.ofMillis(250);
 
-  private int neighbourhood;
+  private int zone;
 
-  void neighbourhood(int own) {
-    neighbourhood = own;
+  void setZone(int localZone) {
+    zone = localZone;
   }
 
   Duration roundTrip(Peer peer) {
     return peer.rttMin() == null ? ROUND_TRIP_UNKNOWN : peer.rttMin();
   }
 
-  boolean isNeighbour(Peer peer) {
-    return peer.neighbourhood() == neighbourhood;
+  boolean isSameZone(Peer peer) {
+    return peer.zone() == zone;
   }
 
-  /// From one push to the next to the same peer.
+  /// Returns the minimum interval between pushes to a peer.
   ///
-  /// @param own whether the changeset is our own: it has the whole way before it
-  Duration betweenPushes(Peer peer, boolean own) {
-    return share(peer, own ? 16 : 4);
+  /// @param isLocal whether this node wrote the changeset, which then waits less because all of its
+  ///     hops are still ahead
+  Duration pushInterval(Peer peer, boolean isLocal) {
+    return rttFraction(peer, isLocal ? 16 : 4);
   }
 
-  /// From the first name to be told to a peer to when they go.
+  /// Returns how long rumor IDs for a peer are batched, counted from the first one.
   ///
-  /// @param atEase whether the peer is sure to have been sent the rumor by its writer
-  Duration gathering(Peer peer, boolean atEase) {
-    if (atEase) {
-      return GATHERING_AT_EASE;
+  /// @param lowPriority whether the writer is known to have sent the rumor directly to the peer
+  Duration advertiseDelay(Peer peer, boolean lowPriority) {
+    if (lowPriority) {
+      return LOW_PRIORITY_ADVERTISE_DELAY;
     }
-    return isNeighbour(peer) ? Duration.ofNanos(2 * roundTrip(peer).toNanos()) : share(peer, 4);
+    return isSameZone(peer)
+        ? Duration.ofNanos(2 * roundTrip(peer).toNanos())
+        : rttFraction(peer, 4);
   }
 
-  /// From hearing of a rumor, or from when an answer could be here, to asking (again).
-  Duration patience(Peer holder) {
-    Duration share = share(holder, isNeighbour(holder) ? 2 : 4);
-    return share.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : share;
+  /// Returns how long to wait before requesting a rumor, counted from its advertisement or from when
+  /// the previous response was expected.
+  Duration requestDelay(Peer advertiser) {
+    Duration delay = rttFraction(advertiser, isSameZone(advertiser) ? 2 : 4);
+    return delay.compareTo(REQUEST_DELAY_MIN) < 0 ? REQUEST_DELAY_MIN : delay;
   }
 
-  /// In whole nanoseconds: [Duration#dividedBy] counts in decimals, which costs more.
-  private Duration share(Peer peer, int divisor) {
+  /// Divides in nanoseconds, because [Duration#dividedBy] uses slower decimal arithmetic.
+  private Duration rttFraction(Peer peer, int divisor) {
     return Duration.ofNanos(roundTrip(peer).toNanos() / divisor);
   }
 }

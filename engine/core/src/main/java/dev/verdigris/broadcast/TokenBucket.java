@@ -3,10 +3,10 @@ package dev.verdigris.broadcast;
 import dev.verdigris.time.Moment;
 import java.time.Duration;
 
-/// A budget of bytes that refills with time.
+/// A token bucket that limits a byte rate.
 ///
-/// It lets anything through while it is above zero and may go into debt by one item, so that no
-/// item is too large for it and the long-run rate still holds.
+/// It admits any item while its balance is positive, and the balance may go negative by one item. No
+/// item is therefore too large, and the long-term rate still holds.
 final class TokenBucket {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -22,7 +22,7 @@ final class TokenBucket {
     refilledAt = now;
   }
 
-  boolean isOpen(Moment now) {
+  boolean hasTokens(Moment now) {
     refill(now);
     return bytes > 0;
   }
@@ -31,8 +31,8 @@ final class TokenBucket {
     bytes -= taken;
   }
 
-  /// How long until [#isOpen] if nothing more is taken.
-  Duration untilOpen() {
+  /// Returns the time until [#hasTokens] becomes true if nothing more is taken.
+  Duration timeUntilTokens() {
     double seconds = bytes > 0 ? 0 : (double) (1 - bytes) / bytesPerSecond;
     return Duration.ofNanos((long) Math.ceil(seconds * NANOS_PER_SECOND));
   }

@@ -12,135 +12,139 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The tree along which one rumor is pushed, as far as it grows from here: to whom, and which slice
-/// of the cluster each of these has to serve.
+/// Computes this node's branch of the broadcast tree for one rumor: the peers to push to, and the
+/// slice of the cluster that each of them must cover.
 ///
-/// Slices tile the cluster: a node that owes one cuts it into parts that leave out its own place,
-/// and gives each part to one member of it. So everyone is served by exactly one path, and a node
-/// that knows more members than its parent serves those too. A far neighbourhood is entered by
-/// several nodes at once, which share their luck: the first of them to get the rumor passes it to
-/// the others.
+/// Slices partition the cluster. A node that is responsible for a slice splits it into parts that
+/// exclude its own position, and delegates each part to one member in it. Every member is thus
+/// reached by exactly one path, and a node that knows more members than its parent covers those too.
+/// A distant zone is entered through several sibling relays at once; the first to receive the rumor
+/// forwards it to the others.
 final class Tree {
-  /// How many on each side are [#beside] us.
-  private static final int BESIDE = 3;
+  /// How many peers on each side count as [adjacent][#adjacentPeers].
+  private static final int ADJACENT_PER_SIDE = 3;
 
   private final TreeConfig config;
   private final ClusterMap map;
   private final long self;
 
-  /// Chooses among equals: rumors with the same salt take the same way.
+  /// Seeds the choice of relays. Rumors with the same salt follow the same path.
   private final long salt;
 
   private final boolean bulky;
-  private final Set<ActorId> told;
+  private final Set<ActorId> covered;
   private final BiConsumer<Peer, RelayInstruction> out;
   private boolean isRoot;
 
-  /// @param self our own place
-  /// @param bulky whether a copy costs more than the chance that one is lost
-  /// @param told who needs no copy
+  /// @param self this node's position
+  /// @param bulky whether the rumor is so large that redundant copies cost more than the risk of
+  ///     loss
+  /// @param covered the peers that need no copy
   Tree(
       TreeConfig config,
       ClusterMap map,
       long self,
       long salt,
       boolean bulky,
-      Set<ActorId> told,
+      Set<ActorId> covered,
       BiConsumer<Peer, RelayInstruction> out) {
     this.config = config;
     this.map = map;
     this.self = self;
     this.salt = salt;
     this.bulky = bulky;
-    this.told = told;
+    this.covered = covered;
     this.out = out;
   }
 
-  /// Serves everybody.
-  void growFromRoot() {
+  /// Delivers the rumor to the whole cluster.
+  void deliverFromRoot() {
     isRoot = true;
-    serve(0, map.all().size());
+    deliverToZones(0, map.zones().size());
   }
 
-  /// Serves a slice that a peer gave us.
-  void grow(Slice slice) {
-    int first = ClusterMap.neighbourhoodOf(slice.first());
-    int last = ClusterMap.neighbourhoodOf(slice.last());
+  /// Delivers the rumor to a slice that a peer delegated to this node.
+  void deliverToSlice(Slice slice) {
+    int first = ClusterMap.zoneOf(slice.first());
+    int last = ClusterMap.zoneOf(slice.last());
     if (first == last) {
-      tellFellows(slice);
-      serveFromWithin(slice.first(), slice.last());
-    } else if (map.all().size() > config.neighbourhoodsDirectMax()) {
-      serve(map.indexOf(first), map.indexOf(last + 1));
+      pushToSiblings(slice);
+      deliverWithinZone(slice.first(), slice.last());
+    } else if (map.zones().size() > config.zonesDirectMax()) {
+      deliverToZones(map.indexOf(first), map.indexOf(last + 1));
     } else {
-      // In a cluster of few neighbourhoods nobody gives several of them away.
-      int own = ClusterMap.neighbourhoodOf(self);
-      serveFromWithin(ClusterMap.firstPlace(own), ClusterMap.lastPlace(own));
+      // In a cluster with few zones, no node delegates several zones at once.
+      int localZone = ClusterMap.zoneOf(self);
+      deliverWithinZone(ClusterMap.firstPosition(localZone), ClusterMap.lastPosition(localZone));
     }
   }
 
-  private void serve(int from, int to) {
+  private void deliverToZones(int from, int to) {
     int count = to - from;
-    if (count <= config.neighbourhoodsDirectMax()) {
-      for (ClusterMap.Neighbourhood each : map.all().subList(from, to)) {
-        if (each.number() == ClusterMap.neighbourhoodOf(self)) {
-          serveFromWithin(each.first(), each.last());
+    if (count <= config.zonesDirectMax()) {
+      for (ClusterMap.Zone each : map.zones().subList(from, to)) {
+        if (each.number() == ClusterMap.zoneOf(self)) {
+          deliverWithinZone(each.first(), each.last());
         } else {
-          enter(each);
+          enterZone(each);
         }
       }
       return;
     }
-    int parts = config.neighbourhoodsDirectMax();
+    int parts = config.zonesDirectMax();
     for (int part = 0; part < parts; part++) {
       int begin = from + (int) ((long) count * part / parts);
       int end = from + (int) ((long) count * (part + 1) / parts);
-      give(map.all().get(begin).first(), map.all().get(end - 1).last());
+      delegateZones(map.zones().get(begin).first(), map.zones().get(end - 1).last());
     }
   }
 
-  /// A range of several neighbourhoods: without ourselves in it, it is one member's to serve.
-  private void give(long first, long last) {
-    int own = ClusterMap.neighbourhoodOf(self);
+  /// Delegates a range of several zones to one member. If the range contains this node, it covers
+  /// its own zone and delegates the ranges on either side.
+  private void delegateZones(long first, long last) {
+    int localZone = ClusterMap.zoneOf(self);
     if (self < first || self > last) {
       delegate(first, last, 0);
       return;
     }
-    if (first < ClusterMap.firstPlace(own)) {
-      delegate(first, ClusterMap.firstPlace(own) - 1, 0);
+    if (first < ClusterMap.firstPosition(localZone)) {
+      delegate(first, ClusterMap.firstPosition(localZone) - 1, 0);
     }
-    if (last > ClusterMap.lastPlace(own)) {
-      delegate(ClusterMap.lastPlace(own) + 1, last, 0);
+    if (last > ClusterMap.lastPosition(localZone)) {
+      delegate(ClusterMap.lastPosition(localZone) + 1, last, 0);
     }
-    serveFromWithin(ClusterMap.firstPlace(own), ClusterMap.lastPlace(own));
+    deliverWithinZone(ClusterMap.firstPosition(localZone), ClusterMap.lastPosition(localZone));
   }
 
-  private void enter(ClusterMap.Neighbourhood target) {
+  private void enterZone(ClusterMap.Zone target) {
     int entries = bulky ? config.entriesBulky() : config.entries();
-    // Whoever is told to serve strangers may know where they live, and would find none.
-    boolean strangers = target.number() == 0 && !bulky && target.size() <= config.strangersMax();
-    if (strangers || target.size() <= entries) {
-      tellEach(target.first(), target.last());
+    // A relay may already know the zones of members that have none here, and would then find no
+    // members in its slice.
+    boolean pushDirectly =
+        target.number() == 0 && !bulky && target.size() <= config.unzonedDirectMax();
+    if (pushDirectly || target.size() <= entries) {
+      pushToEach(target.first(), target.last());
       return;
     }
     boolean far =
         !bulky
             && target.number() != 0
             && target.rttMin() != null
-            && target.rttMin().compareTo(config.farFrom()) >= 0;
-    cut(
+            && target.rttMin().compareTo(config.farRttMin()) >= 0;
+    split(
         target.first(),
         target.last(),
         entries,
         (first, last) -> delegate(first, last, far ? entries : 0));
   }
 
-  private void tellFellows(Slice slice) {
-    int neighbourhood = ClusterMap.neighbourhoodOf(slice.first());
-    if (slice.fellows() > 0) {
-      cut(
-          ClusterMap.firstPlace(neighbourhood),
-          ClusterMap.lastPlace(neighbourhood),
-          slice.fellows(),
+  private void pushToSiblings(Slice slice) {
+    int zone = ClusterMap.zoneOf(slice.first());
+    if (slice.siblings() > 0) {
+      split(
+          ClusterMap.firstPosition(zone),
+          ClusterMap.lastPosition(zone),
+          slice.siblings(),
           (first, last) -> {
             if (!slice.contains(first)) {
               delegate(first, last, 0);
@@ -149,18 +153,18 @@ final class Tree {
     }
   }
 
-  private void serveFromWithin(long first, long last) {
+  private void deliverWithinZone(long first, long last) {
     int count = map.indexAfter(last) - map.indexFrom(first);
     if (count <= config.fanoutMax()) {
-      tellEach(first, last);
+      pushToEach(first, last);
       return;
     }
-    cut(
+    split(
         first,
         last,
         config.fanout(count),
         (partFirst, partLast) -> {
-          // The writer is left out by everyone; other nodes must leave themselves out.
+          // Every node skips the writer, but a relay must exclude its own position.
           if (isRoot || self < partFirst || self > partLast) {
             delegate(partFirst, partLast, 0);
             return;
@@ -174,50 +178,51 @@ final class Tree {
         });
   }
 
-  private interface Part {
-    void of(long first, long last);
+  private interface RangeConsumer {
+    void accept(long first, long last);
   }
 
-  /// Parts of equal width, so that every node cuts at the same places.
-  private static void cut(long first, long last, int parts, Part part) {
+  /// Splits a range into parts of equal width, so that every node computes the same boundaries.
+  private static void split(long first, long last, int parts, RangeConsumer part) {
     long width = (last - first) / parts + 1;
     for (long begin = first; begin <= last; begin += width) {
-      part.of(begin, Math.min(last, begin + width - 1));
+      part.accept(begin, Math.min(last, begin + width - 1));
     }
   }
 
-  private void tellEach(long first, long last) {
+  private void pushToEach(long first, long last) {
     for (int i = map.indexFrom(first); i < map.indexAfter(last); i++) {
-      if (needsIt(i)) {
+      if (needsCopy(i)) {
         out.accept(map.peer(i), RelayInstruction.NONE);
       }
     }
   }
 
-  /// Gives a range to one of its members.
-  private void delegate(long first, long last, int fellows) {
+  /// Delegates a range to one of the members in it.
+  private void delegate(long first, long last, int siblings) {
     int from = map.indexFrom(first);
     int to = map.indexAfter(last);
     Peer chosen = choose(first, last, from, to);
     if (chosen != null) {
-      boolean alone = to - from == 1 && fellows == 0;
-      out.accept(chosen, alone ? RelayInstruction.NONE : new Slice(first, last, fellows));
+      boolean onlyMember = to - from == 1 && siblings == 0;
+      out.accept(chosen, onlyMember ? RelayInstruction.NONE : new Slice(first, last, siblings));
     }
   }
 
-  /// The first member at or after a place that the salt chooses, as in a hash ring: nodes that
-  /// know different members still mostly choose the same. Rather one that is not suspected.
+  /// Chooses the first member at or after a position derived from the salt, as in consistent
+  /// hashing, so nodes with different member lists usually choose the same one. Prefers members that
+  /// are not suspected.
   private @Nullable Peer choose(long first, long last, int from, int to) {
     int count = to - from;
     if (count == 0) {
       return null;
     }
-    long place = first + Long.remainderUnsigned(ClusterMap.mix(salt ^ first), last - first + 1);
-    int start = map.indexFrom(place) - from;
+    long position = first + Long.remainderUnsigned(ClusterMap.mix(salt ^ first), last - first + 1);
+    int start = map.indexFrom(position) - from;
     Peer suspected = null;
     for (int i = 0; i < count; i++) {
       int index = from + (start + i) % count;
-      if (needsIt(index)) {
+      if (needsCopy(index)) {
         Peer peer = map.peer(index);
         if (!peer.suspected()) {
           return peer;
@@ -228,21 +233,22 @@ final class Tree {
     return suspected;
   }
 
-  private boolean needsIt(int index) {
-    return map.place(index) != self && !told.contains(map.peer(index).actor());
+  private boolean needsCopy(int index) {
+    return map.position(index) != self && !covered.contains(map.peer(index).actor());
   }
 
-  /// Some peers to which the names of what we hold are told: of our own neighbourhood, always the
-  /// same ones, at growing distances on the line, so that every node is told by as many.
-  static List<Peer> listeners(ClusterMap map, long self, int count) {
-    ClusterMap.Neighbourhood own = map.find(ClusterMap.neighbourhoodOf(self));
-    if (own == null) {
+  /// Returns the peers to which this node advertises rumor IDs (Plumtree's lazy peers). They are a
+  /// stable set in the local zone at evenly spaced offsets, so every node receives advertisements
+  /// from the same number of peers.
+  static List<Peer> lazyPeers(ClusterMap map, long self, int count) {
+    ClusterMap.Zone localZone = map.find(ClusterMap.zoneOf(self));
+    if (localZone == null) {
       return List.of();
     }
     var chosen = new ArrayList<Peer>(count);
     for (int i = 0; i < count; i++) {
-      int next = map.indexAfter(self) - own.from() + own.size() * i / count;
-      Peer peer = firstTrusted(map, own, next, self, chosen);
+      int next = map.indexAfter(self) - localZone.from() + localZone.size() * i / count;
+      Peer peer = firstUnsuspected(map, localZone, next, self, chosen);
       if (peer != null) {
         chosen.add(peer);
       }
@@ -250,58 +256,60 @@ final class Tree {
     return chosen;
   }
 
-  /// The neighbours next to us on the line: what the tree has not brought us, it has most likely
-  /// not brought them.
-  static List<Peer> beside(ClusterMap map, long self) {
-    ClusterMap.Neighbourhood own = map.find(ClusterMap.neighbourhoodOf(self));
-    if (own == null || own.number() == 0) { // of strangers nobody knows how far they are
+  /// Returns the peers next to this node's position in its zone. If the tree failed to deliver a
+  /// rumor here, they have probably missed it too.
+  static List<Peer> adjacentPeers(ClusterMap map, long self) {
+    ClusterMap.Zone localZone = map.find(ClusterMap.zoneOf(self));
+    if (localZone == null
+        || localZone.number() == 0) { // Members without a zone may be at any distance.
       return List.of();
     }
-    int from = Math.max(own.from(), map.indexFrom(self) - BESIDE);
-    int to = Math.min(own.from() + own.size(), map.indexAfter(self) + BESIDE);
+    int from = Math.max(localZone.from(), map.indexFrom(self) - ADJACENT_PER_SIDE);
+    int to =
+        Math.min(localZone.from() + localZone.size(), map.indexAfter(self) + ADJACENT_PER_SIDE);
     return IntStream.range(from, to)
-        .filter(index -> map.place(index) != self)
+        .filter(index -> map.position(index) != self)
         .mapToObj(map::peer)
         .toList();
   }
 
-  /// A neighbour at random, or anybody if we have none.
-  static @Nullable Peer anybody(ClusterMap map, long self, RandomGenerator random) {
-    ClusterMap.Neighbourhood own = map.find(ClusterMap.neighbourhoodOf(self));
-    int from = own == null ? 0 : own.from();
-    int count = own == null ? map.size() : own.size();
+  /// Returns a random peer in the local zone, or in the whole cluster if the zone has no peers.
+  static @Nullable Peer randomPeer(ClusterMap map, long self, RandomGenerator random) {
+    ClusterMap.Zone localZone = map.find(ClusterMap.zoneOf(self));
+    int from = localZone == null ? 0 : localZone.from();
+    int count = localZone == null ? map.size() : localZone.size();
     if (count == 0) {
       return null;
     }
     int index = from + random.nextInt(count);
     Peer peer = map.peer(index);
-    return map.place(index) == self || peer.suspected() ? null : peer;
+    return map.position(index) == self || peer.suspected() ? null : peer;
   }
 
-  /// Somebody elsewhere to whom the names of what came from elsewhere are told, so that a
-  /// neighbourhood that nothing has reached hears of it from several others.
-  static @Nullable Peer listenerElsewhere(ClusterMap map, long self, int turns) {
-    int count = map.all().size();
-    int own = ClusterMap.neighbourhoodOf(self);
-    int turn = (int) ((self - ClusterMap.firstPlace(own)) * turns >>> 32);
-    int at = map.indexOf(own);
-    boolean listed = at < count && map.all().get(at).number() == own;
+  /// Returns a peer in another zone to which this node advertises rumors that came from other zones.
+  /// A zone that a rumor did not reach then learns its ID from several others.
+  static @Nullable Peer remoteLazyPeer(ClusterMap map, long self, int zoneCount) {
+    int count = map.zones().size();
+    int localZone = ClusterMap.zoneOf(self);
+    int zoneOffset = (int) ((self - ClusterMap.firstPosition(localZone)) * zoneCount >>> 32);
+    int at = map.indexOf(localZone);
+    boolean listed = at < count && map.zones().get(at).number() == localZone;
     int others = listed ? count - 1 : count;
     if (others == 0) {
       return null;
     }
-    int step = turn % others + (listed ? 1 : 0);
-    ClusterMap.Neighbourhood there = map.all().get((at + step) % count);
-    int start = (int) Long.remainderUnsigned(ClusterMap.mix(self), there.size());
-    return firstTrusted(map, there, start, self, List.of());
+    int step = zoneOffset % others + (listed ? 1 : 0);
+    ClusterMap.Zone remoteZone = map.zones().get((at + step) % count);
+    int start = (int) Long.remainderUnsigned(ClusterMap.mix(self), remoteZone.size());
+    return firstUnsuspected(map, remoteZone, start, self, List.of());
   }
 
-  private static @Nullable Peer firstTrusted(
-      ClusterMap map, ClusterMap.Neighbourhood among, int start, long self, List<Peer> not) {
-    for (int i = 0; i < among.size(); i++) {
-      int index = among.from() + Math.floorMod(start + i, among.size());
+  private static @Nullable Peer firstUnsuspected(
+      ClusterMap map, ClusterMap.Zone zone, int start, long self, List<Peer> excluded) {
+    for (int i = 0; i < zone.size(); i++) {
+      int index = zone.from() + Math.floorMod(start + i, zone.size());
       Peer peer = map.peer(index);
-      if (map.place(index) != self && !peer.suspected() && !not.contains(peer)) {
+      if (map.position(index) != self && !peer.suspected() && !excluded.contains(peer)) {
         return peer;
       }
     }

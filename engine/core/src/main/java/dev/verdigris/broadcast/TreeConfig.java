@@ -3,69 +3,71 @@ package dev.verdigris.broadcast;
 import dev.verdigris.protocol.RelayInstruction;
 import java.time.Duration;
 
-/// What the tree broadcast trades.
+/// Tuning parameters for the tree broadcast.
 ///
-/// @param entries how many nodes of another neighbourhood are told from outside it, each with its
-///     share to serve. More outlive more crashes; each is a long way's copy. Sane: 2 to 5
-/// @param entriesBulky the same for bulky rumors
-/// @param bulkyBytes a rumor of at least so many bytes is bulky: it goes by fewer copies, and each
-///     writer's by its own tree
-/// @param farFrom a neighbourhood at this round trip or more is *far*: those told from outside
-///     tell each other, which costs about one copy per entry and saves the wait for the slowest
-///     path
-/// @param fanoutMax up to so many members a node tells itself instead of giving them to one of
-///     them. Sane: 8 to 32
-/// @param neighbourhoodsDirectMax up to so many neighbourhoods the writer's node enters itself. In
-///     clusters of more it gives several to a node of one of them, which costs a detour
-/// @param strangersMax up to so many members of which it is not known where they live are told one
-///     by one, unless the rumor is bulky. That is soon and sure, and dear: it lasts until a cluster
-///     that began as a whole has found its neighbourhoods
-/// @param listeners to how many neighbours the names of what we hold are told. More repair more at
-///     once; each costs a short message per round trip while there is traffic. Sane: 2 to 4
-/// @param listenersElsewhere how many other neighbourhoods the entries of one tell between them
-/// @param tellAgainAfter the names of this long are told once more, to neighbours at random:
-///     whoever all the others could not reach hears of them in the end. Two more messages each
-///     time, five among 800 nodes
-/// @param asksMax how often one rumor is asked for before it is left to sync
+/// @param entries how many nodes of another zone receive a rumor from outside it, each covering a
+///     share of the zone. More entries tolerate more crashes, but each costs a long-distance copy.
+///     Recommended: 2 to 5
+/// @param entriesBulky the same number for bulky rumors
+/// @param bulkyBytes the size from which a rumor is bulky. Bulky rumors use fewer copies and a
+///     separate tree per writer
+/// @param farRttMin the round-trip time from which a zone is *far*. The entry nodes of a far zone
+///     forward to each other, which costs about one copy per entry and avoids waiting for the
+///     slowest path
+/// @param fanoutMax a node pushes directly to up to this many members instead of delegating.
+///     Recommended: 8 to 32
+/// @param zonesDirectMax the origin enters up to this many zones directly. With more zones, it
+///     delegates several to a node in one of them, which adds a hop
+/// @param unzonedDirectMax a node pushes directly to up to this many members without a known zone,
+///     unless the rumor is bulky. This is fast and reliable but expensive, and lasts until a newly
+///     started cluster has formed its zones
+/// @param lazyPeers how many peers in the local zone receive advertisements. More peers repair more
+///     losses at once, but each costs one short message per round trip while there is traffic.
+///     Recommended: 2 to 4
+/// @param remoteLazyZones how many other zones the entry nodes of one zone advertise to in total
+/// @param readvertiseAfter the interval at which recent rumor IDs are advertised again to random
+///     peers in the local zone, so that nodes missed by every other path eventually learn of them.
+///     Each interval costs two messages, or five in a cluster of 800 nodes
+/// @param requestsMax how many times a rumor is requested before it is left to sync
 public record TreeConfig(
     int entries,
     int entriesBulky,
     long bulkyBytes,
-    Duration farFrom,
+    Duration farRttMin,
     int fanoutMax,
-    int neighbourhoodsDirectMax,
-    int strangersMax,
-    int listeners,
-    int listenersElsewhere,
-    Duration tellAgainAfter,
-    int asksMax) {
+    int zonesDirectMax,
+    int unzonedDirectMax,
+    int lazyPeers,
+    int remoteLazyZones,
+    Duration readvertiseAfter,
+    int requestsMax) {
   public static final TreeConfig DEFAULT =
       new TreeConfig(
           4, 2, 4L << 10, Duration.ofMillis(100), 16, 32, 1_000, 4, 4, Duration.ofMillis(500), 6);
 
-  private static final int FANOUT_LEAST = 2;
+  private static final int FANOUT_MIN = 2;
 
   public TreeConfig {
     if (entries < 1
-        || entries > RelayInstruction.Slice.FELLOWS_MAX
+        || entries > RelayInstruction.Slice.SIBLINGS_MAX
         || entriesBulky < 1
         || entriesBulky > entries
         || bulkyBytes < 1
-        || !farFrom.isPositive()
-        || fanoutMax < FANOUT_LEAST
-        || neighbourhoodsDirectMax < 2
-        || strangersMax < 1
-        || listeners < 1
-        || listenersElsewhere < 1
-        || !tellAgainAfter.isPositive()
-        || asksMax < 1) {
-      throw new IllegalArgumentException("a knob of the tree is out of range: " + this);
+        || !farRttMin.isPositive()
+        || fanoutMax < FANOUT_MIN
+        || zonesDirectMax < 2
+        || unzonedDirectMax < 1
+        || lazyPeers < 1
+        || remoteLazyZones < 1
+        || !readvertiseAfter.isPositive()
+        || requestsMax < 1) {
+      throw new IllegalArgumentException("a broadcast tree setting is out of range: " + this);
     }
   }
 
-  /// Into how many parts a node cuts a range of `count` members: so many that, if the range is
-  /// not too large for it, each part is told by one node.
+  /// Returns the number of parts into which a range of `count` members is split. Unless the range is
+  /// too large, one relay can push directly to each part.
   int fanout(int count) {
-    return Math.clamp(count / (fanoutMax / 2), FANOUT_LEAST, fanoutMax);
+    return Math.clamp(count / (fanoutMax / 2), FANOUT_MIN, fanoutMax);
   }
 }

@@ -1,10 +1,9 @@
-/// Spreads new changesets: whom to push them to, how often, and within which budget.
+/// Broadcasts new changesets: chooses the recipients, schedules resends and enforces rate limits.
+/// Start with [Broadcast], then read [Tree]. `dev.verdigris.intake` decides which changesets are
+/// new, and `dev.verdigris.sync` repairs losses.
 ///
-/// - Not here: what is new (`verdigris.intake`); repairing what was lost (`verdigris.sync`).
-/// - Imports: model, time, protocol. Imported by: node.
-/// - Thread: whoever owns the `Node`; nothing here is synchronised.
-/// - Start at: `Broadcast`, then `Tree`.
-/// - Sources: Leitão, Pereira, Rodrigues, Epidemic Broadcast Trees, SRDS 2007; ADR 19.
+/// The classes are confined to the event loop. The design is described in ADR 19 and based on
+/// Leitão, Pereira and Rodrigues, "Epidemic Broadcast Trees", SRDS 2007.
 @NullMarked
 package dev.verdigris.broadcast;
 

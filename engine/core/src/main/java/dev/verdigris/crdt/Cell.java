@@ -1,7 +1,8 @@
 package dev.verdigris.crdt;
 
-/// The clock of one column of one row.
+/// The CRDT clock of one column of one row.
 ///
-/// @param columnVersion how many times the column was written in this life of the row, from 1
-/// @param stamp who wrote it last
+/// @param columnVersion how many times the column was written at the row's current causal length; at
+///     least 1
+/// @param stamp the transaction that wrote the current value
 public record Cell(long columnVersion, Stamp stamp) {}

@@ -5,17 +5,18 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Who wrote a row, as it is told where a row is taken over as it stands; merging keeps it in a
-/// [RowMerge].
+/// An immutable copy of a row's CRDT metadata, used when a row is imported unchanged. Merging uses
+/// the mutable [RowMerge] instead.
 ///
-/// The causal length counts births and deaths: odd is alive, even is deleted, 0 is never heard of.
-/// A row in its first life needs no record of its birth, since its cells prove it; `record` is null
-/// then, and also while only cells of a later life have come.
+/// The causal length counts insertions and deletions: it is odd if the row exists, even if it is
+/// deleted, and 0 if it is unknown. A row at its initial causal length needs no sentinel, because
+/// its cells prove that it exists.
 ///
-/// @param causalLength from 0
-/// @param record who wrote the row's own record of this causal length; null if none has come
-/// @param cells per column of the table, null where the column was not written in this life; all
-///     null unless the row is alive
+/// @param causalLength at least 0
+/// @param sentinel the transaction that wrote the sentinel for this causal length; null if the row
+///     needs none or only cells have arrived so far
+/// @param cells one entry per column, null if the column was not written at this causal length; all
+///     null unless the row exists
 public record RowClock(long causalLength, @Nullable Stamp record, List<@Nullable Cell> cells) {
   public RowClock {
     cells = Collections.unmodifiableList(Arrays.asList(cells.toArray(new Cell[0])));

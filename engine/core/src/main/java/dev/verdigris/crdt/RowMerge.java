@@ -4,56 +4,58 @@ import dev.verdigris.model.SqlValue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The merge rule, applied to one row: which writes to it survive, on every replica, in whatever
-/// order they arrive.
+/// Resolves conflicts for one row. Every replica keeps the same writes, regardless of the order in
+/// which they arrive.
 ///
-/// 1. The greatest causal length wins, and ends everything that was written in a shorter one. An
-///    even one means that there is no row.
-/// 2. Within a life, each column goes its own way: the greatest column version survives; of equal
-///    versions the greatest value, of equal values the greatest stamp.
-/// 3. The row's own record of a causal length is that of the greatest stamp.
+/// 1. The greatest causal length wins and discards everything written at a lower one. An even causal
+/// length means that the row is deleted.
+/// 2. At the same causal length, each column is merged independently. The greatest column version
+/// wins; ties go to the greatest value and then to the greatest stamp.
+/// 3. Of the sentinels (records of the row's insertion or deletion) for a causal length, the one
+/// with the greatest stamp wins.
 ///
-/// A stamp is who wrote, in which of its versions; stamps are ordered by actor, then by version,
-/// which means nothing in time: it settles what nothing else does. Actors are given as numbers of
-/// the replica's own choice.
+/// A stamp is the writing actor and its version. Stamps are ordered by actor and then by version,
+/// which is an arbitrary tie-breaker and not a time order. Callers pass actors as replica-local
+/// numbers.
 ///
-/// So each record and each cell only ever rises in a total order, which makes merging commutative,
-/// associative and idempotent. Clocks rise with the rows: replicas that have merged the same writes
-/// have the same clocks, whoever came first. A write may be left out when a version is passed on
-/// only if something greater, by this very order, is passed on in its place; the order being total,
-/// two replicas never each leave out what the other relies on.
+/// Each sentinel and cell thus only increases in a total order, which makes merging commutative,
+/// associative and idempotent. The same is true of the clocks: replicas that have merged the same
+/// writes have identical metadata. A replica may omit a write when it sends a version only if it
+/// sends a greater write instead. Because the order is total, two replicas never each omit a write
+/// that the other relies on.
 ///
-/// Differs from upstream: a tie between two records of one birth goes to the greatest stamp too,
-/// whereas there the first to arrive stays, and a cell makes no record for its row. Rows come out
-/// the same. And a column that a new life has not written yet shows its default, not the old life's
-/// value.
+/// There are three differences from cr-sqlite. A tie between two sentinels of one insertion goes to
+/// the greatest stamp rather than to the first to arrive, and a cell does not create a sentinel for
+/// its row; neither affects the row's contents. Also, after a row is reinserted, a column that has
+/// not been written yet shows its default rather than its value before the deletion.
 ///
-/// A scratch object, used for row after row: [#begin] or [#beginKnown], the changes of one
-/// transaction in their order, then the questions. Not thread-safe. It allocates nothing per row,
-/// since a bulk merge settles millions of them.
+/// An instance is reused for many rows: call [#begin] or [#beginExisting], merge one transaction's
+/// changes in order, and then read the result. It is not thread-safe. It allocates nothing per row,
+/// because a bulk merge processes millions of rows.
 public final class RowMerge {
-  /// Stands for the row itself where a column is meant: its own record.
+  /// The column index that denotes the row's sentinel.
   public static final int ROW = -1;
 
-  /// Asked only where it settles a tie.
+  /// Supplies data that is needed only to break ties.
   public interface TieBreak {
-    /// The value of a column as the replica holds it; asked of live rows only.
+    /// Returns the replica's current value of a column. Called only for rows that exist.
     SqlValue valueOf(int column);
 
-    /// Compares the actors that two numbers stand for.
+    /// Compares the actor IDs that two replica-local numbers represent.
     int compareActors(long one, long other);
   }
 
-  /// What is to be done to the row in its table.
+  /// The operation to perform on the row in its table.
   public enum Write {
-    /// Nothing.
+    /// Leave the row unchanged.
     KEEP,
-    /// There is no row: make one. Columns that are not [written][#written] take their defaults.
+    /// Insert the row, which does not exist. Columns that are not [written][#written] get their
+    /// defaults.
     INSERT,
-    /// There is a row: write these of its columns.
+    /// Update the written columns of the existing row.
     UPDATE,
-    /// There is a row of a life that is over: remove it and make a new one, so that nothing of
-    /// the old life shows through where the new one has no value yet.
+    /// Delete the existing row, which has an older causal length, and insert a new one, so that no
+    /// old values remain in columns that have not been written yet.
     REPLACE,
     DELETE
   }
@@ -66,7 +68,7 @@ public final class RowMerge {
   private long recordActor;
   private long recordVersion;
 
-  /// Per column; 0 where it was not written in this life.
+  /// Indexed by column; 0 if the column was not written at the current causal length.
   private long[] columnVersions = new long[16];
 
   private long[] actors = new long[16];
@@ -79,7 +81,7 @@ public final class RowMerge {
     this.tieBreak = tieBreak;
   }
 
-  /// Turns to a row that the replica has never heard of.
+  /// Starts merging a row for which the replica has no metadata.
   public void begin(int columnCount) {
     columns = columnCount;
     if (columns > written.length) {
@@ -98,56 +100,56 @@ public final class RowMerge {
     rowChanged = false;
   }
 
-  /// Turns to a row that the replica knows; its record and cells are told next.
+  /// Starts merging a row for which the replica has metadata. Load its sentinel and cells next.
   ///
-  /// @param causalLength counts births and deaths, from 1: odd is alive, even is deleted
+  /// @param causalLength at least 1: odd if the row exists, even if it is deleted
   public void beginKnown(int columnCount, long causalLength) {
     begin(columnCount);
     this.causalLengthBefore = causalLength;
     this.causalLength = causalLength;
   }
 
-  /// The row's own record of its causal length. A row in its first life needs none, since its
-  /// cells prove it, and while only cells of a later life have come there is none either.
+  /// Loads the row's stored sentinel. A row has none if it is at its initial causal length, where
+  /// its cells prove that it exists, or if only cells of a later causal length have arrived.
   public void knowRecord(long actor, long version) {
     hasRecord = true;
     recordActor = actor;
     recordVersion = version;
   }
 
-  /// A cell of the row, which must be alive.
+  /// Loads a stored cell of the row, which must exist.
   ///
-  /// @param columnVersion how many times the column was written in this life, from 1
+  /// @param columnVersion how many times the column was written at this causal length; at least 1
   public void knowCell(int column, long columnVersion, long actor, long version) {
     columnVersions[column] = columnVersion;
     actors[column] = actor;
     versions[column] = version;
   }
 
-  /// Settles one change.
+  /// Merges one change.
   ///
-  /// @param column its position, or [#ROW]
-  /// @param columnVersion from 1; with 0, which only a careless writer says, the value is written
-  ///     where the column was not, and leaves no clock
-  /// @param length the row's causal length at the writer
+  /// @param column the column index, or [#ROW]
+  /// @param columnVersion at least 1. Only a faulty writer sends 0; such a value is written if the
+  ///     column has no clock, and leaves it without one
+  /// @param length the row's causal length on the writer
   public void merge(
       long actor, long version, int column, SqlValue value, long columnVersion, long length) {
     if (length < causalLength || length < 1) {
       return;
     }
     if (length > causalLength) {
-      beginLife(length);
+      advanceCausalLength(length);
     }
-    // A dead row has no cells: a change that names a column can only mean the death itself.
+    // A deleted row has no cells, so a change to any column can only represent the deletion.
     if (column == ROW || !isAlive()) {
-      mergeRecord(actor, version);
+      mergeSentinel(actor, version);
     } else {
       mergeCell(actor, version, column, value, columnVersion);
     }
   }
 
   private void mergeCell(long actor, long version, int column, SqlValue value, long columnVersion) {
-    if (columnVersions[column] == 0 || survives(actor, version, column, value, columnVersion)) {
+    if (columnVersions[column] == 0 || winsConflict(actor, version, column, value, columnVersion)) {
       knowCell(column, columnVersion, actor, version);
       written[column] = value;
       clockChanged = true;
@@ -155,7 +157,7 @@ public final class RowMerge {
     }
   }
 
-  private void beginLife(long length) {
+  private void advanceCausalLength(long length) {
     causalLength = length;
     hasRecord = false;
     Arrays.fill(columnVersions, 0, columns, 0);
@@ -164,31 +166,31 @@ public final class RowMerge {
     rowChanged = true;
   }
 
-  private void mergeRecord(long actor, long version) {
+  private void mergeSentinel(long actor, long version) {
     if (!hasRecord || compareStamps(actor, version, recordActor, recordVersion) > 0) {
       knowRecord(actor, version);
       clockChanged = true;
     }
   }
 
-  /// Whether a write to a column that has been written survives. Moves only the clock, and says
-  /// no, if the value is there already.
-  private boolean survives(
+  /// Returns whether a write replaces the column's current value. If a winning write has the same
+  /// value, this method updates only the clock and returns false.
+  private boolean winsConflict(
       long actor, long version, int column, SqlValue value, long columnVersion) {
     if (columnVersion != columnVersions[column]) {
       return columnVersion > columnVersions[column];
     }
     int byStamp = compareStamps(actor, version, actors[column], versions[column]);
     if (byStamp == 0) {
-      return false; // come again
+      return false; // The same write was delivered again.
     }
     SqlValue before = written[column];
-    SqlValue here = before != null ? before : tieBreak.valueOf(column);
-    int byValue = SqlValue.MERGE_ORDER.compare(value, here);
+    SqlValue current = before != null ? before : tieBreak.valueOf(column);
+    int byValue = SqlValue.MERGE_ORDER.compare(value, current);
     if (byValue != 0) {
       return byValue > 0;
     }
-    if (byStamp > 0 && value.equals(here)) {
+    if (byStamp > 0 && value.equals(current)) {
       knowCell(column, columnVersion, actor, version);
       clockChanged = true;
       return false;
@@ -202,9 +204,9 @@ public final class RowMerge {
         : tieBreak.compareActors(actor, otherActor);
   }
 
-  // What came out.
+  // The result of the merge.
 
-  /// Whether anything changed; if not, there is nothing to write.
+  /// Returns whether the row or its metadata changed. If not, there is nothing to write.
   public boolean isChanged() {
     return clockChanged;
   }
@@ -223,7 +225,7 @@ public final class RowMerge {
     return causalLength == causalLengthBefore ? Write.UPDATE : Write.REPLACE;
   }
 
-  /// What is to be written to a column; null if nothing is.
+  /// Returns the value to write to a column, or null if the column is unchanged.
   public @Nullable SqlValue written(int column) {
     return written[column];
   }
@@ -248,7 +250,7 @@ public final class RowMerge {
     return hasRecord;
   }
 
-  /// Only if there [is a record][#hasRecord].
+  /// Valid only if the row [has a sentinel][#hasSentinel].
   public long recordActor() {
     return recordActor;
   }
@@ -257,12 +259,12 @@ public final class RowMerge {
     return recordVersion;
   }
 
-  /// How many times the column was written in this life; 0 if it was not.
+  /// Returns how many times the column was written at the current causal length.
   public long columnVersion(int column) {
     return columnVersions[column];
   }
 
-  /// Who wrote the column; only if it was written.
+  /// Returns the actor that wrote the column. Valid only if the column was written.
   public long actor(int column) {
     return actors[column];
   }

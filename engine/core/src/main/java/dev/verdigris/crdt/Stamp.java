@@ -3,10 +3,10 @@ package dev.verdigris.crdt;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 
-/// Which transaction wrote something.
+/// Identifies the transaction that wrote a cell or sentinel.
 ///
-/// The order, by site and then by version, means nothing in time: it settles what nothing else
-/// does.
+/// Stamps are ordered by site and then by version. The order is an arbitrary tie-breaker, not a time
+/// order.
 public record Stamp(ActorId site, DbVersion version) implements Comparable<Stamp> {
   @Override
   public int compareTo(Stamp other) {

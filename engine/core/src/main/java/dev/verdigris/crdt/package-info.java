@@ -1,10 +1,8 @@
-/// How two writes are settled: the one rule that every replica must share.
+/// The conflict resolution rule that every replica must share. Start with [RowMerge#merge]. The
+/// order of values is defined by `SqlValue`, and `dev.verdigris.crr` stores the clocks.
 ///
-/// - Not here: where clocks are kept (`verdigris.crr`); the order of values (`SqlValue`).
-/// - Imports: model. Imported by: crr.
-/// - Thread: owner-confined scratch objects, immutable values.
-/// - Start at: `RowMerge.merge`.
-/// - Sources: Yu, Rostad, A Low-Cost Set CRDT Based on Causal Lengths, PaPoC 2020; cr-sqlite.
+/// A [RowMerge] is confined to its owner's thread; the other types are immutable. The rule follows
+/// cr-sqlite and Yu and Rostad, "A Low-Cost Set CRDT Based on Causal Lengths", PaPoC 2020.
 @NullMarked
 package dev.verdigris.crdt;
 

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The changesets that wait to be applied or are being applied, in the order they came, and which
-/// positions of which version they answer for.
+/// The FIFO queue of changesets to apply. It also tracks which sequence numbers of which versions
+/// are queued or being applied.
 final class ApplyQueue {
-  /// @param session the sync that brought it; null if it was broadcast
+  /// @param session the sync session that delivered the changeset; null if it was broadcast
   record Item(long number, Changeset changeset, long bytes, @Nullable SyncId session) {
     int changes() {
       return switch (changeset) {
@@ -36,7 +36,7 @@ final class ApplyQueue {
   private final ArrayDeque<Item> broadcast = new ArrayDeque<>();
   private final ArrayDeque<Item> synced = new ArrayDeque<>();
   private final TreeMap<Key, RangeSet> covered = new TreeMap<>();
-  private long numbers;
+  private long nextNumber;
   private long bytes;
 
   int count() {
@@ -59,7 +59,7 @@ final class ApplyQueue {
   }
 
   void add(Changeset changeset, @Nullable SyncId session) {
-    var item = new Item(numbers++, changeset, changeset.estimatedBytes(), session);
+    var item = new Item(nextNumber++, changeset, changeset.estimatedBytes(), session);
     (session == null ? broadcast : synced).add(item);
     bytes += item.bytes();
     if (changeset instanceof Changeset.Full full) {
@@ -67,7 +67,7 @@ final class ApplyQueue {
     }
   }
 
-  /// Drops the oldest broadcast changeset; it counts as not covered any more.
+  /// Drops the oldest broadcast changeset, which is then no longer covered.
   ///
   /// @return false if there is none
   boolean dropOldestBroadcast() {
@@ -80,8 +80,8 @@ final class ApplyQueue {
     return true;
   }
 
-  /// Takes the oldest off the queue, at least one, up to the limits. They stay covered until
-  /// [#uncover] says how it went.
+  /// Removes the oldest changesets up to the batch limits, but at least one. They remain covered
+  /// until [#uncover] is called.
   List<Item> takeBatch(IntakeConfig limits) {
     var batch = new ArrayList<Item>();
     int changes = 0;
@@ -109,15 +109,16 @@ final class ApplyQueue {
     return pushed.number() < pulled.number() ? pushed : pulled;
   }
 
-  /// What was applied is in the book now; what was not may come again.
+  /// Stops tracking an item. If it was applied, the version vector now covers it; otherwise it can
+  /// be received again.
   void uncover(Item item) {
     if (item.changeset() instanceof Changeset.Full full) {
       SeqRange seqs = full.seqs();
       covered.computeIfPresent(
           keyOf(full),
           (_, range) -> {
-            RangeSet left = range.minus(seqs.first().value(), seqs.last().value());
-            return left.isEmpty() ? null : left;
+            RangeSet remaining = range.minus(seqs.first().value(), seqs.last().value());
+            return remaining.isEmpty() ? null : remaining;
           });
     }
   }

@@ -13,177 +13,179 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The one door through which changesets of others reach the database. Decides; never acts. Not
-/// thread-safe: the caller owns it.
+/// The single entry point for remote changesets on their way to the database. It performs no I/O and
+/// is not thread-safe.
 ///
-/// Two questions are kept apart. *Is it to be relayed?* is answered by [SeenSet], which remember
-/// everything that was ever seen. *Is it to be applied?* is answered by the book and by what waits
-/// already: a changeset that was dropped or whose batch failed may come again and is then applied,
-/// but it is not first sight again. So a failing database cannot make a node relay without end.
+/// Two decisions are made separately. [SeenSet], which never forgets a changeset, decides whether to
+/// *relay* it. The version vector and the queue decide whether to *apply* it. A changeset that was
+/// dropped, or whose batch failed, is applied if it arrives again but is not relayed again. A
+/// failing database therefore cannot cause a relay storm.
 ///
-/// There is no flush timer: an idle writer gets the first changeset at once, and whatever comes
-/// while it is busy is the next batch.
+/// There is no flush timer. An idle writer gets the first changeset immediately, and everything that
+/// arrives while it is busy forms the next batch.
 public final class Intake {
-  /// Actors whose sightings are remembered: a few MB in practice, some 160 MB if every one of
-  /// them were at its limit.
+  /// The most actors tracked in the seen set. They use a few MB in practice, and about 160 MB if
+  /// every actor is at its limit.
   static final int ACTORS_SEEN_MAX = 8_192;
 
-  /// Actors of which changes are taken in: half of what a sync state can name. At the limit those
-  /// of actors that are held go on, and those of any other are refused, counted and not passed
-  /// on: a peer that invents actors fills nobody's book beyond it.
-  static final int ACTORS_HELD_MAX = 32_768;
+  /// The most actors in the version vector, which is half of what a sync state can list. At the
+  /// limit, changes from known actors are still accepted; those from new actors are rejected,
+  /// counted and not relayed. A peer that invents actors therefore cannot grow any version vector
+  /// beyond this size.
+  static final int ACTORS_STORED_MAX = 32_768;
 
   private final IntakeConfig config;
   private final ActorId self;
-  private final VersionVectorView book;
-  private final int actorsHeldMax;
-  private final SeenSet sightings;
-  private final ApplyQueue waiting = new ApplyQueue();
+  private final VersionVectorView versions;
+  private final int actorsStoredMax;
+  private final SeenSet seenSet;
+  private final ApplyQueue queue = new ApplyQueue();
 
-  /// What the [Effect.Apply] under way is about; empty if none is.
+  /// The items of the [Effect.Apply] in progress; empty if there is none.
   private List<ApplyQueue.Item> applying = List.of();
 
-  /// How many changesets of each sync wait or are being applied; none is not noted.
+  /// The number of changesets queued or being applied per sync session. Zero counts are removed.
   private final TreeMap<SyncId, Integer> unapplied = new TreeMap<>();
 
-  private int droppedNow;
+  private int unreportedDrops;
   private long queued;
   private long duplicates;
   private long dropped;
   private long batchesFailed;
-  private long actorsRefused;
+  private long actorsRejected;
 
-  /// What has been seen before of a changeset that was pushed to us.
+  /// The outcome of offering a pushed changeset.
   public enum Sighting {
-    /// Some of it was never seen: pass it on.
-    FIRST,
-    /// It was seen but has to be applied (again): do not pass it on.
-    AGAIN,
-    /// It is held, waits already, is our own, or of an actor too many.
+    /// At least part of the changeset was never seen before, so it should be relayed.
+    FIRST_SEEN,
+    /// The changeset was seen before but still has to be applied. It must not be relayed.
+    REQUEUED,
+    /// The changeset is already stored or queued, is local, or exceeds the actor limit.
     DUPLICATE
   }
 
-  public Intake(IntakeConfig config, ActorId self, VersionVectorView book) {
-    this(config, self, book, ACTORS_SEEN_MAX, ACTORS_HELD_MAX);
+  public Intake(IntakeConfig config, ActorId self, VersionVectorView versions) {
+    this(config, self, versions, ACTORS_SEEN_MAX, ACTORS_STORED_MAX);
   }
 
   Intake(
       IntakeConfig config,
       ActorId self,
-      VersionVectorView book,
+      VersionVectorView versions,
       int actorsSeenMax,
-      int actorsHeldMax) {
-    this.actorsHeldMax = actorsHeldMax;
+      int actorsStoredMax) {
+    this.actorsStoredMax = actorsStoredMax;
     this.config = config;
     this.self = self;
-    this.book = book;
-    sightings = new SeenSet(actorsSeenMax);
+    this.versions = versions;
+    seenSet = new SeenSet(actorsSeenMax);
   }
 
-  /// A peer pushed a changeset. If it is new it waits for [#settle].
+  /// Offers a changeset that a peer pushed. A new changeset is queued until [#flush].
   public Sighting pushed(Changeset.Full changeset) {
     if (changeset.actor().equals(self)) {
-      // After a restore from a backup peers may know versions of ours that we do not; taking
-      // them in while we give out the same numbers anew would make two histories of one.
+      // After a restore from backup, peers may have local versions that this node has lost.
+      // Accepting them while this node reuses the same numbers would mix two histories.
       duplicates++;
       return Sighting.DUPLICATE;
     }
-    if (isOneActorTooMany(changeset.actor())) {
+    if (exceedsActorLimit(changeset.actor())) {
       return Sighting.DUPLICATE;
     }
-    boolean first = sightings.isFirst(changeset);
+    boolean first = seenSet.add(changeset);
     if (!isNew(changeset)) {
       duplicates++;
       return Sighting.DUPLICATE;
     }
-    waiting.add(changeset, null);
+    queue.add(changeset, null);
     queued++;
-    makeRoom();
-    return first ? Sighting.FIRST : Sighting.AGAIN;
+    enforceLimits();
+    return first ? Sighting.FIRST_SEEN : Sighting.REQUEUED;
   }
 
-  /// Whether a rumor was never seen, so that it is worth asking for.
+  /// Returns whether a rumor was never seen and is therefore worth requesting.
   public boolean isUnseen(RumorId id) {
     return !id.actor().equals(self)
-        && !sightings.knows(id)
-        && !book.get(id.actor()).holds(id.version(), id.seqs());
+        && !seenSet.contains(id)
+        && !versions.get(id.actor()).holds(id.version(), id.seqs());
   }
 
-  /// A sync brought a changeset. It is never dropped for want of room: the session may send no
-  /// more than it was granted.
+  /// Offers a changeset received through sync. It is never dropped, because flow control limits what
+  /// the session can send.
   ///
-  /// @return false if it was not new and takes no room: the session may send another
-  public boolean synced(SyncId session, Changeset changeset) {
+  /// @return false if the changeset was not queued, so its credit can be returned immediately
+  public boolean offerSynced(SyncId session, Changeset changeset) {
     if (changeset.actor().equals(self)) {
       duplicates++;
       return false;
     }
-    if (isOneActorTooMany(changeset.actor())) {
+    if (exceedsActorLimit(changeset.actor())) {
       return false;
     }
     if (changeset instanceof Changeset.Full full) {
-      sightings.isFirst(full);
+      seenSet.add(full);
     }
     if (!isNew(changeset)) {
       duplicates++;
       return false;
     }
-    waiting.add(changeset, session);
+    queue.add(changeset, session);
     unapplied.merge(session, 1, Integer::sum);
     queued++;
-    makeRoom();
+    enforceLimits();
     return true;
   }
 
-  private boolean isOneActorTooMany(ActorId actor) {
-    boolean tooMany = book.actorCount() >= actorsHeldMax && !book.hasHeardOf(actor);
-    actorsRefused += tooMany ? 1 : 0;
+  private boolean exceedsActorLimit(ActorId actor) {
+    boolean tooMany = versions.actorCount() >= actorsStoredMax && !versions.containsActor(actor);
+    actorsRejected += tooMany ? 1 : 0;
     return tooMany;
   }
 
   private boolean isNew(Changeset changeset) {
-    return !book.get(changeset.actor()).holds(changeset) && !waiting.covers(changeset);
+    return !versions.get(changeset.actor()).holds(changeset) && !queue.covers(changeset);
   }
 
-  private void makeRoom() {
-    while (waiting.count() > config.waitingChangesetsMax()
-        || waiting.bytes() > config.waitingBytesMax()) {
-      if (!waiting.dropOldestBroadcast()) {
+  private void enforceLimits() {
+    while (queue.count() > config.waitingChangesetsMax()
+        || queue.bytes() > config.waitingBytesMax()) {
+      if (!queue.dropOldestBroadcast()) {
         return;
       }
-      droppedNow++;
+      unreportedDrops++;
     }
   }
 
-  /// The batch under way is over. Call it after the view has learnt what was applied.
+  /// Ends the batch in progress. Call this after updating the version vector view.
   ///
-  /// @param failed whether it failed as a whole; then its changesets may come again
-  /// @return what the changesets of each sync that have left [cost][Effect.GrantSync#costOf]. It
-  ///     may send as much more even if the batch failed: a session that waits for ever helps
-  ///     nobody
-  public SortedMap<SyncId, Integer> applied(boolean failed) {
+  /// @param failed whether the whole batch failed, in which case its changesets can be received
+  ///     again
+  /// @return the [credit][Effect.GrantSync#costOf] to return to each sync session. Credit is
+  ///     returned even after a failure, so that no session is blocked forever
+  public SortedMap<SyncId, Integer> onBatchFinished(boolean failed) {
     batchesFailed += failed ? 1 : 0;
-    var left = new TreeMap<SyncId, Integer>();
+    var credits = new TreeMap<SyncId, Integer>();
     for (ApplyQueue.Item item : applying) {
-      waiting.uncover(item);
+      queue.uncover(item);
       if (item.session() != null) {
         unapplied.computeIfPresent(item.session(), (_, count) -> count == 1 ? null : count - 1);
-        left.merge(item.session(), Effect.GrantSync.costOf(item.changeset()), Integer::sum);
+        credits.merge(item.session(), Effect.GrantSync.costOf(item.changeset()), Integer::sum);
       }
     }
     applying = List.of();
-    return left;
+    return credits;
   }
 
-  /// Ends a step: says what was dropped and starts the next batch if none is under way.
-  public void settle(Consumer<? super Effect> out) {
-    if (droppedNow > 0) {
-      dropped += droppedNow;
-      out.accept(new Effect.Announce(new Event.ChangesDropped(Event.Queue.INTAKE, droppedNow)));
-      droppedNow = 0;
+  /// Ends a step: reports dropped changesets, and starts the next batch unless one is in progress.
+  public void flush(Consumer<? super Effect> out) {
+    if (unreportedDrops > 0) {
+      dropped += unreportedDrops;
+      out.accept(
+          new Effect.Announce(new Event.ChangesDropped(Event.Queue.INTAKE, unreportedDrops)));
+      unreportedDrops = 0;
     }
-    if (applying.isEmpty() && !waiting.isEmpty()) {
-      applying = waiting.takeBatch(config);
+    if (applying.isEmpty() && !queue.isEmpty()) {
+      applying = queue.takeBatch(config);
       var batch = new ArrayList<Changeset>(applying.size());
       for (ApplyQueue.Item item : applying) {
         batch.add(item.changeset());
@@ -192,29 +194,30 @@ public final class Intake {
     }
   }
 
-  /// Whether changesets of this session wait or are being applied, so that it cannot go on yet.
-  public boolean holdsOf(SyncId session) {
+  /// Returns whether changesets from this session are queued or being applied, which may block the
+  /// session.
+  public boolean hasPendingFrom(SyncId session) {
     return unapplied.containsKey(session);
   }
 
-  /// Whether changesets wait to be applied, or are being applied.
-  public boolean hasWaiting() {
-    return !applying.isEmpty() || waiting.count() > 0;
+  /// Returns whether any changesets are queued or being applied.
+  public boolean hasPending() {
+    return !applying.isEmpty() || queue.count() > 0;
   }
 
-  /// Whether changesets or a sync wait for the end of the batch under way.
+  /// Returns whether a changeset or a sync session is waiting for the current batch to finish.
   public boolean awaitsApplied() {
-    return !waiting.isEmpty() || !unapplied.isEmpty();
+    return !queue.isEmpty() || !unapplied.isEmpty();
   }
 
   public IntakeStats stats() {
     return new IntakeStats(
         queued,
         duplicates,
-        dropped + droppedNow,
+        dropped + unreportedDrops,
         batchesFailed,
-        waiting.count() + applying.size(),
-        waiting.bytes(),
-        actorsRefused);
+        queue.count() + applying.size(),
+        queue.bytes(),
+        actorsRejected);
   }
 }

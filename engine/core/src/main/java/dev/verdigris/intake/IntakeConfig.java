@@ -1,14 +1,14 @@
 package dev.verdigris.intake;
 
-/// Limits of what waits to be applied.
+/// Limits of the apply queue.
 ///
-/// @param waitingChangesetsMax beyond it the oldest broadcast changeset is dropped; sync brings it
-///     again. Higher rides out longer bursts, and lets the node fall further behind unnoticed
-/// @param waitingBytesMax the same, in estimated bytes
-/// @param batchChangesMax rows in one transaction. Higher is faster under load, and holds up local
-///     writers longer
-/// @param batchBytesMax the same, in estimated bytes; a single larger changeset is a batch of its
-///     own
+/// @param waitingChangesetsMax the most queued changesets. Beyond it, the oldest broadcast changeset
+///     is dropped and left to sync. A higher value absorbs longer bursts but lets the node fall
+///     further behind unnoticed
+/// @param waitingBytesMax the same limit in estimated bytes
+/// @param batchChangesMax the most changes per transaction. A higher value increases throughput but
+///     blocks local writers for longer
+/// @param batchBytesMax the same limit in estimated bytes; a larger changeset forms its own batch
 public record IntakeConfig(
     int waitingChangesetsMax, long waitingBytesMax, int batchChangesMax, long batchBytesMax) {
   public static final IntakeConfig DEFAULT = new IntakeConfig(20_000, 64L << 20, 4_000, 4L << 20);
@@ -18,7 +18,7 @@ public record IntakeConfig(
         || waitingBytesMax < 1
         || batchChangesMax < 1
         || batchBytesMax < 1) {
-      throw new IllegalArgumentException("limits of the intake are at least 1");
+      throw new IllegalArgumentException("every apply queue limit must be at least 1");
     }
   }
 }

@@ -1,14 +1,14 @@
 package dev.verdigris.intake;
 
-/// What has gone through the intake since the start.
+/// Statistics of incoming changesets since the node started.
 ///
-/// @param queued changesets that were new and queued
-/// @param duplicates changesets that were held, waiting or being applied when they came
-/// @param dropped broadcast changesets dropped for want of room
+/// @param queued new changesets that were queued
+/// @param duplicates changesets that were already stored, queued or being applied
+/// @param dropped broadcast changesets dropped because the queue was full
 /// @param batchesFailed batches that failed as a whole
-/// @param waiting changesets in the queue now
+/// @param waiting changesets currently in the queue
 /// @param waitingBytes their estimated size
-/// @param actorsRefused changesets refused because the book holds as many actors as it may
+/// @param actorsRejected changesets rejected because the version vector is at its actor limit
 public record IntakeStats(
     long queued,
     long duplicates,

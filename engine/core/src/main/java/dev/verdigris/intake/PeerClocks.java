@@ -11,26 +11,26 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Lets our clock follow the timestamps that arrive, and says whose clock it does not follow, and
-/// whether it is rather ours that is wrong.
+/// Advances the hybrid clock from incoming timestamps and detects clock skew, both on peers and on
+/// this node.
 public final class PeerClocks {
-  /// Actors known to drift; at the limit further ones are not followed either, only not
-  /// announced.
+  /// The most skewed actors tracked. Further ones still do not advance the clock, but are not
+  /// reported.
   static final int DRIFTING_MAX = 1_024;
 
-  /// What a peer says of its clock may have waited on the way and here, so less than this behind
-  /// ours is nothing.
+  /// A peer's clock counts as behind only beyond this offset, because its timestamp may have been
+  /// delayed in transit or in a local queue.
   static final Duration BEHIND_MIN = Duration.ofSeconds(10);
 
-  /// Peers that we compare our clock with, those that spoke last.
+  /// The number of most recently heard peers with which the local clock is compared.
   static final int COMPARED_MAX = 9;
 
   private final HybridClock clock;
   private final TreeSet<ActorId> drifting = new TreeSet<>();
   private final TreeSet<ActorId> behind = new TreeSet<>();
 
-  /// How far each peer's clock was behind ours, negative if it was ahead.
-  private final LinkedHashMap<ActorId, Duration> compared = new LinkedHashMap<>();
+  /// How far each peer's clock was behind the local clock; negative if it was ahead.
+  private final LinkedHashMap<ActorId, Duration> offsets = new LinkedHashMap<>();
 
   private boolean oursIsWrong;
   private boolean oursIsUnset;
@@ -39,71 +39,72 @@ public final class PeerClocks {
     this.clock = clock;
   }
 
-  /// Follows the time at which a change was made. If it is far ahead, that says nothing of the
-  /// clock that gave it: it may have been set right since.
-  public void follow(Timestamp ofChange) {
-    clock.observe(ofChange);
+  /// Advances the clock past the commit time of a change. A time far in the future is not reported
+  /// as skew, because the writer's clock may have been corrected since.
+  public void observeChange(Timestamp commitTime) {
+    clock.observe(commitTime);
   }
 
-  /// Looks after our own clock; to be called now and then.
+  /// Checks the local clock. Call this periodically.
   ///
-  /// @return from when on our time goes on, if it was set back; else null
-  public @Nullable Timestamp check(Consumer<? super Effect> out) {
+  /// @return the new time if the hybrid clock was reset, otherwise null
+  public @Nullable Timestamp checkLocalClock(Consumer<? super Effect> out) {
     boolean unset = clock.isUnset();
     if (unset && !oursIsUnset) {
       out.accept(new Effect.Announce(new Event.ClockUnset(clock.wallTime())));
     }
     oursIsUnset = unset;
-    HybridClock.SetBack back = clock.followBack();
-    if (back == null) {
+    HybridClock.SetBack reset = clock.followBack();
+    if (reset == null) {
       return null;
     }
-    out.accept(new Effect.Announce(new Event.ClockSetBack(back.from(), back.to())));
-    return back.to();
+    out.accept(new Effect.Announce(new Event.ClockSetBack(reset.from(), reset.to())));
+    return reset.to();
   }
 
-  /// Notes what an actor's clock shows now. A drift is announced once, until the actor's clock is
-  /// right again; that it is behind is announced once more when it is right again.
-  public void told(ActorId actor, Timestamp theirs, Consumer<? super Effect> out) {
-    if (clock.observe(theirs)) {
+  /// Records a peer's current time. A clock that is ahead is reported once until it recovers. A
+  /// clock that is behind is reported once, and again when it recovers.
+  public void observePeer(ActorId actor, Timestamp peerTime, Consumer<? super Effect> out) {
+    if (clock.observe(peerTime)) {
       drifting.remove(actor);
     } else if (drifting.size() < DRIFTING_MAX && drifting.add(actor)) {
-      out.accept(new Effect.Announce(new Event.ClockDrift(actor, theirs)));
+      out.accept(new Effect.Announce(new Event.ClockDrift(actor, peerTime)));
     }
-    Duration late = clock.sinceByWall(theirs);
-    if (late.compareTo(BEHIND_MIN) <= 0) {
+    Duration offset = clock.wallTimeSince(peerTime);
+    if (offset.compareTo(BEHIND_MIN) <= 0) {
       if (behind.remove(actor)) {
         out.accept(new Effect.Announce(new Event.ClockBehind(actor, Duration.ZERO)));
       }
     } else if (behind.size() < DRIFTING_MAX && behind.add(actor)) {
-      out.accept(new Effect.Announce(new Event.ClockBehind(actor, late)));
+      out.accept(new Effect.Announce(new Event.ClockBehind(actor, offset)));
     }
-    compared.remove(actor);
-    compared.put(actor, late);
-    if (compared.size() > COMPARED_MAX) {
-      compared.remove(compared.firstEntry().getKey());
+    offsets.remove(actor);
+    offsets.put(actor, offset);
+    if (offsets.size() > COMPARED_MAX) {
+      offsets.remove(offsets.firstEntry().getKey());
     }
-    judgeOurs(out);
+    checkLocalSkew(out);
   }
 
-  /// Where most of the others agree, ours is the one that is wrong. Of two nodes nobody can say.
-  private void judgeOurs(Consumer<? super Effect> out) {
-    var sorted = compared.values().stream().sorted().toList();
+  /// Blames the local clock if most peers agree with each other. With only two nodes it is
+  /// impossible to tell which clock is wrong.
+  private void checkLocalSkew(Consumer<? super Effect> out) {
+    var sorted = offsets.values().stream().sorted().toList();
     Duration median = sorted.get(sorted.size() / 2);
-    boolean wrong =
+    boolean skewed =
         sorted.size() > 1
             && median.abs().compareTo(BEHIND_MIN) > 0
             && sorted.get((sorted.size() - 1) / 2).minus(median).abs().compareTo(BEHIND_MIN) <= 0;
-    if (wrong && !oursIsWrong) {
+    if (skewed && !oursIsWrong) {
       out.accept(new Effect.Announce(new Event.OwnClockWrong(median)));
     }
-    oursIsWrong = wrong;
+    oursIsWrong = skewed;
   }
 
-  /// @param ahead how many actors' clocks are so far ahead that ours does not follow them
-  /// @param behind how many are behind ours
-  /// @param oursIsWrong whether most others agree on a time that ours does not show
-  /// @param oursIsUnset whether ours shows a time before this software was made
+  /// @param ahead the number of actors whose clocks are ahead by more than the maximum drift
+  /// @param behind the number of actors whose clocks are behind
+  /// @param localIsSkewed whether most peers agree on a time that differs from the local clock
+  /// @param localIsUnset whether the local clock shows a time before this software existed
   public record View(int ahead, int behind, boolean oursIsWrong, boolean oursIsUnset) {}
 
   public View view() {

@@ -9,33 +9,33 @@ import dev.verdigris.protocol.RumorId;
 import java.util.LinkedHashMap;
 import java.util.TreeMap;
 
-/// What has ever been seen, so that nothing is relayed twice.
+/// The set of changesets that this node has ever seen, which prevents relaying any of them twice.
 ///
-/// It never forgets that something was seen; for want of room it only *believes more*: at a limit
-/// the lowest hole of an actor is taken for seen, or the actor silent for longest is replaced by
-/// "of actors not known now, all up to this timestamp". What is wrongly taken for seen is not
-/// relayed by us, still applied, and reaches others by sync. So each chunk is first sight at most
-/// once, whatever becomes of it here: applied, failed, dropped, come again.
+/// It has false positives but no false negatives. At the range limit, an actor's lowest gap is
+/// treated as seen. At the actor limit, the least recently seen actor is evicted, and all changesets
+/// from untracked actors up to its latest timestamp are treated as seen. A false positive is still
+/// applied but not relayed, and reaches other nodes through sync. Each chunk is thus new at most
+/// once, whether it is then applied, fails, is dropped or arrives again.
 final class SeenSet {
-  /// Ranges of versions, and of positions of versions seen in part. An actor whose versions come
-  /// more or less in order needs a handful; at the limit one takes some 20 KB.
+  /// The most ranges of versions and sequence numbers per actor. An actor whose versions arrive
+  /// roughly in order needs only a few; one at the limit uses about 20 KB.
   static final int RANGES_PER_ACTOR_MAX = 128;
 
   private final int actorsMax;
 
-  /// By when the actor was last seen, longest ago first.
+  /// In access order, least recently seen first.
   private final LinkedHashMap<ActorId, Seen> actors = new LinkedHashMap<>(16, 0.75f, true);
 
-  private Timestamp forgottenUpTo = Timestamp.ZERO;
+  private Timestamp evictedUpTo = Timestamp.ZERO;
 
   private static final class Seen {
-    RangeSet wholes = RangeSet.EMPTY;
-    final TreeMap<DbVersion, RangeSet> parts = new TreeMap<>();
+    RangeSet complete = RangeSet.EMPTY;
+    final TreeMap<DbVersion, RangeSet> partial = new TreeMap<>();
 
-    /// Ranges of all parts together.
-    int partRanges;
+    /// The total number of ranges in all partial versions.
+    int partialRanges;
 
-    /// What is as old as this may have been seen before the actor was forgotten.
+    /// Changesets up to this time may have been seen before the actor was evicted.
     final Timestamp floor;
 
     Timestamp latest = Timestamp.ZERO;
@@ -45,22 +45,22 @@ final class SeenSet {
     }
 
     int ranges() {
-      return wholes.rangeCount() + partRanges;
+      return complete.rangeCount() + partialRanges;
     }
 
     RangeSet part(DbVersion version) {
-      return parts.getOrDefault(version, RangeSet.EMPTY);
+      return partial.getOrDefault(version, RangeSet.EMPTY);
     }
 
     void setPart(DbVersion version, RangeSet part) {
-      partRanges += part.rangeCount() - part(version).rangeCount();
-      parts.put(version, part);
+      partialRanges += part.rangeCount() - part(version).rangeCount();
+      partial.put(version, part);
     }
 
-    void setWhole(DbVersion version) {
-      RangeSet part = parts.remove(version);
-      partRanges -= part == null ? 0 : part.rangeCount();
-      wholes = wholes.plus(version.value(), version.value());
+    void markComplete(DbVersion version) {
+      RangeSet part = partial.remove(version);
+      partialRanges -= part == null ? 0 : part.rangeCount();
+      complete = complete.plus(version.value(), version.value());
     }
   }
 
@@ -68,10 +68,10 @@ final class SeenSet {
     this.actorsMax = actorsMax;
   }
 
-  /// Notes the chunk.
+  /// Adds the chunk to the set.
   ///
-  /// @return whether some of it had not been seen
-  boolean isFirst(Changeset.Full chunk) {
+  /// @return whether any part of it was new
+  boolean add(Changeset.Full chunk) {
     Seen seen = actors.get(chunk.actor());
     if (seen == null) {
       seen = admit(chunk.actor());
@@ -79,18 +79,18 @@ final class SeenSet {
     if (chunk.timestamp().isAfter(seen.latest)) {
       seen.latest = chunk.timestamp();
     }
-    boolean first = note(seen, chunk);
-    limit(seen);
+    boolean first = record(seen, chunk);
+    enforceLimit(seen);
     return first && chunk.timestamp().isAfter(seen.floor);
   }
 
-  /// Whether all of the rumor has been seen. Notes nothing, so names that somebody invented take
-  /// no room. Of an actor that was forgotten nothing counts as seen: what is asked for in vain
-  /// costs a copy, and is not relayed.
-  boolean knows(RumorId id) {
+  /// Returns whether the whole rumor has been seen. It adds nothing, so invented IDs use no memory.
+  /// Nothing from an evicted actor counts as seen; a redundant request costs one copy, which is not
+  /// relayed.
+  boolean contains(RumorId id) {
     Seen seen = actors.get(id.actor());
     return seen != null
-        && (seen.wholes.contains(id.version().value())
+        && (seen.complete.contains(id.version().value())
             || seen.part(id.version())
                 .containsAll(id.seqs().first().value(), id.seqs().last().value()));
   }
@@ -98,46 +98,46 @@ final class SeenSet {
   private Seen admit(ActorId actor) {
     if (actors.size() >= actorsMax) {
       Timestamp latest = actors.pollFirstEntry().getValue().latest;
-      forgottenUpTo = latest.isAfter(forgottenUpTo) ? latest : forgottenUpTo;
+      evictedUpTo = latest.isAfter(evictedUpTo) ? latest : evictedUpTo;
     }
-    var seen = new Seen(forgottenUpTo);
+    var seen = new Seen(evictedUpTo);
     actors.put(actor, seen);
     return seen;
   }
 
-  private static boolean note(Seen seen, Changeset.Full chunk) {
-    if (seen.wholes.contains(chunk.version().value())) {
+  private static boolean record(Seen seen, Changeset.Full chunk) {
+    if (seen.complete.contains(chunk.version().value())) {
       return false;
     }
     RangeSet before = seen.part(chunk.version());
     RangeSet after = before.plus(RangeSet.of(chunk.seqs()));
     if (after.containsAll(0, chunk.lastSeq().value())) {
-      seen.setWhole(chunk.version());
+      seen.markComplete(chunk.version());
     } else {
       seen.setPart(chunk.version(), after);
     }
     return !after.equals(before);
   }
 
-  private static void limit(Seen seen) {
+  private static void enforceLimit(Seen seen) {
     while (seen.ranges() > RANGES_PER_ACTOR_MAX) {
-      var lowest = seen.parts.firstEntry();
+      var lowest = seen.partial.firstEntry();
       if (lowest == null) {
-        seen.wholes = withoutLowestHole(seen.wholes);
+        seen.complete = withoutLowestGap(seen.complete);
       } else if (lowest.getValue().rangeCount() > 1) {
-        seen.setPart(lowest.getKey(), withoutLowestHole(lowest.getValue()));
+        seen.setPart(lowest.getKey(), withoutLowestGap(lowest.getValue()));
       } else {
-        seen.setWhole(lowest.getKey());
+        seen.markComplete(lowest.getKey());
       }
     }
   }
 
-  private static RangeSet withoutLowestHole(RangeSet set) {
+  private static RangeSet withoutLowestGap(RangeSet set) {
     var ranges = set.ranges();
     return set.plus(ranges.get(0).first(), ranges.get(1).last());
   }
 
-  /// How much is remembered of the actor.
+  /// Returns the number of ranges stored for the actor.
   int rangesOf(ActorId actor) {
     Seen seen = actors.get(actor);
     return seen == null ? 0 : seen.ranges();

@@ -1,10 +1,9 @@
-/// Which arriving changesets are new, and the bounded queue of those that wait to be applied.
+/// Deduplicates incoming changesets and queues them, within limits, for the store to apply. Start
+/// with [Intake#offerPushed], then read [SeenSet]. `dev.verdigris.broadcast` chooses the peers to
+/// relay to.
 ///
-/// - Not here: to whom they are relayed (`verdigris.broadcast`); applying them (the store).
-/// - Imports: model, time, protocol, book. Imported by: node.
-/// - Thread: whoever owns the `Node`; nothing here is synchronised.
-/// - Start at: `Intake.pushed`, then `SeenSet`.
-/// - Sources: Corrosion's `handle_changes`, for what it got right and the relay storms it did not.
+/// The classes are confined to the event loop. The design is based on Corrosion's `handle_changes`,
+/// but avoids its relay storms.
 @NullMarked
 package dev.verdigris.intake;
 

@@ -3,30 +3,30 @@ package dev.verdigris.model;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Identity of a node's database: 16 bytes, what cr-sqlite calls a site id.
+/// The 16-byte identity of a node's database, which cr-sqlite calls a site ID.
 ///
-/// Ordered as unsigned big-endian bytes. The order is part of the merge rule (the last tie-break
-/// between equal writes), so every node must agree on it.
+/// IDs are ordered as unsigned big-endian bytes. The order is the final tie-breaker in conflict
+/// resolution, so every node must agree on it.
 ///
 /// @param high the first eight bytes, big-endian
 /// @param low the last eight bytes, big-endian
 public record ActorId(long high, long low) implements Comparable<ActorId> {
   public static final int BYTES = 16;
 
-  /// The id that stands for a peer of which only the address is known.
+  /// The placeholder ID for a peer that is known only by its address.
   public static final ActorId NIL = new ActorId(0, 0);
 
-  /// @throws IllegalArgumentException unless `bytes` holds exactly 16 bytes
+  /// @throws IllegalArgumentException if `bytes` is not exactly 16 bytes long
   public static ActorId ofBytes(byte[] bytes) {
     if (bytes.length != BYTES) {
-      throw new IllegalArgumentException("an actor id has 16 bytes, not " + bytes.length);
+      throw new IllegalArgumentException("an actor ID must be 16 bytes long, got " + bytes.length);
     }
     return new ActorId(bigEndian(bytes, 0), bigEndian(bytes, 8));
   }
 
-  /// Reads 32 hexadecimal digits, with or without the dashes of a UUID, in either case.
+  /// Parses 32 case-insensitive hexadecimal digits, with or without UUID dashes.
   ///
-  /// @throws IllegalArgumentException if `text` is anything else
+  /// @throws IllegalArgumentException if `text` has any other format
   public static ActorId parse(String text) {
     return ofBytes(HexFormat.of().parseHex(text.replace("-", "")));
   }
@@ -58,8 +58,8 @@ public record ActorId(long high, long low) implements Comparable<ActorId> {
     return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
   }
 
-  /// As a record would say. This and [#hashCode] are written out since the JVM begins with a slow
-  /// form of its own, and protocols ask for every member in every packet.
+  /// Equivalent to the generated method. This method and [#hashCode] are handwritten because the
+  /// generated ones are slow until JIT-compiled, and they run for every member in every packet.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ActorId that && low == that.low && high == that.high;
@@ -70,7 +70,7 @@ public record ActorId(long high, long low) implements Comparable<ActorId> {
     return 31 * Long.hashCode(high) + Long.hashCode(low);
   }
 
-  /// The form with dashes, as a UUID is written.
+  /// Returns the ID in UUID format, with dashes.
   public String toUuidString() {
     String hex = toString();
     return String.join(
@@ -82,7 +82,7 @@ public record ActorId(long high, long low) implements Comparable<ActorId> {
         hex.substring(20));
   }
 
-  /// 32 lower-case hexadecimal digits.
+  /// Returns the ID as 32 lowercase hexadecimal digits.
   @Override
   public String toString() {
     return HexFormat.of().formatHex(toBytes());

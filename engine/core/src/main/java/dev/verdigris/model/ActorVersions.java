@@ -5,16 +5,17 @@ import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// What we hold of one actor's transactions.
+/// The version vector entry for one actor: which of its transactions this node has stored.
 ///
-/// A version is *held* if it is at most `head`, in no gap and not partial. A held version without
-/// surviving rows is *cleared*, and peers are told so: claiming a version whose rows we never had
-/// would lose it for everyone, which makes this the most important record in the system.
+/// A version is *complete* if it is at most `head`, is not in a gap and is not partial. A complete
+/// version with no surviving rows is reported to peers as *cleared*. Claiming a version whose rows
+/// were never stored would therefore lose it for the whole cluster, so this record must never
+/// overstate.
 ///
-/// @param head the highest version heard of in full or in part; zero if none
-/// @param gaps versions below `head` of which nothing has come
-/// @param partials versions at most `head` of which some chunks have come; none of them is in
-///     `gaps`
+/// @param head the highest version received in full or in part; zero if there is none
+/// @param gaps the versions below `head` of which nothing has been received
+/// @param partials the versions up to `head` of which only some chunks have been received; disjoint
+///     from `gaps`
 public record ActorVersions(
     DbVersion head, RangeSet gaps, NavigableMap<DbVersion, Partial> partials) {
   public static final ActorVersions EMPTY =
@@ -27,14 +28,15 @@ public record ActorVersions(
             : Collections.unmodifiableNavigableMap(new TreeMap<>(partials));
   }
 
-  /// Whether the whole version is held.
+  /// Returns whether the version is complete.
   public boolean holds(DbVersion version) {
     return !version.isAfter(head)
         && !gaps.contains(version.value())
         && !partials.containsKey(version);
   }
 
-  /// Whether these positions of the version are held, be the version whole or not.
+  /// Returns whether these sequence numbers of the version are stored, even if the version is
+  /// partial.
   public boolean holds(DbVersion version, SeqRange seqs) {
     var partial = partials.get(version);
     return partial == null
@@ -42,8 +44,8 @@ public record ActorVersions(
         : partial.held().containsAll(seqs.first().value(), seqs.last().value());
   }
 
-  /// Whether nothing new is in `changeset`. A last position lower than the one known is new: it
-  /// says that nothing is left above it.
+  /// Returns whether `changeset` adds no information. A last sequence number below the known one is
+  /// new information, because it shows that no rows survive above it.
   public boolean holds(Changeset changeset) {
     return switch (changeset) {
       case Changeset.Full full -> {
@@ -58,7 +60,7 @@ public record ActorVersions(
     };
   }
 
-  /// The versions held whole.
+  /// Returns the versions that are completely stored.
   public RangeSet held() {
     if (head.value() == 0) {
       return RangeSet.EMPTY;
@@ -66,7 +68,7 @@ public record ActorVersions(
     return RangeSet.of(1, head.value()).minus(gaps).minus(partialVersions());
   }
 
-  /// The versions of which some chunks have come. In one pass, since a peer says how many.
+  /// Returns the partially received versions. Runs in one pass because a peer controls their number.
   public RangeSet partialVersions() {
     var bounds = new long[2 * partials.size()];
     int size = 0;
@@ -80,7 +82,7 @@ public record ActorVersions(
     return RangeSet.ofBounds(Arrays.copyOf(bounds, size));
   }
 
-  /// Whether every version up to the head is held whole.
+  /// Returns whether every version up to the head is complete.
   public boolean isComplete() {
     return gaps.isEmpty() && partials.isEmpty();
   }

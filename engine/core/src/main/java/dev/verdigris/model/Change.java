@@ -2,18 +2,20 @@ package dev.verdigris.model;
 
 import java.util.Objects;
 
-/// One cell written, or the life and death of one row, as nodes tell it to each other.
+/// A replicated write to one cell, or the creation or deletion of one row.
 ///
-/// Version, actor and timestamp are those of the [Changeset] around it.
+/// The enclosing [Changeset] supplies the version, actor and timestamp.
 ///
-/// @param table the table's name, unquoted
+/// @param table the unquoted table name
 /// @param key the row's primary key
-/// @param column the column's name, or [#ROW] for the record of a row's creation or deletion
-/// @param value what was written; NULL for [#ROW]
-/// @param columnVersion how many times the column was written in this life of the row; for [#ROW]
-///     the causal length
-/// @param causalLength the row's causal length at its writer: odd alive, even deleted
-/// @param seq the row's position in the transaction
+/// @param column the column name, or [#ROW] for the sentinel that records a row's creation or
+///     deletion
+/// @param value the value written; NULL for [#ROW]
+/// @param columnVersion how many times the column was written at this causal length; for [#ROW], the
+///     causal length
+/// @param causalLength the row's causal length on the writer: odd if the row exists, even if it is
+///     deleted
+/// @param seq the row's sequence number within the transaction
 public record Change(
     String table,
     PackedKey key,
@@ -22,10 +24,10 @@ public record Change(
     long columnVersion,
     long causalLength,
     Seq seq) {
-  /// The name that stands for the row itself; cr-sqlite's sentinel.
+  /// The column name that denotes the row itself (cr-sqlite's sentinel).
   public static final String ROW = "-1";
 
-  /// Counts and positions; strings of tables and columns are mostly shared.
+  /// The size of the numeric fields. Table and column name strings are usually shared.
   private static final long FIXED_BYTES = 48;
 
   public Change {
@@ -33,7 +35,7 @@ public record Change(
     Objects.requireNonNull(column);
   }
 
-  /// About how much memory it takes.
+  /// Returns the approximate memory use of this change.
   public long estimatedBytes() {
     long valueBytes =
         switch (value) {

@@ -2,22 +2,21 @@ package dev.verdigris.model;
 
 import java.util.List;
 
-/// What one node tells another about versions of an actor.
+/// The unit of replication: the changes of one version of an actor, or a range of cleared versions.
 public sealed interface Changeset {
   ActorId actor();
 
-  /// About how much memory it takes; what queues and budgets count.
+  /// Returns the approximate memory use, which queue limits and rate limits count.
   long estimatedBytes();
 
-  /// All or part of one transaction.
+  /// A whole transaction or one chunk of it.
   ///
-  /// `seqs` says which positions the chunk answers for; rows within it that were overwritten
-  /// since may be missing. Rows come in the order of their positions, and the changes of one row
-  /// stand together.
+  /// `seqs` is the range that the chunk covers; rows in that range may be absent if they were
+  /// overwritten later. Changes are ordered by sequence number, and those of one row are adjacent.
   ///
-  /// @param seqs the positions this chunk covers
-  /// @param lastSeq the last position of the whole transaction
-  /// @param timestamp when its actor committed it
+  /// @param seqs the sequence numbers that this chunk covers
+  /// @param lastSeq the last sequence number of the whole transaction
+  /// @param timestamp the commit time on the originating node
   record Full(
       ActorId actor,
       DbVersion version,
@@ -30,11 +29,16 @@ public sealed interface Changeset {
       changes = List.copyOf(changes);
       if (version.value() < 1 || seqs.last().isAfter(lastSeq)) {
         throw new IllegalArgumentException(
-            "version " + version + ", seqs " + seqs + " of " + lastSeq);
+            "a changeset needs a positive version and seqs up to lastSeq: version="
+                + version
+                + " seqs="
+                + seqs
+                + " lastSeq="
+                + lastSeq);
       }
     }
 
-    /// Whether this chunk is the whole transaction.
+    /// Returns whether this chunk covers the whole transaction.
     public boolean isWhole() {
       return seqs.first().value() == 0 && seqs.last().equals(lastSeq);
     }
@@ -49,7 +53,7 @@ public sealed interface Changeset {
     }
   }
 
-  /// Versions of which nothing is left: later ones have overwritten all they wrote.
+  /// Versions with no surviving changes, because later versions overwrote all of them.
   record Cleared(ActorId actor, VersionRange versions) implements Changeset {
     @Override
     public long estimatedBytes() {
@@ -57,6 +61,6 @@ public sealed interface Changeset {
     }
   }
 
-  /// Actor, version, positions and timestamp.
+  /// The size of the actor ID, version, sequence numbers and timestamp.
   long FIXED_BYTES = 80;
 }

@@ -1,8 +1,8 @@
 package dev.verdigris.model;
 
-/// The n-th transaction of an actor that changed a replicated row.
+/// The number of a transaction among an actor's transactions that changed replicated rows.
 ///
-/// @param value from 1, less than [Long#MAX_VALUE]; 0 stands for "none yet"
+/// @param value starts at 1 and is less than [Long#MAX_VALUE]; 0 means no version yet
 public record DbVersion(long value) implements Comparable<DbVersion> {
   public static final DbVersion ZERO = new DbVersion(0);
 

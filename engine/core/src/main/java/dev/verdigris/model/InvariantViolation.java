@@ -1,18 +1,18 @@
 package dev.verdigris.model;
 
-/// Something that must always hold does not: a bug of ours. Nobody catches it but the roots of the
-/// threads, which stop the node; the simulator prints the seed.
+/// Thrown when an internal invariant is violated, which indicates a bug. Only the top level of a
+/// thread catches it, and then stops the node. The simulator prints the seed.
 public final class InvariantViolation extends Error {
   private static final long serialVersionUID = 1;
 
-  public InvariantViolation(String whatMustHold) {
-    super(whatMustHold);
+  public InvariantViolation(String invariant) {
+    super(invariant);
   }
 
-  /// @throws InvariantViolation unless `holds`
-  public static void check(boolean holds, String whatMustHold) {
-    if (!holds) {
-      throw new InvariantViolation(whatMustHold);
+  /// @throws InvariantViolation if `condition` is false
+  public static void check(boolean condition, String invariant) {
+    if (!condition) {
+      throw new InvariantViolation(invariant);
     }
   }
 }

@@ -1,15 +1,15 @@
 package dev.verdigris.model;
 
-/// Bytes from outside that do not mean what they must. Nothing was changed.
+/// Thrown when external bytes are not a valid encoding. No state has been changed.
 public final class MalformedMessage extends Exception {
   private static final long serialVersionUID = 1;
 
-  /// @param what the part that is wrong, as our wire document names it
-  public MalformedMessage(String what) {
-    super(what);
+  /// @param problem describes what is wrong with the bytes
+  public MalformedMessage(String problem) {
+    super(problem);
   }
 
-  public MalformedMessage(String what, long found) {
-    super(what + ": " + found);
+  public MalformedMessage(String field, long value) {
+    super("invalid " + field + ": " + value);
   }
 }

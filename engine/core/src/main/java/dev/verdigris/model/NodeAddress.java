@@ -2,10 +2,10 @@ package dev.verdigris.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where a node listens: an IP address and a UDP port. A plain value; nothing is resolved.
+/// The IP address and UDP port on which a node listens. This type performs no name resolution.
 ///
 /// @param high the first eight bytes of the IPv6 address; zero for IPv4
-/// @param low the last eight bytes; an IPv4 address is kept in its mapped form `::ffff:a.b.c.d`
+/// @param low the last eight bytes; an IPv4 address is stored in its mapped form `::ffff:a.b.c.d`
 /// @param port 0 to 65,535
 public record NodeAddress(long high, long low, int port) implements Comparable<NodeAddress> {
   private static final long V4_PREFIX = 0xffff_0000_0000L;
@@ -22,7 +22,8 @@ public record NodeAddress(long high, long low, int port) implements Comparable<N
       case 4 -> new NodeAddress(0, V4_PREFIX | bytes(ip, 0, 4), port);
       case 16 -> new NodeAddress(bytes(ip, 0, 8), bytes(ip, 8, 8), port);
       default ->
-          throw new IllegalArgumentException("an IP address has 4 or 16 bytes, not " + ip.length);
+          throw new IllegalArgumentException(
+              "an IP address must be 4 or 16 bytes long, got " + ip.length);
     };
   }
 
@@ -38,7 +39,7 @@ public record NodeAddress(long high, long low, int port) implements Comparable<N
     return high == 0 && low >>> 32 == V4_PREFIX >>> 32;
   }
 
-  /// The 4 or 16 bytes of the address in network order.
+  /// Returns the 4 or 16 address bytes in network order.
   public byte[] ip() {
     var bytes = new byte[isIpv4() ? 4 : 16];
     for (int i = 0; i < bytes.length; i++) {
@@ -55,7 +56,7 @@ public record NodeAddress(long high, long low, int port) implements Comparable<N
     return byIp != 0 ? byIp : Integer.compare(port, other.port);
   }
 
-  /// As a record would say, but at once, as in [ActorId#equals].
+  /// Equivalent to the generated method; handwritten for speed, like [ActorId#equals].
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof NodeAddress that
@@ -69,7 +70,7 @@ public record NodeAddress(long high, long low, int port) implements Comparable<N
     return 31 * (31 * Long.hashCode(high) + Long.hashCode(low)) + port;
   }
 
-  /// `a.b.c.d:port`, or `[x:x:x:x:x:x:x:x]:port` without any shortening.
+  /// Returns `a.b.c.d:port`, or `[x:x:x:x:x:x:x:x]:port` without zero compression.
   @Override
   public String toString() {
     byte[] ip = ip();

@@ -5,15 +5,16 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/// A primary key packed into bytes, in cr-sqlite's format: it names a row on every node, so nodes
-/// must agree on it byte for byte.
+/// A primary key encoded in cr-sqlite's format. It identifies a row on every node, so all nodes must
+/// produce the same bytes.
 ///
-/// One byte for the number of values; then per value a tag whose low three bits are the type and
-/// whose high five bits are the byte count of the big-endian unsigned number that follows: an
-/// INTEGER itself, or the length of a TEXT or BLOB. Numbers take as few bytes as they can, zero
-/// takes none, a negative INTEGER always takes eight. A REAL is its tag and eight bytes.
+/// The first byte is the number of values. Each value starts with a tag whose low three bits are the
+/// type and whose high five bits are the width of the big-endian unsigned number that follows. That
+/// number is the INTEGER itself, or the length of a TEXT or BLOB. Numbers use as few bytes as
+/// possible: none for zero, and always eight for a negative INTEGER. A REAL is its tag followed by
+/// eight bytes.
 ///
-/// @param bytes owned by this value; nobody may change it
+/// @param bytes owned by this record; must not be modified
 public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
   public static final int VALUES_MAX = 255;
 
@@ -26,7 +27,8 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
   /// @throws IllegalArgumentException if there are more than [#VALUES_MAX] values
   public static PackedKey pack(List<SqlValue> values) {
     if (values.size() > VALUES_MAX) {
-      throw new IllegalArgumentException("a key of " + values.size() + " columns");
+      throw new IllegalArgumentException(
+          "a primary key can have at most " + VALUES_MAX + " columns, got " + values.size());
     }
     int size = 1;
     for (SqlValue value : values) {
@@ -90,35 +92,36 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
     return at + count;
   }
 
-  /// Takes the values of a key, counted from 0.
+  /// Receives the values of a key, indexed from 0.
   public interface Visitor {
-    void isNull(int value);
+    void isNull(int index);
 
-    void integer(int value, long number);
+    void integer(int index, long number);
 
-    void real(int value, double number);
+    void real(int index, double number);
 
-    /// @param bytes the key's own, in which the text's UTF-8 stands
-    void text(int value, byte[] bytes, int from, int length);
+    /// @param bytes the key's backing array, which contains the UTF-8 text
+    void text(int index, byte[] bytes, int from, int length);
 
-    void blob(int value, byte[] bytes, int from, int length);
+    void blob(int index, byte[] bytes, int from, int length);
   }
 
-  /// How many values the key says it has; 0 if it is empty, which is malformed.
+  /// Returns the number of values that the key declares, or 0 for an empty (malformed) key.
   public int valueCount() {
     return bytes.length == 0 ? 0 : bytes[0] & 0xff;
   }
 
-  /// Shows the key's values in the order of the table's PRIMARY KEY, without copying them.
+  /// Passes the key's values to the visitor in PRIMARY KEY order, without copying them.
   ///
-  /// Bytes after the last value are ignored, as upstream does.
+  /// Bytes after the last value are ignored, as in cr-sqlite.
   ///
-  /// @throws MalformedMessage if the bytes are not a packed key; values before have been shown
+  /// @throws MalformedMessage if the bytes are not a packed key; earlier values have already been
+  ///     visited
   public void visit(Visitor visitor) throws MalformedMessage {
     visit(bytes, 0, bytes.length, visitor);
   }
 
-  /// As the other, for a key that stands among other bytes.
+  /// Visits a key that occupies a range of a larger array.
   public static void visit(byte[] bytes, int from, int to, Visitor visitor)
       throws MalformedMessage {
     if (from == to) {
@@ -127,7 +130,7 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
     int values = bytes[from] & 0xff;
     int at = from + 1;
     for (int i = 0; i < values; i++) {
-      need(at, 1, to);
+      requireBytes(at, 1, to);
       int type = bytes[at] & 0x7;
       int numberBytes = (bytes[at] & 0xff) >>> 3;
       at++;
@@ -147,7 +150,7 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
         case TEXT, BLOB -> {
           long length = number(bytes, at, numberBytes, to);
           at += numberBytes;
-          need(at, length, to);
+          requireBytes(at, length, to);
           if (type == TEXT) {
             visitor.text(i, bytes, at, (int) length);
           } else {
@@ -160,7 +163,7 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
     }
   }
 
-  /// The key's values in the order of the table's PRIMARY KEY.
+  /// Returns the key's values in PRIMARY KEY order.
   ///
   /// @throws MalformedMessage if the bytes are not a packed key
   public List<SqlValue> unpack() throws MalformedMessage {
@@ -168,60 +171,60 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
     visit(
         new Visitor() {
           @Override
-          public void isNull(int value) {
+          public void isNull(int index) {
             values.add(SqlValue.NULL);
           }
 
           @Override
-          public void integer(int value, long number) {
+          public void integer(int index, long number) {
             values.add(SqlValue.of(number));
           }
 
           @Override
-          public void real(int value, double number) {
+          public void real(int index, double number) {
             values.add(SqlValue.of(number));
           }
 
           @Override
-          public void text(int value, byte[] in, int from, int length) {
+          public void text(int index, byte[] in, int from, int length) {
             values.add(new SqlValue.Text(Arrays.copyOfRange(in, from, from + length)));
           }
 
           @Override
-          public void blob(int value, byte[] in, int from, int length) {
+          public void blob(int index, byte[] in, int from, int length) {
             values.add(new SqlValue.Blob(Arrays.copyOfRange(in, from, from + length)));
           }
         });
     return values;
   }
 
-  /// Finds out whether [#unpack] would work, without the cost of the values.
+  /// Checks that [#unpack] would succeed, without allocating the values.
   ///
   /// @throws MalformedMessage if the bytes are not a packed key
   public void requireWellFormed() throws MalformedMessage {
-    visit(NOBODY);
+    visit(NO_OP_VISITOR);
   }
 
-  private static final Visitor NOBODY =
+  private static final Visitor NO_OP_VISITOR =
       new Visitor() {
         @Override
-        public void isNull(int value) {}
+        public void isNull(int index) {}
 
         @Override
-        public void integer(int value, long number) {}
+        public void integer(int index, long number) {}
 
         @Override
-        public void real(int value, double number) {}
+        public void real(int index, double number) {}
 
         @Override
-        public void text(int value, byte[] bytes, int from, int length) {}
+        public void text(int index, byte[] bytes, int from, int length) {}
 
         @Override
-        public void blob(int value, byte[] bytes, int from, int length) {}
+        public void blob(int index, byte[] bytes, int from, int length) {}
       };
 
   private static long number(byte[] bytes, int at, int count, int end) throws MalformedMessage {
-    need(at, count, end);
+    requireBytes(at, count, end);
     long number = 0;
     for (int i = at; i < at + count; i++) {
       number = number << 8 | bytes[i] & 0xff;
@@ -229,9 +232,9 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
     return number;
   }
 
-  private static void need(int at, long count, int end) throws MalformedMessage {
+  private static void requireBytes(int at, long count, int end) throws MalformedMessage {
     if (count < 0 || count > end - at) {
-      throw new MalformedMessage("key ends early", end);
+      throw new MalformedMessage("key is truncated at byte " + end);
     }
   }
 
@@ -242,7 +245,7 @@ public record PackedKey(byte[] bytes) implements Comparable<PackedKey> {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof PackedKey(var theirs) && Arrays.equals(bytes, theirs);
+    return other instanceof PackedKey(var otherBytes) && Arrays.equals(bytes, otherBytes);
   }
 
   @Override

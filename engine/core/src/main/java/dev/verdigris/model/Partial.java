@@ -1,10 +1,9 @@
 package dev.verdigris.model;
 
-/// What has come of a transaction that arrives in chunks.
+/// The progress of a transaction that arrives in chunks.
 ///
-/// @param held the positions held so far; not all of them, or the version would no longer be
-///     partial
-/// @param lastSeq the transaction's last position
+/// @param received the sequence numbers stored so far; never all of them
+/// @param lastSeq the last sequence number of the transaction
 public record Partial(RangeSet held, Seq lastSeq) {
   public RangeSet missing() {
     return RangeSet.of(SeqRange.upTo(lastSeq)).minus(held);

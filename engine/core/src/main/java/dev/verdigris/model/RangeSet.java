@@ -6,20 +6,21 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/// An immutable set of non-negative numbers kept as disjoint, non-adjacent ranges in rising order.
+/// An immutable set of non-negative numbers, stored as ascending ranges that neither overlap nor
+/// touch.
 ///
-/// Holds versions or positions; the caller knows which. Every operation costs at most the number of
-/// ranges, which is small where gaps are few.
+/// It is used for both versions and sequence numbers. Every operation is at most linear in the
+/// number of ranges, which is small when there are few gaps.
 public final class RangeSet {
   public static final RangeSet EMPTY = new RangeSet(new long[0]);
 
-  /// A range, both ends included.
+  /// An inclusive range.
   ///
-  /// @param last less than [Long#MAX_VALUE], so that the number after it exists
+  /// @param last less than [Long#MAX_VALUE], so that `last + 1` cannot overflow
   public record Range(long first, long last) {
     public Range {
       if (first < 0 || last < first || last == Long.MAX_VALUE) {
-        throw new IllegalArgumentException("no range " + first + " to " + last);
+        throw new IllegalArgumentException("invalid range: " + first + " to " + last);
       }
     }
 
@@ -28,7 +29,8 @@ public final class RangeSet {
     }
   }
 
-  /// first0, last0, first1, last1, …; every first is at least two above the last before it.
+  /// The bounds `first0, last0, first1, last1, …`. Each `first` exceeds the preceding `last` by at
+  /// least two.
   private final long[] bounds;
 
   private RangeSet(long[] bounds) {
@@ -48,28 +50,31 @@ public final class RangeSet {
     return of(seqs.first().value(), seqs.last().value());
   }
 
-  /// Takes the form in which sets are written down.
+  /// Creates a set from its serialized form.
   ///
-  /// @param bounds the first and the last number of each range, in rising order; not kept
-  /// @throws IllegalArgumentException if ranges touch, overlap, fall or hold negative numbers
+  /// @param bounds the first and last number of each range, in ascending order; the array is copied
+  /// @throws IllegalArgumentException if ranges touch, overlap, are out of order or contain negative
+  ///     numbers
   public static RangeSet ofBounds(long... bounds) {
     boolean ordered = bounds.length % 2 == 0 && (bounds.length == 0 || bounds[0] >= 0);
     for (int i = 1; i < bounds.length && ordered; i++) {
-      // Not `+ 1`, which could overflow: the earlier bound is not negative.
+      // Subtracts 1 because adding 1 to the previous bound could overflow.
       ordered = i % 2 == 1 ? bounds[i] >= bounds[i - 1] : bounds[i] - 1 > bounds[i - 1];
     }
     if (!ordered) {
-      throw new IllegalArgumentException("no set has bounds " + Arrays.toString(bounds));
+      throw new IllegalArgumentException(
+          "range bounds must be non-negative, ascending and non-adjacent pairs: "
+              + Arrays.toString(bounds));
     }
     return bounds.length == 0 ? EMPTY : new RangeSet(bounds.clone());
   }
 
-  /// All numbers of some ranges, which may touch and overlap.
+  /// Returns the union of the ranges, which may touch or overlap.
   public static RangeSet ofAll(Collection<Range> ranges) {
-    List<Range> rising = ranges.stream().sorted(Comparator.comparingLong(Range::first)).toList();
-    var bounds = new long[2 * rising.size()];
+    List<Range> sorted = ranges.stream().sorted(Comparator.comparingLong(Range::first)).toList();
+    var bounds = new long[2 * sorted.size()];
     int size = 0;
-    for (Range range : rising) {
+    for (Range range : sorted) {
       if (size == 0 || range.first() > bounds[size - 1] + 1) {
         bounds[size++] = range.first();
         bounds[size++] = range.last();
@@ -88,7 +93,7 @@ public final class RangeSet {
     return bounds.length / 2;
   }
 
-  /// How many numbers are in the set.
+  /// Returns the number of elements.
   public long count() {
     long count = 0;
     for (int i = 0; i < bounds.length; i += 2) {
@@ -97,7 +102,7 @@ public final class RangeSet {
     return count;
   }
 
-  /// The ranges in rising order.
+  /// Returns the ranges in ascending order.
   public List<Range> ranges() {
     var ranges = new ArrayList<Range>(rangeCount());
     for (int i = 0; i < bounds.length; i += 2) {
@@ -111,7 +116,7 @@ public final class RangeSet {
     return at >= 0 || (-at - 1) % 2 == 1;
   }
 
-  /// Whether every number from `first` to `last` is in the set.
+  /// Returns whether the set contains every number from `first` to `last`.
   public boolean containsAll(long first, long last) {
     for (int i = 0; i < bounds.length; i += 2) {
       if (bounds[i] <= first && last <= bounds[i + 1]) {
@@ -135,7 +140,8 @@ public final class RangeSet {
   }
 
   public RangeSet plus(long first, long last) {
-    if (!isEmpty() && first == bounds[bounds.length - 1] + 1) { // as versions mostly come
+    // Fast path: versions usually arrive in order.
+    if (!isEmpty() && first == bounds[bounds.length - 1] + 1) {
       long[] longer = Arrays.copyOf(bounds, bounds.length);
       longer[longer.length - 1] = new Range(first, last).last();
       return new RangeSet(longer);
@@ -144,7 +150,7 @@ public final class RangeSet {
   }
 
   public RangeSet plus(RangeSet other) {
-    return isEmpty() ? other : combine(other, (here, inOther) -> here || inOther);
+    return isEmpty() ? other : combine(other, (inThis, inOther) -> inThis || inOther);
   }
 
   public RangeSet minus(long first, long last) {
@@ -155,18 +161,18 @@ public final class RangeSet {
   }
 
   public RangeSet minus(RangeSet other) {
-    return combine(other, (here, inOther) -> here && !inOther);
+    return combine(other, (inThis, inOther) -> inThis && !inOther);
   }
 
   public RangeSet intersect(RangeSet other) {
-    return combine(other, (here, inOther) -> here && inOther);
+    return combine(other, (inThis, inOther) -> inThis && inOther);
   }
 
   private interface Rule {
-    boolean keep(boolean here, boolean inOther);
+    boolean keep(boolean inThis, boolean inOther);
   }
 
-  /// Sweeps over the places where either set begins or ends a range.
+  /// Combines two sets by sweeping over the range boundaries of both.
   private RangeSet combine(RangeSet other, Rule rule) {
     var out = new long[bounds.length + other.bounds.length];
     int size = 0;
@@ -177,16 +183,16 @@ public final class RangeSet {
       long edge = Math.min(edge(bounds, i), edge(other.bounds, j));
       i += i < bounds.length && edge(bounds, i) == edge ? 1 : 0;
       j += j < other.bounds.length && edge(other.bounds, j) == edge ? 1 : 0;
-      boolean now = rule.keep(i % 2 == 1, j % 2 == 1);
-      if (now != inside) {
-        out[size++] = now ? edge : edge - 1;
-        inside = now;
+      boolean included = rule.keep(i % 2 == 1, j % 2 == 1);
+      if (included != inside) {
+        out[size++] = included ? edge : edge - 1;
+        inside = included;
       }
     }
     return new RangeSet(size == out.length ? out : Arrays.copyOf(out, size));
   }
 
-  /// Where the set changes: a range's first number, or the number after its last.
+  /// Returns the boundary at an index: a range's first number, or the number after its last.
   private static long edge(long[] bounds, int at) {
     if (at >= bounds.length) {
       return Long.MAX_VALUE;

@@ -1,11 +1,12 @@
 package dev.verdigris.model;
 
-/// Position of a touched row within its transaction, from 0.
+/// The sequence number of a changed row within its transaction.
 ///
-/// All changes of one row share a position. Differs from upstream, which numbers cells: a position
-/// need not be stored with each cell, it is the row's place in the version's list of touched keys.
+/// All changes to one row share a sequence number, whereas cr-sqlite numbers individual cells. The
+/// number is the row's index in the version's list of changed keys, so it need not be stored with
+/// each cell.
 ///
-/// @param value from 0, less than [Long#MAX_VALUE]
+/// @param value starts at 0 and is less than [Long#MAX_VALUE]
 public record Seq(long value) implements Comparable<Seq> {
   public static final Seq ZERO = new Seq(0);
 

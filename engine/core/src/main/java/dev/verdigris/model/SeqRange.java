@@ -1,10 +1,11 @@
 package dev.verdigris.model;
 
-/// Consecutive positions within one transaction, both ends included.
+/// An inclusive range of sequence numbers within one transaction.
 public record SeqRange(Seq first, Seq last) {
   public SeqRange {
     if (first.isAfter(last)) {
-      throw new IllegalArgumentException("no positions " + first + " to " + last);
+      throw new IllegalArgumentException(
+          "invalid range of sequence numbers: " + first + " to " + last);
     }
   }
 
@@ -12,7 +13,7 @@ public record SeqRange(Seq first, Seq last) {
     return new SeqRange(new Seq(first), new Seq(last));
   }
 
-  /// Everything from the first position to `last`: what a whole transaction covers.
+  /// Returns the range from 0 to `last`, which covers a whole transaction.
   public static SeqRange upTo(Seq last) {
     return new SeqRange(Seq.ZERO, last);
   }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 
-/// A value as SQLite stores it. Text is kept as its UTF-8 bytes, which may be invalid, just as
-/// SQLite hands them out: they travel, compare and bind without being decoded.
+/// A value in one of SQLite's storage classes. Text is kept as the UTF-8 bytes that SQLite returns,
+/// which may be invalid; it is sent, compared and bound without decoding.
 public sealed interface SqlValue {
   record Null() implements SqlValue {
     @Override
@@ -22,7 +22,7 @@ public sealed interface SqlValue {
     }
   }
 
-  /// Never NaN: SQLite stores NULL in its place.
+  /// A floating-point value. It is never NaN, which SQLite stores as NULL.
   record Real(double value) implements SqlValue {
     @Override
     public String toString() {
@@ -30,7 +30,7 @@ public sealed interface SqlValue {
     }
   }
 
-  /// @param utf8 owned by this value; nobody may change it
+  /// @param utf8 owned by this record; must not be modified
   record Text(byte[] utf8) implements SqlValue {
     @Override
     public boolean equals(Object other) {
@@ -48,11 +48,11 @@ public sealed interface SqlValue {
     }
   }
 
-  /// @param bytes owned by this value; nobody may change it
+  /// @param bytes owned by this record; must not be modified
   record Blob(byte[] bytes) implements SqlValue {
     @Override
     public boolean equals(Object other) {
-      return other instanceof Blob(var theirs) && Arrays.equals(bytes, theirs);
+      return other instanceof Blob(var otherBytes) && Arrays.equals(bytes, otherBytes);
     }
 
     @Override
@@ -84,12 +84,13 @@ public sealed interface SqlValue {
     return new Blob(bytes);
   }
 
-  /// The order that settles two writes of the same column version: the greater survives.
+  /// The order that resolves a conflict between two writes with the same column version: the greater
+  /// value wins.
   ///
-  /// NULL < BLOB < TEXT < REAL < INTEGER, the reverse of SQLite's own order of types, and the
-  /// type alone decides between types. Bytes compare unsigned, text by its UTF-8 bytes whatever
-  /// the column's collation, and -0.0 equals 0.0. The order is the contract with cr-sqlite: a
-  /// node that differs splits the cluster.
+  /// Values of different types are ordered NULL < BLOB < TEXT < REAL < INTEGER, the reverse of
+  /// SQLite's type order. Bytes compare as unsigned, text compares by its UTF-8 bytes regardless of
+  /// the column's collation, and -0.0 equals 0.0. The order must match cr-sqlite's: a node that uses
+  /// another order diverges from the cluster.
   Comparator<SqlValue> MERGE_ORDER =
       (a, b) ->
           switch (a) {

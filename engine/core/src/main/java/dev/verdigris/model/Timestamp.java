@@ -1,7 +1,8 @@
 package dev.verdigris.model;
 
-/// Hybrid logical time as NTP64: whole seconds since 1970 in the high 32 bits, a fraction of 2⁻³² s
-/// in the low ones, of which the lowest four count events within one tick of the physical clock.
+/// A hybrid logical time in NTP64 format. The high 32 bits are seconds since 1970, and the low 32
+/// bits are a fraction in units of 2⁻³² s. The lowest four bits count events within one tick of the
+/// physical clock.
 ///
 /// @param ntp64 compared as unsigned
 public record Timestamp(long ntp64) implements Comparable<Timestamp> {
@@ -16,7 +17,7 @@ public record Timestamp(long ntp64) implements Comparable<Timestamp> {
     return new Timestamp(seconds << 32 | fraction);
   }
 
-  /// @throws NumberFormatException unless `decimal` is an unsigned 64-bit number
+  /// @throws NumberFormatException if `decimal` is not an unsigned 64-bit number
   public static Timestamp parse(String decimal) {
     return new Timestamp(Long.parseUnsignedLong(decimal));
   }
@@ -25,7 +26,7 @@ public record Timestamp(long ntp64) implements Comparable<Timestamp> {
     return compareTo(other) > 0;
   }
 
-  /// Milliseconds since 1970, rounded down.
+  /// Returns the milliseconds since 1970, rounded down.
   public long unixMillis() {
     long fraction = ntp64 & 0xffff_ffffL;
     return (ntp64 >>> 32) * 1_000 + (fraction * 1_000 >>> 32);
@@ -36,7 +37,7 @@ public record Timestamp(long ntp64) implements Comparable<Timestamp> {
     return Long.compareUnsigned(ntp64, other.ntp64);
   }
 
-  /// The unsigned decimal number, the form in which timestamps stand in the database.
+  /// Returns the unsigned decimal form, in which timestamps are stored in the database.
   @Override
   public String toString() {
     return Long.toUnsignedString(ntp64);

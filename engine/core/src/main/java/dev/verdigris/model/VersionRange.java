@@ -1,10 +1,10 @@
 package dev.verdigris.model;
 
-/// Consecutive versions of one actor, both ends included.
+/// An inclusive range of versions of one actor.
 public record VersionRange(DbVersion first, DbVersion last) {
   public VersionRange {
     if (first.isAfter(last) || first.value() < 1) {
-      throw new IllegalArgumentException("no versions " + first + " to " + last);
+      throw new IllegalArgumentException("invalid version range: " + first + " to " + last);
     }
   }
 

@@ -1,10 +1,9 @@
-/// The nouns of the field: identities, versions, values, changes, and what we hold of each actor.
+/// The replication data model: identifiers, versions, values, changes and version vector entries.
+/// Start with [Changeset], then read [ActorVersions].
 ///
-/// - Not here: how two writes are settled (`verdigris.crdt`); messages (`verdigris.protocol`).
-/// - Imports: nothing. Imported by: everything.
-/// - Thread: every type is an immutable value.
-/// - Start at: `Changeset`, then `ActorVersions`.
-/// - Sources: cr-sqlite's vocabulary, which our users know; `docs/vocabulary.md`.
+/// Every type is an immutable value. The terms follow cr-sqlite and are defined in
+/// `docs/vocabulary.md`. Conflict resolution is in `dev.verdigris.crdt`, and network messages are in
+/// `dev.verdigris.protocol`.
 @NullMarked
 package dev.verdigris.model;
 

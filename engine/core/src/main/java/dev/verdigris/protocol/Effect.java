@@ -6,60 +6,61 @@ import dev.verdigris.model.NodeAddress;
 import java.time.Duration;
 import java.util.List;
 
-/// What a decider wants done. Drivers do these in the order given and answer, where there is an
-/// answer, with an [Input].
+/// An action that the state machine requests from its driver (the node runtime or the simulator).
+/// The driver performs effects in order and reports any result as an [Input].
 public sealed interface Effect {
-  /// Best effort: what is lost is repaired by the protocols.
+  /// Sends a message on a best-effort basis. The protocols recover from lost messages.
   record Send(NodeAddress to, Message message) implements Effect {}
 
-  /// Replaces a running timer of the same key.
+  /// Starts a timer, replacing any running timer with the same key.
   record StartTimer(TimerKey key, Duration after) implements Effect {}
 
   record StopTimer(TimerKey key) implements Effect {}
 
-  /// Merge these into the database, in this order; answered by [Input.Applied] or
-  /// [Input.ApplyFailed]. At most one is under way.
+  /// Merges the changesets into the database in order. The result is [Input.Applied] or
+  /// [Input.ApplyFailed]. At most one batch is in progress at a time.
   record Apply(List<Changeset> batch) implements Effect {
     public Apply {
       batch = List.copyOf(batch);
     }
   }
 
-  /// Open a stream and send `first`; answered by [Input.SyncReceived] or [Input.SyncClosed].
+  /// Opens a sync stream and sends `first`. The result is [Input.SyncReceived] or
+  /// [Input.SyncClosed].
   record OpenSync(SyncId session, NodeAddress to, SyncMessage.Start first) implements Effect {}
 
   record SendSync(SyncId session, SyncMessage message) implements Effect {}
 
-  /// Read these needs from the database and send them as [SyncMessage.Changes], then one
-  /// [SyncMessage.RequestDone]; answered by [Input.SyncServed] or [Input.SyncClosed]. The data
-  /// does not pass through the node.
+  /// Reads the requested versions from the database and sends them as [SyncMessage.Changes],
+  /// followed by one [SyncMessage.RequestDone]. The result is [Input.SyncServed] or
+  /// [Input.SyncClosed]. The data does not pass through the state machine.
   record Serve(SyncId session, List<Need> needs) implements Effect {
     public Serve {
       needs = List.copyOf(needs);
     }
   }
 
-  /// Send a snapshot of the database to the peer, or say that there is none; answered by
-  /// [Input.SyncServed] or [Input.SyncClosed]. The node does not look after how long it takes.
+  /// Sends a database snapshot to the peer, or reports to the peer that none is available. The
+  /// result is [Input.SyncServed] or [Input.SyncClosed]. The state machine applies no timeout.
   record GiveSnapshot(SyncId session) implements Effect {}
 
-  /// Take the snapshot that the session's peer has offered, and begin anew with it. If that comes
-  /// to nothing, the answer is [SyncMessage.SnapshotDone] without bytes, or [Input.SyncClosed].
-  /// The node does not look after how long it takes.
+  /// Downloads the snapshot that the session's peer offered and restarts from it as a new actor. If
+  /// no snapshot is installed, the result is a [SyncMessage.SnapshotDone] of zero bytes or
+  /// [Input.SyncClosed]. The state machine applies no timeout.
   ///
-  /// @param bytes about how many it has
+  /// @param bytes the approximate size of the snapshot
   record TakeSnapshot(SyncId session, long bytes) implements Effect {}
 
-  /// Let more [SyncMessage.Changes] of the session's stream through, worth so many bytes: its
-  /// back-pressure. Each is paid for with what it [costs][#costOf] and waits until there is
-  /// enough; other messages are free. A session we open starts with [#BYTES_AT_START].
+  /// Grants flow-control credit for more [SyncMessage.Changes] on the session's stream. Each such
+  /// message consumes its [cost][#costOf] and waits until enough credit is available; other messages
+  /// need no credit. An outgoing session starts with [#INITIAL_CREDIT_BYTES].
   record GrantSync(SyncId session, int bytes) implements Effect {
-    /// Granted by [OpenSync], without a word. Bounds what each sync can have waiting in our
-    /// memory: so many bytes, or one larger changeset.
+    /// The credit that [OpenSync] grants implicitly. It limits the memory that one session can
+    /// occupy to this many bytes, or to one larger changeset.
     public static final int BYTES_AT_START = 1 << 20;
 
-    /// What a changeset costs its session. Never more than all there is, so that one of any
-    /// size gets through once nothing else of the session waits.
+    /// Returns the credit that a changeset consumes. The cost is capped at the initial credit, so a
+    /// changeset of any size can pass once nothing else from its session is queued.
     public static int costOf(Changeset changeset) {
       return (int) Math.min(changeset.estimatedBytes(), BYTES_AT_START);
     }
@@ -69,38 +70,40 @@ public sealed interface Effect {
     }
   }
 
-  /// End our half and forget the session; no input of it comes any more.
+  /// Closes the local half of the stream and discards the session. No further inputs for it follow.
   record CloseSync(SyncId session, SyncEnd end) implements Effect {}
 
-  /// Read the last chunk of this version of ours back, to be broadcast again; answered by
-  /// [Input.Produced], or not at all if nothing is left of the version.
-  record ProduceAgain(DbVersion own) implements Effect {}
+  /// Reads the last chunk of a local version so that it can be broadcast again. The result is
+  /// [Input.LocalChunkRead]; there is no result if the version was completely overwritten.
+  record ProduceAgain(DbVersion version) implements Effect {}
 
-  /// Find out the addresses of the configured bootstrap peers; answered by
+  /// Resolves the addresses of the configured bootstrap peers. The result is
   /// [Input.BootstrapResolved].
   record ResolveBootstrap() implements Effect {}
 
-  /// Write the members down, replacing what was written before.
+  /// Persists the member list, replacing the previous one.
   record Remember(List<RememberedMember> members) implements Effect {
     public Remember {
       members = List.copyOf(members);
     }
   }
 
-  /// Write this down, replacing what was written before.
-  record KeepStanding(TombstoneGcState standing) implements Effect {}
+  /// Persists the tombstone GC state, replacing the previous one.
+  record KeepStanding(TombstoneGcState gcState) implements Effect {}
 
-  /// Tombstones of deletions from before this may be removed. Rises.
+  /// Allows the store to garbage-collect the tombstones of deletions older than `before`. The value
+  /// only increases.
   ///
-  /// @param before seconds since 1970, of the clocks that deleted
+  /// @param before seconds since 1970, by the clock of the node that deleted the row
   record Forget(long before) implements Effect {}
 
-  /// Begin rows of which nothing is known with this causal length, as others may have forgotten
-  /// that such rows were deleted; and give it, in transactions of our own, to the rows that only
-  /// we have written. Answered by [Input.LivesBegin] when it is durable.
-  record BeginLives(long from) implements Effect {}
+  /// Sets the causal length given to rows that have no CRDT metadata, because peers may have
+  /// garbage-collected the tombstones of such rows. The store also applies it, in local
+  /// transactions, to rows that only this node has written. The result is
+  /// [Input.InitialCausalLengthRaised] once the change is durable.
+  record BeginLives(long causalLength) implements Effect {}
 
-  /// We were new and hold now what the members do, who hear us from now on.
+  /// Signals that this joining node has caught up with the members, which now accept its changes.
   record Joined() implements Effect {}
 
   record Announce(Event event) implements Effect {}

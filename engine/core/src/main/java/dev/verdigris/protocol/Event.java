@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Something worth a log line or a metric. Drivers show it, and may act on it; no
-/// protocol does.
+/// An occurrence to log or count. Drivers report events and may react to them; the protocols never
+/// do.
 public sealed interface Event {
   record MemberUp(Identity member) implements Event {}
 
-  /// @param accusers who failed to reach it, as far as we were told; ourselves, perhaps
+  /// @param accusers the nodes known to have failed to reach the member, possibly including this one
   record MemberSuspected(Identity member, List<ActorId> accusers) implements Event {
     public MemberSuspected {
       accusers = List.copyOf(accusers);
@@ -21,101 +21,105 @@ public sealed interface Event {
 
   record MemberDown(Identity member, DownReason reason) implements Event {}
 
-  /// Why we hold a member for down.
+  /// Why this node considers a member down.
   enum DownReason {
-    /// It said goodbye to us.
+    /// The member notified this node that it was leaving.
     LEFT,
-    /// We failed to reach it, and nobody refuted that in time.
+    /// This node failed to reach the member, and the suspicion was not refuted in time.
     SILENT,
-    /// Others say so, for either reason.
-    TOLD,
-    /// We have left its cluster for another.
+    /// Another member reported it as down, because it left or failed.
+    REPORTED,
+    /// This node moved to a different cluster.
     OTHER_CLUSTER
   }
 
-  /// We were suspected and said that we live.
+  /// This node was suspected and refuted the suspicion.
   record SuspicionRefuted(long incarnation) implements Event {}
 
-  /// We took a new identity: we were held for down, or an operator asked for it.
+  /// This node took a new identity because peers declared it down or an operator requested it.
   record Rejoined(Identity self) implements Event {}
 
-  /// Another node runs as the same actor, on a copy of our database. Both give out the same
-  /// versions for different rows.
+  /// Another node runs with the same actor ID, on a copy of this node's database. The two nodes
+  /// assign the same version numbers to different transactions.
   record ActorShared(Identity other) implements Event {}
 
   record Left() implements Event {}
 
-  /// Changesets were dropped because a queue was full; sync will bring them again.
+  /// Changesets were dropped because a queue was full. Sync will fetch them again.
   record ChangesDropped(Queue queue, int count) implements Event {}
 
   enum Queue {
-    /// To be sent to peers.
+    /// The queue of changesets to send to peers.
     BROADCAST,
-    /// To be applied to our database.
+    /// The queue of changesets to apply to the local database.
     INTAKE
   }
 
   record SyncStarted(SyncId session, ActorId peer) implements Event {}
 
-  /// @param changesets how many the session brought us; always 0 at the server's end
+  /// @param changesets the number of changesets received; always 0 on the server side
   record SyncEnded(SyncId session, ActorId peer, SyncEnd end, long changesets) implements Event {}
 
-  /// A peer's clock is further ahead of ours than we follow. If it is so by more than a year, the
-  /// peer is no member of ours until the clocks come closer.
-  record ClockDrift(ActorId peer, Timestamp theirs) implements Event {}
+  /// A peer's clock is ahead by more than the maximum drift, so the local clock does not advance to
+  /// it. If it is more than a year ahead, the peer is not accepted as a member until the clocks are
+  /// closer.
+  record ClockDrift(ActorId peer, Timestamp peerTime) implements Event {}
 
-  /// A peer's clock is behind ours by so much, or, if that is zero, no longer.
-  record ClockBehind(ActorId peer, Duration by) implements Event {}
+  /// A peer's clock is behind the local clock by `lag`. A zero lag means that the clock has
+  /// recovered.
+  record ClockBehind(ActorId peer, Duration lag) implements Event {}
 
-  /// The clocks of most peers agree, and ours is ahead of them by so much; behind, if negative.
+  /// Most peers' clocks agree with each other, and the local clock differs from them. `ahead` is
+  /// negative if the local clock is behind.
   record OwnClockWrong(Duration ahead) implements Event {}
 
-  /// Our clock was ahead by more than a year, and has been set right: our time is again what it
-  /// shows.
+  /// The wall clock was more than a year ahead and has been corrected, so the hybrid clock was reset
+  /// to it.
   record ClockSetBack(Timestamp from, Timestamp to) implements Event {}
 
-  /// Our clock shows a time at which there were no nodes.
-  record ClockUnset(Timestamp shown) implements Event {}
+  /// The wall clock shows a time before this software existed, so it has not been set.
+  record ClockUnset(Timestamp wallTime) implements Event {}
 
-  /// A peer has shown a later version of ours than we hold: our database is an old copy, or has
-  /// lost what it wrote last. We would give their numbers out anew, and peers would take the new
-  /// ones for those they hold.
-  record HistoryLost(ActorId peer, DbVersion theirs, DbVersion ours) implements Event {}
+  /// A peer has a version written by this actor that the local database is missing: the database is
+  /// an old copy or has lost its latest writes. This node would reuse those version numbers, and
+  /// peers would mistake the new transactions for the ones they already have.
+  record HistoryLost(ActorId peer, DbVersion peerHead, DbVersion localHead) implements Event {}
 
-  /// We were away for so long that peers have forgotten deletions of which we do not know. What
-  /// we hold must not be merged with what they hold.
+  /// This node is stale: it was offline for so long that peers have garbage-collected tombstones
+  /// that it never received. Its data must not be merged with theirs.
   ///
-  /// @param unsent how many transactions of ours the peer does not have
-  /// @param fence the peer's [GcWatermarks#fence]
-  record LeftBehind(ActorId peer, long unsent, long fence) implements Event {}
+  /// @param unsent the number of local transactions that the peer is missing
+  /// @param gcWatermark the peer's [GcWatermarks#gcWatermark]
+  record LeftBehind(ActorId peer, long unsent, long gcWatermark) implements Event {}
 
-  /// A peer says that we are left behind. Nothing is taken from it, and nothing else happens
-  /// before another one says so too.
+  /// One peer reports that this node is stale. This node accepts no changes from that peer, and
+  /// takes no further action until a second peer confirms the report.
   record SaidLeftBehind(ActorId peer) implements Event {}
 
-  /// Somebody who should be there cannot be reached.
+  /// A node that is expected to be running cannot be reached.
   ///
-  /// @param whom an address, or a configured name that does not resolve
-  /// @param since how long that has been so
-  /// @param why for people
-  record Unreachable(String whom, Duration since, String why) implements Event {}
+  /// @param target an address, or a configured name that does not resolve
+  /// @param duration how long the target has been unreachable
+  /// @param reason a human-readable cause
+  record Unreachable(String whom, Duration duration, String reason) implements Event {}
 
-  /// What an [Unreachable] said is over.
-  record ReachedAgain(String whom, Duration after) implements Event {}
+  /// A target that was reported as [Unreachable] can be reached again.
+  record ReachedAgain(String whom, Duration downtime) implements Event {}
 
-  /// We know no other member, though we look for some.
+  /// This node has no peers although it is trying to find some.
   ///
-  /// @param since how long that has been so
-  /// @param tried some of those we looked for
-  record Alone(Duration since, List<Attempt> tried) implements Event {
+  /// @param duration how long it has been isolated
+  /// @param attempts the results for some of the targets that it tried
+  record Alone(Duration duration, List<Attempt> attempts) implements Event {
     public Alone {
-      tried = List.copyOf(tried);
+      attempts = List.copyOf(attempts);
     }
   }
 
-  /// What came of looking for somebody.
+  /// The result of trying to connect to a bootstrap target.
   ///
-  /// @param answers whether there is a node that accepts our connection
-  /// @param why it cannot be reached, for people; null if it can, or if that is not known yet
+  /// @param connected whether a node at the target accepted the connection
+  /// @param failureReason a human-readable cause; null if the target is reachable or the result is
+  ///     not known yet
   record Attempt(String whom, boolean answers, @Nullable String why) {}
 }

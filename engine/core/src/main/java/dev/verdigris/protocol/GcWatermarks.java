@@ -1,20 +1,31 @@
 package dev.verdigris.protocol;
 
-/// What a node says of how far deletions are known, so that tombstones can be forgotten.
+/// The watermarks that a node advertises so that the cluster can garbage-collect tombstones.
 ///
-/// Times are seconds since 1970 of the hybrid clocks; 0 is never.
+/// Times are hybrid clock times in seconds since 1970; 0 means not set.
 ///
-/// @param held the node holds all that any member had written before this
-/// @param fence from a node that does not hold all from before this, the node takes no changes
-/// @param firstLife the causal length of rows that begin where nothing is known; odd
-public record GcWatermarks(long held, long fence, long firstLife) {
-  /// Of a node that says nothing, as those of the first release.
+/// @param appliedWatermark the node has applied every change that any member wrote before this time
+/// @param gcWatermark the node rejects changes from any node whose applied watermark is below this
+///     time
+/// @param initialCausalLength the causal length given to rows that have no CRDT metadata; always odd
+public record GcWatermarks(long appliedWatermark, long gcWatermark, long initialCausalLength) {
+  /// The value assumed for a node that advertises no watermarks, such as one running the first
+  /// release.
   public static final GcWatermarks NONE = new GcWatermarks(0, 0, 1);
 
   public GcWatermarks {
-    if (held < 0 || fence < 0 || firstLife < 1 || firstLife % 2 == 0) {
+    if (appliedWatermark < 0
+        || gcWatermark < 0
+        || initialCausalLength < 1
+        || initialCausalLength % 2 == 0) {
       throw new IllegalArgumentException(
-          "held " + held + ", fence " + fence + ", first life " + firstLife);
+          "watermarks must not be negative and the initial causal length must be positive and odd:"
+              + " applied="
+              + appliedWatermark
+              + " gc="
+              + gcWatermark
+              + " initialCausalLength="
+              + initialCausalLength);
     }
   }
 }

@@ -6,19 +6,19 @@ import dev.verdigris.model.NodeAddress;
 import dev.verdigris.model.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/// One life of a node in the membership.
+/// One generation of a node in the cluster membership.
 ///
-/// The actor is the slot; of two identities in one slot the later born wins. A node takes a new
-/// identity at each start and when it learns that it was declared down.
+/// Of two identities with the same actor ID, the later generation wins. A node takes a new identity
+/// at every start and when it learns that it was declared down.
 ///
-/// @param birth hybrid time at which this life began
+/// @param generation the hybrid time at which this identity was created
 public record Identity(ActorId actor, NodeAddress address, Timestamp birth, ClusterId cluster) {
   public boolean supersedes(Identity other) {
     return actor.equals(other.actor) && birth.isAfter(other.birth);
   }
 
-  /// As a record would say, but at once for what differs most often: every piece of news of a
-  /// member asks this.
+  /// Equivalent to the generated method, but compares the most selective field first because it runs
+  /// for every membership update.
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other
@@ -34,7 +34,7 @@ public record Identity(ActorId actor, NodeAddress address, Timestamp birth, Clus
     return 31 * actor.hashCode() + birth.hashCode();
   }
 
-  public Identity reborn(Timestamp newBirth, ClusterId newCluster) {
-    return new Identity(actor, address, newBirth, newCluster);
+  public Identity withGeneration(Timestamp newGeneration, ClusterId newCluster) {
+    return new Identity(actor, address, newGeneration, newCluster);
   }
 }

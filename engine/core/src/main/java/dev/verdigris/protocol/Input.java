@@ -10,34 +10,35 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a driver tells a node: something came in, something is done, time has passed.
+/// An input from the driver to the state machine: a received message, the result of an [Effect], an
+/// expired timer or an operator command.
 public sealed interface Input {
   record Received(Message message) implements Input {}
 
   record TimerFired(TimerKey key) implements Input {}
 
-  /// Transactions of our own are durable.
+  /// Local transactions have become durable.
   ///
-  /// @param own what we hold of ourselves after the last one
-  /// @param changes those of them that are to be broadcast and are [Produced] with this
-  record Committed(ActorVersions own, List<Changeset.Full> changes) implements Input {
+  /// @param localVersions the local actor's versions after the last of the transactions
+  /// @param changes chunks to broadcast, each handled like a [LocalChunkRead]
+  record Committed(ActorVersions localVersions, List<Changeset.Full> changes) implements Input {
     public Committed {
       changes = List.copyOf(changes);
     }
 
-    public Committed(ActorVersions own) {
-      this(own, List.of());
+    public Committed(ActorVersions localVersions) {
+      this(localVersions, List.of());
     }
   }
 
-  /// A chunk of a transaction of our own, read back after its commit, to be broadcast.
+  /// A chunk of a local transaction was read back after its commit and is ready to broadcast.
   record Produced(Changeset.Full chunk) implements Input {}
 
   /// The last [Effect.Apply] is durable.
   ///
-  /// @param books what is now held of every actor that the batch moved; empty if all of it was
-  ///     held already
-  /// @param parked whether versions are parked in the database
+  /// @param versions the new state of every actor that the batch changed; empty if the whole batch
+  ///     had already been applied
+  /// @param parked whether the database contains parked versions
   record Applied(SortedMap<ActorId, ActorVersions> books, boolean parked) implements Input {
     public Applied {
       books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
@@ -48,23 +49,24 @@ public sealed interface Input {
     }
   }
 
-  /// The last [Effect.Apply] has failed as a whole: nothing was changed, and sync will bring the
-  /// changes again.
+  /// The last [Effect.Apply] failed as a whole. Nothing was changed, and sync will fetch the changes
+  /// again.
   record ApplyFailed() implements Input {}
 
-  /// An operator has had the books read again, in order with what is [Applied].
+  /// The version vector was reloaded from the database at an operator's request. This input is
+  /// ordered with [Applied].
   ///
-  /// @param books of others than ourselves
-  record BooksRead(SortedMap<ActorId, ActorVersions> books) implements Input {
+  /// @param versions the state of every actor except the local one
+  record BooksRead(SortedMap<ActorId, ActorVersions> versions) implements Input {
     public BooksRead {
-      books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
+      versions = Collections.unmodifiableSortedMap(new TreeMap<>(versions));
     }
   }
 
-  /// From now on the store begins rows of which nothing is known with this causal length.
-  record LivesBegin(long from) implements Input {}
+  /// The store now gives this causal length to rows that have no CRDT metadata.
+  record LivesBegin(long causalLength) implements Input {}
 
-  /// A peer opened a sync with us.
+  /// A peer opened a sync session with this node.
   ///
   /// @param snapshotBytes see [SyncMessage.State#snapshotBytes]
   record SyncAccepted(SyncId session, SyncMessage.Start first, long snapshotBytes)
@@ -76,13 +78,13 @@ public sealed interface Input {
 
   record SyncReceived(SyncId session, SyncMessage message) implements Input {}
 
-  /// The last [Effect.Serve] or [Effect.GiveSnapshot] of the session is sent.
+  /// The session's last [Effect.ServeChanges] or [Effect.SendSnapshot] has finished sending.
   record SyncServed(SyncId session) implements Input {}
 
-  /// The stream is over: the other side ended it ([SyncEnd#DONE]) or it broke.
+  /// The stream ended: the peer closed it ([SyncEnd#DONE]) or it failed.
   record SyncClosed(SyncId session, SyncEnd end) implements Input {}
 
-  /// @param unresolved configured peers that gave no address, and why
+  /// @param unresolved the configured names that did not resolve, each with the reason
   record BootstrapResolved(List<NodeAddress> addresses, SortedMap<String, String> unresolved)
       implements Input {
     public BootstrapResolved {
@@ -95,20 +97,20 @@ public sealed interface Input {
     }
   }
 
-  /// A connection to an address has come up.
+  /// A connection to the address was established.
   record Reached(NodeAddress address) implements Input {}
 
-  /// An attempt to connect has failed, or a connection was lost.
+  /// A connection attempt failed or a connection was lost.
   ///
-  /// @param why for people
-  record NotReached(NodeAddress address, String why) implements Input {}
+  /// @param reason a human-readable cause
+  record NotReached(NodeAddress address, String reason) implements Input {}
 
-  /// An operator asks for a new identity.
+  /// An operator requested that this node rejoin with a new identity.
   record Rejoin() implements Input {}
 
-  /// An operator moves us to another cluster; takes a new identity as well.
+  /// An operator moved this node to another cluster. The node also takes a new identity.
   record MoveTo(ClusterId cluster) implements Input {}
 
-  /// Say goodbye: we are about to stop.
+  /// This node is about to stop and should notify its peers.
   record Leave() implements Input {}
 }

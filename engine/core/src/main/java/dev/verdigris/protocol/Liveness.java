@@ -1,6 +1,7 @@
 package dev.verdigris.protocol;
 
-/// What is believed of a member. Alive and suspected members are *active*: they get messages.
+/// A member's state as seen by this node. Alive and suspected members are *active* and are sent
+/// messages.
 public enum Liveness {
   ALIVE,
   SUSPECT,

@@ -2,17 +2,18 @@ package dev.verdigris.protocol;
 
 import dev.verdigris.model.ActorId;
 
-/// Where a member lives: news of that alone, which says nothing of its health.
+/// Assigns a member to a latency zone. It implies nothing about the member's liveness.
 ///
-/// Of two that are told of one member the lesser number is true, since neighbours take the least of
-/// their numbers; so it needs neither an order nor the member's own word.
+/// If two updates for a member disagree, the lower zone number wins, because nearby nodes adopt the
+/// lowest of their numbers. Updates therefore need no ordering and need not come from the member
+/// itself.
 ///
-/// @param neighbourhood as in [MemberUpdate#neighbourhood], from 1
-public record LocalityUpdate(ActorId member, int neighbourhood) {
-  /// @throws IllegalArgumentException if the number is out of range
+/// @param zone see [MemberUpdate#zone]; at least 1
+public record LocalityUpdate(ActorId member, int zone) {
+  /// @throws IllegalArgumentException if the zone number is out of range
   public LocalityUpdate {
-    if (neighbourhood < 1 || neighbourhood > MemberUpdate.NEIGHBOURHOOD_MAX) {
-      throw new IllegalArgumentException("neighbourhood " + neighbourhood);
+    if (zone < 1 || zone > MemberUpdate.ZONE_MAX) {
+      throw new IllegalArgumentException("latency zone number is out of range: " + zone);
     }
   }
 }

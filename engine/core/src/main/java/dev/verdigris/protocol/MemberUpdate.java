@@ -3,44 +3,41 @@ package dev.verdigris.protocol;
 import dev.verdigris.model.ActorId;
 import java.util.List;
 
-/// News of a member, as members pass it on.
+/// A membership update, as gossiped between members.
 ///
-/// @param incarnation raised by the member itself to refute a suspicion; from 0
-/// @param accusers of a suspicion: who failed to reach the member, independently of each other; at
-///     most [#ACCUSERS_MAX], each once. Empty unless it is suspected
-/// @param neighbourhood a number that members near to each other share, 1 to
-///     [#NEIGHBOURHOOD_MAX]; 0 if the member is near to none, or it is not said. Within one life it
-///     only falls
+/// @param incarnation starts at 0; only the member itself increments it, to refute a suspicion
+/// @param accusers the distinct nodes that independently failed to reach the member, at most
+///     [#ACCUSERS_MAX]; empty unless the member is suspected
+/// @param zone the latency zone: a number from 1 to [#ZONE_MAX] shared by members that are close to
+///     each other, or 0 if the member has no close peers or the zone is not specified. It only
+///     decreases within a generation
 public record MemberUpdate(
-    Identity member,
-    long incarnation,
-    Liveness liveness,
-    List<ActorId> accusers,
-    int neighbourhood) {
-  /// As many as are told; more would not shorten the time to refute any further.
+    Identity member, long incarnation, Liveness liveness, List<ActorId> accusers, int zone) {
+  /// The most accusers that an update lists. More would not shorten the suspicion timeout further.
   public static final int ACCUSERS_MAX = 4;
 
-  public static final int NEIGHBOURHOOD_MAX = (1 << 28) - 1;
+  public static final int ZONE_MAX = (1 << 28) - 1;
 
-  /// @throws IllegalArgumentException if accusers or neighbourhood are not as said above
+  /// @throws IllegalArgumentException if `accusers` or `zone` is outside the documented limits
   public MemberUpdate {
     accusers = List.copyOf(accusers);
     if (accusers.size() > (liveness == Liveness.SUSPECT ? ACCUSERS_MAX : 0)
         || accusers.size() > 1 && accusers.stream().distinct().count() != accusers.size()) {
-      throw new IllegalArgumentException(liveness + " with accusers " + accusers);
+      throw new IllegalArgumentException(
+          "invalid accusers for a member in state " + liveness + ": " + accusers);
     }
-    if (neighbourhood < 0 || neighbourhood > NEIGHBOURHOOD_MAX) {
-      throw new IllegalArgumentException("neighbourhood " + neighbourhood);
+    if (zone < 0 || zone > ZONE_MAX) {
+      throw new IllegalArgumentException("latency zone number is out of range: " + zone);
     }
   }
 
-  /// Without a neighbourhood.
+  /// Creates an update without a zone.
   public MemberUpdate(
       Identity member, long incarnation, Liveness liveness, List<ActorId> accusers) {
     this(member, incarnation, liveness, accusers, 0);
   }
 
-  /// Without accusers and neighbourhood.
+  /// Creates an update without accusers or a zone.
   public MemberUpdate(Identity member, long incarnation, Liveness liveness) {
     this(member, incarnation, liveness, List.of(), 0);
   }

@@ -6,17 +6,17 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.model.NodeAddress;
 import java.util.List;
 
-/// What one node sends to another without expecting the lane to carry an answer.
+/// A one-way message from one node to another. Any reply is a separate message.
 public sealed interface Message {
-  /// One SWIM packet; travels as one datagram, so it may be lost, doubled or overtaken.
+  /// A SWIM packet. It is sent as one datagram, so it may be lost, duplicated or reordered.
   ///
-  /// @param sender who sends, as it sees itself
-  /// @param incarnation the sender's own; a raised one refutes suspicion
-  /// @param to the actor meant; [ActorId#NIL] if only the address is known
-  /// @param toAddress the address meant, as the sender knows it
-  /// @param body what is asked or answered
-  /// @param updates news passed along, at most what fits
-  /// @param residences the same, of who lives where
+  /// @param sender the sender's current identity
+  /// @param incarnation the sender's incarnation; a higher one refutes a suspicion
+  /// @param to the recipient's actor ID, or [ActorId#NIL] if only its address is known
+  /// @param toAddress the recipient's address as known to the sender
+  /// @param body the request or response
+  /// @param updates piggybacked membership updates, as many as fit
+  /// @param localityUpdates piggybacked zone assignments, as many as fit
   record SwimPacket(
       Identity sender,
       long incarnation,
@@ -24,11 +24,11 @@ public sealed interface Message {
       NodeAddress toAddress,
       SwimBody body,
       List<MemberUpdate> updates,
-      List<LocalityUpdate> residences)
+      List<LocalityUpdate> localityUpdates)
       implements Message {
     public SwimPacket {
       updates = List.copyOf(updates);
-      residences = List.copyOf(residences);
+      localityUpdates = List.copyOf(localityUpdates);
     }
 
     public SwimPacket(
@@ -42,21 +42,21 @@ public sealed interface Message {
     }
   }
 
-  /// What one node has to tell another of changesets, on a unidirectional stream: new ones pushed
-  /// eagerly, the names of those it holds (IHAVE) and the names of those it asks for (GRAFT).
+  /// Broadcast traffic, sent on a unidirectional stream: eagerly pushed changesets, the IDs of
+  /// rumors that the sender has (Plumtree's IHAVE) and the IDs of rumors that it requests (GRAFT).
   ///
-  /// @param sender who sends it now; the changesets name who wrote them
-  /// @param held rumors that can be asked for
-  /// @param wanted rumors to be sent to the sender
-  /// @param heldBefore the sender's [GcWatermarks#held]; 0 where nobody has a fence, or if it is not
-  ///     said
+  /// @param sender the node that sends this message; each changeset identifies its own origin
+  /// @param advertised rumors that the recipient can request
+  /// @param requested rumors that the recipient should send to the sender
+  /// @param appliedWatermark the sender's [GcWatermarks#appliedWatermark]; 0 if it is omitted or no
+  ///     node has a GC watermark
   record Push(
       ActorId sender,
       ClusterId cluster,
       List<Rumor> rumors,
       List<RumorId> held,
       List<RumorId> wanted,
-      long heldBefore)
+      long appliedWatermark)
       implements Message {
     public Push {
       rumors = List.copyOf(rumors);
@@ -77,11 +77,11 @@ public sealed interface Message {
       this(sender, cluster, rumors, List.of(), List.of());
     }
 
-    public Push withHeldBefore(long seconds) {
+    public Push withAppliedWatermark(long seconds) {
       return new Push(sender, cluster, rumors, held, wanted, seconds);
     }
   }
 
-  /// A changeset on its way through the cluster.
+  /// A changeset that is being broadcast, with instructions for relaying it.
   record Rumor(Changeset.Full changeset, RelayInstruction duty) {}
 }

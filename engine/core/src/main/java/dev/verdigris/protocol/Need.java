@@ -5,13 +5,13 @@ import dev.verdigris.model.DbVersion;
 import dev.verdigris.model.RangeSet;
 import dev.verdigris.model.VersionRange;
 
-/// What one node asks of another in a sync.
+/// Data that a sync client requests from a server.
 public sealed interface Need {
   ActorId actor();
 
-  /// Whole versions of which we hold nothing.
+  /// A range of versions that the client is missing entirely.
   record Whole(ActorId actor, VersionRange versions) implements Need {}
 
-  /// The positions we miss of a version that has come in part.
+  /// The sequence numbers that the client is missing from a partially received version.
   record Part(ActorId actor, DbVersion version, RangeSet seqs) implements Need {}
 }

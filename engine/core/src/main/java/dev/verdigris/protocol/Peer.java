@@ -5,21 +5,21 @@ import dev.verdigris.model.NodeAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// An active member of our own cluster, other than ourselves, to which messages can go.
+/// Another active member of this node's cluster, to which messages can be sent.
 ///
-/// @param rttMin the least round trip measured lately; null if none was
-/// @param ring how far away it is, from 0, the nearest, to 5; changes less often than `rttMin`.
-///     Null if nothing was measured
-/// @param neighbourhood the members it says it is near to, as in [MemberUpdate#neighbourhood]
-/// @param suspected whether it is silent and has yet to refute
+/// @param rttMin the minimum recent round-trip time; null if none was measured
+/// @param ring the distance class, from 0 (nearest) to 5, which changes less often than `rttMin`;
+///     null if no round trip was measured
+/// @param zone the peer's latency zone; see [MemberUpdate#zone]
+/// @param suspected whether the peer is under a suspicion that it has not yet refuted
 public record Peer(
     ActorId actor,
     NodeAddress address,
     @Nullable Duration rttMin,
     @Nullable Integer ring,
-    int neighbourhood,
+    int zone,
     boolean suspected) {
-  /// A peer of which nothing is known but the distance.
+  /// Creates a peer for which only the round-trip time is known.
   public Peer(ActorId actor, NodeAddress address, @Nullable Duration rttMin) {
     this(actor, address, rttMin, null, 0, false);
   }

@@ -1,38 +1,44 @@
 package dev.verdigris.protocol;
 
-/// What is expected of who receives a rumor for the first time. Whoever has seen it before owes
-/// nothing, whatever is asked.
+/// Specifies how a node relays a rumor that it receives for the first time. A node that has already
+/// seen the rumor ignores the instruction.
 public sealed interface RelayInstruction {
-  /// Take it, and pass it on to nobody.
+  /// Apply the changeset without relaying it.
   Hops NONE = new Hops(0);
 
-  /// Pass it on at random.
+  /// Relay the rumor to random peers.
   ///
-  /// @param left how many more times the rumor may be passed on; from 0
-  record Hops(int left) implements RelayInstruction {}
+  /// @param remaining how many more times the rumor may be relayed; at least 0
+  record Hops(int remaining) implements RelayInstruction {}
 
-  /// Pass it on so that every member placed from `first` to `last` gets it. Places are those of
-  /// `verdigris.broadcast.ClusterMap`: the neighbourhood in the high 32 bits, below it a hash of
-  /// the actor, so a slice means the same to nodes that know different members.
+  /// Relay the rumor to every member whose position is between `first` and `last`. Positions are
+  /// defined by `dev.verdigris.broadcast.ClusterMap`: the latency zone in the high 32 bits and a
+  /// hash of the actor ID in the low 32. A slice therefore means the same to nodes with different
+  /// member lists.
   ///
-  /// @param fellows into how many slices of equal width the neighbourhood was cut of which this
-  ///     is one, each given to a node of its own; one copy is owed to each of these, so that the
-  ///     first to arrive serves all. 0 if nothing is owed to others
-  record Slice(long first, long last, int fellows) implements RelayInstruction {
-    /// The greatest place, and one less than what bounds every place.
-    public static final long PLACE_MAX = (1L << 60) - 1;
+  /// @param siblings the number of equal slices, including this one, into which the zone was
+  ///     divided, each with its own relay. The recipient sends one copy to each sibling relay, so
+  ///     the first copy to reach the zone serves all of it. 0 if there are no sibling relays
+  record Slice(long first, long last, int siblings) implements RelayInstruction {
+    /// The highest valid position.
+    public static final long POSITION_MAX = (1L << 60) - 1;
 
-    public static final int FELLOWS_MAX = 16;
+    public static final int SIBLINGS_MAX = 16;
 
-    /// @throws IllegalArgumentException if this is no range of places
+    /// @throws IllegalArgumentException if the range or the number of siblings is invalid
     public Slice {
-      if (first < 0 || last < first || last > PLACE_MAX || fellows < 0 || fellows > FELLOWS_MAX) {
-        throw new IllegalArgumentException("slice " + first + ".." + last + ", fellows " + fellows);
+      if (first < 0
+          || last < first
+          || last > POSITION_MAX
+          || siblings < 0
+          || siblings > SIBLINGS_MAX) {
+        throw new IllegalArgumentException(
+            "invalid relay slice: positions=" + first + ".." + last + " siblings=" + siblings);
       }
     }
 
-    public boolean contains(long place) {
-      return place >= first && place <= last;
+    public boolean contains(long position) {
+      return position >= first && position <= last;
     }
   }
 }

@@ -3,7 +3,7 @@ package dev.verdigris.protocol;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A member as it is written to the database, so that a restarted node finds its cluster again.
+/// A member as stored in the database, so that a restarted node can find its cluster again.
 ///
-/// @param rttMin the least round trip measured to it; null if none was
+/// @param rttMin the minimum round-trip time to the member; null if none was measured
 public record RememberedMember(MemberUpdate update, @Nullable Duration rttMin) {}

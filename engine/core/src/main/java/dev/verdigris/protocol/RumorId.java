@@ -7,8 +7,8 @@ import dev.verdigris.model.SeqRange;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/// Names a rumor without its content: which positions of which transaction it holds. A writer cuts
-/// each of its transactions once, so a rumor has the same name at every node.
+/// Identifies a rumor (a broadcast changeset) by its transaction and range of sequence numbers. The
+/// origin splits each transaction into chunks only once, so a rumor has the same ID on every node.
 public record RumorId(ActorId actor, DbVersion version, SeqRange seqs)
     implements Comparable<RumorId> {
   private static final Comparator<RumorId> ORDER =
@@ -21,7 +21,7 @@ public record RumorId(ActorId actor, DbVersion version, SeqRange seqs)
     return new RumorId(chunk.actor(), chunk.version(), chunk.seqs());
   }
 
-  /// As a record would say, but at once, as in [ActorId#equals].
+  /// Equivalent to the generated method; handwritten for speed, like [ActorId#equals].
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof RumorId that

@@ -2,45 +2,45 @@ package dev.verdigris.protocol;
 
 import dev.verdigris.model.Timestamp;
 
-/// What a SWIM packet asks or answers.
+/// The request or response in a SWIM packet.
 ///
-/// `probe` is the number of the prober's current probe; an answer carries it back, so that a late
-/// one is told from one that counts.
+/// `probe` is the sequence number of the sender's current probe. A response echoes it, so that late
+/// responses can be ignored.
 public sealed interface SwimBody {
-  /// Are you there? Answered with [Ack].
+  /// Checks that the recipient is alive. The response is [Ack].
   record Ping(long probe) implements SwimBody {}
 
   record Ack(long probe) implements SwimBody {}
 
-  /// Please ping `target` for me. Answered with [Pinging].
+  /// Asks the recipient to ping `target` on the sender's behalf. The response is [Pinging].
   record PingRequest(Identity target, long probe) implements SwimBody {}
 
-  /// The answer to [PingRequest], at once and whatever comes of it: I am pinging `target` for
-  /// you. Who gets none of those it should get knows that it is itself hard to reach.
+  /// Acknowledges a [PingRequest] immediately, regardless of the ping's outcome. A node that
+  /// receives none of the expected acknowledgements concludes that it is itself hard to reach.
   record Pinging(Identity target, long probe) implements SwimBody {}
 
-  /// A ping on behalf of `origin`.
+  /// A ping sent on behalf of `origin`.
   record IndirectPing(Identity origin, long probe) implements SwimBody {}
 
-  /// The answer to [IndirectPing], to be passed on to `origin`.
+  /// The response to an [IndirectPing], which the recipient forwards to `origin`.
   record IndirectAck(Identity origin, long probe) implements SwimBody {}
 
-  /// `target` answered the ping you asked me for.
+  /// Reports that `target` responded to the requested indirect ping.
   record ForwardedAck(Identity target, long probe) implements SwimBody {}
 
-  /// I want to join, or to be sure we know of each other. Answered with [Feed].
+  /// Requests to join, or confirms that the two nodes know each other. The response is [Feed].
   record Announce() implements SwimBody {}
 
-  /// Members I know of, in the packet's updates.
+  /// Carries a sample of the sender's member list in the packet's updates.
   record Feed() implements SwimBody {}
 
-  /// Nothing but the updates.
+  /// Carries only the packet's updates.
   record Gossip() implements SwimBody {}
 
-  /// You were born more than a year after the present, as my clock shows it: I do not hear you
-  /// until the clocks come closer. Not answered.
+  /// Reports that the recipient's generation is more than a year ahead of the sender's clock. The
+  /// sender ignores the recipient until the clocks are closer. There is no response.
   record TooFarAhead(Timestamp clock) implements SwimBody {}
 
-  /// I hold you for down, or know a later life of yours.
+  /// Reports that the sender considers the recipient down, or knows a later generation of it.
   record YouAreDown() implements SwimBody {}
 }

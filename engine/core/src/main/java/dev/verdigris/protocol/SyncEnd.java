@@ -1,16 +1,16 @@
 package dev.verdigris.protocol;
 
-/// Why a sync session ended.
+/// The reason that a sync session ended.
 public enum SyncEnd {
-  /// Both sides said all they had to.
+  /// Both sides completed the exchange.
   DONE,
   REJECTED,
-  /// The stream or the connection broke, or could not be opened.
+  /// The stream or connection failed, or could not be opened.
   BROKEN,
-  /// The other side did not answer in time.
+  /// The peer did not respond in time.
   TIMED_OUT,
-  /// The other side sent what the protocol does not allow.
+  /// The peer violated the protocol.
   MALFORMED,
-  /// Our own database could not be read.
+  /// The local database could not be read.
   STORE_FAILED
 }

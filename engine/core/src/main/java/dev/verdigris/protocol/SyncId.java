@@ -2,10 +2,10 @@ package dev.verdigris.protocol;
 
 import java.util.Comparator;
 
-/// One sync session at one of its ends.
+/// Identifies a sync session within this node.
 ///
-/// @param number unique per role and process; given by `Node` to those it opens and by the driver
-///     to those it accepts
+/// @param number unique per role and process; assigned by the state machine for outgoing sessions
+///     and by the driver for incoming ones
 public record SyncId(Role role, long number) implements Comparable<SyncId> {
   private static final Comparator<SyncId> ORDER =
       Comparator.comparing(SyncId::role).thenComparingLong(SyncId::number);

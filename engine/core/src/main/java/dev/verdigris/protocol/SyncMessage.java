@@ -7,39 +7,39 @@ import dev.verdigris.model.Timestamp;
 import java.util.Arrays;
 import java.util.List;
 
-/// What the two ends of a sync say to each other, in order, on one bidirectional stream.
+/// The messages of a sync session, exchanged in order on one bidirectional stream.
 ///
-/// The client opens with [Start]. The server answers [State], [Equal] or [Rejected], the first two
-/// after [Holds], unless it has nothing to say there. After a state
-/// the client sends any number of [Request]s; each is answered by [Changes] and one [RequestDone].
-/// The client ends its half when it wants no more.
+/// The client sends [Start]. The server responds with [State], [Equal] or [Rejected]; it sends
+/// [Watermarks] before either of the first two if it has any. After a [State], the client sends any
+/// number of [Request]s, and the server responds to each with [Changes] followed by one
+/// [RequestDone]. The client closes its half of the stream when it has no more requests.
 ///
-/// If the state offers a snapshot, the client may first send one [WantSnapshot]; it is answered by
-/// [SnapshotPart]s and one [SnapshotDone].
+/// If the state offers a snapshot, the client may first send one [WantSnapshot]. The server responds
+/// with [SnapshotPart]s followed by one [SnapshotDone].
 public sealed interface SyncMessage {
-  /// @param clock the sender's hybrid time, so that clocks follow each other
-  /// @param digest of the sender's [SyncState]
+  /// @param clock the sender's hybrid time, which keeps the clocks synchronized
+  /// @param digest the digest of the sender's [SyncState]
   record Start(ActorId from, ClusterId cluster, Timestamp clock, long digest)
       implements SyncMessage {}
 
-  /// @param snapshotBytes about how many bytes the snapshot of its database has that the server
-  ///     would give; 0 if it gives none
+  /// @param snapshotBytes the approximate size of the database snapshot that the server offers; 0 if
+  ///     it offers none
   record State(Timestamp clock, SyncState state, long snapshotBytes) implements SyncMessage {
     public State(Timestamp clock, SyncState state) {
       this(clock, state, 0);
     }
   }
 
-  /// How far the server knows of deletions.
-  record Holds(GcWatermarks horizon) implements SyncMessage {}
+  /// The server's tombstone GC watermarks.
+  record Holds(GcWatermarks watermarks) implements SyncMessage {}
 
-  /// Our digests are the same: there is nothing to do.
+  /// The two digests are equal, so there is nothing to sync.
   record Equal(Timestamp clock) implements SyncMessage {}
 
   record Rejected(Reason reason) implements SyncMessage {}
 
   enum Reason {
-    /// As many syncs are being served as the server allows.
+    /// The server is at its limit of concurrent sessions.
     BUSY,
     OTHER_CLUSTER,
     /// The server is shutting down.
@@ -58,14 +58,14 @@ public sealed interface SyncMessage {
 
   record WantSnapshot() implements SyncMessage {}
 
-  /// The next bytes of the snapshot's file, packed; none while it is still being made. How they
-  /// are packed is the drivers' affair.
+  /// The next compressed part of the snapshot file, or an empty part while the snapshot is still
+  /// being created. The drivers define the compression format.
   ///
-  /// @param bytes owned by this value; nobody may change it
+  /// @param bytes owned by this record; must not be modified
   record SnapshotPart(byte[] bytes) implements SyncMessage {
     @Override
     public boolean equals(Object other) {
-      return other instanceof SnapshotPart(var theirs) && Arrays.equals(bytes, theirs);
+      return other instanceof SnapshotPart(var remote) && Arrays.equals(bytes, remote);
     }
 
     @Override
@@ -79,6 +79,6 @@ public sealed interface SyncMessage {
     }
   }
 
-  /// All of the snapshot is said, which has so many bytes; 0 if there is none after all.
+  /// Ends the snapshot. `bytes` is its total size, or 0 if no snapshot could be provided.
   record SnapshotDone(long bytes) implements SyncMessage {}
 }

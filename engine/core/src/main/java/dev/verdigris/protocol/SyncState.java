@@ -10,21 +10,21 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a node holds of every actor it knows, itself included.
+/// The versions that a node has stored for every actor that it knows, including its own.
 public record SyncState(SortedMap<ActorId, ActorVersions> books) {
   public SyncState {
     books = Collections.unmodifiableSortedMap(new TreeMap<>(books));
   }
 
-  /// A number that is equal for equal states, and hardly ever for others. Nodes compare it before
-  /// they exchange states; a collision only delays a repair until either state changes.
+  /// Returns a hash of the state. Nodes compare digests before they exchange full states; a
+  /// collision only delays repair until either state changes.
   public long digest() {
     long digest = 0;
     for (Map.Entry<ActorId, ActorVersions> entry : books.entrySet()) {
-      ActorVersions book = entry.getValue();
+      ActorVersions actorVersions = entry.getValue();
       digest = mix(mix(digest, entry.getKey().high()), entry.getKey().low());
-      digest = mix(mix(digest, book.head().value()), of(book.gaps()));
-      for (Map.Entry<DbVersion, Partial> partial : book.partials().entrySet()) {
+      digest = mix(mix(digest, actorVersions.head().value()), of(actorVersions.gaps()));
+      for (Map.Entry<DbVersion, Partial> partial : actorVersions.partials().entrySet()) {
         digest = mix(mix(digest, partial.getKey().value()), of(partial.getValue().held()));
       }
     }
@@ -39,7 +39,7 @@ public record SyncState(SortedMap<ActorId, ActorVersions> books) {
     return digest;
   }
 
-  /// The finaliser of SplitMix64 over a running sum.
+  /// Mixes a value into the running digest with the SplitMix64 finalizer.
   private static long mix(long digest, long value) {
     long z = (digest ^ value) + 0x9e3779b97f4a7c15L;
     z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;

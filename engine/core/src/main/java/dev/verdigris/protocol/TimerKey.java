@@ -2,43 +2,44 @@ package dev.verdigris.protocol;
 
 import dev.verdigris.model.ActorId;
 
-/// Names a timer. Starting a timer under a key that runs replaces it, so no stale one can fire.
+/// Identifies a timer. Starting a timer replaces any running timer with the same key, so an outdated
+/// timer never fires.
 public sealed interface TimerKey {
   sealed interface Swim extends TimerKey {}
 
-  /// Begin the next probe.
+  /// Starts the next probe period.
   record ProbeNext() implements Swim {}
 
-  /// The direct answer is late: ask others to ping.
+  /// The direct ping timed out; asks other members to ping the target.
   record ProbeIndirect() implements Swim {}
 
-  /// The suspected member had its time to refute.
+  /// A suspected member's time to refute has expired.
   record Suspicion(ActorId member) implements Swim {}
 
-  /// A member that is down may be forgotten.
-  record Forget(ActorId member) implements Swim {}
+  /// A member has been down long enough to be removed from the member list.
+  record RemoveMember(ActorId member) implements Swim {}
 
-  /// Make sure that some active members know us.
+  /// Announces this node to some active members.
   record AnnounceToActive() implements Swim {}
 
-  /// Look whether members that are down have come back.
+  /// Checks whether members that are down have recovered.
   record AnnounceToDown() implements Swim {}
 
-  /// Pass news on although there is nothing to ask.
+  /// Starts the next round of gossiping pending membership updates.
   record GossipNext() implements Swim {}
 
-  /// Ask the driver for addresses to join through.
+  /// Asks the driver to resolve the bootstrap addresses.
   record Bootstrap() implements TimerKey {}
 
-  /// Write the members down.
-  record Remember() implements TimerKey {}
+  /// Persists the member list.
+  record SaveMembers() implements TimerKey {}
 
-  /// Something that the broadcast holds back is due.
+  /// Deferred broadcast work is due.
   record PushDue() implements TimerKey {}
 
-  /// Begin the next round of syncs.
+  /// Starts the next sync round.
   record SyncRound() implements TimerKey {}
 
-  /// The other end of a sync has been silent for too long.
-  record SyncSilence(SyncId session) implements TimerKey {}
+  /// Checks whether the peer of a sync session has timed out.
+  record SyncTimeout(SyncId session) implements TimerKey {}
 }

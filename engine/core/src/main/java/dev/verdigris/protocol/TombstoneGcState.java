@@ -7,20 +7,22 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a node must know after a restart of who has to hear of deletions.
+/// Tombstone GC state that survives a restart: the watermarks, and which members must learn of
+/// deletions.
 ///
-/// @param held see [GcWatermarks#held]
-/// @param fence see [GcWatermarks#fence]
-/// @param door the fence behind which the node has to get before others hear it; 0 if it is there
-/// @param firstLife see [GcWatermarks#firstLife]
-/// @param parked whether versions are parked in the database
-/// @param watched for how long the node has counted who is away
-/// @param members everyone who is known but the node itself
+/// @param appliedWatermark see [GcWatermarks#appliedWatermark]
+/// @param gcWatermark see [GcWatermarks#gcWatermark]
+/// @param joinWatermark the GC watermark that this node must reach before peers accept its changes;
+///     0 once reached
+/// @param initialCausalLength see [GcWatermarks#initialCausalLength]
+/// @param parked whether the database contains parked versions
+/// @param observedFor how long this node has been tracking the absence of members
+/// @param members every known member except this node
 public record TombstoneGcState(
     long held,
     long fence,
     long door,
-    long firstLife,
+    long initialCausalLength,
     boolean parked,
     Duration watched,
     SortedMap<ActorId, Absence> members) {
@@ -31,28 +33,28 @@ public record TombstoneGcState(
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
   }
 
-  /// Of a node that begins anew where deletions are forgotten: it takes nothing from others who
-  /// are left behind.
+  /// Returns the state of a node that restarts as a new actor in a cluster that garbage-collects
+  /// tombstones. Such a node accepts no changes from stale nodes.
   ///
-  /// @param now in seconds since 1970
+  /// @param now the current time in seconds since 1970
   public static TombstoneGcState joining(long fence, long now) {
     return new TombstoneGcState(
         now, 0, fence, 1, false, Duration.ZERO, Collections.emptySortedMap());
   }
 
-  /// Whether the node holds what members hold.
+  /// Returns whether this node has caught up with the members.
   public boolean hasJoined() {
     return held > 0 && door == 0;
   }
 
-  /// @param lasting how long the member has been away, as far as we were there to see it; zero
-  ///     if it is present
+  /// @param duration how long the member has been offline, counting only time during which this node
+  ///     was running; zero if the member is active
   public record Absence(NodeAddress address, Duration lasting) {
-    /// Of a member that is not waited for any more.
-    public static final Duration OVER = Duration.ofDays(1_000_000);
+    /// The duration that marks a member for which tombstone GC no longer waits.
+    public static final Duration EXPIRED = Duration.ofDays(1_000_000);
 
-    public boolean isOver() {
-      return lasting.equals(OVER);
+    public boolean isExpired() {
+      return lasting.equals(EXPIRED);
     }
   }
 }

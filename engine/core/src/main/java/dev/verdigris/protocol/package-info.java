@@ -1,10 +1,10 @@
-/// What deciders tell doers and what nodes tell each other: each a sealed set on one page.
+/// The types exchanged between the state machine and its driver, and between nodes. Each family is a
+/// sealed interface in one file. Start with [Input] and [Effect], then read [Message] and
+/// [SyncMessage].
 ///
-/// - Not here: how messages become bytes (`verdigris.wire`); any decision.
-/// - Imports: model, time. Imported by: swim, broadcast, intake, sync, wire, node.
-/// - Thread: every type is an immutable value.
-/// - Start at: `Input`, `Effect`, then `Message` and `SyncMessage`.
-/// - Sources: `docs/wire.md`; the sans-IO shape of foca and quinn-proto.
+/// Every type is an immutable value. The package contains no protocol logic; `dev.verdigris.wire`
+/// encodes the messages as specified in `docs/internals/wire.md`. The design follows the sans-I/O style of
+/// foca and quinn-proto.
 @NullMarked
 package dev.verdigris.protocol;
 

@@ -3,22 +3,23 @@ package dev.verdigris.stability;
 import dev.verdigris.model.ActorId;
 import java.time.Duration;
 
-/// Who keeps tombstones from being forgotten.
+/// The member that is holding back tombstone garbage collection.
 ///
-/// @param until what was deleted before this may be forgotten as far as the member goes; seconds
-///     since 1970, 0 if nothing
-/// @param absent how long the member has been away, as far as we have seen
-public record Blocker(ActorId member, Why why, long until, Duration absent) {
-  public enum Why {
-    /// It is away.
+/// @param until this member allows tombstones older than this time to be collected; in seconds since
+///     1970, or 0 if it allows none
+/// @param offlineFor how long this node has observed the member to be offline
+public record Blocker(ActorId member, Reason why, long until, Duration absent) {
+  public enum Reason {
+    /// The member is offline.
     AWAY,
-    /// Since our start we have not had all that it holds.
+    /// This node has not fully caught up with the member since it started.
     NOT_SYNCED,
-    /// It does not say yet what it holds: its first day, or an earlier release.
+    /// The member advertises no watermarks yet, because it is in its first day or runs an earlier
+    /// release.
     SILENT,
-    /// We ourselves hold versions that are parked.
+    /// This node has parked versions.
     PARKED,
-    /// Nothing is wrong: news takes its time.
+    /// Nothing is wrong; the watermarks are still propagating.
     BEHIND
   }
 }

@@ -24,70 +24,73 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// From when on a deletion is known to all who could undo it. Decides only; removes nothing.
+/// Tracks causal stability: the time before which every node that could undo a deletion knows about
+/// it. This class only decides; the store removes the tombstones.
 ///
-/// Three times follow each other, each learnt from the one before by syncs alone:
+/// Three watermarks advance in turn, each derived from the previous one through sync alone:
 ///
-/// 1. `held`: we hold all that any member had written before.
-/// 2. `fence`: every member has told us that it holds all from before. From then on we take no
-///    changes from somebody who does not.
-/// 3. `forgettable`: every member has told us that its fence is there.
+/// 1. `appliedWatermark`: this node has applied everything that any member wrote before this time.
+/// 2. `gcWatermark`: every member has reported an applied watermark of at least this time. This node
+/// now rejects changes from nodes that have not reached it.
+/// 3. `collectibleBefore`: every member has reported a GC watermark of at least this time.
 ///
-/// So a write that knows nothing of a forgotten deletion is either held by all already, and has
-/// lost to it everywhere, or is of somebody whom nobody hears. Who meets a fence that is beyond
-/// what it holds has been *left behind*: it may show rows that the others have deleted and
-/// forgotten, and must begin anew. Who is new *joins*: it is heard once it holds what a member
-/// does.
+/// A write made without knowledge of a collected deletion has therefore either reached every node
+/// and lost to the deletion, or comes from a node whose changes are rejected everywhere. A node
+/// whose applied watermark is below a peer's GC watermark is *stale*: it may still have rows whose
+/// tombstones were collected, and must restart as a new actor. A new node is *joining*: peers accept
+/// its changes once it has caught up with a member.
 public final class Stability {
-  /// In so many parts of the slack the standing is written down once.
-  private static final int WRITTEN_PER_SLACK = 24;
+  /// How many times the state is persisted per slack period.
+  private static final int SAVES_PER_SLACK = 24;
 
-  /// So many peers must say that we are left behind: a single word does not end a node.
-  private static final int ACCUSERS_MIN = 2;
+  /// How many peers must report this node as stale, so that a single peer cannot force a restart.
+  private static final int STALE_REPORTS_MIN = 2;
 
   private StabilityConfig config;
   private final Identity self;
   private final HybridClock clock;
   private final TreeMap<ActorId, Absence> members;
-  private final TreeMap<ActorId, Synced> synced = new TreeMap<>();
-  private final TreeSet<ActorId> accusers = new TreeSet<>();
-  private Duration watched;
+  private final TreeMap<ActorId, LastSync> lastSyncs = new TreeMap<>();
+  private final TreeSet<ActorId> staleReporters = new TreeSet<>();
+  private Duration observedFor;
 
-  /// While we join: nothing we have is older than this.
-  private long held;
+  /// The applied watermark. While this node is joining, none of its data is older than this time.
+  private long appliedWatermark;
 
-  private long fence;
+  private long gcWatermark;
 
-  /// The fence as others are told. It follows one [#look] later: what was taken before the fence
-  /// was there has gone through every queue by then.
-  private long fenceTold;
+  /// The GC watermark advertised to peers. It lags by one [#tick], so that changes accepted under
+  /// the previous watermark have left every queue.
+  private long advertisedGcWatermark;
 
-  /// The fence that we have met when we were new, until we have joined; else 0.
-  private long door;
+  /// The GC watermark that this node encountered when it was new; 0 unless it is joining.
+  private long joinWatermark;
 
   private long forgettable;
-  private long firstLife;
-  private long firstLifeHeard;
+  private long initialCausalLength;
+  private long peerInitialCausalLength;
 
-  /// What we hold as soon as the store has done its part of the joining; 0 if it has none to do.
-  private long heldOnceJoined;
+  /// The applied watermark to adopt once the store has finished its part of the join; 0 if no store
+  /// operation is pending.
+  private long appliedWatermarkAfterJoin;
 
   private boolean parked;
 
-  /// Whether we may have something of a node that was left behind itself.
-  private boolean hasTakenUnfenced;
+  /// Whether this node may have accepted changes from a stale node.
+  private boolean hasUncheckedChanges;
 
-  private @Nullable Moment lookedAt;
-  private @Nullable Moment keptAt;
+  private @Nullable Moment lastTickAt;
+  private @Nullable Moment savedAt;
 
-  /// A member as of the last sync that left nothing it held to be asked for.
+  /// A member's state at the last sync in which this node fully caught up with it.
   ///
-  /// @param clock what its clock showed then, in seconds since 1970
-  private record Synced(long clock, GcWatermarks told) {
-    static final Synced NEVER = new Synced(0, GcWatermarks.NONE);
+  /// @param clock the member's time at that sync, in seconds since 1970
+  private record LastSync(long clock, GcWatermarks peerWatermarks) {
+    static final LastSync NEVER = new LastSync(0, GcWatermarks.NONE);
 
     long until() {
-      return Math.min(clock, Math.min(told.held(), told.fence()));
+      return Math.min(
+          clock, Math.min(peerWatermarks.appliedWatermark(), peerWatermarks.gcWatermark()));
     }
   }
 
@@ -97,202 +100,223 @@ public final class Stability {
     this.self = self;
     this.clock = clock;
     members = new TreeMap<>(before.members());
-    watched = before.watched();
-    held = before.held();
-    fence = before.fence();
-    fenceTold = fence;
-    door = before.door();
-    firstLife = before.firstLife();
-    firstLifeHeard = firstLife;
+    observedFor = before.watched();
+    appliedWatermark = before.held();
+    gcWatermark = before.fence();
+    advertisedGcWatermark = gcWatermark;
+    joinWatermark = before.door();
+    initialCausalLength = before.initialCausalLength();
+    peerInitialCausalLength = initialCausalLength;
     parked = before.parked();
   }
 
-  /// Takes up another configuration, as if we had begun with it.
-  public void use(StabilityConfig other) {
+  /// Replaces the configuration, with the same effect as if it had been used from the start.
+  public void reconfigure(StabilityConfig other) {
     config = other;
   }
 
   private boolean isJoining() {
-    return door > 0;
+    return joinWatermark > 0;
   }
 
-  /// What we tell of ourselves.
-  public GcWatermarks horizon() {
-    return new GcWatermarks(isJoining() ? 0 : held, fenceTold, firstLife);
+  /// Returns the watermarks that this node advertises.
+  public GcWatermarks watermarks() {
+    return new GcWatermarks(
+        isJoining() ? 0 : appliedWatermark, advertisedGcWatermark, initialCausalLength);
   }
 
-  /// Whether somebody may take part in what we relay and merge.
+  /// Returns whether this node may merge and relay the changes that a sender pushes.
   ///
-  /// @param told what it says with its push: see [GcWatermarks#held]
-  public boolean takesFrom(ActorId sender, long told) {
-    if (fence == 0 && !isJoining()) {
-      hasTakenUnfenced |= told == 0;
-      return told == 0 || held > 0; // else we are new where deletions are forgotten
+  /// @param senderWatermark the [GcWatermarks#appliedWatermark] in the sender's push
+  public boolean acceptsPushFrom(ActorId sender, long senderWatermark) {
+    if (gcWatermark == 0 && !isJoining()) {
+      hasUncheckedChanges |= senderWatermark == 0;
+      // Otherwise this node is new in a cluster that collects tombstones.
+      return senderWatermark == 0 || appliedWatermark > 0;
     }
-    return Math.max(told, synced.getOrDefault(sender, Synced.NEVER).told().held())
-        >= Math.max(fence, door);
+    return Math.max(
+            senderWatermark,
+            lastSyncs.getOrDefault(sender, LastSync.NEVER).peerWatermarks().appliedWatermark())
+        >= Math.max(gcWatermark, joinWatermark);
   }
 
-  /// Whether versions are held here that are parked, so that what they delete is not deleted.
-  public void parked(boolean any) {
-    parked = any;
+  /// Records whether the database has parked versions, whose deletions have not taken effect yet.
+  public void setParked(boolean hasParkedVersions) {
+    parked = hasParkedVersions;
   }
 
-  /// What a peer's state means for us who would take from it.
-  public enum Meeting {
-    TAKE,
-    /// It lacks deletions that may have been forgotten, or it is not certain that we do not.
-    REFUSE,
-    /// We lack deletions that may have been forgotten: what we hold must not be merged with
-    /// what the others hold.
-    LEFT_BEHIND
+  /// Whether this node may sync from a peer, given the peer's state.
+  public enum SyncVerdict {
+    ACCEPT,
+    /// The peer is missing deletions whose tombstones may have been collected, or this node might
+    /// be.
+    REJECT,
+    /// This node is missing deletions whose tombstones may have been collected. Its data must not be
+    /// merged with that of its peers.
+    STALE
   }
 
-  /// @param needs whether the peer holds anything that we do not
-  public Meeting meet(
+  /// Decides whether this node may sync from a peer.
+  ///
+  /// @param peerHasNewVersions whether the peer has any version that this node is missing
+  public SyncVerdict evaluatePeer(
       ActorId peer,
-      GcWatermarks told,
-      SyncState ours,
-      SyncState theirs,
-      boolean needs,
+      GcWatermarks peerWatermarks,
+      SyncState local,
+      SyncState remote,
+      boolean peerHasNewVersions,
       Moment now,
       Consumer<? super Effect> out) {
-    if (told.fence() > 0
-        && fence == 0
+    if (peerWatermarks.gcWatermark() > 0
+        && gcWatermark == 0
         && !isJoining()
-        && !hasTakenUnfenced
-        && ours.books().keySet().stream().allMatch(self.actor()::equals)) {
-      door = told.fence();
-      held = seconds(clock.now());
-      keep(now, out);
+        && !hasUncheckedChanges
+        && local.books().keySet().stream().allMatch(self.actor()::equals)) {
+      joinWatermark = peerWatermarks.gcWatermark();
+      appliedWatermark = seconds(clock.now());
+      saveState(now, out);
     }
-    boolean ofAnotherCluster =
-        told.fence() > 0 && !isJoining() && haveNothingInCommon(ours, theirs);
-    if (ofAnotherCluster && fence > 0) {
-      return Meeting.REFUSE; // each has forgotten deletions of which the other never heard
+    boolean hasUnrelatedHistory =
+        peerWatermarks.gcWatermark() > 0 && !isJoining() && shareNoVersions(local, remote);
+    if (hasUnrelatedHistory && gcWatermark > 0) {
+      return SyncVerdict
+          .REJECT; // Each side has collected tombstones that the other never received.
     }
-    if (needs && (ofAnotherCluster || held < told.fence())) {
-      if (accusers.add(peer) && accusers.size() < ACCUSERS_MIN) {
+    if (peerHasNewVersions
+        && (hasUnrelatedHistory || appliedWatermark < peerWatermarks.gcWatermark())) {
+      if (staleReporters.add(peer) && staleReporters.size() < STALE_REPORTS_MIN) {
         out.accept(new Effect.Announce(new Event.SaidLeftBehind(peer)));
       }
-      return accusers.size() < ACCUSERS_MIN ? Meeting.REFUSE : Meeting.LEFT_BEHIND;
+      return staleReporters.size() < STALE_REPORTS_MIN ? SyncVerdict.REJECT : SyncVerdict.STALE;
     }
-    accusers.remove(peer);
-    if (told.held() < Math.max(fence, door)) {
-      return Meeting.REFUSE;
+    staleReporters.remove(peer);
+    if (peerWatermarks.appliedWatermark() < Math.max(gcWatermark, joinWatermark)) {
+      return SyncVerdict.REJECT;
     }
-    firstLifeHeard = Math.max(firstLifeHeard, told.firstLife());
-    hasTakenUnfenced |= fence == 0 && !isJoining();
-    return Meeting.TAKE;
+    peerInitialCausalLength =
+        Math.max(peerInitialCausalLength, peerWatermarks.initialCausalLength());
+    hasUncheckedChanges |= gcWatermark == 0 && !isJoining();
+    return SyncVerdict.ACCEPT;
   }
 
-  private static boolean haveNothingInCommon(SyncState ours, SyncState theirs) {
-    for (Map.Entry<ActorId, ActorVersions> entry : ours.books().entrySet()) {
-      ActorVersions there = theirs.books().get(entry.getKey());
-      if (there != null && !there.held().intersect(entry.getValue().held()).isEmpty()) {
+  private static boolean shareNoVersions(SyncState local, SyncState remote) {
+    for (Map.Entry<ActorId, ActorVersions> entry : local.books().entrySet()) {
+      ActorVersions peerVersions = remote.books().get(entry.getKey());
+      if (peerVersions != null
+          && !peerVersions.held().intersect(entry.getValue().held()).isEmpty()) {
         return false;
       }
     }
     return true;
   }
 
-  /// A sync has left nothing to be asked for: we hold all that the peer held then.
+  /// Records that a sync left nothing to request: this node has everything that the peer had.
   ///
-  /// @param at what its clock showed
-  public void caughtUp(
-      ActorId peer, Timestamp at, GcWatermarks told, Moment now, Consumer<? super Effect> out) {
-    synced.put(peer, new Synced(seconds(at), told));
+  /// @param at the peer's time when it sent its state
+  public void onCaughtUp(
+      ActorId peer,
+      Timestamp at,
+      GcWatermarks peerWatermarks,
+      Moment now,
+      Consumer<? super Effect> out) {
+    lastSyncs.put(peer, new LastSync(seconds(at), peerWatermarks));
     if (!isJoining()) {
-      held = parked ? held : Math.max(held, told.held());
-    } else if (told.held() >= door) {
-      heldOnceJoined = told.held();
-      if (firstLifeHeard > firstLife) {
-        out.accept(new Effect.BeginLives(firstLifeHeard));
+      appliedWatermark =
+          parked ? appliedWatermark : Math.max(appliedWatermark, peerWatermarks.appliedWatermark());
+    } else if (peerWatermarks.appliedWatermark() >= joinWatermark) {
+      appliedWatermarkAfterJoin = peerWatermarks.appliedWatermark();
+      if (peerInitialCausalLength > initialCausalLength) {
+        out.accept(new Effect.BeginLives(peerInitialCausalLength));
       } else {
-        joined(now, out);
+        completeJoin(now, out);
       }
     }
   }
 
-  /// The causal length with which the store begins rows from now on.
-  public void livesBegin(long from, Moment now, Consumer<? super Effect> out) {
-    firstLife = Math.max(firstLife, from);
-    firstLifeHeard = Math.max(firstLifeHeard, from);
-    if (heldOnceJoined > 0) {
-      joined(now, out);
+  /// Records the initial causal length that the store now uses.
+  public void onInitialCausalLengthRaised(
+      long causalLength, Moment now, Consumer<? super Effect> out) {
+    initialCausalLength = Math.max(initialCausalLength, causalLength);
+    peerInitialCausalLength = Math.max(peerInitialCausalLength, causalLength);
+    if (appliedWatermarkAfterJoin > 0) {
+      completeJoin(now, out);
     }
   }
 
-  private void joined(Moment now, Consumer<? super Effect> out) {
-    held = heldOnceJoined;
-    fence = door;
-    fenceTold = door;
-    heldOnceJoined = 0;
-    door = 0;
-    keep(now, out);
+  private void completeJoin(Moment now, Consumer<? super Effect> out) {
+    appliedWatermark = appliedWatermarkAfterJoin;
+    gcWatermark = joinWatermark;
+    advertisedGcWatermark = joinWatermark;
+    appliedWatermarkAfterJoin = 0;
+    joinWatermark = 0;
+    saveState(now, out);
     out.accept(new Effect.Joined());
   }
 
-  /// To be called now and then, with everyone who is known but ourselves.
-  public void look(List<RememberedMember> known, Moment now, Consumer<? super Effect> out) {
-    Duration passed = lookedAt == null ? Duration.ZERO : now.since(lookedAt);
-    lookedAt = now;
-    watched = watched.plus(passed);
-    count(known, passed);
-    synced.keySet().retainAll(waitedFor());
-    accusers.retainAll(members.keySet());
-    boolean hadFence = fence > 0;
+  /// Updates absences and advances the watermarks. Call this periodically with all known members
+  /// except this node.
+  public void tick(List<RememberedMember> known, Moment now, Consumer<? super Effect> out) {
+    Duration elapsed = lastTickAt == null ? Duration.ZERO : now.since(lastTickAt);
+    lastTickAt = now;
+    observedFor = observedFor.plus(elapsed);
+    updateAbsences(known, elapsed);
+    lastSyncs.keySet().retainAll(awaitedMembers());
+    staleReporters.retainAll(members.keySet());
+    boolean hadGcWatermark = gcWatermark > 0;
     if (!isJoining()) {
       advance(out);
     }
     boolean isDue =
-        keptAt == null
-            || now.since(keptAt).multipliedBy(WRITTEN_PER_SLACK).compareTo(config.slack()) >= 0;
-    if (isDue || !hadFence && fence > 0) {
-      keep(now, out);
+        savedAt == null
+            || now.since(savedAt).multipliedBy(SAVES_PER_SLACK).compareTo(config.slack()) >= 0;
+    if (isDue || !hadGcWatermark && gcWatermark > 0) {
+      saveState(now, out);
     }
   }
 
   private void advance(Consumer<? super Effect> out) {
-    long everyoneAt = seconds(clock.now());
-    long everyoneHeld = everyoneAt;
-    long everyoneFences = everyoneAt;
-    boolean someoneHasFence = false;
-    for (ActorId member : waitedFor()) {
-      Synced as = synced.getOrDefault(member, Synced.NEVER);
-      everyoneAt = Math.min(everyoneAt, as.clock());
-      everyoneHeld = Math.min(everyoneHeld, as.told().held());
-      everyoneFences = Math.min(everyoneFences, as.told().fence());
-      someoneHasFence |= as.told().fence() > 0;
+    long minSyncTime = seconds(clock.now());
+    long minAppliedWatermark = minSyncTime;
+    long minGcWatermark = minSyncTime;
+    boolean anyPeerHasGcWatermark = false;
+    for (ActorId member : awaitedMembers()) {
+      LastSync lastSync = lastSyncs.getOrDefault(member, LastSync.NEVER);
+      minSyncTime = Math.min(minSyncTime, lastSync.clock());
+      minAppliedWatermark =
+          Math.min(minAppliedWatermark, lastSync.peerWatermarks().appliedWatermark());
+      minGcWatermark = Math.min(minGcWatermark, lastSync.peerWatermarks().gcWatermark());
+      anyPeerHasGcWatermark |= lastSync.peerWatermarks().gcWatermark() > 0;
     }
-    if (!parked && watched.compareTo(config.slack()) >= 0) {
-      held = Math.max(held, everyoneAt);
+    if (!parked && observedFor.compareTo(config.slack()) >= 0) {
+      appliedWatermark = Math.max(appliedWatermark, minSyncTime);
     }
     long margin = config.slack().toSeconds() / 2;
-    fenceTold = fence;
-    long stable = Math.min(fenceTold, everyoneFences) - margin;
-    if (config.forgets() && stable > forgettable) {
+    advertisedGcWatermark = gcWatermark;
+    long stable = Math.min(advertisedGcWatermark, minGcWatermark) - margin;
+    if (config.collectsTombstones() && stable > forgettable) {
       forgettable = stable;
       out.accept(new Effect.Forget(stable));
     }
-    if (someoneHasFence || config.forgets() && watched.compareTo(config.absence()) >= 0) {
-      fence = Math.max(fence, Math.min(held, everyoneHeld) - margin);
+    if (anyPeerHasGcWatermark
+        || config.collectsTombstones() && observedFor.compareTo(config.maxAbsence()) >= 0) {
+      gcWatermark = Math.max(gcWatermark, Math.min(appliedWatermark, minAppliedWatermark) - margin);
     }
   }
 
-  /// Counts how long members have been away, and notes who is not waited for any more.
-  private void count(List<RememberedMember> known, Duration passed) {
-    var present = new TreeSet<ActorId>();
-    var remembered = new TreeSet<ActorId>();
-    var inhabited = new TreeSet<NodeAddress>();
-    inhabited.add(self.address());
+  /// Adds the elapsed time to each offline member's absence, and marks the members that tombstone GC
+  /// no longer waits for.
+  private void updateAbsences(List<RememberedMember> known, Duration elapsed) {
+    var active = new TreeSet<ActorId>();
+    var knownActors = new TreeSet<ActorId>();
+    var addressesInUse = new TreeSet<NodeAddress>();
+    addressesInUse.add(self.address());
     for (RememberedMember member : known) {
       ActorId actor = member.update().member().actor();
       NodeAddress address = member.update().member().address();
-      remembered.add(actor);
+      knownActors.add(actor);
       if (member.update().liveness().isActive()) {
-        present.add(actor);
-        inhabited.add(address);
+        active.add(actor);
+        addressesInUse.add(address);
         members.put(actor, new Absence(address, Duration.ZERO));
       } else {
         members.putIfAbsent(actor, new Absence(address, Duration.ZERO));
@@ -300,85 +324,97 @@ public final class Stability {
     }
     members.replaceAll(
         (actor, absence) ->
-            present.contains(actor) || absence.isOver()
+            active.contains(actor) || absence.isExpired()
                 ? absence
-                : new Absence(absence.address(), absence.lasting().plus(passed)));
-    // Of two halves that are apart only one may forget, or each would leave the other behind.
-    long waitedFor = members.values().stream().filter(absence -> !absence.isOver()).count();
-    boolean mostAreHere = 2L * (present.size() + 1) > waitedFor + 1;
+                : new Absence(absence.address(), absence.lasting().plus(elapsed)));
+    // Only the majority side of a network partition may stop waiting. Otherwise each side would
+    // make
+    // the other stale.
+    long awaitedCount = members.values().stream().filter(absence -> !absence.isExpired()).count();
+    boolean majorityActive = 2L * (active.size() + 1) > awaitedCount + 1;
     members.replaceAll(
         (actor, absence) ->
-            !present.contains(actor)
-                    && (inhabited.contains(absence.address())
-                        || mostAreHere && absence.lasting().compareTo(config.absence()) >= 0)
-                ? new Absence(absence.address(), Absence.OVER)
+            !active.contains(actor)
+                    && (addressesInUse.contains(absence.address())
+                        || majorityActive && absence.lasting().compareTo(config.maxAbsence()) >= 0)
+                ? new Absence(absence.address(), Absence.EXPIRED)
                 : absence);
     members
         .entrySet()
-        .removeIf(entry -> entry.getValue().isOver() && !remembered.contains(entry.getKey()));
+        .removeIf(entry -> entry.getValue().isExpired() && !knownActors.contains(entry.getKey()));
   }
 
-  /// Those who may still hold what was deleted.
-  private Set<ActorId> waitedFor() {
+  /// Returns the members that may still have deleted rows.
+  private Set<ActorId> awaitedMembers() {
     var actors = new TreeSet<ActorId>();
     members.forEach(
         (actor, absence) -> {
-          if (!absence.isOver()) {
+          if (!absence.isExpired()) {
             actors.add(actor);
           }
         });
     return actors;
   }
 
-  private void keep(Moment now, Consumer<? super Effect> out) {
-    keptAt = now;
+  private void saveState(Moment now, Consumer<? super Effect> out) {
+    savedAt = now;
     out.accept(
         new Effect.KeepStanding(
-            new TombstoneGcState(held, fence, door, firstLife, parked, watched, members)));
+            new TombstoneGcState(
+                appliedWatermark,
+                gcWatermark,
+                joinWatermark,
+                initialCausalLength,
+                parked,
+                observedFor,
+                members)));
   }
 
-  /// We belong to another cluster from now on, of whose deletions we know nothing.
-  public void moved(Moment now, Consumer<? super Effect> out) {
+  /// Resets the state after a move to another cluster, whose deletions this node does not know.
+  public void onClusterChanged(Moment now, Consumer<? super Effect> out) {
     members.clear();
-    synced.clear();
-    accusers.clear();
-    held = 0;
-    fence = 0;
-    fenceTold = 0;
-    door = 0;
-    heldOnceJoined = 0;
-    keep(now, out);
+    lastSyncs.clear();
+    staleReporters.clear();
+    appliedWatermark = 0;
+    gcWatermark = 0;
+    advertisedGcWatermark = 0;
+    joinWatermark = 0;
+    appliedWatermarkAfterJoin = 0;
+    saveState(now, out);
   }
 
-  /// Deletions from before may be forgotten, in seconds since 1970.
+  /// Returns the time before which tombstones may be collected, in seconds since 1970.
   public long forgettable() {
     return forgettable;
   }
 
-  /// Who is waited for; null if nobody is.
+  /// Returns the member that holds back tombstone GC the most, or null if there is none.
   public @Nullable Blocker blocker() {
     if (parked) {
-      return new Blocker(self.actor(), Blocker.Why.PARKED, held, Duration.ZERO);
+      return new Blocker(self.actor(), Blocker.Reason.PARKED, appliedWatermark, Duration.ZERO);
     }
     Blocker worst = null;
-    for (ActorId member : waitedFor()) {
-      Synced as = synced.getOrDefault(member, Synced.NEVER);
-      if (worst == null || as.until() < worst.until()) {
-        Duration absent = Objects.requireNonNull(members.get(member)).lasting();
-        worst = new Blocker(member, why(as, absent), as.until(), absent);
+    for (ActorId member : awaitedMembers()) {
+      LastSync lastSync = lastSyncs.getOrDefault(member, LastSync.NEVER);
+      if (worst == null || lastSync.until() < worst.until()) {
+        Duration offlineFor = Objects.requireNonNull(members.get(member)).lasting();
+        worst =
+            new Blocker(member, blockReason(lastSync, offlineFor), lastSync.until(), offlineFor);
       }
     }
     return worst;
   }
 
-  private static Blocker.Why why(Synced as, Duration absent) {
-    if (absent.isPositive()) {
-      return Blocker.Why.AWAY;
+  private static Blocker.Reason blockReason(LastSync lastSync, Duration offlineFor) {
+    if (offlineFor.isPositive()) {
+      return Blocker.Reason.AWAY;
     }
-    if (as.clock() == 0) {
-      return Blocker.Why.NOT_SYNCED;
+    if (lastSync.clock() == 0) {
+      return Blocker.Reason.NOT_SYNCED;
     }
-    return as.told().held() == 0 ? Blocker.Why.SILENT : Blocker.Why.BEHIND;
+    return lastSync.peerWatermarks().appliedWatermark() == 0
+        ? Blocker.Reason.SILENT
+        : Blocker.Reason.BEHIND;
   }
 
   private static long seconds(Timestamp time) {

@@ -2,20 +2,26 @@ package dev.verdigris.stability;
 
 import java.time.Duration;
 
-/// When deletions are stable.
+/// Configures when deletions become causally stable.
 ///
-/// @param forgets whether this node forgets deletions; others do as they are told
-/// @param absence a member that is away for longer is not waited for, if more than half of all are
-///     present, and must begin anew when it comes back. Not below `slack`
-/// @param slack no deletion is forgotten earlier. Makes up for what a disk loses with the power,
-///     for syncs that take long, and for what is written down only now and then
-public record StabilityConfig(boolean forgets, Duration absence, Duration slack) {
+/// @param collectsTombstones whether this node garbage-collects tombstones; if not, it only follows
+///     its peers' watermarks
+/// @param maxAbsence if a majority of members is active, GC stops waiting for a member that is
+///     offline for longer than this, and that member must restart as a new actor when it returns. At
+///     least `slack`
+/// @param slack the minimum age of a collected tombstone. It allows for writes lost in a power
+///     failure, long-running syncs and state that is persisted only periodically
+public record StabilityConfig(boolean collectsTombstones, Duration maxAbsence, Duration slack) {
   public static final StabilityConfig DEFAULT =
       new StabilityConfig(false, Duration.ofDays(36_500), Duration.ofDays(1));
 
   public StabilityConfig {
-    if (slack.toSeconds() < 2 || absence.compareTo(slack) < 0) {
-      throw new IllegalArgumentException("absence " + absence + ", slack " + slack);
+    if (slack.toSeconds() < 2 || maxAbsence.compareTo(slack) < 0) {
+      throw new IllegalArgumentException(
+          "slack must be at least 2 seconds and must not exceed the maximum absence: maxAbsence="
+              + maxAbsence
+              + " slack="
+              + slack);
     }
   }
 }

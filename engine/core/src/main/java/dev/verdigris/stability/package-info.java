@@ -1,10 +1,8 @@
-/// Which deletions every member has heard of, so that their tombstones can be forgotten.
+/// Determines which deletions every member has received, so that the store can garbage-collect their
+/// tombstones. Start with [Stability#tick], then read [Stability#evaluatePeer].
 ///
-/// - Not here: tombstones (the store removes them); who is alive (`verdigris.swim`).
-/// - Imports: model, protocol, time. Imported by: sync, node.
-/// - Thread: whoever owns the `Node`; nothing here is synchronised.
-/// - Start at: `Stability.look`, then `Stability.meet`.
-/// - Sources: `docs/adr/0039`; Golding, Weak-Consistency Group Communication, 1992.
+/// The classes are confined to the event loop. The design is described in ADR 39 and follows
+/// Golding, "Weak-Consistency Group Communication", 1992.
 @NullMarked
 package dev.verdigris.stability;
 

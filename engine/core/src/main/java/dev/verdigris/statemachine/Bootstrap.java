@@ -12,56 +12,61 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// When to look for the configured peers, and whom to ask if there are none.
+/// Schedules the resolution of the bootstrap peers, and chooses fallback addresses if none are
+/// configured.
 ///
-/// At once, then with growing pauses, then every [#STEADY] for good: two halves of a cluster that
-/// have forgotten each other meet again only through addresses they were both given. While alone
-/// the pauses stay short.
+/// The first attempt is immediate. Later ones back off exponentially and then repeat every
+/// [#PAUSE_STEADY] indefinitely, because two halves of a cluster that have forgotten each other can
+/// reconnect only through configured addresses. The interval stays short while this node is
+/// isolated.
 final class Bootstrap {
   static final Duration PAUSE_MIN = Duration.ofSeconds(5);
   static final Duration PAUSE_MAX = Duration.ofMinutes(2);
-  static final Duration PAUSE_ALONE_MAX = Duration.ofSeconds(20);
-  static final Duration STEADY = Duration.ofMinutes(5);
+  static final Duration PAUSE_ISOLATED_MAX = Duration.ofSeconds(20);
+  static final Duration PAUSE_STEADY = Duration.ofMinutes(5);
 
-  /// How many times with a growing pause before it is steady.
+  /// The number of attempts with exponential backoff before the interval becomes constant.
   static final int GROWING_ATTEMPTS = 10;
 
-  /// How many remembered members are asked if no address is configured.
-  static final int REMEMBERED_ASKED_MAX = 5;
+  /// The most persisted members to contact if no address is configured.
+  static final int PERSISTED_TARGETS_MAX = 5;
 
   private static final double JITTER = 0.3;
 
   private final RandomGenerator random;
-  private final List<NodeAddress> remembered;
+  private final List<NodeAddress> persistedMembers;
   private int attempts;
 
-  Bootstrap(List<RememberedMember> remembered, RandomGenerator random) {
+  Bootstrap(List<RememberedMember> persistedMembers, RandomGenerator random) {
     this.random = random;
-    this.remembered =
-        remembered.stream().map(member -> member.update().member().address()).toList();
+    this.persistedMembers =
+        persistedMembers.stream().map(member -> member.update().member().address()).toList();
   }
 
-  /// Looks now, and sets the timer to look again.
-  void look(boolean alone, Consumer<? super Effect> out) {
+  /// Requests address resolution now and schedules the next attempt.
+  void resolve(boolean isolated, Consumer<? super Effect> out) {
     out.accept(new Effect.ResolveBootstrap());
-    out.accept(new Effect.StartTimer(new TimerKey.Bootstrap(), pause(alone)));
+    out.accept(new Effect.StartTimer(new TimerKey.Bootstrap(), pause(isolated)));
     attempts++;
   }
 
-  private Duration pause(boolean alone) {
-    Duration pause = attempts < GROWING_ATTEMPTS ? PAUSE_MIN.multipliedBy(1L << attempts) : STEADY;
-    Duration max = alone ? PAUSE_ALONE_MAX : attempts < GROWING_ATTEMPTS ? PAUSE_MAX : STEADY;
+  private Duration pause(boolean isolated) {
+    Duration pause =
+        attempts < GROWING_ATTEMPTS ? PAUSE_MIN.multipliedBy(1L << attempts) : PAUSE_STEADY;
+    Duration max =
+        isolated ? PAUSE_ISOLATED_MAX : attempts < GROWING_ATTEMPTS ? PAUSE_MAX : PAUSE_STEADY;
     long nanos = (pause.compareTo(max) > 0 ? max : pause).toNanos();
     return Duration.ofNanos((long) (nanos * (1 + JITTER * (2 * random.nextDouble() - 1))));
   }
 
-  /// The addresses to announce to: those configured, or some we knew in an earlier run.
+  /// Returns the addresses to announce to: the configured ones, or else some members from an earlier
+  /// run.
   List<NodeAddress> choose(List<NodeAddress> configured) {
     if (!configured.isEmpty()) {
       return configured;
     }
-    var known = new ArrayList<>(remembered);
+    var known = new ArrayList<>(persistedMembers);
     Collections.shuffle(known, Random.from(random));
-    return known.subList(0, Math.min(REMEMBERED_ASKED_MAX, known.size()));
+    return known.subList(0, Math.min(PERSISTED_TARGETS_MAX, known.size()));
   }
 }

@@ -7,24 +7,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Has the members written down now and then, if they have changed.
+/// Periodically requests that the member list be persisted, if it has changed.
 final class MemberPersistence {
   static final Duration PERIOD = Duration.ofMinutes(1);
 
-  private List<RememberedMember> written;
+  private List<RememberedMember> saved;
 
-  MemberPersistence(List<RememberedMember> written) {
-    this.written = List.copyOf(written);
+  MemberPersistence(List<RememberedMember> saved) {
+    this.saved = List.copyOf(saved);
   }
 
   static void startTimer(Consumer<? super Effect> out) {
-    out.accept(new Effect.StartTimer(new TimerKey.Remember(), PERIOD));
+    out.accept(new Effect.StartTimer(new TimerKey.SaveMembers(), PERIOD));
   }
 
-  void write(List<RememberedMember> members, Consumer<? super Effect> out) {
-    if (!members.equals(written)) {
-      written = List.copyOf(members);
-      out.accept(new Effect.Remember(written));
+  void saveIfChanged(List<RememberedMember> members, Consumer<? super Effect> out) {
+    if (!members.equals(saved)) {
+      saved = List.copyOf(members);
+      out.accept(new Effect.Remember(saved));
     }
   }
 }

@@ -28,7 +28,7 @@ import dev.verdigris.stability.Stability;
 import dev.verdigris.swim.MemberView;
 import dev.verdigris.swim.Swim;
 import dev.verdigris.sync.CachedSyncState;
-import dev.verdigris.sync.Lag;
+import dev.verdigris.sync.LagTracker;
 import dev.verdigris.sync.LagView;
 import dev.verdigris.sync.PeerLag;
 import dev.verdigris.sync.SyncClient;
@@ -43,60 +43,60 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One node of the cluster, without its hands: inputs go in, effects come out. Holds no protocol
-/// state of its own; it only routes. Not thread-safe: the caller owns it.
+/// The protocol logic of one node as a state machine without I/O: it consumes [Input]s and produces
+/// [Effect]s. This class only routes inputs to the individual protocols. It is not thread-safe.
 ///
-/// Deterministic: the same inputs at the same moments, with the same source of chance and the same
-/// wall clock, give the same effects in the same order.
+/// It is deterministic: the same inputs at the same times, with the same random generator and wall
+/// clock, produce the same effects in the same order.
 public final class NodeStateMachine {
   private final Swim swim;
   private final Broadcast broadcast;
   private final Intake intake;
-  private final Lag lag;
+  private final LagTracker lag;
   private final PeerLag peerLag;
   private final Stability stability;
   private final SyncClient syncClient;
   private final SyncServer syncServer;
-  private final VersionVectorView books;
-  private final CachedSyncState held;
+  private final VersionVectorView versionVector;
+  private final CachedSyncState localState;
   private final PeerClocks clocks;
   private final Bootstrap bootstrap;
-  private final ReachabilityTracker reach = new ReachabilityTracker();
-  private final MemberPersistence notes;
-  private final List<RememberedMember> remembered;
+  private final ReachabilityTracker reachability = new ReachabilityTracker();
+  private final MemberPersistence memberPersistence;
+  private final List<RememberedMember> persistedMembers;
 
-  /// The life in which we have told others what we wrote last.
-  private @Nullable Identity remindedAs;
+  /// The identity under which this node last rebroadcast its latest version.
+  private @Nullable Identity rebroadcastIdentity;
 
-  private DbVersion remindedOf = DbVersion.ZERO;
+  private DbVersion rebroadcastVersion = DbVersion.ZERO;
   private long otherClusterPushes;
-  private long pushesBehind;
+  private long stalePushes;
 
   public NodeStateMachine(
       ProtocolConfig config,
       Identity self,
-      SortedMap<ActorId, ActorVersions> books,
-      List<RememberedMember> remembered,
+      SortedMap<ActorId, ActorVersions> versionsByActor,
+      List<RememberedMember> persistedMembers,
       HybridClock clock,
       RandomGenerator random) {
-    this(config, self, books, remembered, TombstoneGcState.NEW, clock, random);
+    this(config, self, versionsByActor, persistedMembers, TombstoneGcState.NEW, clock, random);
   }
 
-  /// @param self a fresh identity of this start
-  /// @param books what the database holds
-  /// @param remembered the members that were written down last
-  /// @param standing what was written down last of it
+  /// @param self a new identity for this start
+  /// @param versionsByActor the version vector stored in the database
+  /// @param persistedMembers the last persisted member list
+  /// @param gcState the last persisted tombstone GC state
   public NodeStateMachine(
       ProtocolConfig config,
       Identity self,
-      SortedMap<ActorId, ActorVersions> books,
-      List<RememberedMember> remembered,
-      TombstoneGcState standing,
+      SortedMap<ActorId, ActorVersions> versionsByActor,
+      List<RememberedMember> persistedMembers,
+      TombstoneGcState gcState,
       HybridClock clock,
       RandomGenerator random) {
-    this.remembered = List.copyOf(remembered);
-    this.books = new VersionVectorView(books);
-    held = new CachedSyncState(this.books);
+    this.persistedMembers = List.copyOf(persistedMembers);
+    this.versionVector = new VersionVectorView(versionsByActor);
+    localState = new CachedSyncState(this.versionVector);
     clocks = new PeerClocks(clock);
     swim = new Swim(config.swim(), self, clock, random);
     broadcast =
@@ -104,135 +104,139 @@ public final class NodeStateMachine {
             config.broadcast(),
             self.actor(),
             self.cluster(),
-            new Broadcast.Roster(swim::peers, swim::neighbourhood),
+            new Broadcast.Roster(swim::peers, swim::zone),
             random);
-    intake = new Intake(config.intake(), self.actor(), this.books);
-    lag = new Lag(self.actor(), this.books, clock);
-    peerLag = new PeerLag(held);
-    stability = new Stability(config.stability(), self, standing, clock);
-    syncClient = new SyncClient(config.sync(), self, held, lag, stability, clock, random);
+    intake = new Intake(config.intake(), self.actor(), this.versionVector);
+    lag = new LagTracker(self.actor(), this.versionVector, clock);
+    peerLag = new PeerLag(localState);
+    stability = new Stability(config.stability(), self, gcState, clock);
+    syncClient = new SyncClient(config.sync(), self, localState, lag, stability, clock, random);
     syncServer =
-        new SyncServer(config.sync(), self.actor(), self.cluster(), held, stability, clock);
-    bootstrap = new Bootstrap(this.remembered, random);
-    notes = new MemberPersistence(this.remembered);
+        new SyncServer(config.sync(), self.actor(), self.cluster(), localState, stability, clock);
+    bootstrap = new Bootstrap(this.persistedMembers, random);
+    memberPersistence = new MemberPersistence(this.persistedMembers);
   }
 
-  /// Begins; call once, before any [#handle].
+  /// Starts the protocols. Call this once, before [#handle].
   public void start(Moment now, Consumer<? super Effect> out) {
     checkClock(out);
     lag.start(now);
-    swim.start(remembered, now, out);
-    look(now, out);
+    swim.start(persistedMembers, now, out);
+    runBootstrap(now, out);
     MemberPersistence.startTimer(out);
-    settleSync(now, out);
+    flushSync(now, out);
   }
 
-  /// Takes what can change while we run: how our changesets start out, and when deletions are
-  /// stable.
+  /// Applies the settings that can change at runtime: the broadcast mode and the tombstone GC
+  /// settings.
   public void tune(ProtocolConfig config) {
-    broadcast.use(config.broadcast().mode());
-    stability.use(config.stability());
+    broadcast.setMode(config.broadcast().mode());
+    stability.reconfigure(config.stability());
   }
 
-  /// Feeds one input at `now`; appends what the driver must do, in order, to `out`.
+  /// Processes one input and passes the resulting effects to `out`, in order.
   public void handle(Input input, Moment now, Consumer<? super Effect> out) {
     switch (input) {
-      case Input.Received(Message.SwimPacket packet) -> received(packet, now, out);
-      case Input.Received(Message.Push push) -> pushed(push, now);
-      case Input.TimerFired(var key) -> timerFired(key, now, out);
-      case Input.Committed(var own, var changes) -> {
-        learn(swim.self().actor(), own, now, out);
+      case Input.Received(Message.SwimPacket packet) -> onSwimPacket(packet, now, out);
+      case Input.Received(Message.Push push) -> onPush(push, now);
+      case Input.TimerFired(var key) -> onTimer(key, now, out);
+      case Input.Committed(var localVersions, var changes) -> {
+        updateVersions(swim.self().actor(), localVersions, now, out);
         changes.forEach(chunk -> originate(chunk, now));
       }
       case Input.Produced(var chunk) -> originate(chunk, now);
-      case Input.Applied(var moved, var parked) -> {
-        stability.parked(parked);
-        applied(moved, now, out);
+      case Input.Applied(var changed, var parked) -> {
+        stability.setParked(parked);
+        onApplied(changed, now, out);
       }
-      case Input.BooksRead(var books) ->
-          books.forEach((actor, book) -> learn(actor, book, now, out));
-      case Input.ApplyFailed _ -> grant(intake.applied(true), now, out);
-      case Input.LivesBegin(var from) -> stability.livesBegin(from, now, out);
+      case Input.BooksRead(var versionsByActor) ->
+          versionsByActor.forEach(
+              (actor, actorVersions) -> updateVersions(actor, actorVersions, now, out));
+      case Input.ApplyFailed _ -> grantCredits(intake.onBatchFinished(true), now, out);
+      case Input.LivesBegin(var causalLength) ->
+          stability.onInitialCausalLengthRaised(causalLength, now, out);
       case Input.SyncAccepted(var id, var first, var snapshotBytes) -> {
         if (first.cluster().equals(swim.self().cluster())) {
-          clocks.told(first.from(), first.clock(), out);
+          clocks.observePeer(first.from(), first.clock(), out);
         }
-        syncServer.accepted(id, first, snapshotBytes, now, out);
+        syncServer.onAccepted(id, first, snapshotBytes, now, out);
       }
-      case Input.SyncReceived(var id, var message) -> syncReceived(id, message, now, out);
-      case Input.SyncServed(var id) -> syncServer.served(id, now, out);
-      case Input.SyncClosed(var id, var end) -> syncClosed(id, end, out);
+      case Input.SyncReceived(var id, var message) -> onSyncMessage(id, message, now, out);
+      case Input.SyncServed(var id) -> syncServer.onServed(id, now, out);
+      case Input.SyncClosed(var id, var end) -> onSyncClosed(id, end, out);
       case Input.BootstrapResolved(var addresses, var unresolved) -> {
-        List<NodeAddress> asked = bootstrap.choose(addresses);
-        reach.lookedUp(asked, unresolved, now, out);
-        swim.announceTo(asked, now, out);
+        List<NodeAddress> targets = bootstrap.choose(addresses);
+        reachability.onBootstrapResolved(targets, unresolved, now, out);
+        swim.announceTo(targets, now, out);
       }
-      case Input.Reached(var address) -> reach.succeeded(address, now, out);
-      case Input.NotReached(var address, var why) ->
-          reach.failed(address, why, swim::isMissed, now, out);
+      case Input.Reached(var address) -> reachability.onConnected(address, now, out);
+      case Input.NotReached(var address, var reason) ->
+          reachability.onConnectionFailed(address, reason, swim::isExpectedAt, now, out);
       case Input.Rejoin _ -> swim.rejoin(now, out);
       case Input.MoveTo(var cluster) -> moveTo(cluster, now, out);
       case Input.Leave _ -> leave(now, out);
     }
-    // Each protocol ends the step: what piled up during it goes out together.
-    if (!isAboutMembers(input)) {
-      intake.settle(out);
-      broadcast.settle(now, effect -> out.accept(signed(effect)));
+    // Each protocol ends the step by flushing its accumulated output as a batch.
+    if (!isMembershipInput(input)) {
+      intake.flush(out);
+      broadcast.settle(now, effect -> out.accept(withWatermark(effect)));
     }
-    settleSync(now, out);
-    remindOfLatest(out);
+    flushSync(now, out);
+    rebroadcastLatestVersion(out);
   }
 
-  /// Says in each push what we hold, where peers have to know.
-  private Effect signed(Effect effect) {
-    return stability.horizon().fence() > 0
+  /// Adds the applied watermark to a push if peers need it to accept the changes.
+  private Effect withWatermark(Effect effect) {
+    return stability.watermarks().gcWatermark() > 0
             && effect instanceof Effect.Send(var to, Message.Push push)
-        ? new Effect.Send(to, push.withHeldBefore(stability.horizon().held()))
+        ? new Effect.Send(to, push.withAppliedWatermark(stability.watermarks().appliedWatermark()))
         : effect;
   }
 
-  /// Whether an input moves nothing that waits to be sent or applied: most are such, as members
-  /// ping each other all the time. What falls due meanwhile has its timer.
-  private static boolean isAboutMembers(Input input) {
+  /// Returns whether an input concerns only membership, as most do because members ping constantly.
+  /// Such an input cannot affect the broadcast and apply queues, which have their own timers.
+  private static boolean isMembershipInput(Input input) {
     return input instanceof Input.Received(Message.SwimPacket _)
         || input instanceof Input.TimerFired(TimerKey.Swim _);
   }
 
-  private void received(Message.SwimPacket packet, Moment now, Consumer<? super Effect> out) {
-    if (packet.body() instanceof SwimBody.TooFarAhead(var clock) && swim.isMeant(packet)) {
-      clocks.told(packet.sender().actor(), clock, out);
+  private void onSwimPacket(Message.SwimPacket packet, Moment now, Consumer<? super Effect> out) {
+    if (packet.body() instanceof SwimBody.TooFarAhead(var clock)
+        && swim.isAddressedToSelf(packet)) {
+      clocks.observePeer(packet.sender().actor(), clock, out);
     }
     swim.receive(packet, now, out);
   }
 
   private void checkClock(Consumer<? super Effect> out) {
-    Timestamp begun = clocks.check(out);
-    if (begun != null) {
-      syncClient.clockSetBack(begun);
+    Timestamp resetTo = clocks.checkLocalClock(out);
+    if (resetTo != null) {
+      syncClient.onClockReset(resetTo);
     }
   }
 
   private void originate(Changeset.Full chunk, Moment now) {
     InvariantViolation.check(
-        chunk.actor().equals(swim.self().actor()), "only our own transactions are produced here");
+        chunk.actor().equals(swim.self().actor()),
+        "only local transactions may originate a broadcast");
     broadcast.originate(chunk, now);
   }
 
-  private void pushed(Message.Push push, Moment now) {
+  private void onPush(Message.Push push, Moment now) {
     if (!push.cluster().equals(swim.self().cluster())) {
       otherClusterPushes++;
       return;
     }
-    if (!stability.takesFrom(push.sender(), push.heldBefore())) {
-      pushesBehind++;
+    if (!stability.acceptsPushFrom(push.sender(), push.appliedWatermark())) {
+      stalePushes++;
       return;
     }
     for (Message.Rumor rumor : push.rumors()) {
-      clocks.follow(rumor.changeset().timestamp());
-      lag.heard(rumor.changeset().actor(), rumor.changeset().version(), now);
+      clocks.observeChange(rumor.changeset().timestamp());
+      lag.onVersionReported(rumor.changeset().actor(), rumor.changeset().version(), now);
       switch (intake.pushed(rumor.changeset())) {
-        case FIRST -> broadcast.relay(rumor, push.sender(), now);
-        case AGAIN -> broadcast.seen(rumor.changeset());
+        case FIRST_SEEN -> broadcast.relay(rumor, push.sender(), now);
+        case REQUEUED -> broadcast.onSeen(rumor.changeset());
         case DUPLICATE -> broadcast.duplicate(rumor.changeset());
       }
     }
@@ -246,74 +250,79 @@ public final class NodeStateMachine {
     }
   }
 
-  private void timerFired(TimerKey key, Moment now, Consumer<? super Effect> out) {
+  private void onTimer(TimerKey key, Moment now, Consumer<? super Effect> out) {
     switch (key) {
-      case TimerKey.Swim ofSwim -> {
-        if (ofSwim instanceof TimerKey.ProbeNext) {
+      case TimerKey.Swim swimKey -> {
+        if (swimKey instanceof TimerKey.ProbeNext) {
           checkClock(out);
         }
-        swim.timerFired(ofSwim, now, out);
+        swim.timerFired(swimKey, now, out);
       }
-      case TimerKey.Bootstrap _ -> look(now, out);
-      case TimerKey.Remember _ -> {
-        List<RememberedMember> members = swim.remembered();
-        notes.write(members, out);
-        stability.look(members, now, out);
+      case TimerKey.Bootstrap _ -> runBootstrap(now, out);
+      case TimerKey.SaveMembers _ -> {
+        List<RememberedMember> members = swim.membersToPersist();
+        memberPersistence.saveIfChanged(members, out);
+        stability.tick(members, now, out);
         MemberPersistence.startTimer(out);
       }
       case TimerKey.PushDue _ -> broadcast.timerFired();
-      case TimerKey.SyncRound _ -> syncClient.roundDue(swim.peers(), intake.hasWaiting(), now, out);
-      case TimerKey.SyncSilence(var id) -> {
+      case TimerKey.SyncRound _ ->
+          syncClient.onRoundTimer(swim.peers(), intake.hasPending(), now, out);
+      case TimerKey.SyncTimeout(var id) -> {
         switch (id.role()) {
-          case CLIENT -> syncClient.silenceDue(id, intake.holdsOf(id), swim::isTrusted, now, out);
-          case SERVER -> syncServer.timerFired(id, now, out);
+          case CLIENT ->
+              syncClient.checkTimeout(id, intake.hasPendingFrom(id), swim::isTrusted, now, out);
+          case SERVER -> syncServer.checkTimeout(id, now, out);
         }
       }
     }
   }
 
-  private void look(Moment now, Consumer<? super Effect> out) {
-    boolean alone = swim.peerCount() == 0;
-    reach.look(alone, now, out);
-    bootstrap.look(alone, out);
+  private void runBootstrap(Moment now, Consumer<? super Effect> out) {
+    boolean isolated = swim.peerCount() == 0;
+    reachability.checkIsolation(isolated, now, out);
+    bootstrap.resolve(isolated, out);
   }
 
-  private void applied(
-      SortedMap<ActorId, ActorVersions> moved, Moment now, Consumer<? super Effect> out) {
-    moved.forEach((actor, book) -> learn(actor, book, now, out));
-    if (!moved.isEmpty()) {
-      syncClient.moved();
+  private void onApplied(
+      SortedMap<ActorId, ActorVersions> changed, Moment now, Consumer<? super Effect> out) {
+    changed.forEach((actor, actorVersions) -> updateVersions(actor, actorVersions, now, out));
+    if (!changed.isEmpty()) {
+      syncClient.recordProgress();
     }
-    grant(intake.applied(false), now, out);
+    grantCredits(intake.onBatchFinished(false), now, out);
   }
 
-  private void grant(SortedMap<SyncId, Integer> bytes, Moment now, Consumer<? super Effect> out) {
-    bytes.forEach((session, freed) -> syncClient.grant(session, freed, now, out));
+  private void grantCredits(
+      SortedMap<SyncId, Integer> bytes, Moment now, Consumer<? super Effect> out) {
+    bytes.forEach((session, freed) -> syncClient.grantCredit(session, freed, now, out));
   }
 
-  private void learn(ActorId actor, ActorVersions book, Moment now, Consumer<? super Effect> out) {
-    boolean more = books.learn(actor, book);
-    lag.learned(actor, now);
-    if (more) {
-      syncClient.missingNoticed(now, out);
+  private void updateVersions(
+      ActorId actor, ActorVersions actorVersions, Moment now, Consumer<? super Effect> out) {
+    boolean moreMissing = versionVector.update(actor, actorVersions);
+    lag.onVersionsChanged(actor, now);
+    if (moreMissing) {
+      syncClient.scheduleEarlyRound(now, out);
     }
   }
 
-  private void syncReceived(
+  private void onSyncMessage(
       SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {
     switch (id.role()) {
-      case SERVER -> syncServer.received(id, message, now, out);
+      case SERVER -> syncServer.onMessage(id, message, now, out);
       case CLIENT -> {
         observe(syncClient.peerOf(id), message, now, out);
         if (message instanceof SyncMessage.Changes(var changeset)) {
           if (changeset instanceof Changeset.Full full) {
-            broadcast.seen(full);
+            broadcast.onSeen(full);
           }
-          if (syncClient.brought(id, changeset, now, out) && !intake.synced(id, changeset)) {
-            syncClient.grant(id, Effect.GrantSync.costOf(changeset), now, out);
+          if (syncClient.acceptChangeset(id, changeset, now, out)
+              && !intake.offerSynced(id, changeset)) {
+            syncClient.grantCredit(id, Effect.GrantSync.costOf(changeset), now, out);
           }
         } else {
-          syncClient.received(id, message, now, out);
+          syncClient.onMessage(id, message, now, out);
         }
       }
     }
@@ -326,14 +335,14 @@ public final class NodeStateMachine {
     }
     switch (message) {
       case SyncMessage.State(var clock, var state, _) -> {
-        clocks.told(peer, clock, out);
-        peerLag.told(peer, state, now);
+        clocks.observePeer(peer, clock, out);
+        peerLag.onPeerState(peer, state, now);
       }
       case SyncMessage.Equal(var clock) -> {
-        clocks.told(peer, clock, out);
-        peerLag.equal(peer, now);
+        clocks.observePeer(peer, clock, out);
+        peerLag.onEqualState(peer, now);
       }
-      case SyncMessage.Changes(Changeset.Full full) -> clocks.follow(full.timestamp());
+      case SyncMessage.Changes(Changeset.Full full) -> clocks.observeChange(full.timestamp());
       case SyncMessage.Changes(Changeset.Cleared _),
           SyncMessage.Start _,
           SyncMessage.Holds _,
@@ -346,10 +355,10 @@ public final class NodeStateMachine {
     }
   }
 
-  private void syncClosed(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
+  private void onSyncClosed(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
     switch (id.role()) {
-      case CLIENT -> syncClient.closed(id, end, out);
-      case SERVER -> syncServer.closed(id, end, out);
+      case CLIENT -> syncClient.onClosed(id, end, out);
+      case SERVER -> syncServer.onClosed(id, end, out);
     }
   }
 
@@ -358,94 +367,97 @@ public final class NodeStateMachine {
     broadcast.moveTo(cluster);
     syncClient.moveTo(cluster);
     syncServer.moveTo(cluster);
-    stability.moved(now, out);
-    bootstrap.look(true, out);
+    stability.onClusterChanged(now, out);
+    bootstrap.resolve(true, out);
   }
 
   private void leave(Moment now, Consumer<? super Effect> out) {
-    notes.write(swim.remembered(), out);
+    memberPersistence.saveIfChanged(swim.membersToPersist(), out);
     syncClient.leave(out);
     syncServer.leave();
     swim.leave(now, out);
   }
 
-  /// While we were away, and just before, nobody may have heard what we wrote. Who gets the last
-  /// of it sees what else is missing, and does not find out only in a later sync. Once for each
-  /// version, however often we are taken for dead.
-  private void remindOfLatest(Consumer<? super Effect> out) {
+  /// Rebroadcasts the latest local version after a start or rejoin, because peers may have missed
+  /// writes made while or just before this node was offline. A peer that receives it detects the gap
+  /// immediately instead of at a later sync. Each version is rebroadcast at most once, however often
+  /// this node is declared down.
+  private void rebroadcastLatestVersion(Consumer<? super Effect> out) {
     Identity self = swim.self();
-    if (swim.peerCount() > 0 && !self.equals(remindedAs)) {
-      remindedAs = self;
-      DbVersion latest = books.get(self.actor()).head();
-      if (latest.isAfter(remindedOf)) {
-        remindedOf = latest;
+    if (swim.peerCount() > 0 && !self.equals(rebroadcastIdentity)) {
+      rebroadcastIdentity = self;
+      DbVersion latest = versionVector.get(self.actor()).head();
+      if (latest.isAfter(rebroadcastVersion)) {
+        rebroadcastVersion = latest;
         out.accept(new Effect.ProduceAgain(latest));
       }
     }
   }
 
-  /// Begins a sync at once if there is a reason not to wait for the timer.
-  private void settleSync(Moment now, Consumer<? super Effect> out) {
-    syncClient.settle(swim.peerCount() == 0, swim::peers, intake::holdsOf, now, out);
+  /// Starts a sync round immediately if there is a reason not to wait for the timer.
+  private void flushSync(Moment now, Consumer<? super Effect> out) {
+    syncClient.flush(swim.peerCount() == 0, swim::peers, intake::hasPendingFrom, now, out);
   }
 
-  /// Ourselves in our present life.
+  /// Returns this node's current identity.
   public Identity self() {
     return swim.self();
   }
 
-  /// All members we know but ourselves, those that are down included, by actor.
+  /// Returns all other known members, including those that are down, ordered by actor ID.
   public List<MemberView> members() {
     return swim.members();
   }
 
-  /// What we hold of an actor, as last published.
+  /// Returns an actor's stored versions, as last published.
   public ActorVersions book(ActorId actor) {
-    return books.get(actor);
+    return versionVector.get(actor);
   }
 
-  /// What we hold of every actor, as last published.
+  /// Returns every actor's stored versions, as last published.
   public SyncState syncState() {
-    return held.state();
+    return localState.state();
   }
 
-  /// How far we are behind what peers have told us exists.
+  /// Returns how far this node is behind the versions that peers have reported.
   public LagView lag(Moment now) {
     return lag.view(now);
   }
 
-  /// How far the peer was behind us when a sync of ours with it last began, if one has.
+  /// Returns how far the peer was behind this node at the start of the last outgoing sync with it,
+  /// if there was one.
   public Optional<PeerLag.Behind> behind(ActorId peer, Moment now) {
     return peerLag.of(peer, now);
   }
 
-  /// Whom we look for and cannot reach.
+  /// Returns the nodes that this node tries to reach but cannot.
   public List<Unreached> unreached(Moment now) {
-    return reach.unreached(swim::isMissed, now);
+    return reachability.unreachableTargets(swim::isExpectedAt, now);
   }
 
-  /// How our clock and those of others go together.
+  /// Returns the clock skew between this node and its peers.
   public PeerClocks.View clocks() {
     return clocks.view();
   }
 
-  /// When a sync with each present peer was last completed.
+  /// Returns when a sync with each current peer last completed.
   public SortedMap<ActorId, Timestamp> lastSyncs() {
     return syncClient.completedAt();
   }
 
-  /// Which deletions are known to all, and who is waited for. Not to be changed by the caller.
+  /// Returns the tombstone GC tracker. The caller must not modify it.
   public Stability stability() {
     return stability;
   }
 
-  /// Whether changesets wait to be sent or to be applied. Cheap, other than [#stats].
+  /// Returns whether changesets are waiting to be sent or applied. This is much cheaper than
+  /// [#stats].
   public boolean hasChangesWaiting() {
-    return broadcast.hasWaiting() || intake.hasWaiting();
+    return broadcast.hasPending() || intake.hasPending();
   }
 
-  /// Whether anything waits for [Input.Applied]. If not, and it tells of no gap, it may come as
-  /// late as just before the next input.
+  /// Returns whether anything is waiting for [Input.Applied]. If not, and that input reports no gap,
+  /// the driver may defer it until just before the next input.
   public boolean awaitsApplied() {
     return intake.awaitsApplied();
   }
@@ -457,7 +469,7 @@ public final class NodeStateMachine {
         intake.stats(),
         syncServer.addTo(syncClient.stats()),
         otherClusterPushes,
-        pushesBehind,
+        stalePushes,
         swim.stats());
   }
 }

@@ -5,11 +5,12 @@ import dev.verdigris.intake.IntakeStats;
 import dev.verdigris.swim.SwimStats;
 import dev.verdigris.sync.SyncStats;
 
-/// Counters of every protocol.
+/// The statistics of all protocols.
 ///
-/// @param peers active members of our cluster but ourselves
-/// @param otherClusterPushes pushes dropped because they came from a node of another cluster
-/// @param pushesBehind pushes dropped because their sender lacks deletions that may be forgotten
+/// @param peers the number of other active members
+/// @param otherClusterPushes pushes dropped because they came from another cluster
+/// @param stalePushes pushes dropped because the sender is missing deletions whose tombstones may
+///     have been collected
 public record ProtocolStats(
     int peers,
     BroadcastStats broadcast,

@@ -20,168 +20,182 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Who cannot be reached, and when that is worth a word: not the first packets that get lost, and
-/// not the same words each minute.
+/// Tracks unreachable nodes and decides when to report them, suppressing both brief outages and
+/// frequent repetition.
 ///
-/// Whom we look for is known by its address, or by its name in the configuration as long as that
-/// does not resolve.
+/// A target is identified by its address, or by its configured name while that name does not
+/// resolve.
 final class ReachabilityTracker {
-  /// So long nothing is said of one that cannot be reached.
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  /// How long a target must be unreachable before it is reported.
+  static final Duration REPORT_DELAY = Duration.ofMinutes(1);
 
-  /// So long nothing is said of being alone: others may start just after us.
-  static final Duration PATIENCE_ALONE = Duration.ofSeconds(10);
+  /// How long this node must be isolated before that is reported. Its peers may start slightly
+  /// later.
+  static final Duration ISOLATION_REPORT_DELAY = Duration.ofSeconds(10);
 
-  /// Then it is said again.
-  static final Duration REMINDER = Duration.ofHours(6);
+  /// The interval at which a report is repeated.
+  static final Duration REPEAT_INTERVAL = Duration.ofHours(6);
 
-  /// At the limit the one that was noted first is forgotten.
-  static final int NOTED_MAX = 1_024;
+  /// The most failures tracked. At the limit, the oldest is evicted.
+  static final int FAILURES_MAX = 1_024;
 
-  /// How many of those that were tried are named.
-  static final int NAMED_MAX = 10;
+  /// The most connection attempts listed in an isolation report.
+  static final int LISTED_ATTEMPTS_MAX = 10;
 
-  private static final class Trouble {
+  private static final class Failure {
     private final @Nullable NodeAddress address;
     private final Moment since;
-    private String why;
-    private @Nullable Moment toldAt;
+    private String reason;
+    private @Nullable Moment reportedAt;
 
-    /// @param address null of a name that does not resolve
-    Trouble(@Nullable NodeAddress address, Moment since, String why) {
+    /// @param address null for a name that does not resolve
+    Failure(@Nullable NodeAddress address, Moment since, String reason) {
       this.address = address;
       this.since = since;
-      this.why = why;
+      this.reason = reason;
     }
   }
 
-  private final LinkedHashMap<String, Trouble> troubles = new LinkedHashMap<>();
-  private final Set<String> answering = new HashSet<>();
-  private SortedSet<String> tried = new TreeSet<>();
-  private List<String> names = List.of();
-  private @Nullable Moment aloneSince;
-  private @Nullable Moment aloneToldAt;
+  private final LinkedHashMap<String, Failure> failures = new LinkedHashMap<>();
+  private final Set<String> connected = new HashSet<>();
+  private SortedSet<String> bootstrapTargets = new TreeSet<>();
+  private List<String> unresolvedNames = List.of();
+  private @Nullable Moment isolatedSince;
+  private @Nullable Moment isolationReportedAt;
 
-  /// An attempt has failed.
+  /// Records a failed connection attempt.
   ///
-  /// @param isMissed whether there should be a node; asked only before one is said to be missing
-  void failed(
+  /// @param isExpected whether a node should be running at an address; evaluated only when a report
+  ///     is due
+  void onConnectionFailed(
       NodeAddress address,
-      String why,
-      Predicate<NodeAddress> isMissed,
+      String reason,
+      Predicate<NodeAddress> isExpected,
       Moment now,
       Consumer<? super Effect> out) {
-    answering.remove(address.toString());
-    Trouble trouble = note(address.toString(), address, why, now);
-    if (isDue(trouble, now) && isMissed.test(address)) {
-      tell(address.toString(), trouble, now, out);
+    connected.remove(address.toString());
+    Failure failure = recordFailure(address.toString(), address, reason, now);
+    if (isDue(failure, now) && isExpected.test(address)) {
+      report(address.toString(), failure, now, out);
     }
   }
 
-  /// A connection has come up. Whether the node there speaks with us is another matter.
-  void succeeded(NodeAddress address, Moment now, Consumer<? super Effect> out) {
-    String whom = address.toString();
-    if (tried.contains(whom)) {
-      answering.add(whom);
+  /// Records an established connection, which does not imply that the node accepts this one as a
+  /// member.
+  void onConnected(NodeAddress address, Moment now, Consumer<? super Effect> out) {
+    String target = address.toString();
+    if (bootstrapTargets.contains(target)) {
+      connected.add(target);
     }
-    Trouble trouble = troubles.remove(whom);
-    if (trouble != null && trouble.toldAt != null) {
-      out.accept(new Announce(new Event.ReachedAgain(whom, now.since(trouble.since))));
+    Failure failure = failures.remove(target);
+    if (failure != null && failure.reportedAt != null) {
+      out.accept(new Announce(new Event.ReachedAgain(target, now.since(failure.since))));
     }
   }
 
-  /// The configured peers were looked up.
+  /// Records the result of resolving the bootstrap peers.
   ///
-  /// @param asked whom we announce ourselves to
-  /// @param unresolved names that gave no address, and why
-  void lookedUp(
-      List<NodeAddress> asked,
+  /// @param targets the addresses to which this node announces itself
+  /// @param unresolved the names that did not resolve, each with the reason
+  void onBootstrapResolved(
+      List<NodeAddress> targets,
       SortedMap<String, String> unresolved,
       Moment now,
       Consumer<? super Effect> out) {
-    names.stream().filter(name -> !unresolved.containsKey(name)).forEach(troubles::remove);
-    names = List.copyOf(unresolved.keySet());
-    tried =
-        asked.stream().map(NodeAddress::toString).collect(Collectors.toCollection(TreeSet::new));
-    answering.retainAll(tried);
+    unresolvedNames.stream()
+        .filter(name -> !unresolved.containsKey(name))
+        .forEach(failures::remove);
+    unresolvedNames = List.copyOf(unresolved.keySet());
+    bootstrapTargets =
+        targets.stream().map(NodeAddress::toString).collect(Collectors.toCollection(TreeSet::new));
+    connected.retainAll(bootstrapTargets);
     unresolved.forEach(
-        (name, why) -> {
-          Trouble trouble = note(name, null, why, now);
-          if (isDue(trouble, now)) {
-            tell(name, trouble, now, out);
+        (name, reason) -> {
+          Failure failure = recordFailure(name, null, reason, now);
+          if (isDue(failure, now)) {
+            report(name, failure, now, out);
           }
         });
   }
 
-  /// Call whenever peers are looked for.
-  void look(boolean alone, Moment now, Consumer<? super Effect> out) {
-    if (!alone) {
-      aloneSince = null;
-      aloneToldAt = null;
+  /// Reports isolation if a report is due. Call this on every bootstrap attempt.
+  void checkIsolation(boolean isolated, Moment now, Consumer<? super Effect> out) {
+    if (!isolated) {
+      isolatedSince = null;
+      isolationReportedAt = null;
       return;
     }
-    if (aloneSince == null) {
-      aloneSince = now;
-      answering.clear(); // who did may have left since
+    if (isolatedSince == null) {
+      isolatedSince = now;
+      connected.clear(); // Nodes that were connected earlier may have left since.
     }
-    Duration since = now.since(aloneSince);
-    boolean isTimeToSay =
-        since.compareTo(PATIENCE_ALONE) >= 0
-            && (aloneToldAt == null || now.since(aloneToldAt).compareTo(REMINDER) >= 0);
-    if (isTimeToSay && !(names.isEmpty() && tried.isEmpty())) {
-      aloneToldAt = now;
+    Duration since = now.since(isolatedSince);
+    boolean isReportDue =
+        since.compareTo(ISOLATION_REPORT_DELAY) >= 0
+            && (isolationReportedAt == null
+                || now.since(isolationReportedAt).compareTo(REPEAT_INTERVAL) >= 0);
+    if (isReportDue && !(unresolvedNames.isEmpty() && bootstrapTargets.isEmpty())) {
+      isolationReportedAt = now;
       out.accept(
           new Announce(
               new Event.Alone(
                   since,
-                  Stream.concat(names.stream(), tried.stream())
-                      .limit(NAMED_MAX)
+                  Stream.concat(unresolvedNames.stream(), bootstrapTargets.stream())
+                      .limit(LISTED_ATTEMPTS_MAX)
                       .map(this::attempt)
                       .toList())));
     }
   }
 
-  private Event.Attempt attempt(String whom) {
-    Trouble trouble = troubles.get(whom);
-    return new Event.Attempt(whom, answering.contains(whom), trouble == null ? null : trouble.why);
+  private Event.Attempt attempt(String target) {
+    Failure failure = failures.get(target);
+    return new Event.Attempt(
+        target, connected.contains(target), failure == null ? null : failure.reason);
   }
 
-  /// Who should be there and cannot be reached now, those first that are away for longest.
+  /// Returns the expected targets that are currently unreachable, longest outage first.
   ///
-  /// @param isMissed as of [#failed]
-  List<Unreached> unreached(Predicate<NodeAddress> isMissed, Moment now) {
+  /// @param isExpected see [#onConnectionFailed]
+  List<Unreached> unreachableTargets(Predicate<NodeAddress> isExpected, Moment now) {
     var view = new ArrayList<Unreached>();
-    troubles.forEach(
-        (whom, trouble) -> {
-          if (trouble.address == null || tried.contains(whom) || isMissed.test(trouble.address)) {
-            view.add(new Unreached(whom, trouble.why, now.since(trouble.since)));
+    failures.forEach(
+        (target, failure) -> {
+          if (failure.address == null
+              || bootstrapTargets.contains(target)
+              || isExpected.test(failure.address)) {
+            view.add(new Unreached(target, failure.reason, now.since(failure.since)));
           }
         });
     return view;
   }
 
-  private Trouble note(String whom, @Nullable NodeAddress address, String why, Moment now) {
-    Trouble trouble = troubles.get(whom);
-    if (trouble == null) {
-      if (troubles.size() >= NOTED_MAX) {
-        troubles.pollFirstEntry();
+  private Failure recordFailure(
+      String target, @Nullable NodeAddress address, String reason, Moment now) {
+    Failure failure = failures.get(target);
+    if (failure == null) {
+      if (failures.size() >= FAILURES_MAX) {
+        failures.pollFirstEntry();
       }
-      trouble = new Trouble(address, now, why);
-      troubles.put(whom, trouble);
+      failure = new Failure(address, now, reason);
+      failures.put(target, failure);
     }
-    trouble.why = why;
-    return trouble;
+    failure.reason = reason;
+    return failure;
   }
 
-  /// While we are alone, it is said of all together.
-  private boolean isDue(Trouble trouble, Moment now) {
-    return aloneSince == null
-        && now.since(trouble.since).compareTo(PATIENCE) >= 0
-        && (trouble.toldAt == null || now.since(trouble.toldAt).compareTo(REMINDER) >= 0);
+  /// Returns whether a failure should be reported now. While this node is isolated, the isolation
+  /// report covers all failures.
+  private boolean isDue(Failure failure, Moment now) {
+    return isolatedSince == null
+        && now.since(failure.since).compareTo(REPORT_DELAY) >= 0
+        && (failure.reportedAt == null
+            || now.since(failure.reportedAt).compareTo(REPEAT_INTERVAL) >= 0);
   }
 
-  private static void tell(String whom, Trouble trouble, Moment now, Consumer<? super Effect> out) {
-    trouble.toldAt = now;
-    out.accept(new Announce(new Event.Unreachable(whom, now.since(trouble.since), trouble.why)));
+  private static void report(
+      String target, Failure failure, Moment now, Consumer<? super Effect> out) {
+    failure.reportedAt = now;
+    out.accept(
+        new Announce(new Event.Unreachable(target, now.since(failure.since), failure.reason)));
   }
 }

@@ -2,9 +2,9 @@ package dev.verdigris.statemachine;
 
 import java.time.Duration;
 
-/// Somebody we look for and cannot reach.
+/// A node that this node tries to reach but cannot.
 ///
-/// @param whom its address, or its name in the configuration if that does not resolve
-/// @param why for people
-/// @param since how long ago the first attempt failed since it was last reached
+/// @param target its address, or its configured name if that does not resolve
+/// @param reason a human-readable cause
+/// @param duration the time since the first failure after it was last reached
 public record Unreached(String whom, String why, Duration since) {}

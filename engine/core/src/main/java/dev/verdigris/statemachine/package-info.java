@@ -1,10 +1,9 @@
-/// The node: routes what comes in to the protocol it concerns, and lets each end the step.
+/// Combines the protocols into one deterministic state machine, which the node runtime and the
+/// simulator drive. Start with [NodeStateMachine#handle], which routes each input to its protocol
+/// and then flushes every protocol's output.
 ///
-/// - Not here: any protocol's state or rule; anything that acts.
-/// - Imports: all other rooms of core but wire. Imported by: the agent and the simulator.
-/// - Thread: one owner, which calls `handle` for one input after the other.
-/// - Start at: `NodeStateMachine.handle`.
-/// - Sources: `ARCHITECTURE.md`, the six hops.
+/// One thread must own the state machine and pass it one input at a time. It performs no I/O.
+/// `ARCHITECTURE.md` traces the path of a write through it.
 @NullMarked
 package dev.verdigris.statemachine;
 

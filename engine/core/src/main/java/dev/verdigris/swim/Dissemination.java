@@ -7,15 +7,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/// News that waits to be sent, at most one piece per member, the least sent first, and of those the
-/// one that waits for longest.
+/// The queue of membership updates to gossip, with at most one per member. The least-sent update
+/// goes first, and the longest-waiting one breaks ties.
 ///
-/// Urgent news has packets sent for its own sake. Damped news only goes along, and less often.
+/// Urgent updates trigger gossip packets. Damped updates are only piggybacked on other packets, and
+/// are sent fewer times.
 final class Dissemination {
   private final int entriesMax;
   private final LinkedHashMap<ActorId, Entry> byActor = new LinkedHashMap<>();
 
-  /// At n, what was sent n times, the one that waits for longest first.
+  /// Element n contains the updates sent n times, longest-waiting first.
   private final List<SequencedMap<ActorId, Entry>> bySent = new ArrayList<>();
 
   private int urgent;
@@ -37,27 +38,27 @@ final class Dissemination {
     return byActor.size();
   }
 
-  boolean has(ActorId about) {
-    return byActor.containsKey(about);
+  boolean has(ActorId actor) {
+    return byActor.containsKey(actor);
   }
 
-  /// How often a piece of news gave way.
+  /// Returns the number of updates evicted from the full queue.
   long dropped() {
     return dropped;
   }
 
-  /// Replaces what waits about the same member.
-  void add(MemberUpdate news) {
-    add(new Entry(news, 0, false));
+  /// Adds an urgent update, replacing any queued update for the same member.
+  void add(MemberUpdate update) {
+    add(new Entry(update, 0, false));
   }
 
-  /// As [#add], damped.
-  void addDamped(MemberUpdate news) {
-    add(new Entry(news, 0, true));
+  /// Like [#add], but adds a damped update.
+  void addDamped(MemberUpdate update) {
+    add(new Entry(update, 0, true));
   }
 
   private void add(Entry entry) {
-    remove(entry.about());
+    remove(entry.actor());
     if (byActor.size() >= entriesMax) {
       remove(mostSent());
       dropped++;
@@ -80,33 +81,34 @@ final class Dissemination {
     urgent = 0;
   }
 
-  /// Takes what fits in `bytes` and counts it as sent; what has been sent `transmissions` times
-  /// is forgotten.
+  /// Returns the updates that fit in `bytes` and counts them as sent. An update is removed once it
+  /// has been sent `transmissions` times.
   List<MemberUpdate> take(int bytes, int transmissions) {
-    List<Entry> taken = whatFits(bytes);
-    var news = new ArrayList<MemberUpdate>(taken.size());
+    List<Entry> taken = entriesThatFit(bytes);
+    var updates = new ArrayList<MemberUpdate>(taken.size());
     for (Entry entry : taken) {
-      news.add(entry.news());
-      remove(entry.about());
-      int most =
+      updates.add(entry.update());
+      remove(entry.actor());
+      int sendsMax =
           entry.damped()
-              ? Math.ceilDiv(transmissions, SwimConfig.Gossiping.DAMPED_LESS)
+              ? Math.ceilDiv(transmissions, SwimConfig.Gossiping.DAMPED_DIVISOR)
               : transmissions;
-      if (entry.sent() + 1 < most) {
-        put(new Entry(entry.news(), entry.sent() + 1, entry.damped()));
+      if (entry.sent() + 1 < sendsMax) {
+        put(new Entry(entry.update(), entry.sent() + 1, entry.damped()));
       }
     }
-    return news;
+    return updates;
   }
 
-  private List<Entry> whatFits(int bytes) {
-    int room = bytes;
+  private List<Entry> entriesThatFit(int bytes) {
+    int remainingBytes = bytes;
     var fitting = new ArrayList<Entry>();
     for (SequencedMap<ActorId, Entry> entries : bySent) {
       for (Entry entry : entries.values()) {
-        room -= PacketSize.of(entry.news());
-        if (room < 0) {
-          return fitting; // sizes hardly differ: it is not worth looking for a smaller
+        remainingBytes -= PacketSize.of(entry.update());
+        if (remainingBytes < 0) {
+          // Updates have similar sizes, so searching for a smaller one is not worthwhile.
+          return fitting;
         }
         fitting.add(entry);
       }
@@ -118,23 +120,23 @@ final class Dissemination {
     while (bySent.size() <= entry.sent()) {
       bySent.add(new LinkedHashMap<>());
     }
-    bySent.get(entry.sent()).put(entry.about(), entry);
-    byActor.put(entry.about(), entry);
+    bySent.get(entry.sent()).put(entry.actor(), entry);
+    byActor.put(entry.actor(), entry);
     urgent += entry.damped() ? 0 : 1;
   }
 
-  /// Drops what waits about a member, which is no longer true.
-  void remove(ActorId about) {
-    Entry entry = byActor.remove(about);
+  /// Removes the queued update for a member because it is obsolete.
+  void remove(ActorId actor) {
+    Entry entry = byActor.remove(actor);
     if (entry != null) {
-      bySent.get(entry.sent()).remove(about);
+      bySent.get(entry.sent()).remove(actor);
       urgent -= entry.damped() ? 0 : 1;
     }
   }
 
-  private record Entry(MemberUpdate news, int sent, boolean damped) {
-    ActorId about() {
-      return news.member().actor();
+  private record Entry(MemberUpdate update, int sent, boolean damped) {
+    ActorId actor() {
+      return update.member().actor();
     }
   }
 }

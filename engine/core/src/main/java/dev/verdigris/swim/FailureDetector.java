@@ -20,14 +20,14 @@ import java.util.random.RandomGenerator;
 /// refute the suspicion in time.
 final class FailureDetector {
   private final SwimConfig config;
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
   private final Probe probe;
   private final LocalHealthMultiplier health;
   private final SuspicionTimer suspicionTimer;
   private final MembershipUpdater updater;
   private final PacketSender sender;
-  private final Counts counters;
+  private final SwimCounters counters;
   private final RandomGenerator random;
 
   /// The members that this node accuses, in the order in which they are pinged again. Entries for
@@ -40,7 +40,17 @@ final class FailureDetector {
   /// Whether this node was paused after it sent the pings of the current period.
   private boolean paused;
 
-  FailureDetector(SwimConfig config, Self self, Members members, Probe probe, LocalHealthMultiplier health, SuspicionTimer suspicionTimer, MembershipUpdater updater, PacketSender sender, Counts counters, RandomGenerator random) {
+  FailureDetector(
+      SwimConfig config,
+      LocalMember self,
+      Members members,
+      Probe probe,
+      LocalHealthMultiplier health,
+      SuspicionTimer suspicionTimer,
+      MembershipUpdater updater,
+      PacketSender sender,
+      SwimCounters counters,
+      RandomGenerator random) {
     this.config = config;
     this.self = self;
     this.members = members;
@@ -71,7 +81,7 @@ final class FailureDetector {
     for (Probe.Round round : rounds) {
       answered |= round.isAnswered();
       if (round.isFailed()) {
-        penalty += round.blameOnUs();
+        penalty += round.localHealthPenalty();
         suspect(round.pinged, now, out);
       }
     }
@@ -104,8 +114,9 @@ final class FailureDetector {
     for (Probe.Round round : probe.unanswered()) {
       Member target = members.find(round.target());
       if (target != null && target.isActive()) {
-        List<Member> helpers = members.drawActive(config.probing().helpers(), target.actor(), random);
-        round.askedOthers(helpers);
+        List<Member> helpers =
+            members.sampleActive(config.probing().helpers(), target.actor(), random);
+        round.recordHelpers(helpers);
         for (Member helper : helpers) {
           sender.send(helper, new SwimBody.PingRequest(target.identity(), round.number), out);
         }
@@ -119,7 +130,7 @@ final class FailureDetector {
     if (member == null || member.liveness() != Liveness.SUSPECT) {
       return;
     }
-    if (detectPause(member.verdictDue, now)) {
+    if (detectPause(member.suspicionDeadline, now)) {
       // The refutation may have arrived during the pause and still be queued.
       suspicionTimer.extend(member, now, out);
       sender.send(member, new SwimBody.Ping(probe.number()), out);
@@ -152,9 +163,14 @@ final class FailureDetector {
     if (member == null) {
       return;
     }
-    var suspicion = new MemberUpdate(pinged.member(), pinged.incarnation(), Liveness.SUSPECT, List.of(self.identity().actor()));
+    var suspicion =
+        new MemberUpdate(
+            pinged.member(),
+            pinged.incarnation(),
+            Liveness.SUSPECT,
+            List.of(self.identity().actor()));
     updater.apply(suspicion, false, DownReason.SILENT, now, out);
-    if (Member.isSameSuspicion(member.held(), suspicion) && member.accuse(now)) {
+    if (Member.isSameSuspicion(member.state(), suspicion) && member.accuse(now)) {
       counters.accusations++;
       suspicionTimer.schedule(member, now, out);
       if (config.suspecting().remindersMax() > 0) {

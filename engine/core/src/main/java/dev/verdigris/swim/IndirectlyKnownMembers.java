@@ -2,8 +2,8 @@ package dev.verdigris.swim;
 
 import org.jspecify.annotations.Nullable;
 
-/// Members that never spoke to us, the one that we heard of first in front. They are linked to each
-/// other, because in a large cluster that is nearly everybody.
+/// The members that have never contacted this node directly, oldest first. The list is intrusive,
+/// because in a large cluster it contains almost every member.
 final class IndirectlyKnownMembers {
   private @Nullable Member first;
   private @Nullable Member last;
@@ -12,35 +12,35 @@ final class IndirectlyKnownMembers {
     return first;
   }
 
-  /// @param member not in the list
+  /// @param member must not already be in the list
   void add(Member member) {
-    member.heardOfBefore = last;
+    member.previousIndirect = last;
     if (last == null) {
       first = member;
     } else {
-      last.heardOfAfter = member;
+      last.nextIndirect = member;
     }
     last = member;
   }
 
   /// Does nothing if the member is not in the list.
   void remove(Member member) {
-    Member before = member.heardOfBefore;
-    Member after = member.heardOfAfter;
+    Member before = member.previousIndirect;
+    Member after = member.nextIndirect;
     if (before == null && first != member) {
       return;
     }
     if (before == null) {
       first = after;
     } else {
-      before.heardOfAfter = after;
+      before.nextIndirect = after;
     }
     if (after == null) {
       last = before;
     } else {
-      after.heardOfBefore = before;
+      after.previousIndirect = before;
     }
-    member.heardOfBefore = null;
-    member.heardOfAfter = null;
+    member.previousIndirect = null;
+    member.nextIndirect = null;
   }
 }

@@ -4,11 +4,11 @@ import dev.verdigris.model.ActorId;
 
 /// Maintains the latency zones of this node and its members, and queues changes for gossip.
 final class LatencyZones {
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
   private final LocalityUpdateQueue pending;
 
-  LatencyZones(Self self, Members members, LocalityUpdateQueue pending) {
+  LatencyZones(LocalMember self, Members members, LocalityUpdateQueue pending) {
     this.self = self;
     this.members = members;
     this.pending = pending;
@@ -16,16 +16,16 @@ final class LatencyZones {
 
   /// Recomputes the zone of this node and its nearest members from the round-trip times.
   void recompute() {
-    if (self.settleIn(members.neighbourhood(self.neighbourhood(), pending::tell))) {
-      pending.tellOurs();
+    if (self.setZone(members.computeZone(self.zone(), pending::add))) {
+      pending.addSelf();
     }
   }
 
   /// Applies a zone assignment received from a peer.
   void assign(ActorId actor, int zone) {
-    Member member = members.settle(actor, zone);
+    Member member = members.assignZone(actor, zone);
     if (member != null) {
-      pending.tell(member);
+      pending.add(member);
     }
   }
 

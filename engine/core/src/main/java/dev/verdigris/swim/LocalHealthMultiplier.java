@@ -2,12 +2,12 @@ package dev.verdigris.swim;
 
 import java.time.Duration;
 
-/// How far we trust our own senses: 0 if all is well, more the more signs there are that it is us
-/// who are late, and not those who do not answer. Lifeguard calls it the local health multiplier:
-/// who is slow gives others more time before it blames them.
+/// Lifeguard's local health multiplier. The score is 0 when this node is healthy, and rises with
+/// evidence that this node, rather than its peers, is slow. A slow node gives its peers more time
+/// before it suspects them.
 ///
-/// The signs are a timer that fired late, helpers that did not even say that they try, and a
-/// suspicion of ourselves.
+/// The evidence is a timer that fires late, helpers that do not acknowledge a ping request, and a
+/// suspicion of this node.
 final class LocalHealthMultiplier {
   private final int max;
   private int score;

@@ -5,59 +5,59 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// News of who lives where that waits to be told. It is never urgent: it goes along with packets
-/// that are sent anyway, in the room that other news leaves.
+/// The queue of zone assignments to gossip. They are never urgent, and are piggybacked in the space
+/// that membership updates leave in other packets.
 ///
-/// At most one piece per member waits, so there are never more than members.
+/// There is at most one entry per member, so the size of the member list bounds the queue.
 final class LocalityUpdateQueue {
-  /// How often each node tells each piece. All who live next to a member tell it from the start,
-  /// so few tellings reach nearly everyone; who is missed learns it from a feed.
-  private static final int TELLINGS = 4;
+  /// How many times each node sends an assignment. All nodes near the member start sending it at
+  /// once, so a few transmissions reach almost every node. The rest learn it from a feed.
+  private static final int TRANSMISSIONS = 4;
 
-  /// Of our own, which may have no neighbours that know it yet.
-  private static final int TELLINGS_OF_OURS = 15;
+  /// How many times this node sends its own assignment, which no nearby peer may know yet.
+  private static final int SELF_TRANSMISSIONS = 15;
 
-  private final Self self;
+  private final LocalMember self;
   private final ArrayDeque<Member> waiting = new ArrayDeque<>();
-  private int ownTellings;
+  private int selfTransmissionsLeft;
 
-  LocalityUpdateQueue(Self self) {
+  LocalityUpdateQueue(LocalMember self) {
     this.self = self;
   }
 
-  /// We have come to know better where the member lives.
-  void tell(Member member) {
-    if (member.residenceTellings == 0) {
+  /// Queues a member whose zone has changed.
+  void add(Member member) {
+    if (member.zoneTransmissionsLeft == 0) {
       waiting.add(member);
     }
-    member.residenceTellings = TELLINGS;
+    member.zoneTransmissionsLeft = TRANSMISSIONS;
   }
 
-  void tellOurs() {
-    ownTellings = TELLINGS_OF_OURS;
+  void addSelf() {
+    selfTransmissionsLeft = SELF_TRANSMISSIONS;
   }
 
-  /// Takes what fits in `bytes`, in turn, and counts it as told.
+  /// Returns the assignments that fit in `bytes`, in round-robin order, and counts them as sent.
   List<LocalityUpdate> take(int bytes) {
-    int room = bytes / PacketSize.RESIDENCE;
-    if (room <= 0 || ownTellings == 0 && waiting.isEmpty()) {
+    int capacity = bytes / PacketSize.LOCALITY_UPDATE;
+    if (capacity <= 0 || selfTransmissionsLeft == 0 && waiting.isEmpty()) {
       return List.of();
     }
-    var taken = new ArrayList<LocalityUpdate>(Math.min(room, waiting.size() + 1));
-    if (ownTellings > 0) {
-      ownTellings--;
-      taken.add(new LocalityUpdate(self.identity().actor(), self.neighbourhood()));
+    var taken = new ArrayList<LocalityUpdate>(Math.min(capacity, waiting.size() + 1));
+    if (selfTransmissionsLeft > 0) {
+      selfTransmissionsLeft--;
+      taken.add(new LocalityUpdate(self.identity().actor(), self.zone()));
     }
-    for (int left = waiting.size(); left > 0 && taken.size() < room; left--) {
+    for (int left = waiting.size(); left > 0 && taken.size() < capacity; left--) {
       Member member = waiting.remove();
-      int neighbourhood = member.neighbourhood();
-      if (member.isActive() && neighbourhood != 0) {
-        taken.add(new LocalityUpdate(member.actor(), neighbourhood));
-        member.residenceTellings--;
+      int zone = member.zone();
+      if (member.isActive() && zone != 0) {
+        taken.add(new LocalityUpdate(member.actor(), zone));
+        member.zoneTransmissionsLeft--;
       } else {
-        member.residenceTellings = 0; // it is gone, or has moved away
+        member.zoneTransmissionsLeft = 0; // The member is down or no longer has a zone.
       }
-      if (member.residenceTellings > 0) {
+      if (member.zoneTransmissionsLeft > 0) {
         waiting.add(member);
       }
     }
@@ -65,8 +65,8 @@ final class LocalityUpdateQueue {
   }
 
   void clear() {
-    waiting.forEach(member -> member.residenceTellings = 0);
+    waiting.forEach(member -> member.zoneTransmissionsLeft = 0);
     waiting.clear();
-    ownTellings = 0;
+    selfTransmissionsLeft = 0;
   }
 }

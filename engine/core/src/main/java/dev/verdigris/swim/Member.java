@@ -8,150 +8,153 @@ import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.time.Moment;
 import org.jspecify.annotations.Nullable;
 
-/// What is held of one member, other than ourselves. Changed by [Members] only.
+/// The local state of another member. Only [Members] changes its membership state.
 final class Member {
-  private MemberUpdate held;
+  private MemberUpdate state;
 
-  /// Where it lives, as in [MemberUpdate#neighbourhood]; `held` may still say what it was before.
-  /// In a large cluster all members settle within seconds, and of most nobody asks.
-  private int neighbourhood;
+  /// The member's latency zone; see [MemberUpdate#zone]. It is copied into `state` lazily, because
+  /// in a large cluster every member's zone changes within seconds and most are never read.
+  private int zone;
 
   private Rtt rtt = new Rtt();
 
-  /// When we failed to reach it ourselves and began to time the suspicion under which it stands;
-  /// null if we did not.
+  /// When this node failed to reach the member and started timing the current suspicion; null if it
+  /// has not.
   private @Nullable Moment accusedAt;
 
-  /// When that time is over.
-  Moment verdictDue = Moment.START;
+  /// When the suspicion times out.
+  Moment suspicionDeadline = Moment.START;
 
-  /// Whether it has spoken to us; whom we only hear of may be invented.
-  boolean heard;
+  /// Whether the member has contacted this node directly. A member known only through gossip may be
+  /// invented.
+  boolean contactedDirectly;
 
-  /// Whether it fell silent before it was held for down. Who leaves says goodbye.
-  private boolean vanished;
+  /// Whether the member was suspected before it went down, as opposed to leaving gracefully.
+  private boolean failedSilently;
 
-  /// Its neighbours in [IndirectlyKnownMembers], null at the ends.
-  @Nullable Member heardOfBefore;
+  /// The links in [IndirectlyKnownMembers]; null at the ends of the list.
+  @Nullable Member previousIndirect;
 
-  @Nullable Member heardOfAfter;
+  @Nullable Member nextIndirect;
 
-  /// Kept by [Damping]; null if it is full.
+  /// Maintained by [FlapDamping]; null if the allowance is full.
   @Nullable Moment allowanceFullAt;
 
-  /// How often we have still to tell where it lives; kept by [LocalityUpdateQueue].
-  int residenceTellings;
+  /// The remaining transmissions of the member's zone; maintained by [LocalityUpdateQueue].
+  int zoneTransmissionsLeft;
 
-  /// Where it stands in its [RandomAccessSet].
-  int place;
+  /// The member's index in its [RandomAccessSet].
+  int setIndex;
 
-  /// Whether it is next to us; kept by [Members], as the following.
+  /// Whether the member is in the nearest ring; maintained by [Members].
   boolean isNear;
 
-  /// Whether it has changed since the peers were listed.
-  boolean isUnlisted;
+  /// Whether the member has changed since the peer list was built; maintained by [Members].
+  boolean isPeerEntryOutdated;
 
   Member(MemberUpdate first) {
-    this.held = first;
-    this.neighbourhood = first.neighbourhood();
+    this.state = first;
+    this.zone = first.zone();
   }
 
-  /// What we would tell others of it.
-  MemberUpdate held() {
-    if (held.neighbourhood() != neighbourhood) {
-      held =
+  /// Returns the member's current state as an update to gossip.
+  MemberUpdate state() {
+    if (state.zone() != zone) {
+      state =
           new MemberUpdate(
-              held.member(), held.incarnation(), held.liveness(), held.accusers(), neighbourhood);
+              state.member(), state.incarnation(), state.liveness(), state.accusers(), zone);
     }
-    return held;
+    return state;
   }
 
-  /// Whether what is said of it changes anything but where it lives and who accuses it.
-  boolean isNews(MemberUpdate said) {
-    return Members.isNews(held, said);
+  /// Returns whether the update changes anything other than the member's zone and accusers.
+  boolean isSupersededBy(MemberUpdate update) {
+    return Members.overrides(state, update);
   }
 
   /// Returns an update that declares the member's current generation down.
   MemberUpdate toDownUpdate() {
-    return new MemberUpdate(held.member(), held.incarnation(), Liveness.DOWN);
+    return new MemberUpdate(state.member(), state.incarnation(), Liveness.DOWN);
   }
 
-  boolean isSameSuspicion(MemberUpdate said) {
-    return isSameSuspicion(held, said);
+  boolean isSameSuspicion(MemberUpdate update) {
+    return isSameSuspicion(state, update);
   }
 
-  int neighbourhood() {
-    return neighbourhood;
+  int zone() {
+    return zone;
   }
 
-  void settle(int inNeighbourhood) {
-    neighbourhood = inNeighbourhood;
+  void setZone(int newZone) {
+    zone = newZone;
   }
 
   ActorId actor() {
-    return held.member().actor();
+    return state.member().actor();
   }
 
   Identity identity() {
-    return held.member();
+    return state.member();
   }
 
   Liveness liveness() {
-    return held.liveness();
+    return state.liveness();
   }
 
   boolean isActive() {
-    return held.liveness().isActive();
+    return state.liveness().isActive();
   }
 
-  /// Whether it should be there.
-  boolean isMissed() {
-    return isActive() || vanished;
+  /// Returns whether the member should be running: it is active, or it failed without leaving.
+  boolean isExpected() {
+    return isActive() || failedSilently;
   }
 
   Rtt rtt() {
     return rtt;
   }
 
-  /// @return false if we did so already since it became what it is
+  /// Records that this node failed to reach the member.
+  ///
+  /// @return false if this node has already accused the member in the current suspicion
   boolean accuse(Moment now) {
     boolean first = accusedAt == null;
     accusedAt = first ? now : accusedAt;
     return first;
   }
 
-  /// When we accused it, if the suspicion still stands.
+  /// Returns when this node accused the member, or null if it has not or the suspicion has ended.
   @Nullable Moment accusedAt() {
     return accusedAt;
   }
 
-  /// How many others have failed to reach it.
-  int accusersBut(ActorId us) {
-    int others = held.accusers().size();
-    return held.accusers().contains(us) ? others - 1 : others;
+  /// Returns the number of other nodes that failed to reach the member.
+  int countAccusersExcept(ActorId self) {
+    int others = state.accusers().size();
+    return state.accusers().contains(self) ? others - 1 : others;
   }
 
-  /// Whether both are the one suspicion, perhaps with other accusers.
-  static boolean isSameSuspicion(MemberUpdate one, MemberUpdate other) {
-    return one.liveness() == Liveness.SUSPECT
+  /// Returns whether both updates describe the same suspicion, possibly with different accusers.
+  static boolean isSameSuspicion(MemberUpdate first, MemberUpdate other) {
+    return first.liveness() == Liveness.SUSPECT
         && other.liveness() == Liveness.SUSPECT
-        && one.incarnation() == other.incarnation()
-        && one.member().equals(other.member());
+        && first.incarnation() == other.incarnation()
+        && first.member().equals(other.member());
   }
 
-  void become(MemberUpdate news) {
-    boolean sameLife = news.member().equals(held.member());
+  void transitionTo(MemberUpdate update) {
+    boolean sameGeneration = update.member().equals(state.member());
     InvariantViolation.check(
-        sameLife
-            ? news.incarnation() >= held.incarnation()
-            : news.member().supersedes(held.member()),
-        "neither life nor incarnation falls");
-    if (!news.member().address().equals(held.member().address())) {
+        sameGeneration
+            ? update.incarnation() >= state.incarnation()
+            : update.member().supersedes(state.member()),
+        "a member's generation and incarnation must not decrease");
+    if (!update.member().address().equals(state.member().address())) {
       rtt = new Rtt();
     }
-    accusedAt = isSameSuspicion(held, news) ? accusedAt : null;
-    vanished = held.liveness() == Liveness.SUSPECT && news.liveness() == Liveness.DOWN;
-    held = news;
-    neighbourhood = news.neighbourhood();
+    accusedAt = isSameSuspicion(state, update) ? accusedAt : null;
+    failedSilently = state.liveness() == Liveness.SUSPECT && update.liveness() == Liveness.DOWN;
+    state = update;
+    zone = update.zone();
   }
 }

@@ -17,12 +17,17 @@ import java.util.random.RandomGenerator;
 /// missed, and finds members that have recovered.
 final class MemberDiscovery {
   private final SwimConfig.Joining config;
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
   private final PacketSender sender;
   private final RandomGenerator random;
 
-  MemberDiscovery(SwimConfig.Joining config, Self self, Members members, PacketSender sender, RandomGenerator random) {
+  MemberDiscovery(
+      SwimConfig.Joining config,
+      LocalMember self,
+      Members members,
+      PacketSender sender,
+      RandomGenerator random) {
     this.config = config;
     this.self = self;
     this.members = members;
@@ -35,31 +40,32 @@ final class MemberDiscovery {
     var others = new ArrayList<>(addresses);
     others.removeIf(self.identity().address()::equals);
     Collections.shuffle(others, Random.from(random));
-    for (NodeAddress address : others.subList(0, Math.min(config.bootstrapFanout(), others.size()))) {
+    for (NodeAddress address :
+        others.subList(0, Math.min(config.bootstrapFanout(), others.size()))) {
       sender.send(ActorId.NIL, address, new SwimBody.Announce(), out);
     }
   }
 
   /// Announces this node to some of the active members restored from an earlier run.
   void announceAfterStart(Consumer<? super Effect> out) {
-    announce(members.drawActive(config.bootstrapFanout(), null, random), out);
+    announce(members.sampleActive(config.bootstrapFanout(), null, random), out);
   }
 
   /// Announces this node to some members of its previous cluster, which may have moved too.
   void announceAfterClusterChange(Consumer<? super Effect> out) {
-    announce(members.drawDown(config.bootstrapFanout(), random), out);
+    announce(members.sampleDown(config.bootstrapFanout(), random), out);
   }
 
   /// Handles [TimerKey.AnnounceToActive].
   void announceToActive(Consumer<? super Effect> out) {
     out.accept(new StartTimer(new TimerKey.AnnounceToActive(), config.announcePeriod()));
-    announce(members.drawActive(config.announceFanout(), null, random), out);
+    announce(members.sampleActive(config.announceFanout(), null, random), out);
   }
 
   /// Handles [TimerKey.AnnounceToDown].
   void announceToDown(Consumer<? super Effect> out) {
     out.accept(new StartTimer(new TimerKey.AnnounceToDown(), config.announceDownPeriod()));
-    announce(members.drawDown(config.announceDownFanout(), random), out);
+    announce(members.sampleDown(config.announceDownFanout(), random), out);
   }
 
   /// Brings the next announcement forward, because a feed with new information suggests that more

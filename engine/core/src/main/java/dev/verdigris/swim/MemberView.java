@@ -6,10 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A member as it is shown to operators.
+/// A member as shown to operators.
 ///
-/// @param roundTrips the latest measured, newest first, at most [Rtt#SAMPLES_MAX]
-/// @param ring 0 (nearest) to 5 (farthest); null if nothing was measured
+/// @param roundTrips the latest round-trip times, newest first; at most [Rtt#SAMPLES_MAX]
+/// @param ring the distance class, from 0 (nearest) to 5 (farthest); null if no round trip was
+///     measured
 public record MemberView(
     Identity identity,
     long incarnation,

@@ -19,200 +19,206 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// All members we know but ourselves, and the rule which news of them wins.
+/// The member list, excluding this node, and the rules that decide which membership update wins.
 final class Members {
-  /// Births from here on, the last second of the format, could not be superseded.
-  private static final Timestamp BIRTH_END = new Timestamp(0xffff_ffff_0000_0000L);
+  /// The last second that a timestamp can represent. A generation from this time on could not be
+  /// superseded.
+  private static final Timestamp GENERATION_END = new Timestamp(0xffff_ffff_0000_0000L);
 
   private final ActorId self;
   private final int membersMax;
 
-  /// Looked up for each piece of news; walked only where order says nothing, or sorted.
+  /// Queried for every update. It is iterated only after sorting or where order is irrelevant.
   private final HashMap<ActorId, Member> byActor = new HashMap<>();
 
   private final RandomAccessSet active = new RandomAccessSet();
   private final RandomAccessSet down = new RandomAccessSet();
 
-  /// The members of `down`, the one that is down for longest first.
+  /// The members of `down`, longest down first.
   private final LinkedHashSet<ActorId> downSince = new LinkedHashSet<>();
 
-  /// The active members that never spoke to us, the one that we heard of first in front.
-  private final IndirectlyKnownMembers hearsay = new IndirectlyKnownMembers();
+  /// The active members that have never contacted this node directly, oldest first.
+  private final IndirectlyKnownMembers indirectlyKnown = new IndirectlyKnownMembers();
 
-  /// The active members next to us.
+  /// The active members in the nearest ring.
   private final TreeMap<ActorId, Member> near = new TreeMap<>();
 
-  /// Of the active members, by actor, but for what `unlisted` says: kept up to date piece by
-  /// piece, since in a large cluster something about one of them changes all the time.
+  /// The active members ordered by actor ID, current except for those in `outdated`. The list is
+  /// updated incrementally because members of a large cluster change constantly.
   private final ArrayList<Peer> ordered = new ArrayList<>();
 
-  /// The active members of which `ordered` does not say what they are now, each once.
-  private final ArrayList<Member> unlisted = new ArrayList<>();
+  /// The active members whose entry in `ordered` is missing or outdated, without duplicates.
+  private final ArrayList<Member> outdated = new ArrayList<>();
 
-  /// What the peers were when somebody asked last; null if they have changed since.
+  /// The cached result of [#peers]; null if a peer has changed since.
   private @Nullable List<Peer> peers;
 
-  /// Whether something about the members next to us has changed since [#neighbourhood].
-  private boolean neighboursMoved;
+  /// Whether a member in the nearest ring has changed since the last [#computeZone].
+  private boolean nearMembersChanged;
 
   private int suspected;
-  private long refused;
+  private long rejected;
 
   Members(ActorId self, int membersMax) {
     this.self = self;
     this.membersMax = membersMax;
   }
 
-  /// Whether `news` can be meant: what is not is ignored, as if it had not been said.
-  static boolean isPlausible(MemberUpdate news) {
-    return !news.member().actor().isNil()
-        && news.incarnation() >= 0
-        && news.incarnation() <= Self.INCARNATION_MAX
-        && news.member().birth().compareTo(BIRTH_END) < 0;
+  /// Returns whether the update's fields are in range. Implausible updates are ignored.
+  static boolean isPlausible(MemberUpdate update) {
+    return !update.member().actor().isNil()
+        && update.incarnation() >= 0
+        && update.incarnation() <= LocalMember.INCARNATION_MAX
+        && update.member().birth().compareTo(GENERATION_END) < 0;
   }
 
-  /// @param direct whether the member itself says so
-  /// @return null if it was no news, or if there is no room for another member
-  @Nullable Change apply(MemberUpdate news, boolean direct) {
-    InvariantViolation.check(!news.member().actor().equals(self), "we are no member of ours");
-    Member member = byActor.get(news.member().actor());
+  /// Applies an update.
+  ///
+  /// @param direct whether the update comes from the member itself
+  /// @return null if the update changed nothing or the member list is full
+  @Nullable MemberChange apply(MemberUpdate update, boolean direct) {
+    InvariantViolation.check(
+        !update.member().actor().equals(self), "the member list must not contain the local node");
+    Member member = byActor.get(update.member().actor());
     if (member == null) {
-      return insert(news, direct);
+      return insert(update, direct);
     }
-    if (member.isNews(news)) {
-      MemberUpdate before = member.held();
-      become(member, news);
-      return new Change(member, before, null);
+    if (member.isSupersededBy(update)) {
+      MemberUpdate before = member.state();
+      transition(member, update);
+      return new MemberChange(member, before, null);
     }
-    if (!member.isSameSuspicion(news)) {
+    if (!member.isSameSuspicion(update)) {
       return null;
     }
-    MemberUpdate before = member.held();
-    List<ActorId> accusers = joined(before.accusers(), news.accusers());
+    MemberUpdate before = member.state();
+    List<ActorId> accusers = mergeAccusers(before.accusers(), update.accusers());
     if (accusers.size() == before.accusers().size()) {
       return null;
     }
-    become(
+    transition(
         member,
         new MemberUpdate(
-            news.member(), news.incarnation(), Liveness.SUSPECT, accusers, news.neighbourhood()));
-    return new Change(member, before, null);
+            update.member(), update.incarnation(), Liveness.SUSPECT, accusers, update.zone()));
+    return new MemberChange(member, before, null);
   }
 
-  private void become(Member member, MemberUpdate news) {
-    take(member, news.liveness().isActive());
-    MemberUpdate held = member.held();
-    boolean falls =
-        news.member().equals(held.member())
-            && news.incarnation() < held.incarnation(); // down wins at any
-    int neighbourhood =
-        news.member().address().equals(held.member().address())
-            ? lesser(held.neighbourhood(), news.neighbourhood())
-            : news.neighbourhood();
-    member.become(
-        falls
-            ? new MemberUpdate(news.member(), held.incarnation(), news.liveness(), news.accusers())
-            : news);
-    member.settle(neighbourhood);
-    place(member);
+  private void transition(Member member, MemberUpdate update) {
+    removeFromIndexes(member, update.liveness().isActive());
+    MemberUpdate current = member.state();
+    boolean incarnationDecreases =
+        update.member().equals(current.member())
+            && update.incarnation() < current.incarnation(); // DOWN wins at any incarnation.
+    int zone =
+        update.member().address().equals(current.member().address())
+            ? lowerZone(current.zone(), update.zone())
+            : update.zone();
+    member.transitionTo(
+        incarnationDecreases
+            ? new MemberUpdate(
+                update.member(), current.incarnation(), update.liveness(), update.accusers())
+            : update);
+    member.setZone(zone);
+    addToIndexes(member);
   }
 
-  /// Notes where an active member lives.
+  /// Records the zone of an active member.
   ///
-  /// @return null if that is no news
-  @Nullable Member settle(ActorId actor, int neighbourhood) {
+  /// @return the member, or null if nothing changed
+  @Nullable Member assignZone(ActorId actor, int zone) {
     Member member = byActor.get(actor);
-    return member != null && member.isActive() && settle(member, neighbourhood) ? member : null;
+    return member != null && member.isActive() && assignZone(member, zone) ? member : null;
   }
 
-  private boolean settle(Member member, int neighbourhood) {
-    boolean isNews = lesser(member.neighbourhood(), neighbourhood) != member.neighbourhood();
-    if (isNews) {
-      member.settle(neighbourhood);
-      changed(member);
+  private boolean assignZone(Member member, int zone) {
+    boolean differs = lowerZone(member.zone(), zone) != member.zone();
+    if (differs) {
+      member.setZone(zone);
+      markOutdated(member);
     }
-    return isNews;
+    return differs;
   }
 
-  /// Those of `before`, and of `more` as many as may be told besides.
-  private static List<ActorId> joined(List<ActorId> before, List<ActorId> more) {
-    var joined = new LinkedHashSet<>(before);
+  /// Returns `before` plus as many accusers from `more` as an update can carry.
+  private static List<ActorId> mergeAccusers(List<ActorId> before, List<ActorId> more) {
+    var merged = new LinkedHashSet<>(before);
     for (ActorId accuser : more) {
-      if (joined.size() < MemberUpdate.ACCUSERS_MAX) {
-        joined.add(accuser);
+      if (merged.size() < MemberUpdate.ACCUSERS_MAX) {
+        merged.add(accuser);
       }
     }
-    return List.copyOf(joined);
+    return List.copyOf(merged);
   }
 
-  /// It has spoken to us, so it is not invented.
-  void heard(Member member) {
-    if (!member.heard) {
-      member.heard = true;
-      hearsay.remove(member);
+  /// Records that the member contacted this node, which proves that it is not invented.
+  void markContactedDirectly(Member member) {
+    if (!member.contactedDirectly) {
+      member.contactedDirectly = true;
+      indirectlyKnown.remove(member);
     }
   }
 
-  /// Whether `news` changes what is held of the same actor: a later life always does; in one life
-  /// down is final, otherwise the greater incarnation wins, and suspicion wins at the same one.
-  static boolean isNews(MemberUpdate held, MemberUpdate news) {
-    if (!news.member().equals(held.member())) {
-      return news.member().supersedes(held.member());
+  /// Returns whether `update` overrides the current state of the same actor. A later generation
+  /// always does. Within a generation, DOWN is final; otherwise the higher incarnation wins, and
+  /// SUSPECT wins over ALIVE at the same incarnation.
+  static boolean overrides(MemberUpdate current, MemberUpdate update) {
+    if (!update.member().equals(current.member())) {
+      return update.member().supersedes(current.member());
     }
-    if (held.liveness() == Liveness.DOWN) {
+    if (current.liveness() == Liveness.DOWN) {
       return false;
     }
-    return switch (news.liveness()) {
+    return switch (update.liveness()) {
       case DOWN -> true;
-      case ALIVE -> news.incarnation() > held.incarnation();
+      case ALIVE -> update.incarnation() > current.incarnation();
       case SUSPECT ->
-          held.liveness() == Liveness.SUSPECT
-              ? news.incarnation() > held.incarnation()
-              : news.incarnation() >= held.incarnation();
+          current.liveness() == Liveness.SUSPECT
+              ? update.incarnation() > current.incarnation()
+              : update.incarnation() >= current.incarnation();
     };
   }
 
-  private @Nullable Change insert(MemberUpdate news, boolean direct) {
-    ActorId displaced = null;
+  private @Nullable MemberChange insert(MemberUpdate update, boolean direct) {
+    ActorId evicted = null;
     if (byActor.size() >= membersMax) {
-      displaced = news.liveness().isActive() ? dispensable(direct) : null;
-      if (displaced == null) {
-        refused++;
+      evicted = update.liveness().isActive() ? evictionCandidate(direct) : null;
+      if (evicted == null) {
+        rejected++;
         return null;
       }
-      Member leaving = Objects.requireNonNull(byActor.remove(displaced));
-      take(leaving, false);
+      Member leaving = Objects.requireNonNull(byActor.remove(evicted));
+      removeFromIndexes(leaving, false);
     }
-    var member = new Member(news);
+    var member = new Member(update);
     byActor.put(member.actor(), member);
-    place(member);
-    return new Change(member, null, displaced);
+    addToIndexes(member);
+    return new MemberChange(member, null, evicted);
   }
 
-  /// Who makes room for an active member.
-  private @Nullable ActorId dispensable(boolean direct) {
+  /// Returns the member to evict in favor of a new active member, or null if none may be evicted.
+  private @Nullable ActorId evictionCandidate(boolean direct) {
     if (!downSince.isEmpty()) {
       return downSince.getFirst();
     }
-    Member invented = direct ? hearsay.first() : null;
-    return invented == null ? null : invented.actor();
+    Member neverContacted = direct ? indirectlyKnown.first() : null;
+    return neverContacted == null ? null : neverContacted.actor();
   }
 
-  /// Drops a member that is down; anything else is left alone.
-  void forget(ActorId actor) {
+  /// Removes a member if it is down.
+  void removeIfDown(ActorId actor) {
     Member member = byActor.get(actor);
     if (member != null && !member.isActive()) {
-      take(member, false);
+      removeFromIndexes(member, false);
       byActor.remove(actor);
     }
   }
 
-  private void place(Member member) {
+  private void addToIndexes(Member member) {
     if (member.isActive()) {
       active.add(member);
-      show(member);
-      if (!member.heard) {
-        hearsay.add(member);
+      updateProximity(member);
+      if (!member.contactedDirectly) {
+        indirectlyKnown.add(member);
       }
       suspected += member.liveness() == Liveness.SUSPECT ? 1 : 0;
     } else {
@@ -221,14 +227,14 @@ final class Members {
     }
   }
 
-  /// @param stays whether it stays active, and so among the peers
-  private void take(Member member, boolean stays) {
+  /// @param staysActive whether the member remains active and so keeps its peer entry
+  private void removeFromIndexes(Member member, boolean staysActive) {
     if (member.isActive()) {
       active.remove(member);
-      if (!stays) {
-        hide(member);
+      if (!staysActive) {
+        removePeerEntry(member);
       }
-      hearsay.remove(member);
+      indirectlyKnown.remove(member);
       suspected -= member.liveness() == Liveness.SUSPECT ? 1 : 0;
     } else {
       down.remove(member);
@@ -236,25 +242,26 @@ final class Members {
     }
   }
 
-  void measured(Member member, Duration roundTrip) {
+  void recordRoundTrip(Member member, Duration roundTrip) {
     Integer ring = member.rtt().ring();
-    boolean moved = member.rtt().add(roundTrip) || !Objects.equals(ring, member.rtt().ring());
-    if (moved && member.isActive()) {
-      show(member);
+    boolean distanceChanged =
+        member.rtt().add(roundTrip) || !Objects.equals(ring, member.rtt().ring());
+    if (distanceChanged && member.isActive()) {
+      updateProximity(member);
     }
   }
 
-  /// Notes how far an active member is, and that something about it has changed.
-  private void show(Member member) {
+  /// Updates whether an active member is in the nearest ring, and marks its peer entry as outdated.
+  private void updateProximity(Member member) {
     Integer ring = member.rtt().ring();
     boolean isNear = ring != null && ring == 0;
     if (isNear != member.isNear) {
-      keepNear(member, isNear);
+      setNear(member, isNear);
     }
-    changed(member);
+    markOutdated(member);
   }
 
-  private void keepNear(Member member, boolean isNear) {
+  private void setNear(Member member, boolean isNear) {
     member.isNear = isNear;
     if (isNear) {
       near.put(member.actor(), member);
@@ -263,35 +270,35 @@ final class Members {
     }
   }
 
-  private void changed(Member member) {
-    if (!member.isUnlisted) {
-      member.isUnlisted = true;
-      unlisted.add(member);
+  private void markOutdated(Member member) {
+    if (!member.isPeerEntryOutdated) {
+      member.isPeerEntryOutdated = true;
+      outdated.add(member);
     }
     peers = null;
-    neighboursMoved |= member.isNear;
+    nearMembersChanged |= member.isNear;
   }
 
-  private void hide(Member member) {
-    list();
+  private void removePeerEntry(Member member) {
+    refreshPeerEntries();
     ordered.remove(indexOf(member));
     peers = null;
     if (member.isNear) {
-      keepNear(member, false);
+      setNear(member, false);
     }
   }
 
-  /// Lists the active members as they are now.
-  private void list() {
-    for (Member member : unlisted) {
-      member.isUnlisted = false;
+  /// Brings the outdated peer entries up to date.
+  private void refreshPeerEntries() {
+    for (Member member : outdated) {
+      member.isPeerEntryOutdated = false;
       var peer =
           new Peer(
               member.actor(),
               member.identity().address(),
               member.rtt().min(),
               member.rtt().ring(),
-              member.neighbourhood(),
+              member.zone(),
               member.liveness() == Liveness.SUSPECT);
       int at = indexOf(member);
       if (at >= 0) {
@@ -300,10 +307,11 @@ final class Members {
         ordered.add(-at - 1, peer);
       }
     }
-    unlisted.clear();
+    outdated.clear();
   }
 
-  /// As [java.util.Collections#binarySearch(List, Object)].
+  /// Searches `ordered`, with the result convention of [java.util.Collections#binarySearch(List,
+  /// Object)].
   private int indexOf(Member member) {
     int low = 0;
     int high = ordered.size() - 1;
@@ -338,69 +346,71 @@ final class Members {
     return down.size();
   }
 
-  /// Of those that are down, how many have not said goodbye.
-  int missedCount() {
-    return down.missed();
+  /// Returns the number of members that are down without having left gracefully.
+  int failedCount() {
+    return down.expectedCount();
   }
 
-  long refused() {
-    return refused;
+  long rejected() {
+    return rejected;
   }
 
-  List<Member> drawActive(int count, @Nullable ActorId except, RandomGenerator random) {
-    return active.draw(count, except, random);
+  List<Member> sampleActive(int count, @Nullable ActorId except, RandomGenerator random) {
+    return active.sample(count, except, random);
   }
 
-  List<Member> drawDown(int count, RandomGenerator random) {
-    return down.draw(count, null, random);
+  List<Member> sampleDown(int count, RandomGenerator random) {
+    return down.sample(count, null, random);
   }
 
-  /// The neighbourhood that we belong to: the least of the numbers that we, and all members next
-  /// to us, have now and would have alone. So neighbours agree even if each knows only some of
-  /// the others. Members next to us belong to it too, whether they have found out or not.
+  /// Computes this node's latency zone: the lowest of the current and default zone numbers of this
+  /// node and all members in the nearest ring. Nearby nodes thus agree even if each knows only some
+  /// of the others. Members in the nearest ring are assigned to the same zone, whether or not they
+  /// have adopted it yet.
   ///
-  /// @param present our number until now, which is returned if nobody is next to us
-  /// @param settled hears of each member that belongs to it and was not known to
-  int neighbourhood(int present, Consumer<Member> settled) {
-    if (!neighboursMoved) {
-      return present;
+  /// @param currentZone this node's zone so far, which is returned if the nearest ring is empty
+  /// @param onAssigned receives each member that is newly assigned to the zone
+  int computeZone(int currentZone, Consumer<Member> onAssigned) {
+    if (!nearMembersChanged) {
+      return currentZone;
     }
-    neighboursMoved = false;
+    nearMembersChanged = false;
     if (near.isEmpty()) {
-      return present;
+      return currentZone;
     }
-    int least = lesser(present, numberOf(self));
+    int lowest = lowerZone(currentZone, defaultZoneOf(self));
     for (Member member : near.values()) {
-      least = lesser(least, lesser(numberOf(member.actor()), member.neighbourhood()));
+      lowest = lowerZone(lowest, lowerZone(defaultZoneOf(member.actor()), member.zone()));
     }
     for (Member member : near.values()) {
-      if (settle(member, least)) {
-        settled.accept(member);
+      if (assignZone(member, lowest)) {
+        onAssigned.accept(member);
       }
     }
-    neighboursMoved = false;
-    return least;
+    nearMembersChanged = false;
+    return lowest;
   }
 
-  /// Of two neighbourhoods, 0 being none.
-  private static int lesser(int a, int b) {
+  /// Returns the lower of two zone numbers, where 0 means no zone.
+  private static int lowerZone(int a, int b) {
     return a == 0 || b == 0 ? a + b : Math.min(a, b);
   }
 
-  private static int numberOf(ActorId actor) {
+  private static int defaultZoneOf(ActorId actor) {
     long mixed = (actor.high() ^ Long.rotateLeft(actor.low(), 32)) * 0x9e3779b97f4a7c15L;
-    return 1 + (int) Long.remainderUnsigned(mixed, MemberUpdate.NEIGHBOURHOOD_MAX);
+    return 1 + (int) Long.remainderUnsigned(mixed, MemberUpdate.ZONE_MAX);
   }
 
-  /// By actor.
+  /// Returns all members ordered by actor ID.
   List<Member> all() {
     return byActor.values().stream().sorted(Comparator.comparing(Member::actor)).toList();
   }
 
-  /// Of the active members, by actor. The same list as long as nothing about them changes.
+  /// Returns the active members ordered by actor ID. The same list instance is returned until any of
+  /// them changes.
   List<Peer> peers() {
     if (peers == null) {
-      list();
+      refreshPeerEntries();
       peers = Collections.unmodifiableList(new ArrayList<>(ordered));
     }
     return peers;

@@ -16,17 +16,26 @@ import java.util.function.Consumer;
 /// the list consistent: the gossip queue, the probe order, timers, events and counters.
 final class MembershipUpdater {
   private final Duration removeDownAfter;
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
   private final Dissemination dissemination;
-  private final Damping damping;
+  private final FlapDamping damping;
   private final Probe probe;
   private final SuspicionTimer suspicionTimer;
   private final LatencyZones zones;
-  private final Counts counters;
+  private final SwimCounters counters;
 
-  MembershipUpdater(SwimConfig config, Self self, Members members, Dissemination dissemination, Damping damping, Probe probe, SuspicionTimer suspicionTimer, LatencyZones zones, Counts counters) {
-    this.removeDownAfter = config.joining().forgetDownAfter();
+  MembershipUpdater(
+      SwimConfig config,
+      LocalMember self,
+      Members members,
+      Dissemination dissemination,
+      FlapDamping damping,
+      Probe probe,
+      SuspicionTimer suspicionTimer,
+      LatencyZones zones,
+      SwimCounters counters) {
+    this.removeDownAfter = config.joining().removeDownAfter();
     this.self = self;
     this.members = members;
     this.dissemination = dissemination;
@@ -44,21 +53,25 @@ final class MembershipUpdater {
     if (!Members.isPlausible(update)) {
       return;
     }
-    if (self.is(update.member().actor())) {
-      if (self.isPossible(update.member().birth())) {
-        self.noteBirth(update.member().birth());
+    if (self.hasActorId(update.member().actor())) {
+      if (self.isPlausibleGeneration(update.member().birth())) {
+        self.observeGeneration(update.member().birth());
       }
       return;
     }
     boolean active = update.liveness().isActive() && self.isSameCluster(update.member());
     Liveness liveness = active ? Liveness.ALIVE : Liveness.DOWN;
-    MemberUpdate restored = liveness == update.liveness() ? update : new MemberUpdate(update.member(), update.incarnation(), liveness, List.of(), update.neighbourhood());
-    Change change = members.apply(restored, false);
+    MemberUpdate restored =
+        liveness == update.liveness()
+            ? update
+            : new MemberUpdate(
+                update.member(), update.incarnation(), liveness, List.of(), update.zone());
+    MemberChange change = members.apply(restored, false);
     if (change != null) {
       if (persisted.rttMin() != null) {
-        members.measured(change.member(), persisted.rttMin());
+        members.recordRoundTrip(change.member(), persisted.rttMin());
       }
-      onChanged(change, DownReason.TOLD, out);
+      onChanged(change, DownReason.REPORTED, out);
     }
   }
 
@@ -67,12 +80,17 @@ final class MembershipUpdater {
   /// @param direct whether the update comes from the member itself
   /// @param reason the reason to report if the member goes down
   /// @return whether the update changed the member's state
-  boolean apply(MemberUpdate update, boolean direct, DownReason reason, Moment now, Consumer<? super Effect> out) {
+  boolean apply(
+      MemberUpdate update,
+      boolean direct,
+      DownReason reason,
+      Moment now,
+      Consumer<? super Effect> out) {
     removeImplausibleGeneration(update.member(), out);
-    Change change = members.apply(update, direct);
+    MemberChange change = members.apply(update, direct);
     if (change == null) {
-      if (update.neighbourhood() != 0) {
-        zones.assign(update.member().actor(), update.neighbourhood());
+      if (update.zone() != 0) {
+        zones.assign(update.member().actor(), update.zone());
       }
       return false;
     }
@@ -87,7 +105,7 @@ final class MembershipUpdater {
   /// Queues the current state of flapping members whose allowance has refilled.
   void releaseSuppressedUpdates(Moment now) {
     for (Member member : damping.release(members, now)) {
-      dissemination.addDamped(member.held());
+      dissemination.addDamped(member.state());
     }
   }
 
@@ -102,9 +120,9 @@ final class MembershipUpdater {
     }
   }
 
-  /// Handles [TimerKey.Forget] by removing the member if it is still down.
+  /// Handles [TimerKey.RemoveMember] by removing the member if it is still down.
   void expire(ActorId actor) {
-    members.forget(actor);
+    members.removeIfDown(actor);
     if (members.find(actor) == null) {
       probe.remove(actor);
     }
@@ -114,36 +132,42 @@ final class MembershipUpdater {
   /// future. It was accepted while the local clock was also far ahead, which has been corrected.
   private void removeImplausibleGeneration(Identity incoming, Consumer<? super Effect> out) {
     Member member = members.find(incoming.actor());
-    if (member == null || !member.identity().supersedes(incoming) || self.isPossible(member.identity().birth())) {
+    if (member == null
+        || !member.identity().supersedes(incoming)
+        || self.isPlausibleGeneration(member.identity().birth())) {
       return;
     }
-    markDownWithoutGossip(member, DownReason.TOLD, out);
-    members.forget(incoming.actor());
+    markDownWithoutGossip(member, DownReason.REPORTED, out);
+    members.removeIfDown(incoming.actor());
     probe.remove(incoming.actor());
     dissemination.remove(incoming.actor());
   }
 
-  private void markDownWithoutGossip(Member member, DownReason reason, Consumer<? super Effect> out) {
-    Change change = members.apply(member.toDownUpdate(), false);
+  private void markDownWithoutGossip(
+      Member member, DownReason reason, Consumer<? super Effect> out) {
+    MemberChange change = members.apply(member.toDownUpdate(), false);
     if (change != null) {
       onChanged(change, reason, out);
     }
   }
 
-  private void queueForGossip(Change change, Moment now) {
+  private void queueForGossip(MemberChange change, Moment now) {
     Member member = change.member();
-    boolean admitted = change.isConfirmation() ? !damping.holds(member.actor()) : damping.admits(member, now);
+    boolean admitted =
+        change.isConfirmation()
+            ? !damping.isSuppressed(member.actor())
+            : damping.tryAdmit(member, now);
     if (admitted) {
-      dissemination.add(member.held());
+      dissemination.add(member.state());
     } else {
       dissemination.remove(member.actor()); // Any queued update is now obsolete.
     }
   }
 
-  private void onChanged(Change change, DownReason reason, Consumer<? super Effect> out) {
-    if (change.displaced() != null) {
-      probe.remove(change.displaced());
-      dissemination.remove(change.displaced());
+  private void onChanged(MemberChange change, DownReason reason, Consumer<? super Effect> out) {
+    if (change.evicted() != null) {
+      probe.remove(change.evicted());
+      dissemination.remove(change.evicted());
     }
     if (change.before() == null) {
       probe.add(change.member().actor());
@@ -151,6 +175,6 @@ final class MembershipUpdater {
     counters.ups += change.isUp() ? 1 : 0;
     counters.downs += change.isDown() ? 1 : 0;
     counters.suspicions += change.isSuspicion() ? 1 : 0;
-    change.follow(removeDownAfter, reason, out);
+    change.emitEffects(removeDownAfter, reason, out);
   }
 }

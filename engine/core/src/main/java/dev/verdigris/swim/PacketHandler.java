@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /// Handles incoming SWIM packets: it validates them, applies their updates, and passes their
 /// bodies to the [PacketResponder].
 final class PacketHandler {
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
   private final MembershipUpdater updater;
   private final LatencyZones zones;
@@ -23,9 +23,18 @@ final class PacketHandler {
   private final PacketResponder responder;
   private final PacketSender sender;
   private final SkewedPeers skewedPeers;
-  private final Counts counters;
+  private final SwimCounters counters;
 
-  PacketHandler(Self self, Members members, MembershipUpdater updater, LatencyZones zones, Refuter refuter, PacketResponder responder, PacketSender sender, SkewedPeers skewedPeers, Counts counters) {
+  PacketHandler(
+      LocalMember self,
+      Members members,
+      MembershipUpdater updater,
+      LatencyZones zones,
+      Refuter refuter,
+      PacketResponder responder,
+      PacketSender sender,
+      SkewedPeers skewedPeers,
+      SwimCounters counters) {
     this.self = self;
     this.members = members;
     this.updater = updater;
@@ -43,7 +52,7 @@ final class PacketHandler {
       return;
     }
     if (!checkPlausible(senderState)) {
-      skewedPeers.refuse(packet, self.hasLeft(), now, out);
+      skewedPeers.reject(packet, self.hasLeft(), now, out);
       return;
     }
     if (packet.body() instanceof SwimBody.TooFarAhead) {
@@ -51,7 +60,7 @@ final class PacketHandler {
     }
     if (self.hasLeft()) {
       responder.respondAfterLeaving(packet, out);
-    } else if (self.is(packet.sender().actor())) {
+    } else if (self.hasActorId(packet.sender().actor())) {
       refuter.onUpdateAboutSelf(senderState, now, out);
     } else if (isLeave(packet)) {
       applyLeave(packet, now, out);
@@ -66,26 +75,30 @@ final class PacketHandler {
   /// one, for example across NAT. The response carries the advertised address.
   boolean isAddressedToSelf(SwimPacket packet) {
     boolean byAddress = packet.to().isNil() && packet.body() instanceof SwimBody.Announce;
-    return byAddress || self.is(packet.to()) && packet.toAddress().equals(self.identity().address());
+    return byAddress
+        || self.hasActorId(packet.to()) && packet.toAddress().equals(self.identity().address());
   }
 
-  private void handleFromPeer(MemberUpdate senderState, SwimPacket packet, Moment now, Consumer<? super Effect> out) {
+  private void handleFromPeer(
+      MemberUpdate senderState, SwimPacket packet, Moment now, Consumer<? super Effect> out) {
     Identity before = self.identity();
     for (MemberUpdate update : packet.updates()) {
-      if (self.is(update.member().actor()) && checkPlausible(update) && checkCluster(update.member())) {
+      if (self.hasActorId(update.member().actor())
+          && checkPlausible(update)
+          && checkCluster(update.member())) {
         refuter.onUpdateAboutSelf(update, now, out);
       }
     }
-    updater.apply(senderState, true, DownReason.TOLD, now, out);
+    updater.apply(senderState, true, DownReason.REPORTED, now, out);
     Member member = members.find(packet.sender().actor());
     // A sender that does not fit in the member list still gets a response.
     if (member == null || member.isActive() && member.identity().equals(packet.sender())) {
       if (member != null) {
-        members.heard(member);
+        members.markContactedDirectly(member);
       }
       boolean changed = applyUpdatesAboutOthers(packet.updates(), now, out);
-      for (LocalityUpdate update : packet.residences()) {
-        zones.assign(update.member(), update.neighbourhood());
+      for (LocalityUpdate update : packet.localityUpdates()) {
+        zones.assign(update.member(), update.zone());
       }
       responder.respond(packet, changed, now, out);
     } else if (!(packet.body() instanceof SwimBody.YouAreDown) || !self.identity().equals(before)) {
@@ -96,18 +109,23 @@ final class PacketHandler {
   }
 
   /// @return whether any update changed a member's state
-  private boolean applyUpdatesAboutOthers(List<MemberUpdate> updates, Moment now, Consumer<? super Effect> out) {
+  private boolean applyUpdatesAboutOthers(
+      List<MemberUpdate> updates, Moment now, Consumer<? super Effect> out) {
     boolean changed = false;
     for (MemberUpdate update : updates) {
-      if (!self.is(update.member().actor()) && checkPlausible(update) && checkCluster(update.member())) {
-        changed |= updater.apply(update, false, DownReason.TOLD, now, out);
+      if (!self.hasActorId(update.member().actor())
+          && checkPlausible(update)
+          && checkCluster(update.member())) {
+        changed |= updater.apply(update, false, DownReason.REPORTED, now, out);
       }
     }
     return changed;
   }
 
   private static boolean isLeave(SwimPacket packet) {
-    return packet.updates().stream().anyMatch(update -> update.member().equals(packet.sender()) && !update.liveness().isActive());
+    return packet.updates().stream()
+        .anyMatch(
+            update -> update.member().equals(packet.sender()) && !update.liveness().isActive());
   }
 
   private void applyLeave(SwimPacket packet, Moment now, Consumer<? super Effect> out) {
@@ -120,7 +138,8 @@ final class PacketHandler {
 
   /// Returns whether the update is plausible, and counts it if not.
   private boolean checkPlausible(MemberUpdate update) {
-    boolean plausible = Members.isPlausible(update) && self.isPossible(update.member().birth());
+    boolean plausible =
+        Members.isPlausible(update) && self.isPlausibleGeneration(update.member().birth());
     counters.implausible += plausible ? 0 : 1;
     return plausible;
   }

@@ -11,13 +11,18 @@ import java.util.function.Consumer;
 /// Acts on the body of a validated packet: it responds to requests, forwards indirect probes and
 /// records acks.
 final class PacketResponder {
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
   private final Probe probe;
   private final MemberDiscovery discovery;
   private final PacketSender sender;
 
-  PacketResponder(Self self, Members members, Probe probe, MemberDiscovery discovery, PacketSender sender) {
+  PacketResponder(
+      LocalMember self,
+      Members members,
+      Probe probe,
+      MemberDiscovery discovery,
+      PacketSender sender) {
     this.self = self;
     this.members = members;
     this.probe = probe;
@@ -26,15 +31,16 @@ final class PacketResponder {
   }
 
   /// @param membersChanged whether the packet's updates changed the member list
-  void respond(SwimPacket packet, boolean membersChanged, Moment now, Consumer<? super Effect> out) {
+  void respond(
+      SwimPacket packet, boolean membersChanged, Moment now, Consumer<? super Effect> out) {
     Identity peer = packet.sender();
     switch (packet.body()) {
       case SwimBody.Ping(long number) -> sender.send(peer, new SwimBody.Ack(number), out);
       case SwimBody.Ack(long number) -> {
-        Duration roundTrip = probe.acked(peer.actor(), number, now);
+        Duration roundTrip = probe.onAck(peer.actor(), number, now);
         Member member = members.find(peer.actor());
         if (roundTrip != null && member != null) {
-          members.measured(member, roundTrip);
+          members.recordRoundTrip(member, roundTrip);
         }
       }
       case SwimBody.PingRequest(Identity target, long number) -> {
@@ -42,10 +48,14 @@ final class PacketResponder {
           sender.send(peer, new SwimBody.Pinging(target, number), out);
         }
       }
-      case SwimBody.Pinging(Identity target, long number) -> probe.helperTries(peer.actor(), target.actor(), number);
-      case SwimBody.IndirectPing(Identity origin, long number) -> sender.send(peer, new SwimBody.IndirectAck(origin, number), out);
-      case SwimBody.IndirectAck(Identity origin, long number) -> forward(origin, new SwimBody.ForwardedAck(peer, number), out);
-      case SwimBody.ForwardedAck(Identity target, long number) -> probe.ackForwarded(peer.actor(), target.actor(), number);
+      case SwimBody.Pinging(Identity target, long number) ->
+          probe.onHelperAck(peer.actor(), target.actor(), number);
+      case SwimBody.IndirectPing(Identity origin, long number) ->
+          sender.send(peer, new SwimBody.IndirectAck(origin, number), out);
+      case SwimBody.IndirectAck(Identity origin, long number) ->
+          forward(origin, new SwimBody.ForwardedAck(peer, number), out);
+      case SwimBody.ForwardedAck(Identity target, long number) ->
+          probe.onForwardedAck(peer.actor(), target.actor(), number);
       case SwimBody.Announce _ -> sender.send(peer, new SwimBody.Feed(), out);
       case SwimBody.Feed _ -> {
         if (membersChanged) {
@@ -59,8 +69,16 @@ final class PacketResponder {
   /// Responds to any request with a leave notification, which the peer has evidently missed.
   void respondAfterLeaving(SwimPacket packet, Consumer<? super Effect> out) {
     switch (packet.body()) {
-      case SwimBody.Ping _, SwimBody.IndirectPing _, SwimBody.PingRequest _, SwimBody.Announce _ -> sender.sendLeave(packet.sender(), out);
-      case SwimBody.Ack _, SwimBody.Pinging _, SwimBody.IndirectAck _, SwimBody.ForwardedAck _, SwimBody.Feed _, SwimBody.Gossip _, SwimBody.YouAreDown _, SwimBody.TooFarAhead _ -> {}
+      case SwimBody.Ping _, SwimBody.IndirectPing _, SwimBody.PingRequest _, SwimBody.Announce _ ->
+          sender.sendLeave(packet.sender(), out);
+      case SwimBody.Ack _,
+          SwimBody.Pinging _,
+          SwimBody.IndirectAck _,
+          SwimBody.ForwardedAck _,
+          SwimBody.Feed _,
+          SwimBody.Gossip _,
+          SwimBody.YouAreDown _,
+          SwimBody.TooFarAhead _ -> {}
     }
   }
 
@@ -68,7 +86,7 @@ final class PacketResponder {
   ///
   /// @return false if that node is not a valid recipient, in which case nothing is sent
   private boolean forward(Identity to, SwimBody body, Consumer<? super Effect> out) {
-    if (self.is(to.actor()) || to.actor().isNil() || !self.isSameCluster(to)) {
+    if (self.hasActorId(to.actor()) || to.actor().isNil() || !self.isSameCluster(to)) {
       return false;
     }
     sender.send(to, body, out);

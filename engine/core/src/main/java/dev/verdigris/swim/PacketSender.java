@@ -14,16 +14,22 @@ import java.util.random.RandomGenerator;
 /// Sends this node's SWIM packets: direct messages, gossip rounds and leave notifications.
 final class PacketSender {
   private final SwimConfig config;
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
   private final Dissemination dissemination;
-  private final Packets packets;
+  private final PacketBuilder packets;
   private final RandomGenerator random;
 
   /// Whether [TimerKey.GossipNext] is running, which defers the next gossip round.
   private boolean gossipScheduled;
 
-  PacketSender(SwimConfig config, Self self, Members members, Dissemination dissemination, Packets packets, RandomGenerator random) {
+  PacketSender(
+      SwimConfig config,
+      LocalMember self,
+      Members members,
+      Dissemination dissemination,
+      PacketBuilder packets,
+      RandomGenerator random) {
     this.config = config;
     this.self = self;
     this.members = members;
@@ -41,17 +47,20 @@ final class PacketSender {
   }
 
   void send(ActorId to, NodeAddress address, SwimBody body, Consumer<? super Effect> out) {
-    out.accept(new Send(address, packets.to(to, address, body)));
+    out.accept(new Send(address, packets.build(to, address, body)));
   }
 
   /// Gossips urgent updates immediately, unless a round was already sent in the current period.
   void gossipIfDue(Consumer<? super Effect> out) {
-    if (gossipScheduled || self.hasLeft() || !dissemination.hasUrgent() || members.activeCount() == 0) {
+    if (gossipScheduled
+        || self.hasLeft()
+        || !dissemination.hasUrgent()
+        || members.activeCount() == 0) {
       return;
     }
     gossipScheduled = true;
     out.accept(new StartTimer(new TimerKey.GossipNext(), config.gossiping().period()));
-    for (Member member : members.drawActive(config.gossiping().fanout(), null, random)) {
+    for (Member member : members.sampleActive(config.gossiping().fanout(), null, random)) {
       if (!dissemination.isEmpty()) {
         send(member, new SwimBody.Gossip(), out);
       }
@@ -65,14 +74,14 @@ final class PacketSender {
 
   /// Notifies some random active members that this node is leaving.
   void sendLeaveToSample(Consumer<? super Effect> out) {
-    for (Member member : members.drawActive(config.joining().goodbyeFanout(), null, random)) {
+    for (Member member : members.sampleActive(config.joining().leaveFanout(), null, random)) {
       sendLeave(member.identity(), out);
     }
   }
 
   void sendLeave(Identity to, Consumer<? super Effect> out) {
-    if (!self.is(to.actor())) {
-      out.accept(new Send(to.address(), packets.goodbye(to.actor(), to.address())));
+    if (!self.hasActorId(to.actor())) {
+      out.accept(new Send(to.address(), packets.buildLeave(to.actor(), to.address())));
     }
   }
 }

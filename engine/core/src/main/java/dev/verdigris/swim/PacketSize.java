@@ -7,10 +7,9 @@ import dev.verdigris.protocol.MemberUpdate;
 import dev.verdigris.protocol.Message.SwimPacket;
 import dev.verdigris.protocol.SwimBody;
 
-/// How many bytes a packet takes at most, whatever the encoding saves on it.
+/// Upper bounds on the encoded size of a SWIM packet, in bytes.
 ///
-/// This package fills packets without knowing how they are encoded. The codec must not need more
-/// than what is said here.
+/// This package fills packets without depending on the codec, which must never exceed these bounds.
 public final class PacketSize {
   private static final int ACTOR = 16;
   private static final int VARINT_MAX = 10;
@@ -20,20 +19,20 @@ public final class PacketSize {
 
   private static final int SHORT_MAX = 3;
 
-  /// A cluster id and a member id, packed.
+  /// The packed cluster ID and member ID.
   private static final int CLUSTER_MAX = 5;
 
-  /// A neighbourhood, and that there are no accusers before it.
-  private static final int NEIGHBOURHOOD_MAX = 5;
+  /// A zone number and the empty accuser list in front of it.
+  private static final int ZONE_MAX = 5;
 
-  /// Message kind, version and lengths around it, the sender's name for the body, the counts.
+  /// The message kind, version and length prefixes, the body kind and the element counts.
   private static final int ENVELOPE = 17;
 
-  /// Who lives where: an actor and a neighbourhood of 28 bits.
-  static final int RESIDENCE = ACTOR + 4;
+  /// An actor ID and a 28-bit zone number.
+  static final int LOCALITY_UPDATE = ACTOR + 4;
 
-  /// Of an update that names an IPv4 address.
-  static final int UPDATE_LEAST =
+  /// The size of an update with an IPv4 address.
+  static final int UPDATE_MIN =
       ACTOR + 1 + 4 + SHORT_MAX + VARINT_MAX + CLUSTER_MAX + INCARNATION_MAX + 1;
 
   private PacketSize() {}
@@ -43,7 +42,7 @@ public final class PacketSize {
     for (MemberUpdate update : packet.updates()) {
       size += of(update);
     }
-    return size + RESIDENCE * packet.residences().size();
+    return size + LOCALITY_UPDATE * packet.localityUpdates().size();
   }
 
   static int header(Identity sender, NodeAddress to, SwimBody body) {
@@ -52,7 +51,7 @@ public final class PacketSize {
 
   static int of(MemberUpdate update) {
     int accusers = update.liveness() == Liveness.SUSPECT ? 1 + ACTOR * update.accusers().size() : 0;
-    return of(update.member()) + INCARNATION_MAX + 1 + accusers + NEIGHBOURHOOD_MAX;
+    return of(update.member()) + INCARNATION_MAX + 1 + accusers + ZONE_MAX;
   }
 
   private static int of(Identity identity) {

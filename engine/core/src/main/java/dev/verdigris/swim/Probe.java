@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Whose turn it is to be pinged, and what came of the pings of this period.
+/// Selects the members to probe and tracks the probes of the current period.
 ///
-/// Targets are taken in turn from a list that is shuffled after each round, so every member is
-/// pinged within two rounds, and no two nodes keep the same order for long.
+/// Targets are taken in order from a list that is shuffled after each pass. Every member is thus
+/// pinged within two passes, and no two nodes keep the same order for long.
 final class Probe {
   private final RandomGenerator random;
   private final List<ActorId> order = new ArrayList<>();
@@ -24,22 +24,22 @@ final class Probe {
 
   Probe(RandomGenerator random) {
     this.random = random;
-    // Answers to an earlier life's pings should not look like answers to ours.
+    // A random start keeps late responses to an earlier run's pings from matching new probes.
     this.number = random.nextInt(1 << 16);
   }
 
-  /// A member that became known: it takes a random place in the order.
+  /// Adds a new member at a random position in the probe order.
   void add(ActorId member) {
     order.add(member);
-    int place = random.nextInt(order.size());
-    order.set(order.size() - 1, order.set(place, member));
+    int position = random.nextInt(order.size());
+    order.set(order.size() - 1, order.set(position, member));
   }
 
   void remove(ActorId member) {
-    int place = order.indexOf(member);
-    if (place >= 0) {
-      order.remove(place);
-      if (place < cursor) {
+    int position = order.indexOf(member);
+    if (position >= 0) {
+      order.remove(position);
+      if (position < cursor) {
         cursor--;
       }
     }
@@ -47,7 +47,7 @@ final class Probe {
 
   /// @return null if no member is active
   @Nullable Member nextTarget(Members members) {
-    // The rest of this round and, shuffled, the whole next one.
+    // Covers the rest of this pass and, after a shuffle, the whole next pass.
     for (int tried = 0; tried < 2 * order.size(); tried++) {
       if (cursor >= order.size()) {
         shuffle();
@@ -68,37 +68,37 @@ final class Probe {
     }
   }
 
-  /// Up to `count` different active members.
+  /// Returns up to `count` distinct active members.
   List<Member> nextTargets(int count, Members members) {
     var targets = new ArrayList<Member>(count);
     while (targets.size() < count) {
       Member next = nextTarget(members);
       if (next == null || targets.contains(next)) {
-        break; // there are no others
+        break; // There are no other active members.
       }
       targets.add(next);
     }
     return targets;
   }
 
-  /// Begins a round with a target.
+  /// Starts probing a target.
   ///
-  /// @return the number that answers must carry
+  /// @return the probe number that responses must carry
   long begin(Member target, Moment now) {
-    rounds.add(new Round(target.held(), now, ++number));
+    rounds.add(new Round(target.state(), now, ++number));
     return number;
   }
 
-  /// Ends the rounds of this period.
+  /// Ends and returns the probes of the current period.
   List<Round> end() {
     List<Round> ended = List.copyOf(rounds);
     rounds.clear();
     return ended;
   }
 
-  /// @return the round trip; null if this answers no ping of ours that still counts
-  @Nullable Duration acked(ActorId from, long answered, Moment now) {
-    Round round = find(answered, from);
+  /// @return the round-trip time; null if the ack matches no outstanding ping
+  @Nullable Duration onAck(ActorId from, long probeNumber, Moment now) {
+    Round round = find(probeNumber, from);
     if (round == null || round.directAck) {
       return null;
     }
@@ -106,50 +106,50 @@ final class Probe {
     return now.since(round.sentAt);
   }
 
-  void ackForwarded(ActorId helper, ActorId target, long answered) {
-    Round round = find(answered, target);
+  void onForwardedAck(ActorId helper, ActorId target, long probeNumber) {
+    Round round = find(probeNumber, target);
     if (round != null && round.helpers.contains(helper)) {
       round.indirectAck = true;
     }
   }
 
-  /// A helper says that it tries.
-  void helperTries(ActorId helper, ActorId target, long answered) {
-    Round round = find(answered, target);
+  /// Records that a helper acknowledged a ping request.
+  void onHelperAck(ActorId helper, ActorId target, long probeNumber) {
+    Round round = find(probeNumber, target);
     if (round != null && round.helpers.contains(helper)) {
-      round.trying.add(helper);
+      round.acknowledgedHelpers.add(helper);
     }
   }
 
-  private @Nullable Round find(long answered, ActorId target) {
+  private @Nullable Round find(long probeNumber, ActorId target) {
     for (Round round : rounds) {
-      if (round.number == answered && round.target().equals(target)) {
+      if (round.number == probeNumber && round.target().equals(target)) {
         return round;
       }
     }
     return null;
   }
 
-  /// The rounds whose target nobody has heard of yet.
+  /// Returns the probes that have received no ack yet.
   List<Round> unanswered() {
     return rounds.stream().filter(round -> !round.isAnswered()).toList();
   }
 
-  /// Of the last ping.
+  /// Returns the number of the latest probe.
   long number() {
     return number;
   }
 
-  /// One target in one period.
+  /// The probe of one target in one period.
   static final class Round {
-    /// What was held of the target when it was pinged.
+    /// The target's state when it was pinged.
     final MemberUpdate pinged;
 
     final long number;
     private final Moment sentAt;
     private final List<ActorId> helpers = new ArrayList<>();
-    private final Set<ActorId> trying = new LinkedHashSet<>();
-    private boolean othersAsked;
+    private final Set<ActorId> acknowledgedHelpers = new LinkedHashSet<>();
+    private boolean indirectProbeSent;
     private boolean directAck;
     private boolean indirectAck;
 
@@ -163,25 +163,25 @@ final class Probe {
       return pinged.member().actor();
     }
 
-    /// Notes that `asked`, perhaps nobody, were asked to ping as well.
-    void askedOthers(List<Member> asked) {
+    /// Records the helpers, possibly none, that were asked to ping the target.
+    void recordHelpers(List<Member> asked) {
       asked.forEach(helper -> helpers.add(helper.actor()));
-      othersAsked = true;
+      indirectProbeSent = true;
     }
 
     boolean isAnswered() {
       return directAck || indirectAck;
     }
 
-    /// Whether the target failed to answer directly and through others.
+    /// Returns whether the target failed to respond both directly and indirectly.
     boolean isFailed() {
-      return othersAsked && !isAnswered();
+      return indirectProbeSent && !isAnswered();
     }
 
-    /// How much a failure says against our own health: as much as there are helpers that did
-    /// not even say that they try; a little if there was nobody to ask.
-    int blameOnUs() {
-      return helpers.isEmpty() ? 1 : helpers.size() - trying.size();
+    /// Returns how much a failed probe worsens the local health score: one per helper that did not
+    /// acknowledge the request, or one if there were no helpers.
+    int localHealthPenalty() {
+      return helpers.isEmpty() ? 1 : helpers.size() - acknowledgedHelpers.size();
     }
   }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Members in an order that means nothing, so that one is removed, and a few are drawn at random,
-/// without walking over all. A member is in one bag at a time.
+/// An unordered set of members that supports removal and random sampling without a full scan. A
+/// member can be in only one such set at a time.
 final class RandomAccessSet {
   private final List<Member> members = new ArrayList<>();
 
@@ -15,38 +15,38 @@ final class RandomAccessSet {
     return members.size();
   }
 
-  /// How many of them should be there.
-  int missed() {
-    int missed = 0;
+  /// Returns the number of members that should be running.
+  int expectedCount() {
+    int expected = 0;
     for (Member member : members) {
-      missed += member.isMissed() ? 1 : 0;
+      expected += member.isExpected() ? 1 : 0;
     }
-    return missed;
+    return expected;
   }
 
   void add(Member member) {
-    member.place = members.size();
+    member.setIndex = members.size();
     members.add(member);
   }
 
   void remove(Member member) {
-    swap(member.place, members.size() - 1);
+    swap(member.setIndex, members.size() - 1);
     members.removeLast();
   }
 
-  /// At most `count` different members, every choice equally likely.
+  /// Returns a uniform random sample of at most `count` distinct members.
   ///
-  /// @param except not to be drawn
-  List<Member> draw(int count, @Nullable ActorId except, RandomGenerator random) {
-    var drawn = new ArrayList<Member>(Math.min(count, members.size()));
-    for (int i = 0; i < members.size() && drawn.size() < count; i++) {
+  /// @param except an actor to exclude
+  List<Member> sample(int count, @Nullable ActorId except, RandomGenerator random) {
+    var sampled = new ArrayList<Member>(Math.min(count, members.size()));
+    for (int i = 0; i < members.size() && sampled.size() < count; i++) {
       swap(i, i + random.nextInt(members.size() - i));
       Member member = members.get(i);
       if (!member.actor().equals(except)) {
-        drawn.add(member);
+        sampled.add(member);
       }
     }
-    return drawn;
+    return sampled;
   }
 
   private void swap(int a, int b) {
@@ -54,7 +54,7 @@ final class RandomAccessSet {
     Member second = members.get(b);
     members.set(a, second);
     members.set(b, first);
-    second.place = a;
-    first.place = b;
+    second.setIndex = a;
+    first.setIndex = b;
   }
 }

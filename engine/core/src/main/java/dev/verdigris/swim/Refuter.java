@@ -13,13 +13,19 @@ import java.util.function.Consumer;
 /// this node is declared down or superseded.
 final class Refuter {
   private final Duration rejoinPause;
-  private final Self self;
+  private final LocalMember self;
   private final Dissemination dissemination;
   private final LocalHealthMultiplier health;
   private final PacketSender sender;
-  private final Counts counters;
+  private final SwimCounters counters;
 
-  Refuter(SwimConfig config, Self self, Dissemination dissemination, LocalHealthMultiplier health, PacketSender sender, Counts counters) {
+  Refuter(
+      SwimConfig config,
+      LocalMember self,
+      Dissemination dissemination,
+      LocalHealthMultiplier health,
+      PacketSender sender,
+      SwimCounters counters) {
     this.rejoinPause = config.joining().rejoinPause();
     this.self = self;
     this.dissemination = dissemination;
@@ -37,10 +43,10 @@ final class Refuter {
       }
       return;
     }
-    if (self.isRival(update)) {
+    if (self.isDuplicateActor(update)) {
       out.accept(new Effect.Announce(new Event.ActorShared(update.member())));
     }
-    self.noteBirth(update.member().birth());
+    self.observeGeneration(update.member().birth());
     if (!self.identity().equals(update.member()) || update.liveness() == Liveness.DOWN) {
       rejoinUnlessRecentlyDone(now, out);
     } else if (update.liveness() == Liveness.SUSPECT) {
@@ -50,16 +56,16 @@ final class Refuter {
 
   /// Takes a new identity and gossips it.
   void rejoin(Moment now, Consumer<? super Effect> out) {
-    self.beReborn(now);
+    self.renewIdentity(now);
     counters.rejoins++;
-    dissemination.add(self.as(Liveness.ALIVE));
+    dissemination.add(self.toUpdate(Liveness.ALIVE));
     out.accept(new Effect.Announce(new Event.Rejoined(self.identity())));
     sender.gossipIfDue(out);
   }
 
   /// Takes a new identity in another cluster, where there are no members to gossip it to yet.
   void rejoinIn(ClusterId cluster, Moment now, Consumer<? super Effect> out) {
-    self.beRebornIn(cluster, now);
+    self.renewIdentityIn(cluster, now);
     counters.rejoins++;
     out.accept(new Effect.Announce(new Event.Rejoined(self.identity())));
   }
@@ -67,13 +73,13 @@ final class Refuter {
   private void refute(long suspectedIncarnation, Moment now, Consumer<? super Effect> out) {
     if (suspectedIncarnation < self.incarnation()) {
       gossipCurrentState();
-    } else if (suspectedIncarnation == Self.INCARNATION_MAX) {
+    } else if (suspectedIncarnation == LocalMember.INCARNATION_MAX) {
       rejoinUnlessRecentlyDone(now, out);
     } else {
       self.refute(suspectedIncarnation);
       counters.refutations++;
       health.worsen(1);
-      dissemination.add(self.as(Liveness.ALIVE));
+      dissemination.add(self.toUpdate(Liveness.ALIVE));
       out.accept(new Effect.Announce(new Event.SuspicionRefuted(self.incarnation())));
     }
   }
@@ -81,12 +87,12 @@ final class Refuter {
   /// Queues this node's state again, because some peer has evidently missed it.
   private void gossipCurrentState() {
     if (!dissemination.has(self.identity().actor())) {
-      dissemination.add(self.as(Liveness.ALIVE));
+      dissemination.add(self.toUpdate(Liveness.ALIVE));
     }
   }
 
   private void rejoinUnlessRecentlyDone(Moment now, Consumer<? super Effect> out) {
-    if (!self.wasRebornWithin(rejoinPause, now)) {
+    if (!self.wasRenewedWithin(rejoinPause, now)) {
       rejoin(now, out);
     }
   }

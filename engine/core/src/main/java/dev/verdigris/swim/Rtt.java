@@ -6,24 +6,23 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Round trips to one member and the ring of distance they put it in.
+/// The recent round-trip times to one member, and the ring (distance class) derived from them.
 ///
-/// The statistic is the least of the last samples: what delays a packet now and then says nothing
-/// about how far away the member is.
+/// It uses the minimum of the recent samples, because occasional delays do not reflect distance.
 final class Rtt {
   static final int SAMPLES_MAX = 20;
 
-  /// Where each ring starts, in milliseconds; the last has no end.
+  /// The lower bound of each ring, in milliseconds. The last ring has no upper bound.
   private static final int[] RING_STARTS_MILLIS = {0, 6, 15, 50, 100, 200};
 
-  /// By how much a boundary must be passed before a member changes its ring.
+  /// How far a ring boundary must be crossed before the member changes ring.
   private static final int HYSTERESIS_MILLIS = 2;
 
-  /// The distance that is told to others changes only when it is off by so large a part of
-  /// itself: it decides who is near, and every change makes every list of peers anew.
+  /// The published distance changes only when it is off by more than 1/n of its value, because every
+  /// change rebuilds the peer lists.
   private static final int DISTANCE_STEP_DIVISOR = 4;
 
-  /// Grows to [#SAMPLES_MAX]: most members of a large cluster are hardly ever pinged.
+  /// Grows on demand to [#SAMPLES_MAX], because most members of a large cluster are rarely pinged.
   private long[] samplesNanos = new long[1];
 
   private @Nullable Duration distance;
@@ -31,7 +30,7 @@ final class Rtt {
   private int newest = -1;
   private int ring;
 
-  /// @return whether the [#min] has changed
+  /// @return whether [#min] has changed
   boolean add(Duration sample) {
     newest = (newest + 1) % SAMPLES_MAX;
     if (newest == samplesNanos.length) {
@@ -41,20 +40,20 @@ final class Rtt {
     count = Math.min(count + 1, SAMPLES_MAX);
     long millis = minNanos() / 1_000_000;
     ring = count == 1 ? ringOf(millis) : nextRing(ring, millis);
-    return measureDistance();
+    return updateDistance();
   }
 
-  private boolean measureDistance() {
+  private boolean updateDistance() {
     long now = minNanos();
-    long told = distance == null ? 0 : distance.toNanos();
-    if (distance != null && Math.abs(now - told) <= told / DISTANCE_STEP_DIVISOR) {
+    long published = distance == null ? 0 : distance.toNanos();
+    if (distance != null && Math.abs(now - published) <= published / DISTANCE_STEP_DIVISOR) {
       return false;
     }
     distance = Duration.ofNanos(now);
     return true;
   }
 
-  /// About the least of the last samples; null if there is none.
+  /// Returns approximately the minimum of the recent samples, or null if there are none.
   @Nullable Duration min() {
     return distance;
   }
@@ -88,7 +87,7 @@ final class Rtt {
     return ring;
   }
 
-  /// At most one ring away from `current`.
+  /// Returns the new ring, which is at most one step away from `current`.
   static int nextRing(int current, long millis) {
     if (current + 1 < RING_STARTS_MILLIS.length
         && millis >= RING_STARTS_MILLIS[current + 1] + HYSTERESIS_MILLIS) {

@@ -10,33 +10,35 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Peers whose clocks are so far ahead, or ours so far behind, that their births cannot be meant.
-/// Both sides get to know it.
+/// Handles peers whose generation is implausibly far ahead of the local clock, and makes sure that
+/// both nodes report the skew.
 final class SkewedPeers {
-  /// One of them is reported once in this time.
+  /// At most one skewed peer is reported per period.
   static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
 
-  private final Self self;
-  private final Packets packets;
+  private final LocalMember self;
+  private final PacketBuilder packets;
   private @Nullable Moment reportedAt;
 
-  SkewedPeers(Self self, Packets packets) {
+  SkewedPeers(LocalMember self, PacketBuilder packets) {
     this.self = self;
     this.packets = packets;
   }
 
-  /// Says so if that is why `packet` was not heard, and tells its sender: nobody else would.
+  /// If `packet` was ignored because of clock skew, reports the skew and notifies the sender, which
+  /// has no other way to find out.
   ///
-  /// @param left whether we say nothing any more
-  void refuse(SwimPacket packet, boolean left, Moment now, Consumer<? super Effect> out) {
+  /// @param hasLeft whether this node has left the cluster and so sends no notification
+  void reject(SwimPacket packet, boolean hasLeft, Moment now, Consumer<? super Effect> out) {
     Identity sender = packet.sender();
-    if (self.isPossible(sender.birth()) || sender.actor().isNil()) {
+    if (self.isPlausibleGeneration(sender.birth()) || sender.actor().isNil()) {
       return;
     }
-    if (!left && !(packet.body() instanceof SwimBody.TooFarAhead)) {
+    if (!hasLeft && !(packet.body() instanceof SwimBody.TooFarAhead)) {
       out.accept(
           new Effect.Send(
-              sender.address(), packets.to(sender.actor(), sender.address(), self.tooFarAhead())));
+              sender.address(),
+              packets.build(sender.actor(), sender.address(), self.tooFarAhead())));
     }
     if (reportedAt == null || now.since(reportedAt).compareTo(REPORT_PERIOD) >= 0) {
       reportedAt = now;

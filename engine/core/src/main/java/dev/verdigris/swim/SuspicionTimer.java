@@ -11,11 +11,12 @@ import java.util.function.Consumer;
 /// Computes suspicion timeouts and starts their timers.
 final class SuspicionTimer {
   private final SwimConfig.Suspecting config;
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
-  private final Damping damping;
+  private final FlapDamping damping;
 
-  SuspicionTimer(SwimConfig.Suspecting config, Self self, Members members, Damping damping) {
+  SuspicionTimer(
+      SwimConfig.Suspecting config, LocalMember self, Members members, FlapDamping damping) {
     this.config = config;
     this.self = self;
     this.members = members;
@@ -26,18 +27,21 @@ final class SuspicionTimer {
   /// that accusation and shrinks with each independent confirmation, unless the member is flapping.
   void schedule(Member member, Moment now, Consumer<? super Effect> out) {
     Duration elapsed = now.since(Objects.requireNonNull(member.accusedAt()));
-    int confirmations = damping.isUnstable(member, now) ? 0 : member.accusersBut(self.identity().actor());
+    int confirmations =
+        damping.isUnstable(member, now) ? 0 : member.countAccusersExcept(self.identity().actor());
     Duration timeout = config.timeout(members.activeCount() + 1, confirmations);
-    start(member, timeout.compareTo(elapsed) > 0 ? timeout.minus(elapsed) : Duration.ZERO, now, out);
+    start(
+        member, timeout.compareTo(elapsed) > 0 ? timeout.minus(elapsed) : Duration.ZERO, now, out);
   }
 
   /// Gives the member another minimum timeout, counted from now.
   void extend(Member member, Moment now, Consumer<? super Effect> out) {
-    start(member, config.least(), now, out);
+    start(member, config.minTimeout(), now, out);
   }
 
-  private static void start(Member member, Duration delay, Moment now, Consumer<? super Effect> out) {
-    member.verdictDue = now.plus(delay);
+  private static void start(
+      Member member, Duration delay, Moment now, Consumer<? super Effect> out) {
+    member.suspicionDeadline = now.plus(delay);
     out.accept(new StartTimer(new TimerKey.Suspicion(member.actor()), delay));
   }
 }

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
 /// `out`, in order. After [#leave], the node sends only leave notifications.
 ///
 /// ```
-///             failed probe                    suspicion has expired 
+///             failed probe                    suspicion has expired
 ///   ALIVE ───────────────────▶ SUSPECT ───────────────────────────────▶ DOWN
 ///     ▲                           │                                       │
 ///     └──── greater incarnation ──┘                                       │
@@ -46,12 +46,12 @@ import java.util.random.RandomGenerator;
 public final class Swim {
   private final SwimConfig config;
   private final RandomGenerator random;
-  private final Self self;
+  private final LocalMember self;
   private final Members members;
   private final Dissemination dissemination;
   private final LocalHealthMultiplier health;
-  private final Damping damping;
-  private final Counts counters = new Counts();
+  private final FlapDamping damping;
+  private final SwimCounters counters = new SwimCounters();
 
   private final PacketSender sender;
   private final MemberDiscovery discovery;
@@ -67,25 +67,40 @@ public final class Swim {
     InvariantViolation.check(!identity.actor().isNil(), "a node's actor ID must not be nil");
     this.config = config;
     this.random = random;
-    self = new Self(identity, clock);
+    self = new LocalMember(identity, clock);
     members = new Members(identity.actor(), config.limits().membersMax());
     dissemination = new Dissemination(config.limits().backlogMax());
     health = new LocalHealthMultiplier(config.probing().healthMax());
-    damping = new Damping(config.gossiping());
+    damping = new FlapDamping(config.gossiping());
 
     var localityUpdates = new LocalityUpdateQueue(self);
-    var packets = new Packets(config, self, members, dissemination, localityUpdates, random);
+    var packets = new PacketBuilder(config, self, members, dissemination, localityUpdates, random);
     var probe = new Probe(random);
     var suspicionTimer = new SuspicionTimer(config.suspecting(), self, members, damping);
     sender = new PacketSender(config, self, members, dissemination, packets, random);
     discovery = new MemberDiscovery(config.joining(), self, members, sender, random);
     zones = new LatencyZones(self, members, localityUpdates);
-    updater = new MembershipUpdater(config, self, members, dissemination, damping, probe, suspicionTimer, zones, counters);
+    updater =
+        new MembershipUpdater(
+            config, self, members, dissemination, damping, probe, suspicionTimer, zones, counters);
     refuter = new Refuter(config, self, dissemination, health, sender, counters);
-    detector = new FailureDetector(config, self, members, probe, health, suspicionTimer, updater, sender, counters, random);
+    detector =
+        new FailureDetector(
+            config,
+            self,
+            members,
+            probe,
+            health,
+            suspicionTimer,
+            updater,
+            sender,
+            counters,
+            random);
     var responder = new PacketResponder(self, members, probe, discovery, sender);
     var skewedPeers = new SkewedPeers(self, packets);
-    handler = new PacketHandler(self, members, updater, zones, refuter, responder, sender, skewedPeers, counters);
+    handler =
+        new PacketHandler(
+            self, members, updater, zones, refuter, responder, sender, skewedPeers, counters);
   }
 
   /// Restores the members of an earlier run, announces this node to some of them and starts the
@@ -94,14 +109,18 @@ public final class Swim {
     for (RememberedMember member : persisted) {
       updater.restore(member, out);
     }
-    if (self.isSuperseded() || self.isFromTheFuture()) {
-      self.beReborn(now); // The clock was set back since an earlier run.
+    if (self.isSuperseded() || self.hasFutureGeneration()) {
+      self.renewIdentity(now); // The clock was set back since an earlier run.
     }
     discovery.announceAfterStart(out);
     zones.recompute();
     detector.schedulePeriod(initialDelay(config.probing().period()), now, out);
-    out.accept(new StartTimer(new TimerKey.AnnounceToActive(), initialDelay(config.joining().announcePeriod())));
-    out.accept(new StartTimer(new TimerKey.AnnounceToDown(), initialDelay(config.joining().announceDownPeriod())));
+    out.accept(
+        new StartTimer(
+            new TimerKey.AnnounceToActive(), initialDelay(config.joining().announcePeriod())));
+    out.accept(
+        new StartTimer(
+            new TimerKey.AnnounceToDown(), initialDelay(config.joining().announceDownPeriod())));
   }
 
   /// Returns a random delay of up to one period, which desynchronizes nodes that start together.
@@ -127,7 +146,7 @@ public final class Swim {
   }
 
   /// Returns whether a packet is addressed to this node and comes from its cluster.
-  public boolean isMeant(SwimPacket packet) {
+  public boolean isAddressedToSelf(SwimPacket packet) {
     return handler.isAddressedToSelf(packet) && self.isSameCluster(packet.sender());
   }
 
@@ -139,7 +158,7 @@ public final class Swim {
       case TimerKey.ProbeNext _ -> nextProbePeriod(now, out);
       case TimerKey.ProbeIndirect _ -> detector.probeIndirectly(now, out);
       case TimerKey.Suspicion(var actor) -> detector.onSuspicionTimeout(actor, now, out);
-      case TimerKey.Forget(var actor) -> updater.expire(actor);
+      case TimerKey.RemoveMember(var actor) -> updater.expire(actor);
       case TimerKey.AnnounceToActive _ -> discovery.announceToActive(out);
       case TimerKey.AnnounceToDown _ -> discovery.announceToDown(out);
       case TimerKey.GossipNext _ -> sender.onGossipPeriodEnded();
@@ -149,7 +168,7 @@ public final class Swim {
 
   private void nextProbePeriod(Moment now, Consumer<? super Effect> out) {
     detector.endPeriod(now, out);
-    if (members.activeCount() == 0 && self.isFromTheFuture()) {
+    if (members.activeCount() == 0 && self.hasFutureGeneration()) {
       refuter.rejoin(now, out); // No peer can have accepted the current generation.
     }
     zones.recompute();
@@ -183,7 +202,13 @@ public final class Swim {
     }
     self.markLeft();
     sender.sendLeaveToSample(out);
-    for (TimerKey key : List.of(new TimerKey.ProbeNext(), new TimerKey.ProbeIndirect(), new TimerKey.AnnounceToActive(), new TimerKey.AnnounceToDown(), new TimerKey.GossipNext())) {
+    for (TimerKey key :
+        List.of(
+            new TimerKey.ProbeNext(),
+            new TimerKey.ProbeIndirect(),
+            new TimerKey.AnnounceToActive(),
+            new TimerKey.AnnounceToDown(),
+            new TimerKey.GossipNext())) {
       out.accept(new StopTimer(key));
     }
     out.accept(new Effect.Announce(new Event.Left()));
@@ -193,23 +218,25 @@ public final class Swim {
     return self.identity();
   }
 
-  /// Ours in this life; raised to refute a suspicion.
+  /// Returns this node's incarnation in its current generation, which it raises to refute
+  /// suspicions.
   public long incarnation() {
     return self.incarnation();
   }
 
-  /// The active members without ourselves, by actor. The same list as long
-  /// as nothing about them changes.
+  /// Returns the other active members, ordered by actor ID. The same list instance is returned until
+  /// any of them changes.
   public List<Peer> peers() {
     return members.peers();
   }
 
-  /// How many [#peers] there are.
+  /// Returns the number of [#peers].
   public int peerCount() {
     return members.activeCount();
   }
 
-  /// Whether an actor is an active member that nobody suspects, in the life it had at `since`.
+  /// Returns whether an actor is an unsuspected active member whose generation has not changed since
+  /// `since`.
   public boolean isTrusted(ActorId actor, Timestamp since) {
     Member member = members.find(actor);
     return member != null
@@ -217,38 +244,39 @@ public final class Swim {
         && !member.identity().birth().isAfter(since);
   }
 
-  /// Whether a node should answer at an address: not if the members that lived there have left.
-  public boolean isMissed(NodeAddress address) {
-    List<Member> there =
+  /// Returns whether a node should be running at an address, which is true unless all members at
+  /// that address have left gracefully.
+  public boolean isExpectedAt(NodeAddress address) {
+    List<Member> atAddress =
         members.all().stream()
             .filter(member -> member.identity().address().equals(address))
             .toList();
-    return there.isEmpty() || there.stream().anyMatch(Member::isMissed);
+    return atAddress.isEmpty() || atAddress.stream().anyMatch(Member::isExpected);
   }
 
-  /// Ours, as in [MemberUpdate#neighbourhood].
-  public int neighbourhood() {
-    return self.neighbourhood();
+  /// Returns this node's latency zone; see [MemberUpdate#zone].
+  public int zone() {
+    return self.zone();
   }
 
-  /// All members we know but ourselves, those that are down included, by actor.
+  /// Returns all other known members, including those that are down, ordered by actor ID.
   public List<MemberView> members() {
     return members.all().stream()
         .map(
             member ->
                 new MemberView(
                     member.identity(),
-                    member.held().incarnation(),
+                    member.state().incarnation(),
                     member.liveness(),
                     member.rtt().newestFirst(),
                     member.rtt().ring()))
         .toList();
   }
 
-  /// What [#start] takes up again after a restart.
-  public List<RememberedMember> remembered() {
+  /// Returns the member list to persist and pass to [#start] after a restart.
+  public List<RememberedMember> membersToPersist() {
     return members.all().stream()
-        .map(member -> new RememberedMember(member.held(), member.rtt().min()))
+        .map(member -> new RememberedMember(member.state(), member.rtt().min()))
         .toList();
   }
 

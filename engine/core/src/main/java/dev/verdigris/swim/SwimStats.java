@@ -1,27 +1,28 @@
 package dev.verdigris.swim;
 
-/// Counters of the membership since the node started, and gauges of what it is now.
+/// Membership gauges, and counters since the node started.
 ///
-/// @param alive members that are alive, without ourselves
+/// @param alive other members that are alive
 /// @param suspected members under suspicion
-/// @param down members that are down and not yet forgotten
-/// @param missed how many of them have not said goodbye
-/// @param ups how often a member came up
-/// @param suspicions how often a suspicion was heard of or raised
-/// @param accusations how often we ourselves failed to reach a member and raised or joined one
-/// @param downs how often a member went down
-/// @param verdicts how many of them because we ourselves found the member silent
-/// @param refutations how often we were suspected and said that we live
-/// @param rejoins how often we took a new identity
-/// @param pauses how often a timer fired so late that we must have stood still
-/// @param health how bad our own health is, 0 being good
-/// @param newsWaiting pieces of news that wait to be sent
-/// @param newsDropped how often one gave way because too many waited
-/// @param newsHeldBack how often news of a member that comes and goes was not passed on at once
-/// @param membersRefused how often a member was turned away because too many were known
-/// @param otherCluster packets and news of nodes of another cluster, ignored
-/// @param implausible packets and news that could not be meant, ignored: births more than a year
-///     ahead of our clock, above all
+/// @param down members that are down and not yet removed
+/// @param failed down members that did not leave gracefully
+/// @param ups times that a member came up
+/// @param suspicions suspicions raised or received
+/// @param accusations times that this node failed to reach a member and raised or confirmed a
+///     suspicion
+/// @param downs times that a member went down
+/// @param verdicts times that this node declared a member down after a suspicion timed out
+/// @param refutations times that this node refuted a suspicion
+/// @param rejoins times that this node took a new identity
+/// @param pauses times that a timer fired so late that this node must have been paused
+/// @param health the local health score; 0 is healthy
+/// @param updatesPending membership updates waiting to be gossiped
+/// @param updatesDropped updates evicted because the queue was full
+/// @param updatesSuppressed updates about flapping members that were not gossiped immediately
+/// @param membersRejected members rejected because the member list was full
+/// @param otherCluster packets and updates ignored because they belong to another cluster
+/// @param implausible packets and updates ignored as invalid, mostly because their generation is
+///     more than a year ahead of the local clock
 public record SwimStats(
     int alive,
     int suspected,

@@ -1,10 +1,10 @@
-/// SWIM membership: who is alive, suspected or down, and how far away. Decides only; sends nothing.
+/// SWIM cluster membership: tracks which members are alive, suspected or down, and their round-trip
+/// times. Start with [Swim], which routes inputs to [PacketHandler], [FailureDetector] and
+/// [MembershipUpdater]. [Members#overrides] defines which update wins.
 ///
-/// - Not here: packets as bytes (`verdigris.wire`); finding bootstrap addresses (`verdigris.node`).
-/// - Imports: model, time, protocol. Imported by: node.
-/// - Thread: whoever owns the `Node`; nothing here is synchronised.
-/// - Start at: `Swim.receive`, then `Members.isNews` and `Probe`.
-/// - Sources: Das, Gupta, Motivala, SWIM, DSN 2002; Lifeguard, 2018 (ADR 18); foca 0.19, upstream.
+/// The classes perform no I/O and are confined to the event loop. The design is described in ADR 18
+/// and follows Das, Gupta and Motivala, "SWIM", DSN 2002; the Lifeguard extensions (2018); and foca
+/// 0.19, which Corrosion uses.
 @NullMarked
 package dev.verdigris.swim;
 

@@ -11,23 +11,23 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What we tell a peer of the state we hold: as much as one message carries, by claiming less.
+/// Truncates the local sync state so that it fits in one message.
 ///
-/// To claim less is always safe: nobody asks us for what we do not name. Of an actor whose gaps or
-/// partial versions are too many, only the versions below those that do not fit are told; they grow
-/// as we fill our gaps from below. Actors are told from ourselves on, in a circle, so that nodes
-/// that know too many leave out different ones, and none leaves out itself.
+/// Advertising less is always safe, because peers request only what is advertised. If an actor has
+/// too many gaps or partial versions, its head is lowered to below the first that does not fit; the
+/// head rises again as the lower gaps are filled. Actors are listed in circular order starting with
+/// the local one, so different nodes omit different actors and none omits itself.
 final class AdvertisedSyncState {
   static final int ACTORS_MAX = 1 << 16;
 
-  /// Of all actors together.
+  /// The limit for all actors combined.
   static final int PARTIALS_MAX = 1 << 16;
 
-  /// Of the gaps and partial versions of all actors together. At some 18 bytes for a range of the
-  /// greatest numbers, a state at all three limits takes 13 of the 16 MiB of a message.
+  /// The limit on ranges in the gaps and partial versions of all actors combined. At about 18 bytes
+  /// for the largest range, a state at all three limits uses 13 MiB of the 16 MiB message limit.
   static final int RANGES_MAX = 1 << 19;
 
-  private final SortedMap<ActorId, ActorVersions> told = new TreeMap<>();
+  private final SortedMap<ActorId, ActorVersions> advertised = new TreeMap<>();
   private int actorsLeft;
   private int partialsLeft;
   private int rangesLeft;
@@ -38,41 +38,44 @@ final class AdvertisedSyncState {
     rangesLeft = rangesMax;
   }
 
-  static SyncState of(SyncState held, ActorId self) {
-    return of(held, self, ACTORS_MAX, PARTIALS_MAX, RANGES_MAX);
+  static SyncState of(SyncState stored, ActorId self) {
+    return of(stored, self, ACTORS_MAX, PARTIALS_MAX, RANGES_MAX);
   }
 
-  static SyncState of(SyncState held, ActorId self, int actorsMax, int partialsMax, int rangesMax) {
-    var cut = new AdvertisedSyncState(actorsMax, partialsMax, rangesMax);
-    held.books().tailMap(self).forEach(cut::add);
-    held.books().headMap(self).forEach(cut::add);
-    return new SyncState(cut.told);
+  static SyncState of(
+      SyncState stored, ActorId self, int actorsMax, int partialsMax, int rangesMax) {
+    var builder = new AdvertisedSyncState(actorsMax, partialsMax, rangesMax);
+    stored.books().tailMap(self).forEach(builder::add);
+    stored.books().headMap(self).forEach(builder::add);
+    return new SyncState(builder.advertised);
   }
 
-  private void add(ActorId actor, ActorVersions held) {
+  private void add(ActorId actor, ActorVersions stored) {
     if (actorsLeft == 0) {
       return;
     }
-    ActorVersions book = upTo(headThatFits(held), held);
-    if (book.head().value() == 0) {
+    ActorVersions actorVersions = truncate(headThatFits(stored), stored);
+    if (actorVersions.head().value() == 0) {
       return;
     }
     actorsLeft--;
-    partialsLeft -= book.partials().size();
-    rangesLeft -= book.gaps().rangeCount();
-    for (Partial partial : book.partials().values()) {
+    partialsLeft -= actorVersions.partials().size();
+    rangesLeft -= actorVersions.gaps().rangeCount();
+    for (Partial partial : actorVersions.partials().values()) {
       rangesLeft -= partial.held().rangeCount();
     }
-    told.put(actor, book);
+    advertised.put(actor, actorVersions);
   }
 
-  /// The version before the first that does not fit; gaps are counted before partial versions.
-  private long headThatFits(ActorVersions book) {
-    List<RangeSet.Range> gaps = book.gaps().ranges();
-    long head = gaps.size() > rangesLeft ? gaps.get(rangesLeft).first() - 1 : book.head().value();
+  /// Returns the version before the first one that does not fit. Gaps are counted before partial
+  /// versions.
+  private long headThatFits(ActorVersions actorVersions) {
+    List<RangeSet.Range> gaps = actorVersions.gaps().ranges();
+    long head =
+        gaps.size() > rangesLeft ? gaps.get(rangesLeft).first() - 1 : actorVersions.head().value();
     int partialsFree = partialsLeft;
     int rangesFree = Math.max(0, rangesLeft - gaps.size());
-    for (Map.Entry<DbVersion, Partial> entry : book.partials().entrySet()) {
+    for (Map.Entry<DbVersion, Partial> entry : actorVersions.partials().entrySet()) {
       partialsFree--;
       rangesFree -= entry.getValue().held().rangeCount();
       if (partialsFree < 0 || rangesFree < 0) {
@@ -82,15 +85,15 @@ final class AdvertisedSyncState {
     return head;
   }
 
-  private static ActorVersions upTo(long head, ActorVersions book) {
-    if (head == book.head().value()) {
-      return book;
+  private static ActorVersions truncate(long head, ActorVersions actorVersions) {
+    if (head == actorVersions.head().value()) {
+      return actorVersions;
     }
-    RangeSet below = book.gaps().minus(head + 1, book.head().value());
+    RangeSet below = actorVersions.gaps().minus(head + 1, actorVersions.head().value());
     long last = below.contains(head) ? below.ranges().getLast().first() - 1 : head;
     return new ActorVersions(
         new DbVersion(last),
-        below.minus(last + 1, book.head().value()),
-        book.partials().headMap(new DbVersion(last), true));
+        below.minus(last + 1, actorVersions.head().value()),
+        actorVersions.partials().headMap(new DbVersion(last), true));
   }
 }

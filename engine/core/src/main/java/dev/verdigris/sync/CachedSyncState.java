@@ -7,7 +7,7 @@ import dev.verdigris.versionvector.VersionVectorView;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Our own [SyncState] and its digest, computed anew only after the books have moved.
+/// The local [SyncState] and its digest, recomputed only after the version vector changes.
 public final class CachedSyncState {
   private final VersionVectorView view;
   private long revision = -1;
@@ -35,10 +35,10 @@ public final class CachedSyncState {
   private void refresh() {
     if (revision != view.revision()) {
       revision = view.revision();
-      // An actor of which nothing is held must not make equal replicas look different.
-      SortedMap<ActorId, ActorVersions> books = view.books();
-      books.values().removeIf(book -> book.head().value() == 0);
-      state = new SyncState(books);
+      // An actor without versions must not make equal replicas appear different.
+      SortedMap<ActorId, ActorVersions> versionsByActor = view.snapshot();
+      versionsByActor.values().removeIf(actorVersions -> actorVersions.head().value() == 0);
+      state = new SyncState(versionsByActor);
       digest = state.digest();
     }
   }

@@ -9,59 +9,58 @@ import dev.verdigris.time.Moment;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// One sync that we opened.
+/// The state of one outgoing sync session.
 final class ClientSession {
   final ActorId peer;
 
-  /// How often changes of others had moved our books when it began: if they have not since, it
-  /// was in vain.
-  final long movesBefore;
+  /// The client's progress counter when the session started. If it is unchanged at the end, the
+  /// session achieved nothing.
+  final long progressAtStart;
 
-  /// What the peer holds and we lack, in pieces, not asked for yet.
-  final ArrayDeque<Need> wanted = new ArrayDeque<>();
+  /// Ranges that the peer has and this node is missing, and that have not been requested yet.
+  final ArrayDeque<Need> unrequested = new ArrayDeque<>();
 
-  final InFlightRequests asked = new InFlightRequests();
+  final InFlightRequests requested = new InFlightRequests();
 
-  /// What the peer has said of deletions.
-  GcWatermarks told = GcWatermarks.NONE;
+  /// The peer's tombstone GC watermarks.
+  GcWatermarks peerWatermarks = GcWatermarks.NONE;
 
-  /// What the peer held when it answered, and what its clock showed; null until then, or if we do
-  /// not take it.
+  /// The peer's state and time; null until it is received, or if it was rejected.
   SyncMessage.@Nullable State state;
 
   boolean hasState;
   int requestsOutstanding;
 
-  /// How large the snapshot is that we are going to ask for first; 0 if none.
+  /// The size of the snapshot to request before any changes; 0 if there is none.
   long snapshotBytes;
 
-  /// Whether the peer gives us a snapshot.
-  boolean takesSnapshot;
+  /// Whether a snapshot is being downloaded from the peer.
+  boolean isReceivingSnapshot;
 
   long changesets;
 
-  /// Whether more is missing than one request asks for.
+  /// Whether more is missing than fits in one request.
   boolean isFarBehind;
 
-  /// By our clock.
-  final Timestamp begun;
+  /// By the local hybrid clock.
+  final Timestamp startedAt;
 
-  /// Whether it ended before the peer had said all.
+  /// Whether the session ended before the peer had sent everything.
   boolean isBroken;
 
-  /// Whether it was given up because the peer seems to be gone.
-  boolean isDeserted;
+  /// Whether the session was abandoned because the peer appears to have failed.
+  boolean isPeerGone;
 
-  Moment lastHeard;
+  Moment lastActivityAt;
 
-  /// When it last had an answer that was complete.
-  Moment lastAnswered;
+  /// When the last complete response arrived.
+  Moment lastResponseAt;
 
-  ClientSession(ActorId peer, long movesBefore, Timestamp begun, Moment now) {
-    this.begun = begun;
+  ClientSession(ActorId peer, long progressAtStart, Timestamp startedAt, Moment now) {
+    this.startedAt = startedAt;
     this.peer = peer;
-    this.movesBefore = movesBefore;
-    lastHeard = now;
-    lastAnswered = now;
+    this.progressAtStart = progressAtStart;
+    lastActivityAt = now;
+    lastResponseAt = now;
   }
 }

@@ -11,61 +11,66 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// What has been asked for: so that nothing is asked of two peers at once, and so that a peer can
-/// bring only what it was asked for.
+/// The ranges that a session has requested. They prevent requesting the same data from two peers at
+/// once, and reject data that was not requested.
 final class InFlightRequests {
-  private final TreeMap<ActorId, RangeSet> wholes = new TreeMap<>();
-  private final TreeMap<ActorId, NavigableMap<DbVersion, RangeSet>> parts = new TreeMap<>();
+  private final TreeMap<ActorId, RangeSet> wholeVersions = new TreeMap<>();
+  private final TreeMap<ActorId, NavigableMap<DbVersion, RangeSet>> partialVersions =
+      new TreeMap<>();
 
   void add(Need need) {
     switch (need) {
       case Need.Whole(var actor, var versions) ->
-          wholes.merge(actor, RangeSet.of(versions), RangeSet::plus);
+          wholeVersions.merge(actor, RangeSet.of(versions), RangeSet::plus);
       case Need.Part(var actor, var version, var seqs) ->
-          parts.computeIfAbsent(actor, _ -> new TreeMap<>()).merge(version, seqs, RangeSet::plus);
+          partialVersions
+              .computeIfAbsent(actor, _ -> new TreeMap<>())
+              .merge(version, seqs, RangeSet::plus);
     }
   }
 
-  /// What of `need` is not claimed.
-  List<Need> rest(Need need) {
-    var rest = new ArrayList<Need>();
+  /// Returns the parts of `need` that have not been requested.
+  List<Need> subtractFrom(Need need) {
+    var remainder = new ArrayList<Need>();
     switch (need) {
       case Need.Whole(var actor, var versions) -> {
-        RangeSet open = RangeSet.of(versions).minus(wholes.getOrDefault(actor, RangeSet.EMPTY));
-        for (RangeSet.Range range : open.ranges()) {
-          rest.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last())));
+        RangeSet unrequested =
+            RangeSet.of(versions).minus(wholeVersions.getOrDefault(actor, RangeSet.EMPTY));
+        for (RangeSet.Range range : unrequested.ranges()) {
+          remainder.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last())));
         }
       }
       case Need.Part(var actor, var version, var seqs) -> {
-        RangeSet open =
-            wholes.getOrDefault(actor, RangeSet.EMPTY).contains(version.value())
+        RangeSet unrequested =
+            wholeVersions.getOrDefault(actor, RangeSet.EMPTY).contains(version.value())
                 ? RangeSet.EMPTY
                 : seqs.minus(partOf(actor, version));
-        if (!open.isEmpty()) {
-          rest.add(new Need.Part(actor, version, open));
+        if (!unrequested.isEmpty()) {
+          remainder.add(new Need.Part(actor, version, unrequested));
         }
       }
     }
-    return rest;
+    return remainder;
   }
 
-  /// Whether every version the changeset speaks of was asked for.
-  boolean cover(Changeset changeset) {
-    RangeSet asked = wholes.getOrDefault(changeset.actor(), RangeSet.EMPTY);
+  /// Returns whether every version in the changeset was requested.
+  boolean covers(Changeset changeset) {
+    RangeSet requested = wholeVersions.getOrDefault(changeset.actor(), RangeSet.EMPTY);
     return switch (changeset) {
       case Changeset.Full full ->
-          asked.contains(full.version().value()) || !partOf(full.actor(), full.version()).isEmpty();
+          requested.contains(full.version().value())
+              || !partOf(full.actor(), full.version()).isEmpty();
       case Changeset.Cleared(var actor, var versions) -> {
-        for (DbVersion version : parts.getOrDefault(actor, new TreeMap<>()).keySet()) {
-          asked = asked.plus(version.value(), version.value());
+        for (DbVersion version : partialVersions.getOrDefault(actor, new TreeMap<>()).keySet()) {
+          requested = requested.plus(version.value(), version.value());
         }
-        yield asked.containsAll(versions.first().value(), versions.last().value());
+        yield requested.containsAll(versions.first().value(), versions.last().value());
       }
     };
   }
 
   private RangeSet partOf(ActorId actor, DbVersion version) {
-    NavigableMap<DbVersion, RangeSet> versions = parts.get(actor);
+    NavigableMap<DbVersion, RangeSet> versions = partialVersions.get(actor);
     return versions == null ? RangeSet.EMPTY : versions.getOrDefault(version, RangeSet.EMPTY);
   }
 }

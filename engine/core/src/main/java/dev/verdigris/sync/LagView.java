@@ -4,22 +4,23 @@ import dev.verdigris.model.ActorId;
 import java.time.Duration;
 import java.util.List;
 
-/// How far a node is behind, per actor and in total. Nothing missing is an empty list; whoever
-/// hears nobody does not know what it misses, so read it beside the number of peers.
+/// A node's replication lag, per actor and in total. The list is empty if nothing is known to be
+/// missing. An isolated node cannot know what it is missing, so interpret this together with the
+/// peer count.
 ///
-/// @param actors those of whose versions some are missing
+/// @param actors the actors with missing versions
 public record LagView(List<OfActor> actors) {
   public LagView {
     actors = List.copyOf(actors);
   }
 
-  /// @param versions known to exist and not held whole
-  /// @param age for how long something of the actor has been missing without a pause; while a
-  ///     sync repairs it, how long ago what it brought last was written, if that is longer
+  /// @param versions the number of versions that are known to exist but are not complete
+  /// @param age how long versions of the actor have been missing continuously or, during a sync, the
+  ///     age of the version fetched last if that is greater
   public record OfActor(ActorId actor, long versions, Duration age) {}
 
-  /// Versions missing of all actors together. Peers say how many there are, and may say anything:
-  /// a sum that does not fit is the greatest number.
+  /// Returns the missing versions of all actors. The sum saturates at [Long#MAX_VALUE], because
+  /// peers can report arbitrary numbers.
   public long versions() {
     long sum = 0;
     for (OfActor actor : actors) {
@@ -28,7 +29,7 @@ public record LagView(List<OfActor> actors) {
     return sum;
   }
 
-  /// The age of the actor that we are furthest behind; zero if none.
+  /// Returns the greatest age of any actor, or zero if there is none.
   public Duration age() {
     return actors.stream().map(OfActor::age).max(Duration::compareTo).orElse(Duration.ZERO);
   }

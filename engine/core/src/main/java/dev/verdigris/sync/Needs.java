@@ -12,56 +12,60 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What to ask a peer for. Pure.
+/// Pure functions that compute what to request from a peer.
 public final class Needs {
   private Needs() {}
 
-  /// All that `theirs` holds and `ours` lacks, by actor, each actor's versions rising.
+  /// Returns everything that `remote` has and `local` is missing, ordered by actor and then by
+  /// version.
   ///
-  /// Never names a version above the head that the peer told, nor one in its gaps: a server that
-  /// does not check answers such a version with "cleared", and whoever believes that loses it for
-  /// everyone. Nothing of `self` is asked for: our own history is ours alone, but for [#trace].
-  public static List<Need> between(SyncState ours, SyncState theirs, ActorId self) {
+  /// The result never includes a version above the peer's head or in its gaps. A server that does
+  /// not validate requests would report such a version as cleared, and recording that would lose it
+  /// for the whole cluster. Versions of `self` are never requested, except through [#evidenceFor].
+  public static List<Need> between(SyncState local, SyncState remote, ActorId self) {
     var needs = new ArrayList<Need>();
-    for (Map.Entry<ActorId, ActorVersions> entry : theirs.books().entrySet()) {
+    for (Map.Entry<ActorId, ActorVersions> entry : remote.books().entrySet()) {
       if (!entry.getKey().equals(self)) {
-        ActorVersions held = ours.books().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
-        addWholes(entry.getKey(), held, entry.getValue(), needs);
-        addParts(entry.getKey(), held, entry.getValue(), needs);
+        ActorVersions localVersions =
+            local.books().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
+        addWholeVersions(entry.getKey(), localVersions, entry.getValue(), needs);
+        addPartialVersions(entry.getKey(), localVersions, entry.getValue(), needs);
       }
     }
     return needs;
   }
 
-  /// The least that shows what a peer has under a version that it says it has.
-  static Need trace(ActorId actor, DbVersion version, ActorVersions theirs) {
-    Partial partial = theirs.partials().get(version);
+  /// Returns the smallest request that reveals what a peer has stored under a version that it
+  /// claims.
+  static Need evidenceFor(ActorId actor, DbVersion version, ActorVersions remote) {
+    Partial partial = remote.partials().get(version);
     return new Need.Part(actor, version, partial == null ? RangeSet.of(0, 0) : partial.held());
   }
 
-  private static void addWholes(
-      ActorId actor, ActorVersions ours, ActorVersions theirs, List<Need> needs) {
-    RangeSet lacking = theirs.held().minus(ours.held()).minus(ours.partialVersions());
-    for (RangeSet.Range range : lacking.ranges()) {
+  private static void addWholeVersions(
+      ActorId actor, ActorVersions local, ActorVersions remote, List<Need> needs) {
+    RangeSet missing = remote.held().minus(local.held()).minus(local.partialVersions());
+    for (RangeSet.Range range : missing.ranges()) {
       needs.add(new Need.Whole(actor, VersionRange.of(range.first(), range.last())));
     }
   }
 
-  private static void addParts(
-      ActorId actor, ActorVersions ours, ActorVersions theirs, List<Need> needs) {
-    ours.partials()
-        .forEach(
-            (version, partial) -> {
-              if (theirs.holds(version)) {
-                needs.add(new Need.Part(actor, version, partial.missing()));
-              }
-            });
-    theirs
+  private static void addPartialVersions(
+      ActorId actor, ActorVersions local, ActorVersions remote, List<Need> needs) {
+    local
         .partials()
         .forEach(
             (version, partial) -> {
-              if (!ours.holds(version)) {
-                Partial known = ours.partials().get(version);
+              if (remote.holds(version)) {
+                needs.add(new Need.Part(actor, version, partial.missing()));
+              }
+            });
+    remote
+        .partials()
+        .forEach(
+            (version, partial) -> {
+              if (!local.holds(version)) {
+                Partial known = local.partials().get(version);
                 RangeSet useful =
                     known == null ? partial.held() : partial.held().intersect(known.missing());
                 if (!useful.isEmpty()) {
@@ -71,15 +75,15 @@ public final class Needs {
             });
   }
 
-  /// Cuts long ranges of versions into pieces of at most `versionsMax`, so that several peers can
-  /// share them and one request does not bind a peer for long. Stops at `piecesMax` pieces.
+  /// Splits long version ranges into pieces of at most `versionsMax`, so that several peers can
+  /// share the work and no request occupies a peer for long. Stops after `piecesMax` pieces.
   public static List<Need> split(List<Need> needs, int versionsMax, int piecesMax) {
     var pieces = new ArrayList<Need>();
     for (Need need : needs) {
       switch (need) {
         case Need.Part part -> pieces.add(part);
         case Need.Whole(var actor, var versions) -> {
-          // Counted down, since a peer may name versions next to the largest number.
+          // Counts down to avoid overflow, because a peer may claim versions near Long.MAX_VALUE.
           long first = versions.first().value();
           long left = versions.count();
           while (left > 0 && pieces.size() < piecesMax) {
@@ -97,18 +101,19 @@ public final class Needs {
     return pieces;
   }
 
-  /// Leaves of a peer's need what we hold, so that we never answer for more than we have.
-  static List<Need> clip(Need need, ActorVersions held) {
+  /// Restricts a peer's request to what is stored locally, so that a response never covers more than
+  /// this node has.
+  static List<Need> clip(Need need, ActorVersions stored) {
     return switch (need) {
       case Need.Whole(var actor, var versions) ->
-          RangeSet.of(versions).intersect(held.held()).ranges().stream()
+          RangeSet.of(versions).intersect(stored.held()).ranges().stream()
               .<Need>map(
                   range -> new Need.Whole(actor, VersionRange.of(range.first(), range.last())))
               .toList();
       case Need.Part(var actor, var version, var seqs) -> {
-        Partial partial = held.partials().get(version);
+        Partial partial = stored.partials().get(version);
         RangeSet served = partial == null ? seqs : seqs.intersect(partial.held());
-        boolean has = partial != null || version.value() > 0 && held.holds(version);
+        boolean has = partial != null || version.value() > 0 && stored.holds(version);
         yield has && !served.isEmpty() ? List.of(new Need.Part(actor, version, served)) : List.of();
       }
     };

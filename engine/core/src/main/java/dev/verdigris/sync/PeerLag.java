@@ -10,69 +10,69 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// How far peers are behind us, as of what each told us last when we opened a sync with it. Not
-/// thread-safe: the caller owns it.
+/// Tracks how far each peer is behind this node, based on the state that it sent in the last
+/// outgoing sync. Not thread-safe.
 public final class PeerLag {
   static final int PEERS_MAX = 1 << 14;
 
-  private final CachedSyncState held;
+  private final CachedSyncState localState;
 
-  /// Who told something last is last; beyond the limit the first is forgotten.
-  private final Map<ActorId, Told> peers = new LinkedHashMap<>();
+  /// Ordered by the time of the last report. At the limit, the oldest is evicted.
+  private final Map<ActorId, Report> peers = new LinkedHashMap<>();
 
-  /// @param since when it was seen to lack something without having had all in between; for a
-  ///     peer that lacks nothing, when it said so
-  private record Told(long versions, Moment since, Moment at) {}
+  /// @param since when the peer's current period of lag was first observed or, if it is not behind,
+  ///     the time of its report
+  private record Report(long versions, Moment since, Moment at) {}
 
-  /// @param versions that we held whole and the peer did not
-  /// @param age for how long it has been seen behind without a pause; zero if it lacked nothing
-  /// @param told how long ago it said what it holds
+  /// @param versions the number of versions that were complete on this node but not on the peer
+  /// @param age how long the peer has been continuously behind; zero if it was not behind
+  /// @param reportAge the time since the peer sent its state
   public record Behind(long versions, Duration age, Duration told) {}
 
-  public PeerLag(CachedSyncState held) {
-    this.held = held;
+  public PeerLag(CachedSyncState localState) {
+    this.localState = localState;
   }
 
-  /// A peer told what it holds, in a state that differs from ours.
-  public void told(ActorId peer, SyncState theirs, Moment now) {
+  /// Records a peer's state that differs from the local one.
+  public void onPeerState(ActorId peer, SyncState remote, Moment now) {
     long versions = 0;
-    for (Map.Entry<ActorId, ActorVersions> ours : held.state().books().entrySet()) {
-      ActorVersions there = theirs.books().getOrDefault(ours.getKey(), ActorVersions.EMPTY);
-      versions += missing(ours.getValue(), there);
+    for (Map.Entry<ActorId, ActorVersions> local : localState.state().books().entrySet()) {
+      ActorVersions peerVersions = remote.books().getOrDefault(local.getKey(), ActorVersions.EMPTY);
+      versions += missing(local.getValue(), peerVersions);
     }
-    note(peer, versions, now);
+    record(peer, versions, now);
   }
 
-  private static long missing(ActorVersions ours, ActorVersions theirs) {
-    if (ours.isComplete() && theirs.isComplete()) {
-      return Math.max(0, ours.head().value() - theirs.head().value());
+  private static long missing(ActorVersions local, ActorVersions remote) {
+    if (local.isComplete() && remote.isComplete()) {
+      return Math.max(0, local.head().value() - remote.head().value());
     }
-    RangeSet missing = ours.held().minus(theirs.held());
+    RangeSet missing = local.held().minus(remote.held());
     return missing.count();
   }
 
-  /// A peer holds what we hold.
-  public void equal(ActorId peer, Moment now) {
-    note(peer, 0, now);
+  /// Records that a peer's state equals the local one.
+  public void onEqualState(ActorId peer, Moment now) {
+    record(peer, 0, now);
   }
 
-  private void note(ActorId peer, long versions, Moment now) {
-    Told before = peers.remove(peer);
+  private void record(ActorId peer, long versions, Moment now) {
+    Report before = peers.remove(peer);
     Moment since = before == null || before.versions() == 0 || versions == 0 ? now : before.since();
-    peers.put(peer, new Told(versions, since, now));
+    peers.put(peer, new Report(versions, since, now));
     if (peers.size() > PEERS_MAX) {
       peers.remove(peers.keySet().iterator().next());
     }
   }
 
-  /// Empty if we have asked it nothing yet.
+  /// Returns the peer's lag, or empty if this node has not synced with it yet.
   public Optional<Behind> of(ActorId peer, Moment now) {
     return Optional.ofNullable(peers.get(peer))
         .map(
-            as ->
+            report ->
                 new Behind(
-                    as.versions(),
-                    as.versions() == 0 ? Duration.ZERO : now.since(as.since()),
-                    now.since(as.at())));
+                    report.versions(),
+                    report.versions() == 0 ? Duration.ZERO : now.since(report.since()),
+                    now.since(report.at())));
   }
 }

@@ -33,105 +33,104 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Our end of the syncs that we open. Decides; never acts. Not thread-safe: the caller owns it.
+/// The client side of anti-entropy sync. It performs no I/O and is not thread-safe.
 ///
-/// Now and then, in *rounds*, it opens syncs with a few peers. Each compares what the peer holds
-/// with what we hold and asks for the difference piece by piece, the next piece as an answer is
-/// complete; a piece asked of one peer is not asked of another while that may still bring it. As
-/// long as what they bring moves our books, rounds follow each other soon, and without any pause if
-/// we are far behind; otherwise they back off, so that a store that fails does not pull the same
-/// for ever.
+/// In periodic *rounds*, the client opens sessions with a few peers. Each session compares the
+/// peer's state with the local one and requests the difference in pieces, sending the next request
+/// whenever a response completes. A piece that is in flight from one peer is not requested from
+/// another. While sessions advance the version vector, rounds follow quickly, or immediately if this
+/// node is far behind. Otherwise they back off, so that a failing store does not fetch the same data
+/// in a tight loop.
 ///
-/// Who lacks more than it holds takes a snapshot of the peer's database instead, if one is offered
-/// and the driver finds it worth while, and asks nobody for anything meanwhile.
+/// A node that is missing more than it has downloads a snapshot instead, if the peer offers one and
+/// the driver considers it worthwhile. It makes no other requests during the download.
 ///
-/// Nothing is believed that was not asked for: a changeset about any other version ends the
-/// session.
+/// A changeset for a version that was not requested ends the session.
 public final class SyncClient {
-  /// Pieces of work a session plans ahead; what is beyond waits for the next session.
+  /// The most pieces that a session plans. The remainder is left to the next session.
   static final int PIECES_PLANNED_MAX = 4_096;
 
-  /// How often we look whether a peer that owes us an answer still lives. One that is suspected
-  /// and has been silent for as long is given up, since what was asked of it is asked of nobody
-  /// else meanwhile.
-  static final Duration GLANCE = Duration.ofSeconds(1);
+  /// How often a session with an outstanding response checks its peer. If the peer is suspected and
+  /// has been silent for this long, the session is abandoned, because its pieces cannot be requested
+  /// elsewhere while it is open.
+  static final Duration TIMEOUT_CHECK_PERIOD = Duration.ofSeconds(1);
 
-  /// Snapshots that are asked for. Who got none of them whole asks for changes.
+  /// The most snapshot downloads attempted. If none completes, the client requests changes instead.
   static final int SNAPSHOTS_MAX = 3;
 
-  /// What a part of a version weighs in a request, in versions.
+  /// The weight of a partial version in a request, measured in whole versions.
   private static final int PART_WEIGHT = 16;
 
   private final SyncConfig config;
   private final ActorId self;
-  private Timestamp born;
+  private Timestamp startTime;
   private final DbVersion headAtStart;
   private ClusterId cluster;
-  private final CachedSyncState held;
-  private final Lag lag;
+  private final CachedSyncState localState;
+  private final LagTracker lag;
   private final Stability stability;
   private final HybridClock clock;
   private final RoundBackoff backoff;
-  private final Candidates candidates;
+  private final SyncPeerSelector peerSelector;
   private final TreeMap<SyncId, ClientSession> sessions = new TreeMap<>();
 
-  /// Sessions that are over and of which changesets still wait to be applied. Each keeps its
-  /// claims and its place until they are: so what waits in our memory is bounded by the number of
-  /// sessions.
-  private final TreeMap<SyncId, ClientSession> settling = new TreeMap<>();
+  /// Closed sessions whose changesets have not all been applied. Each keeps its requested ranges and
+  /// its session slot until then, so the session limit bounds memory use.
+  private final TreeMap<SyncId, ClientSession> draining = new TreeMap<>();
 
-  private boolean alone = true;
+  private boolean wasIsolated = true;
   private boolean leaving;
 
-  /// How often changes of others have moved our books.
-  private long moves;
+  /// Counts the times that remote changes have advanced the version vector.
+  private long progress;
 
   private @Nullable Moment nextRoundAt;
   private @Nullable Moment lastRoundAt;
 
-  /// The latest version of ours that we know we have lost.
-  private DbVersion lostReported = DbVersion.ZERO;
+  /// The highest local version that has been reported as lost.
+  private DbVersion lostVersionReported = DbVersion.ZERO;
 
-  private int snapshotsTaken;
-  private long numbers;
+  private int snapshotAttempts;
+  private long sessionsOpened;
   private long rounds;
   private long changesetsReceived;
   private long malformed;
 
-  /// @param self as of this start
+  /// @param self this node's identity at startup
   public SyncClient(
       SyncConfig config,
       Identity self,
-      CachedSyncState held,
-      Lag lag,
+      CachedSyncState localState,
+      LagTracker lag,
       Stability stability,
       HybridClock clock,
       RandomGenerator random) {
     this.config = config;
     this.self = self.actor();
-    this.born = self.birth();
+    this.startTime = self.birth();
     this.cluster = self.cluster();
-    this.headAtStart = held.get(self.actor()).head();
-    this.held = held;
+    this.headAtStart = localState.get(self.actor()).head();
+    this.localState = localState;
     this.lag = lag;
     this.stability = stability;
     this.clock = clock;
     backoff = new RoundBackoff(config.roundMin(), config.roundMax(), random);
-    candidates = new Candidates(random);
+    peerSelector = new SyncPeerSelector(random);
   }
 
-  /// From now on we belong to another cluster; sessions that are open go on.
+  /// Switches to another cluster. Open sessions continue.
   public void moveTo(ClusterId other) {
     cluster = other;
   }
 
-  /// [TimerKey.SyncRound] fired.
+  /// Handles [TimerKey.SyncRound].
   ///
-  /// @param isBusy whether changesets wait here to be applied: what seems to be missing may be
-  ///     late because we are, and more of it would make us later
-  public void roundDue(List<Peer> peers, boolean isBusy, Moment now, Consumer<? super Effect> out) {
+  /// @param isBusy whether changesets are waiting to be applied. Versions may then appear missing
+  ///     only because of the local backlog, which a sync would increase
+  public void onRoundTimer(
+      List<Peer> peers, boolean isBusy, Moment now, Consumer<? super Effect> out) {
     nextRoundAt = null;
-    if (isTooEarly(isBusy, now)) {
+    if (shouldPostponeRound(isBusy, now)) {
       backoff.reset();
       scheduleRound(now, out);
     } else {
@@ -139,75 +138,76 @@ public final class SyncClient {
     }
   }
 
-  /// Under steady load something is always on its way: now and then a round begins all the same.
-  private boolean isTooEarly(boolean isBusy, Moment now) {
+  /// Returns whether to postpone the round. Under steady load some version is always in transit, so
+  /// a round is postponed for at most `roundMax`.
+  private boolean shouldPostponeRound(boolean isBusy, Moment now) {
     return lastRoundAt != null
         && now.since(lastRoundAt).compareTo(config.roundMax()) < 0
-        && (isBusy || lag.isYoung(config.gapGrace(), now));
+        && (isBusy || lag.isOnlyRecentlyBehind(config.gapGrace(), now));
   }
 
-  /// Something is missing that was not before, or has just been repaired: the next round comes
-  /// soon.
-  public void missingNoticed(Moment now, Consumer<? super Effect> out) {
+  /// Schedules the next round soon, because a gap has just appeared or been repaired.
+  public void scheduleEarlyRound(Moment now, Consumer<? super Effect> out) {
     backoff.reset();
     scheduleRound(now, out);
   }
 
-  /// Changes of others have moved our books. What we write ourselves is no progress of a sync.
-  public void moved() {
-    moves++;
+  /// Records that remote changes advanced the version vector. Local writes do not count as sync
+  /// progress.
+  public void recordProgress() {
+    progress++;
   }
 
-  /// Ends a step: begins a round if there is a reason not to wait for the timer.
+  /// Ends a step, and starts a round if there is a reason not to wait for the timer.
   ///
-  /// @param isAlone whether there are no peers
-  /// @param peers asked for only if a round begins: the list of a large cluster takes long
-  /// @param waits whether changesets of a session wait to be applied
-  public void settle(
-      boolean isAlone,
+  /// @param isIsolated whether there are no peers
+  /// @param peers evaluated only if a round starts, because listing a large cluster is expensive
+  /// @param hasPendingChanges whether a session has changesets waiting to be applied
+  public void flush(
+      boolean isIsolated,
       Supplier<List<Peer>> peers,
-      Predicate<SyncId> waits,
+      Predicate<SyncId> hasPendingChanges,
       Moment now,
       Consumer<? super Effect> out) {
-    boolean found = alone && !isAlone;
-    alone = isAlone;
-    boolean hurry = found;
-    for (var over = settling.entrySet().iterator(); over.hasNext(); ) {
-      Map.Entry<SyncId, ClientSession> entry = over.next();
-      if (!waits.test(entry.getKey())) {
-        hurry |= settled(entry.getValue(), now, out);
-        over.remove();
+    boolean foundFirstPeer = wasIsolated && !isIsolated;
+    wasIsolated = isIsolated;
+    boolean startNow = foundFirstPeer;
+    for (var iterator = draining.entrySet().iterator(); iterator.hasNext(); ) {
+      Map.Entry<SyncId, ClientSession> entry = iterator.next();
+      if (!hasPendingChanges.test(entry.getKey())) {
+        startNow |= finishSession(entry.getValue(), now, out);
+        iterator.remove();
       }
     }
-    if (hurry) {
+    if (startNow) {
       beginRound(peers.get(), now, out);
     }
   }
 
-  /// @return whether there is more where that came from
-  private boolean settled(ClientSession session, Moment now, Consumer<? super Effect> out) {
+  /// @return whether the next round should start immediately
+  private boolean finishSession(ClientSession session, Moment now, Consumer<? super Effect> out) {
     SyncMessage.State state = session.state;
-    if (state != null && Needs.between(held.state(), state.state(), self).isEmpty()) {
-      caughtUp(session, state.clock(), now, out);
+    if (state != null && Needs.between(localState.state(), state.state(), self).isEmpty()) {
+      recordCaughtUp(session, state.clock(), now, out);
     }
-    boolean helped = session.changesets > 0 && moves > session.movesBefore;
-    // What it owed, or would have told us of, is asked of others now.
-    if (helped || session.isBroken) {
-      missingNoticed(now, out);
+    boolean madeProgress = session.changesets > 0 && progress > session.progressAtStart;
+    // Whatever this session did not deliver is now requested from other peers.
+    if (madeProgress || session.isBroken) {
+      scheduleEarlyRound(now, out);
     }
-    return helped && session.isFarBehind || session.isDeserted;
+    return madeProgress && session.isFarBehind || session.isPeerGone;
   }
 
-  private void caughtUp(
+  private void recordCaughtUp(
       ClientSession session, Timestamp at, Moment now, Consumer<? super Effect> out) {
-    stability.caughtUp(session.peer, at, session.told, now, out);
+    stability.onCaughtUp(session.peer, at, session.peerWatermarks, now, out);
   }
 
   private void beginRound(List<Peer> peers, Moment now, Consumer<? super Effect> out) {
     if (leaving || peers.isEmpty()) {
       return;
     }
-    if (takesSnapshot()) {
+    if (isReceivingSnapshot()) {
       scheduleRound(now, out);
       return;
     }
@@ -215,8 +215,8 @@ public final class SyncClient {
     lastRoundAt = now;
     var busy = new TreeSet<ActorId>();
     sessions.values().forEach(session -> busy.add(session.peer));
-    int free = config.clientSessionsMax() - sessions.size() - settling.size();
-    for (Peer peer : candidates.pick(peers, busy, free, lag, now)) {
+    int free = config.clientSessionsMax() - sessions.size() - draining.size();
+    for (Peer peer : peerSelector.pick(peers, busy, free, lag, now)) {
       open(peer, now, out);
     }
     scheduleRound(now, out);
@@ -232,47 +232,51 @@ public final class SyncClient {
   }
 
   private void open(Peer peer, Moment now, Consumer<? super Effect> out) {
-    var id = new SyncId(SyncId.Role.CLIENT, numbers++);
-    candidates.tried(peer.actor(), now);
-    Timestamp begun = clock.now();
-    sessions.put(id, new ClientSession(peer.actor(), moves, begun, now));
+    var id = new SyncId(SyncId.Role.CLIENT, sessionsOpened++);
+    peerSelector.recordAttempt(peer.actor(), now);
+    Timestamp startedAt = clock.now();
+    sessions.put(id, new ClientSession(peer.actor(), progress, startedAt, now));
     out.accept(new Effect.Announce(new Event.SyncStarted(id, peer.actor())));
     out.accept(
         new Effect.OpenSync(
-            id, peer.address(), new SyncMessage.Start(self, cluster, begun, held.digest())));
-    out.accept(new Effect.StartTimer(new TimerKey.SyncSilence(id), GLANCE));
+            id,
+            peer.address(),
+            new SyncMessage.Start(self, cluster, startedAt, localState.digest())));
+    out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), TIMEOUT_CHECK_PERIOD));
   }
 
-  /// With whom an open session is; null if it is not open.
+  /// Returns the peer of an open session, or null if the session is not open.
   public @Nullable ActorId peerOf(SyncId id) {
     ClientSession session = sessions.get(id);
     return session == null ? null : session.peer;
   }
 
-  /// Anything but changes, for which see [#brought].
-  public void received(SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {
+  /// Handles any message except changes, which go to [#acceptChangeset].
+  public void onMessage(SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {
     ClientSession session = sessions.get(id);
     if (session == null) {
       return;
     }
-    session.lastHeard = now;
+    session.lastActivityAt = now;
     switch (message) {
-      case SyncMessage.Holds(var horizon) when !session.hasState -> session.told = horizon;
-      case SyncMessage.State state when !session.hasState -> plan(id, session, state, now, out);
-      case SyncMessage.Equal(var theirs) when !session.hasState -> {
-        caughtUp(session, theirs, now, out);
+      case SyncMessage.Holds(var watermarks) when !session.hasState ->
+          session.peerWatermarks = watermarks;
+      case SyncMessage.State state when !session.hasState ->
+          planRequests(id, session, state, now, out);
+      case SyncMessage.Equal(var peerTime) when !session.hasState -> {
+        recordCaughtUp(session, peerTime, now, out);
         close(id, SyncEnd.DONE, out);
       }
       case SyncMessage.Rejected _ when !session.hasState -> close(id, SyncEnd.REJECTED, out);
       case SyncMessage.RequestDone _ when session.requestsOutstanding > 0 -> {
         session.requestsOutstanding--;
-        session.lastAnswered = now;
-        askOn(id, session, out);
+        session.lastResponseAt = now;
+        sendNextRequests(id, session, out);
       }
-      case SyncMessage.SnapshotDone _ when session.takesSnapshot -> {
-        session.takesSnapshot = false;
-        session.lastAnswered = now;
-        askOn(id, session, out);
+      case SyncMessage.SnapshotDone _ when session.isReceivingSnapshot -> {
+        session.isReceivingSnapshot = false;
+        session.lastResponseAt = now;
+        sendNextRequests(id, session, out);
       }
       case SyncMessage.State _,
           SyncMessage.Holds _,
@@ -285,105 +289,112 @@ public final class SyncClient {
           SyncMessage.WantSnapshot _,
           SyncMessage.SnapshotPart _,
           SyncMessage.SnapshotDone _ ->
-          malformed(id, out);
+          closeAsMalformed(id, out);
     }
   }
 
-  /// A session brought a changeset.
+  /// Validates a changeset received in a session.
   ///
-  /// @return whether it was asked for and may be applied; if not, the session is over
-  public boolean brought(SyncId id, Changeset changeset, Moment now, Consumer<? super Effect> out) {
+  /// @return whether it was requested and may be applied; if not, the session is closed
+  public boolean acceptChangeset(
+      SyncId id, Changeset changeset, Moment now, Consumer<? super Effect> out) {
     ClientSession session = sessions.get(id);
     if (session == null) {
       return false;
     }
-    if (session.requestsOutstanding == 0 || !session.asked.cover(changeset)) {
-      malformed(id, out);
+    if (session.requestsOutstanding == 0 || !session.requested.covers(changeset)) {
+      closeAsMalformed(id, out);
       return false;
     }
-    session.lastHeard = now;
+    session.lastActivityAt = now;
     if (changeset.actor().equals(self)) {
-      boolean lost = isLost(changeset);
+      boolean lost = provesLostHistory(changeset);
       if (lost) {
-        historyLost(session.peer, changeset, out);
+        reportLostHistory(session.peer, changeset, out);
         close(id, SyncEnd.DONE, out);
       }
       return !lost;
     }
-    lag.fetched(changeset);
+    lag.onFetched(changeset);
     session.changesets++;
     changesetsReceived++;
     return true;
   }
 
-  /// Changesets of the session that cost so much have left the intake: it may send as much more.
-  public void grant(SyncId id, int bytes, Moment now, Consumer<? super Effect> out) {
+  /// Returns credit to the session after its changesets have left the apply queue.
+  public void grantCredit(SyncId id, int bytes, Moment now, Consumer<? super Effect> out) {
     ClientSession session = sessions.get(id);
     if (session != null) {
-      session.lastHeard = now;
+      session.lastActivityAt = now;
       out.accept(new Effect.GrantSync(id, bytes));
     }
   }
 
-  private void plan(
+  private void planRequests(
       SyncId id,
       ClientSession session,
       SyncMessage.State state,
       Moment now,
       Consumer<? super Effect> out) {
-    SyncState theirs = state.state();
+    SyncState remote = state.state();
     session.hasState = true;
-    if (takesSnapshot()) {
+    if (isReceivingSnapshot()) {
       close(id, SyncEnd.REJECTED, out);
       return;
     }
-    ActorVersions ofOurs = theirs.books().getOrDefault(self, ActorVersions.EMPTY);
-    askForLostHistory(id, session, ofOurs, out);
-    List<Need> needs = Needs.between(held.state(), theirs, self);
-    switch (stability.meet(
-        session.peer, session.told, held.state(), theirs, !needs.isEmpty(), now, out)) {
-      case TAKE -> {
-        lag.told(theirs, now);
+    ActorVersions peerViewOfSelf = remote.books().getOrDefault(self, ActorVersions.EMPTY);
+    checkForLostHistory(id, session, peerViewOfSelf, out);
+    List<Need> needs = Needs.between(localState.state(), remote, self);
+    switch (stability.evaluatePeer(
+        session.peer,
+        session.peerWatermarks,
+        localState.state(),
+        remote,
+        !needs.isEmpty(),
+        now,
+        out)) {
+      case ACCEPT -> {
+        lag.onPeerState(remote, now);
         session.state = state;
         List<Need> pieces = Needs.split(needs, config.versionsPerRequest(), PIECES_PLANNED_MAX);
         session.isFarBehind = pieces.size() > 1;
-        session.wanted.addAll(pieces);
-        if (snapshotsTaken < SNAPSHOTS_MAX && lacksMost(needs)) {
+        session.unrequested.addAll(pieces);
+        if (snapshotAttempts < SNAPSHOTS_MAX && isMissingMostData(needs)) {
           session.snapshotBytes = state.snapshotBytes();
         }
       }
-      case REFUSE -> {}
-      case LEFT_BEHIND ->
+      case REJECT -> {}
+      case STALE ->
           out.accept(
               new Effect.Announce(
                   new Event.LeftBehind(
                       session.peer,
-                      held.get(self).held().minus(ofOurs.held()).count(),
-                      session.told.fence())));
+                      localState.get(self).held().minus(peerViewOfSelf.held()).count(),
+                      session.peerWatermarks.gcWatermark())));
     }
-    askOn(id, session, out);
+    sendNextRequests(id, session, out);
   }
 
-  private boolean lacksMost(List<Need> needs) {
-    long lacking = 0;
+  private boolean isMissingMostData(List<Need> needs) {
+    long balance = 0;
     for (Need need : needs) {
-      lacking +=
+      balance +=
           switch (need) {
             case Need.Whole(_, var versions) -> versions.count();
             case Need.Part _ -> 1;
           };
     }
-    for (Map.Entry<ActorId, ActorVersions> entry : held.state().books().entrySet()) {
-      lacking -= entry.getKey().equals(self) ? 0 : entry.getValue().held().count();
+    for (Map.Entry<ActorId, ActorVersions> entry : localState.state().books().entrySet()) {
+      balance -= entry.getKey().equals(self) ? 0 : entry.getValue().held().count();
     }
-    return lacking >= 0;
+    return balance >= 0;
   }
 
-  private void takeSnapshot(SyncId id, ClientSession session, Consumer<? super Effect> out) {
+  private void receiveSnapshot(SyncId id, ClientSession session, Consumer<? super Effect> out) {
     long bytes = session.snapshotBytes;
     session.snapshotBytes = 0;
-    snapshotsTaken++;
-    session.takesSnapshot = true;
+    snapshotAttempts++;
+    session.isReceivingSnapshot = true;
     for (SyncId other : List.copyOf(sessions.keySet())) {
       if (!other.equals(id)) {
         close(other, SyncEnd.REJECTED, out);
@@ -392,50 +403,59 @@ public final class SyncClient {
     out.accept(new Effect.TakeSnapshot(id, bytes));
   }
 
-  private boolean takesSnapshot() {
-    return sessions.values().stream().anyMatch(session -> session.takesSnapshot);
+  private boolean isReceivingSnapshot() {
+    return sessions.values().stream().anyMatch(session -> session.isReceivingSnapshot);
   }
 
-  /// If a peer says that it knows later versions of ours than we do, it is to show the last one:
-  /// a node does not end its actor because of a peer's word. When we first meet, it is to show
-  /// the first one since our start: we may have written as many as we have lost.
-  private void askForLostHistory(
-      SyncId id, ClientSession session, ActorVersions ofOurs, Consumer<? super Effect> out) {
-    DbVersion last = ofOurs.head();
+  /// Checks whether the local database has lost versions of its own actor. If the peer claims a
+  /// later version than the local head, this requests that version as evidence, because a claim
+  /// alone must not retire an actor. In the first sync with a peer, it requests the first version
+  /// since startup, because new writes may already have reused all the lost numbers.
+  private void checkForLostHistory(
+      SyncId id,
+      ClientSession session,
+      ActorVersions peerViewOfSelf,
+      Consumer<? super Effect> out) {
+    DbVersion last = peerViewOfSelf.head();
     DbVersion first = headAtStart.next();
-    boolean isLater = last.isAfter(held.get(self).head());
-    boolean isFirstMeeting = !candidates.completedAt().containsKey(session.peer);
-    if (last.isAfter(lostReported) && (isLater || isFirstMeeting && ofOurs.holds(first))) {
-      Need trace = Needs.trace(self, isLater ? last : first, ofOurs);
-      session.asked.add(trace);
-      request(id, session, List.of(trace), out); // each peer, whoever else is asked
+    boolean isLater = last.isAfter(localState.get(self).head());
+    boolean isFirstSync = !peerSelector.completedAt().containsKey(session.peer);
+    if (last.isAfter(lostVersionReported)
+        && (isLater || isFirstSync && peerViewOfSelf.holds(first))) {
+      Need evidence = Needs.evidenceFor(self, isLater ? last : first, peerViewOfSelf);
+      session.requested.add(evidence);
+      // Requested from every peer, even if another request for it is in flight.
+      request(id, session, List.of(evidence), out);
     }
   }
 
-  /// Our time goes on from `begun`: that a version of ours is older than our start says nothing
-  /// if it was written after that.
-  public void clockSetBack(Timestamp begun) {
-    born = begun;
+  /// Records that the clock was reset to `newTime`. Local versions written from now on may be older
+  /// than the original start time, which must not count as lost history.
+  public void onClockReset(Timestamp newTime) {
+    startTime = newTime;
   }
 
-  /// Whether a version of ours is not the one that we have. That it is cleared at the peer is as
-  /// bad: the peer would not take another one of that number.
-  private boolean isLost(Changeset ofOurs) {
-    DbVersion ours = held.get(self).head();
-    return switch (ofOurs) {
-      case Changeset.Full full -> full.version().isAfter(ours) || born.isAfter(full.timestamp());
-      case Changeset.Cleared(_, var versions) -> versions.last().isAfter(ours);
+  /// Returns whether a peer's copy of a local version is one that this node does not have. A cleared
+  /// version counts too, because the peer would not accept another version with that number.
+  private boolean provesLostHistory(Changeset ownChangeset) {
+    DbVersion localHead = localState.get(self).head();
+    return switch (ownChangeset) {
+      case Changeset.Full full ->
+          full.version().isAfter(localHead) || startTime.isAfter(full.timestamp());
+      case Changeset.Cleared(_, var versions) -> versions.last().isAfter(localHead);
     };
   }
 
-  private void historyLost(ActorId peer, Changeset ofOurs, Consumer<? super Effect> out) {
-    lostReported =
-        switch (ofOurs) {
+  private void reportLostHistory(
+      ActorId peer, Changeset ownChangeset, Consumer<? super Effect> out) {
+    lostVersionReported =
+        switch (ownChangeset) {
           case Changeset.Full full -> full.version();
           case Changeset.Cleared(_, var versions) -> versions.last();
         };
     out.accept(
-        new Effect.Announce(new Event.HistoryLost(peer, lostReported, held.get(self).head())));
+        new Effect.Announce(
+            new Event.HistoryLost(peer, lostVersionReported, localState.get(self).head())));
   }
 
   private static void request(
@@ -444,10 +464,10 @@ public final class SyncClient {
     out.accept(new Effect.SendSync(id, new SyncMessage.Request(needs)));
   }
 
-  private void askOn(SyncId id, ClientSession session, Consumer<? super Effect> out) {
+  private void sendNextRequests(SyncId id, ClientSession session, Consumer<? super Effect> out) {
     if (session.snapshotBytes > 0) {
       if (session.requestsOutstanding == 0) {
-        takeSnapshot(id, session, out);
+        receiveSnapshot(id, session, out);
       }
       return;
     }
@@ -467,10 +487,10 @@ public final class SyncClient {
     var request = new ArrayList<Need>();
     long weight = 0;
     while (weight < config.versionsPerRequest()
-        && !session.wanted.isEmpty()
+        && !session.unrequested.isEmpty()
         && request.size() < SyncServer.NEEDS_PER_REQUEST_MAX / 2) {
-      for (Need need : unclaimed(session.wanted.remove())) {
-        session.asked.add(need);
+      for (Need need : withoutInFlight(session.unrequested.remove())) {
+        session.requested.add(need);
         request.add(need);
         weight +=
             switch (need) {
@@ -482,95 +502,97 @@ public final class SyncClient {
     return request;
   }
 
-  private List<Need> unclaimed(Need piece) {
+  private List<Need> withoutInFlight(Need piece) {
     List<Need> rest = List.of(piece);
-    for (var claiming : List.of(settling, sessions)) {
-      for (ClientSession other : claiming.values()) {
-        rest = rest.stream().flatMap(need -> other.asked.rest(need).stream()).toList();
+    for (var group : List.of(draining, sessions)) {
+      for (ClientSession other : group.values()) {
+        rest = rest.stream().flatMap(need -> other.requested.subtractFrom(need).stream()).toList();
       }
     }
     return rest;
   }
 
-  /// [TimerKey.SyncSilence] of one of our sessions fired.
+  /// Handles [TimerKey.SyncTimeout] for an outgoing session.
   ///
-  /// @param waiting whether changesets of the session wait to be applied: then it is silent
-  ///     because we let it send no more
-  /// @param lives whether an actor is held for alive, and in the life it had at a given time
-  public void silenceDue(
+  /// @param waiting whether the session has changesets waiting to be applied, in which case
+  ///     backpressure explains its silence
+  /// @param isAlive whether an actor is alive and has not changed generation since the given time
+  public void checkTimeout(
       SyncId id,
       boolean waiting,
-      BiPredicate<ActorId, Timestamp> lives,
+      BiPredicate<ActorId, Timestamp> isAlive,
       Moment now,
       Consumer<? super Effect> out) {
     ClientSession session = sessions.get(id);
     if (session == null) {
       return;
     }
-    if (session.takesSnapshot) {
-      out.accept(new Effect.StartTimer(new TimerKey.SyncSilence(id), GLANCE));
+    if (session.isReceivingSnapshot) {
+      out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), TIMEOUT_CHECK_PERIOD));
       return;
     }
-    boolean silent = !waiting && now.since(session.lastHeard).compareTo(GLANCE) >= 0;
-    if (silent && !lives.test(session.peer, session.begun)) {
-      session.isDeserted = true;
+    boolean silent =
+        !waiting && now.since(session.lastActivityAt).compareTo(TIMEOUT_CHECK_PERIOD) >= 0;
+    if (silent && !isAlive.test(session.peer, session.startedAt)) {
+      session.isPeerGone = true;
       close(id, SyncEnd.TIMED_OUT, out);
       return;
     }
-    Duration left = config.silenceTimeout().minus(now.since(session.lastHeard));
-    // Who says something now and then, and never all, would keep others from being asked.
-    boolean late = now.since(session.lastAnswered).compareTo(config.serveTimeout()) >= 0;
-    if (!late && (waiting || left.isPositive())) {
-      out.accept(new Effect.StartTimer(new TimerKey.SyncSilence(id), GLANCE));
+    Duration remaining = config.silenceTimeout().minus(now.since(session.lastActivityAt));
+    // A peer that trickles data without ever finishing would block requests to other peers.
+    boolean late = now.since(session.lastResponseAt).compareTo(config.serveTimeout()) >= 0;
+    if (!late && (waiting || remaining.isPositive())) {
+      out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), TIMEOUT_CHECK_PERIOD));
     } else {
       close(id, SyncEnd.TIMED_OUT, out);
     }
   }
 
-  /// The stream is over, without our having closed it.
-  public void closed(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
-    // Only we know when all is said; a server that ends before has broken off.
-    forget(id, end == SyncEnd.DONE ? SyncEnd.BROKEN : end, out);
+  /// Handles a stream that was closed by the peer or failed.
+  public void onClosed(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
+    // Only the client knows when a session is complete, so a close by the server is premature.
+    removeSession(id, end == SyncEnd.DONE ? SyncEnd.BROKEN : end, out);
   }
 
-  /// Ends what is open and begins nothing more.
+  /// Closes all open sessions and starts no more.
   public void leave(Consumer<? super Effect> out) {
     leaving = true;
     List.copyOf(sessions.keySet()).forEach(id -> close(id, SyncEnd.DONE, out));
     out.accept(new Effect.StopTimer(new TimerKey.SyncRound()));
   }
 
-  private void malformed(SyncId id, Consumer<? super Effect> out) {
+  private void closeAsMalformed(SyncId id, Consumer<? super Effect> out) {
     malformed++;
     close(id, SyncEnd.MALFORMED, out);
   }
 
   private void close(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
     out.accept(new Effect.CloseSync(id, end));
-    forget(id, end, out);
+    removeSession(id, end, out);
   }
 
-  private void forget(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
+  private void removeSession(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
     ClientSession session = sessions.remove(id);
     if (session == null) {
       return;
     }
     session.isBroken = end == SyncEnd.BROKEN || end == SyncEnd.TIMED_OUT;
-    settling.put(id, session);
+    draining.put(id, session);
     if (end == SyncEnd.DONE) {
-      candidates.completed(session.peer, clock.now());
+      peerSelector.recordCompletion(session.peer, clock.now());
     }
-    out.accept(new Effect.StopTimer(new TimerKey.SyncSilence(id)));
+    out.accept(new Effect.StopTimer(new TimerKey.SyncTimeout(id)));
     out.accept(new Effect.Announce(new Event.SyncEnded(id, session.peer, end, session.changesets)));
   }
 
-  /// When a sync with each peer was last completed; peers that are gone are not in it.
+  /// Returns when a sync with each current peer last completed.
   public SortedMap<ActorId, Timestamp> completedAt() {
-    return candidates.completedAt();
+    return peerSelector.completedAt();
   }
 
-  /// Our half of the counters; [SyncServer#addTo] adds the other.
+  /// Returns the client's statistics. [SyncServer#addTo] adds those of the server.
   public SyncStats stats() {
-    return new SyncStats(rounds, numbers, changesetsReceived, 0, 0, malformed, sessions.size(), 0);
+    return new SyncStats(
+        rounds, sessionsOpened, changesetsReceived, 0, 0, malformed, sessions.size(), 0);
   }
 }

@@ -2,24 +2,24 @@ package dev.verdigris.sync;
 
 import java.time.Duration;
 
-/// What anti-entropy trades.
+/// Tuning parameters for anti-entropy sync.
 ///
-/// @param clientSessionsMax syncs we run at a time. More share the load of catching up among more
-///     peers
-/// @param serverSessionsMax syncs we serve at a time; further ones are turned away as busy
-/// @param roundMin pause between rounds while something is missing
-/// @param roundMax pause the rounds back off to while nothing is. Bounds how long a lost changeset
-///     stays unnoticed if no later one of its actor shows the gap
-/// @param gapGrace what has been missing for less may still be on its way: no round is begun for it
-///     alone
-/// @param silenceTimeout a server that owes us an answer and says nothing for so long is given up
-/// @param idleTimeout a client that asks for nothing for so long is
-/// @param serveTimeout a single request may take so long to be served; beyond it the client does
-///     not read, or the server does not mean to finish
-/// @param requestsOutstandingMax requests we have open per session, so that the server never waits
-///     for us
-/// @param versionsPerRequest about how many versions one request asks for. Lower shares the load
-///     among peers more evenly; higher costs fewer messages
+/// @param clientSessionsMax the most concurrent outgoing sessions. More sessions spread the load of
+///     catching up over more peers
+/// @param serverSessionsMax the most concurrent incoming sessions; further ones are rejected as busy
+/// @param roundMin the interval between rounds while versions are missing
+/// @param roundMax the interval to which rounds back off while nothing is missing. It bounds how
+///     long a lost changeset goes unnoticed if no later version of its actor reveals the gap
+/// @param gapGrace a version missing for less than this may still be in transit and does not trigger
+///     a round
+/// @param silenceTimeout how long a server may stay silent while a response is outstanding
+/// @param idleTimeout how long a client may go without sending a request
+/// @param serveTimeout how long one request may take. Beyond it, the client is not reading or the
+///     server is not going to finish
+/// @param requestsOutstandingMax the most pipelined requests per session, which keep the server from
+///     waiting for the client
+/// @param versionsPerRequest the approximate number of versions per request. A lower value spreads
+///     load more evenly over peers; a higher one needs fewer messages
 public record SyncConfig(
     int clientSessionsMax,
     int serverSessionsMax,
@@ -52,7 +52,7 @@ public record SyncConfig(
         || versionsPerRequest < 1
         || !roundMin.isPositive()
         || roundMin.compareTo(roundMax) > 0) {
-      throw new IllegalArgumentException("a limit of sync is out of range: " + this);
+      throw new IllegalArgumentException("a sync limit is out of range: " + this);
     }
   }
 }

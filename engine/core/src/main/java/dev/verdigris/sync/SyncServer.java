@@ -21,12 +21,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Our end of the syncs that peers open with us. Decides; never acts. Not thread-safe: the caller
-/// owns it.
+/// The server side of anti-entropy sync. It performs no I/O and is not thread-safe.
 ///
-/// Each session serves one request at a time, in order, and answers only for what we hold; nothing
-/// a peer says makes us remember more than [#REQUESTS_WAITING_MAX] requests of
-/// [#NEEDS_PER_REQUEST_MAX] needs.
+/// Each session serves one request at a time, in order, and only for versions that are stored
+/// locally. A session never queues more than [#REQUESTS_WAITING_MAX] requests of
+/// [#NEEDS_PER_REQUEST_MAX] needs each.
 public final class SyncServer {
   public static final int NEEDS_PER_REQUEST_MAX = 1_024;
   public static final int REQUESTS_WAITING_MAX = 16;
@@ -34,14 +33,14 @@ public final class SyncServer {
   private final SyncConfig config;
   private final ActorId self;
   private ClusterId cluster;
-  private final CachedSyncState held;
+  private final CachedSyncState localState;
   private final Stability stability;
   private final HybridClock clock;
   private final TreeMap<SyncId, Session> sessions = new TreeMap<>();
 
   private boolean leaving;
   private long served;
-  private long turnedAway;
+  private long rejected;
   private long malformed;
 
   private static final class Session {
@@ -49,20 +48,20 @@ public final class SyncServer {
     final ArrayDeque<List<Need>> waiting = new ArrayDeque<>();
     boolean serving;
 
-    /// Whether a snapshot was offered and not asked for yet.
+    /// Whether a snapshot was offered and has not been requested yet.
     boolean offersSnapshot;
 
-    /// Whether one was asked for and waits for what is being served.
-    boolean owesSnapshot;
+    /// Whether a snapshot was requested and is waiting for the current response to finish.
+    boolean snapshotRequested;
 
-    boolean givesSnapshot;
+    boolean isSendingSnapshot;
 
-    /// When the peer last said something, or a serving began or ended.
-    Moment since;
+    /// When the peer last sent a message, or a response last started or finished.
+    Moment lastActivityAt;
 
-    Session(ActorId peer, Moment since) {
+    Session(ActorId peer, Moment lastActivityAt) {
       this.peer = peer;
-      this.since = since;
+      this.lastActivityAt = lastActivityAt;
     }
   }
 
@@ -70,42 +69,42 @@ public final class SyncServer {
       SyncConfig config,
       ActorId self,
       ClusterId cluster,
-      CachedSyncState held,
+      CachedSyncState localState,
       Stability stability,
       HybridClock clock) {
     this.config = config;
     this.self = self;
     this.cluster = cluster;
-    this.held = held;
+    this.localState = localState;
     this.stability = stability;
     this.clock = clock;
   }
 
-  /// From now on we belong to another cluster; sessions that are open go on.
+  /// Switches to another cluster. Open sessions continue.
   public void moveTo(ClusterId other) {
     cluster = other;
   }
 
-  /// A peer opened a session.
+  /// Handles a session that a peer opened.
   ///
   /// @param snapshotBytes see [SyncMessage.State#snapshotBytes]
-  public void accepted(
+  public void onAccepted(
       SyncId id,
       SyncMessage.Start first,
       long snapshotBytes,
       Moment now,
       Consumer<? super Effect> out) {
-    SyncMessage.Reason refusal = refusal(first);
-    if (refusal != null) {
-      turnedAway++;
-      out.accept(new Effect.SendSync(id, new SyncMessage.Rejected(refusal)));
+    SyncMessage.Reason rejection = rejectionReason(first);
+    if (rejection != null) {
+      rejected++;
+      out.accept(new Effect.SendSync(id, new SyncMessage.Rejected(rejection)));
       out.accept(new Effect.CloseSync(id, SyncEnd.REJECTED));
       return;
     }
     served++;
-    breakOffSessionOf(first.from(), out);
-    if (first.digest() == held.digest()) {
-      sayWhatIsHeld(id, out);
+    closeExistingSessionOf(first.from(), out);
+    if (first.digest() == localState.digest()) {
+      sendWatermarks(id, out);
       out.accept(new Effect.SendSync(id, new SyncMessage.Equal(clock.now())));
       out.accept(new Effect.CloseSync(id, SyncEnd.DONE));
       return;
@@ -114,24 +113,26 @@ public final class SyncServer {
     session.offersSnapshot = snapshotBytes > 0;
     sessions.put(id, session);
     out.accept(new Effect.Announce(new Event.SyncStarted(id, first.from())));
-    SyncState told = AdvertisedSyncState.of(held.state(), self);
-    if (told.equals(held.state())) { // who is told less must not think that it has all
-      sayWhatIsHeld(id, out);
+    SyncState advertised = AdvertisedSyncState.of(localState.state(), self);
+    // A client that gets a truncated state must not conclude that it has caught up.
+    if (advertised.equals(localState.state())) {
+      sendWatermarks(id, out);
     }
-    out.accept(new Effect.SendSync(id, new SyncMessage.State(clock.now(), told, snapshotBytes)));
-    out.accept(new Effect.StartTimer(new TimerKey.SyncSilence(id), config.idleTimeout()));
+    out.accept(
+        new Effect.SendSync(id, new SyncMessage.State(clock.now(), advertised, snapshotBytes)));
+    out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), config.idleTimeout()));
   }
 
-  private void sayWhatIsHeld(SyncId id, Consumer<? super Effect> out) {
-    GcWatermarks horizon = stability.horizon();
-    if (!horizon.equals(GcWatermarks.NONE)) {
-      out.accept(new Effect.SendSync(id, new SyncMessage.Holds(horizon)));
+  private void sendWatermarks(SyncId id, Consumer<? super Effect> out) {
+    GcWatermarks watermarks = stability.watermarks();
+    if (!watermarks.equals(GcWatermarks.NONE)) {
+      out.accept(new Effect.SendSync(id, new SyncMessage.Holds(watermarks)));
     }
   }
 
-  /// Nobody needs two: of a peer that comes again while a session with it is open, the older has
-  /// broken without our having heard of it.
-  private void breakOffSessionOf(ActorId peer, Consumer<? super Effect> out) {
+  /// Closes any open session with the peer. A peer needs only one, so a new session means that the
+  /// old one failed unnoticed.
+  private void closeExistingSessionOf(ActorId peer, Consumer<? super Effect> out) {
     for (SyncId id : List.copyOf(sessions.keySet())) {
       Session session = sessions.get(id);
       if (session != null && session.peer.equals(peer)) {
@@ -140,7 +141,7 @@ public final class SyncServer {
     }
   }
 
-  private SyncMessage.@Nullable Reason refusal(SyncMessage.Start first) {
+  private SyncMessage.@Nullable Reason rejectionReason(SyncMessage.Start first) {
     if (!first.cluster().equals(cluster) || first.from().equals(self)) {
       return SyncMessage.Reason.OTHER_CLUSTER;
     }
@@ -152,17 +153,17 @@ public final class SyncServer {
     return others >= config.serverSessionsMax() ? SyncMessage.Reason.BUSY : null;
   }
 
-  public void received(SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {
+  public void onMessage(SyncId id, SyncMessage message, Moment now, Consumer<? super Effect> out) {
     Session session = sessions.get(id);
     if (session == null) {
       return;
     }
-    session.since = session.serving ? session.since : now;
+    session.lastActivityAt = session.serving ? session.lastActivityAt : now;
     switch (message) {
       case SyncMessage.Request(var needs) -> request(id, session, needs, now, out);
       case SyncMessage.WantSnapshot _ when session.offersSnapshot -> {
         session.offersSnapshot = false;
-        session.owesSnapshot = true;
+        session.snapshotRequested = true;
         serveNext(id, session, now, out);
       }
       case SyncMessage.Start _,
@@ -175,14 +176,14 @@ public final class SyncServer {
           SyncMessage.WantSnapshot _,
           SyncMessage.SnapshotPart _,
           SyncMessage.SnapshotDone _ ->
-          malformed(id, out);
+          closeAsMalformed(id, out);
     }
   }
 
   private void request(
       SyncId id, Session session, List<Need> needs, Moment now, Consumer<? super Effect> out) {
     if (needs.size() > NEEDS_PER_REQUEST_MAX || session.waiting.size() >= REQUESTS_WAITING_MAX) {
-      malformed(id, out);
+      closeAsMalformed(id, out);
       return;
     }
     session.waiting.add(needs);
@@ -192,102 +193,104 @@ public final class SyncServer {
   private void serveNext(SyncId id, Session session, Moment now, Consumer<? super Effect> out) {
     while (!session.serving && !session.waiting.isEmpty()) {
       var servable = new ArrayList<Need>();
-      // What is named again is not served again, or few bytes could ask for a great many.
-      var named = new InFlightRequests();
+      // Duplicate ranges are served once. Otherwise a small request could trigger a huge response.
+      var seen = new InFlightRequests();
       for (Need need : session.waiting.remove()) {
-        for (Need more : named.rest(need)) {
-          named.add(more);
-          servable.addAll(Needs.clip(more, held.get(more.actor())));
+        for (Need remainder : seen.subtractFrom(need)) {
+          seen.add(remainder);
+          servable.addAll(Needs.clip(remainder, localState.get(remainder.actor())));
         }
       }
       if (servable.isEmpty()) {
         out.accept(new Effect.SendSync(id, new SyncMessage.RequestDone()));
       } else {
         session.serving = true;
-        session.since = now;
+        session.lastActivityAt = now;
         out.accept(new Effect.Serve(id, servable));
       }
     }
-    if (!session.serving && session.owesSnapshot) {
-      session.owesSnapshot = false;
+    if (!session.serving && session.snapshotRequested) {
+      session.snapshotRequested = false;
       session.serving = true;
-      session.givesSnapshot = true;
+      session.isSendingSnapshot = true;
       out.accept(new Effect.GiveSnapshot(id));
     }
   }
 
-  /// The last [Effect.Serve] or [Effect.GiveSnapshot] of the session is sent.
-  public void served(SyncId id, Moment now, Consumer<? super Effect> out) {
+  /// Handles the completion of the session's last [Effect.Serve] or [Effect.GiveSnapshot].
+  public void onServed(SyncId id, Moment now, Consumer<? super Effect> out) {
     Session session = sessions.get(id);
     if (session != null) {
       session.serving = false;
-      session.givesSnapshot = false;
-      session.since = now;
+      session.isSendingSnapshot = false;
+      session.lastActivityAt = now;
       serveNext(id, session, now, out);
       if (!session.serving) {
-        out.accept(new Effect.StartTimer(new TimerKey.SyncSilence(id), config.idleTimeout()));
+        out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), config.idleTimeout()));
       }
     }
   }
 
-  /// [TimerKey.SyncSilence] of one of our sessions fired.
-  public void timerFired(SyncId id, Moment now, Consumer<? super Effect> out) {
+  /// Handles [TimerKey.SyncTimeout] for an incoming session.
+  public void checkTimeout(SyncId id, Moment now, Consumer<? super Effect> out) {
     Session session = sessions.get(id);
     if (session == null) {
       return;
     }
     var allowed = session.serving ? config.serveTimeout() : config.idleTimeout();
-    var left =
-        session.givesSnapshot ? config.idleTimeout() : allowed.minus(now.since(session.since));
-    if (left.isPositive()) {
-      out.accept(new Effect.StartTimer(new TimerKey.SyncSilence(id), left));
+    var remaining =
+        session.isSendingSnapshot
+            ? config.idleTimeout()
+            : allowed.minus(now.since(session.lastActivityAt));
+    if (remaining.isPositive()) {
+      out.accept(new Effect.StartTimer(new TimerKey.SyncTimeout(id), remaining));
     } else {
       close(id, SyncEnd.TIMED_OUT, out);
     }
   }
 
-  /// The stream is over.
-  public void closed(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
-    forget(id, end, out);
+  /// Handles the end of a stream.
+  public void onClosed(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
+    removeSession(id, end, out);
   }
 
-  /// Turns away whoever comes from now on; sessions under way go on.
+  /// Rejects all new sessions from now on. Open sessions continue.
   public void leave() {
     leaving = true;
   }
 
-  private void malformed(SyncId id, Consumer<? super Effect> out) {
+  private void closeAsMalformed(SyncId id, Consumer<? super Effect> out) {
     malformed++;
     close(id, SyncEnd.MALFORMED, out);
   }
 
   private void close(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
     out.accept(new Effect.CloseSync(id, end));
-    forget(id, end, out);
+    removeSession(id, end, out);
   }
 
-  private void forget(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
+  private void removeSession(SyncId id, SyncEnd end, Consumer<? super Effect> out) {
     Session session = sessions.remove(id);
     if (session != null) {
-      out.accept(new Effect.StopTimer(new TimerKey.SyncSilence(id)));
+      out.accept(new Effect.StopTimer(new TimerKey.SyncTimeout(id)));
       out.accept(new Effect.Announce(new Event.SyncEnded(id, session.peer, end, 0)));
     }
   }
 
-  int open() {
+  int openSessionCount() {
     return sessions.size();
   }
 
-  /// Our half of the counters, added to those of the client.
+  /// Returns the client's statistics combined with those of the server.
   public SyncStats addTo(SyncStats client) {
     return new SyncStats(
         client.rounds(),
         client.clientSessions(),
         client.changesetsReceived(),
         served,
-        turnedAway,
+        rejected,
         client.malformed() + malformed,
         client.clientOpen(),
-        open());
+        openSessionCount());
   }
 }

@@ -1,15 +1,15 @@
 package dev.verdigris.sync;
 
-/// What sync has done since the start.
+/// Sync statistics since the node started.
 ///
-/// @param rounds how often we looked for peers to sync with
-/// @param clientSessions syncs we opened
-/// @param changesetsReceived what they brought
-/// @param served syncs of others that we served
-/// @param turnedAway syncs of others that we rejected
-/// @param malformed sessions ended because the peer broke the protocol
-/// @param clientOpen syncs we run now
-/// @param serverOpen syncs we serve now
+/// @param rounds sync rounds started
+/// @param clientSessions outgoing sessions opened
+/// @param changesetsReceived changesets received in outgoing sessions
+/// @param served incoming sessions accepted
+/// @param rejected incoming sessions rejected
+/// @param malformed sessions closed because the peer violated the protocol
+/// @param clientOpen outgoing sessions currently open
+/// @param serverOpen incoming sessions currently open
 public record SyncStats(
     long rounds,
     long clientSessions,

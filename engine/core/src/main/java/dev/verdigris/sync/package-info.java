@@ -1,10 +1,9 @@
-/// Anti-entropy: finds out what a peer holds and we lack, and asks for it.
+/// Anti-entropy sync: finds the versions that a peer has and this node is missing, and requests
+/// them. Start with [Needs#between], then read [SyncClient] and [SyncServer]. The store reads the
+/// versions to send, and `dev.verdigris.intake` queues the received ones.
 ///
-/// - Not here: reading versions from the database (the store); applying them (`verdigris.intake`).
-/// - Imports: model, time, protocol, book. Imported by: node.
-/// - Thread: whoever owns the `Node`; nothing here is synchronised.
-/// - Start at: `Needs.between`, then `SyncClient` and `SyncServer`.
-/// - Sources: Demers et al., Epidemic Algorithms, PODC 1987; `docs/wire.md`.
+/// The classes perform no I/O and are confined to the event loop. See `docs/internals/wire.md` and Demers et
+/// al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987.
 @NullMarked
 package dev.verdigris.sync;
 

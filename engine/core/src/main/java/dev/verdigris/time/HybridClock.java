@@ -5,19 +5,21 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Hybrid logical clock: close to physical time, after everything it has seen, and never backwards
-/// but for [#followBack].
+/// A hybrid logical clock. It stays close to physical time, is later than every timestamp that it
+/// has observed, and never goes backwards except in [#resetIfFarAhead].
 ///
-/// May be shared by all threads; the only mutable object of ours that is.
+/// This is the only mutable class in the module that is thread-safe.
 public final class HybridClock {
-  /// How far ahead of our physical clock a peer's time may be before we refuse to follow it.
+  /// The furthest that a peer's time may be ahead of the physical clock and still advance this
+  /// clock.
   public static final Duration DRIFT_MAX = Duration.ofMillis(300);
 
-  /// How far our own time may be ahead of our physical clock before we give it up: a day less
-  /// than peers take the time of our birth for possible.
+  /// The furthest that hybrid time may be ahead of the physical clock before it is reset. This is
+  /// one day less than the limit up to which peers accept a generation timestamp.
   static final Duration LEAD_MAX = Duration.ofDays(365);
 
-  /// 2025. A physical clock that shows less has lost its time: there were no nodes before.
+  /// The start of 2025. This software did not exist earlier, so an earlier time means that the clock
+  /// is not set.
   private static final long EARLIEST_UNIX_NANOS = 1_735_689_600_000_000_000L;
 
   /// The low bits that count events within one physical tick.
@@ -30,7 +32,7 @@ public final class HybridClock {
     this.wall = wall;
   }
 
-  /// A timestamp after every one given out or observed before.
+  /// Returns a timestamp later than every one returned or observed before.
   public Timestamp now() {
     long physical = physical();
     return new Timestamp(
@@ -38,47 +40,47 @@ public final class HybridClock {
             previous -> Long.compareUnsigned(physical, previous) > 0 ? physical : previous + 1));
   }
 
-  /// Moves the clock past a timestamp of our own from before a restart, however far ahead of the
-  /// physical clock it is: that one may have been set back since.
-  public void resume(Timestamp ours) {
-    advance(ours);
+  /// Advances the clock past a local timestamp from before a restart. No drift limit applies,
+  /// because the physical clock may have been set back since.
+  public void resume(Timestamp persisted) {
+    advance(persisted);
   }
 
-  /// Moves the clock past `theirs`.
+  /// Advances the clock past `remote`.
   ///
-  /// @return false, with nothing changed, if `theirs` is more than [#DRIFT_MAX] ahead of our
-  ///     physical clock: one wrong host must not drag the cluster's time along
-  public boolean observe(Timestamp theirs) {
-    if (isBehind(theirs, DRIFT_MAX)) {
+  /// @return false, leaving the clock unchanged, if `remote` is more than [#DRIFT_MAX] ahead of the
+  ///     physical clock. One host with a wrong clock must not advance the whole cluster's time
+  public boolean observe(Timestamp remote) {
+    if (isBehind(remote, DRIFT_MAX)) {
       return false;
     }
-    advance(theirs);
+    advance(remote);
     return true;
   }
 
-  /// Our time went back.
+  /// Describes a reset of the hybrid time to an earlier value.
   public record SetBack(Timestamp from, Timestamp to) {}
 
-  /// Gives our time up if it is so far ahead of the physical clock that no peer would follow it:
-  /// the physical clock has been wrong, and was set right. To be called now and then; nothing
-  /// else ever sets our time back.
+  /// Resets the hybrid time if it is so far ahead of the physical clock that no peer would accept
+  /// it, which happens after a wrong physical clock is corrected. Call this periodically; nothing
+  /// else moves the clock backwards.
   ///
-  /// @return null if it is not so far ahead, or if it is the physical clock that must be wrong
+  /// @return null if the hybrid time is within the limit or the physical clock is not set
   public @Nullable SetBack followBack() {
     long physical = physical();
-    long before = last.getAndUpdate(ours -> isLead(ours, physical) ? physical : ours);
-    return isLead(before, physical)
+    long before = last.getAndUpdate(hybrid -> isFarAhead(hybrid, physical) ? physical : hybrid);
+    return isFarAhead(before, physical)
         ? new SetBack(new Timestamp(before), new Timestamp(physical))
         : null;
   }
 
-  private boolean isLead(long ours, long physical) {
+  private boolean isFarAhead(long hybrid, long physical) {
     return !isUnset()
-        && new Timestamp(ours)
+        && new Timestamp(hybrid)
             .isAfter(new Timestamp(physical + (LEAD_MAX.toSeconds() << Integer.SIZE)));
   }
 
-  /// Whether the physical clock shows a time that cannot be, as after a dead battery.
+  /// Returns whether the physical clock shows an impossibly early time, as after a battery failure.
   public boolean isUnset() {
     return wall.unixNanos() < EARLIEST_UNIX_NANOS;
   }
@@ -88,17 +90,17 @@ public final class HybridClock {
         previous -> Long.compareUnsigned(past.ntp64(), previous) > 0 ? past.ntp64() : previous);
   }
 
-  /// Whether `theirs` is more than `allowed` ahead of our physical clock.
-  public boolean isBehind(Timestamp theirs, Duration allowed) {
-    return theirs.isAfter(Timestamp.ofUnixNanos(wall.unixNanos() + allowed.toNanos()));
+  /// Returns whether `remote` is more than `allowed` ahead of the physical clock.
+  public boolean isBehind(Timestamp remote, Duration allowed) {
+    return remote.isAfter(Timestamp.ofUnixNanos(wall.unixNanos() + allowed.toNanos()));
   }
 
-  /// How far `theirs` is behind our physical clock; negative if it is ahead.
-  public Duration sinceByWall(Timestamp theirs) {
-    return Duration.ofMillis(wallTime().unixMillis() - theirs.unixMillis());
+  /// Returns how far `remote` is behind the physical clock; negative if it is ahead.
+  public Duration wallTimeSince(Timestamp remote) {
+    return Duration.ofMillis(wallTime().unixMillis() - remote.unixMillis());
   }
 
-  /// What our physical clock shows.
+  /// Returns the time of the physical clock.
   public Timestamp wallTime() {
     return Timestamp.ofUnixNanos(wall.unixNanos());
   }

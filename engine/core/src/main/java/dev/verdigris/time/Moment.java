@@ -2,9 +2,9 @@ package dev.verdigris.time;
 
 import java.time.Duration;
 
-/// A point on a monotonic time line that means something only next to others of the same process.
+/// A reading of a monotonic clock. It is comparable only with other readings from the same process.
 ///
-/// @param nanos since an arbitrary start
+/// @param nanos nanoseconds since an arbitrary origin
 public record Moment(long nanos) implements Comparable<Moment> {
   public static final Moment START = new Moment(0);
 
@@ -12,7 +12,7 @@ public record Moment(long nanos) implements Comparable<Moment> {
     return new Moment(nanos + duration.toNanos());
   }
 
-  /// How long `earlier` is ago; negative if it is not.
+  /// Returns the time elapsed since `earlier`; negative if `earlier` is in fact later.
   public Duration since(Moment earlier) {
     return Duration.ofNanos(nanos - earlier.nanos);
   }
@@ -23,7 +23,7 @@ public record Moment(long nanos) implements Comparable<Moment> {
 
   @Override
   public int compareTo(Moment other) {
-    // Subtraction, not comparison: the line may pass Long.MAX_VALUE.
+    // Subtraction gives the right order even if the clock overflows Long.MAX_VALUE.
     return Long.signum(nanos - other.nanos);
   }
 }

@@ -1,8 +1,8 @@
 package dev.verdigris.time;
 
-/// The physical clock of the host, which may jump. Drivers give it; the simulator makes it up.
+/// The host's physical clock, which may jump. The driver supplies it, and the simulator fakes it.
 @FunctionalInterface
 public interface WallClock {
-  /// Nanoseconds since 1970.
+  /// Returns the nanoseconds since 1970.
   long unixNanos();
 }

@@ -1,10 +1,8 @@
-/// Time as the protocols see it: a monotonic moment for timeouts, a hybrid logical clock for order.
+/// The protocols' two notions of time: the monotonic [Moment] for timeouts and the [HybridClock] for
+/// ordering events. The driver owns the timers and supplies the physical clock.
 ///
-/// - Not here: timers, which drivers own; the physical clock, which comes in as a parameter.
-/// - Imports: model. Imported by: protocol and the deciders.
-/// - Thread: `Moment` is a value; `HybridClock` may be shared by all threads.
-/// - Start at: `Moment`, then `HybridClock.now`.
-/// - Sources: Kulkarni, Demirbas, Madappa, Avva, Leone, Logical Physical Clocks, OPODIS 2014.
+/// [Moment] is immutable and [HybridClock] is thread-safe. The clock follows Kulkarni, Demirbas,
+/// Madappa, Avva and Leone, "Logical Physical Clocks", OPODIS 2014.
 @NullMarked
 package dev.verdigris.time;
 

@@ -10,18 +10,19 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// What the store has to do with a changeset before the book may say that it is held.
+/// What the store must do with a changeset before the version vector may record it.
 ///
-/// Only [PendingVersionVector#place] makes placements. Whoever did what one asks for hands it back to
-/// [PendingVersionVector#stored]; there is no other way to record a version of another actor.
+/// Only [PendingVersionVector#decide] creates decisions. After carrying one out, the store passes it
+/// to [PendingVersionVector#recordStored]; there is no other way to record another actor's version.
 public sealed interface ApplyDecision {
-  /// Nothing new is in it: nothing to do, nothing to hand back.
+  /// The changeset contains nothing new, so there is nothing to store or record.
   record AlreadyHeld() implements ApplyDecision {}
 
-  /// Something to be stored.
+  /// A decision that requires a write.
   ///
-  /// @param before the book it was decided on; one that has moved since makes it worthless
-  /// @param after the book once it is stored
+  /// @param before the actor's versions when the decision was made; the decision is invalid if they
+  ///     have changed since
+  /// @param after the actor's versions once the changeset is stored
   sealed interface ToStore extends ApplyDecision {
     ActorId actor();
 
@@ -30,9 +31,9 @@ public sealed interface ApplyDecision {
     ActorVersions after();
   }
 
-  /// Merge the chunk, which is the whole version.
+  /// Merge the changeset, which is a whole version.
   ///
-  /// @param supersedesBuffered whether chunks of it wait in the buffer and are to be thrown away
+  /// @param supersedesBuffered whether buffered chunks of the version exist and must be discarded
   record Merge(
       Changeset.Full whole, boolean supersedesBuffered, ActorVersions before, ActorVersions after)
       implements ToStore {
@@ -42,10 +43,10 @@ public sealed interface ApplyDecision {
     }
   }
 
-  /// Put the chunk into the buffer; more is missing.
+  /// Buffer the chunk, because other chunks are still missing.
   ///
-  /// @param soFar what is held of the version afterwards
-  record Buffer(Changeset.Full chunk, Partial soFar, ActorVersions before, ActorVersions after)
+  /// @param progress the state of the version including this chunk
+  record Buffer(Changeset.Full chunk, Partial progress, ActorVersions before, ActorVersions after)
       implements ToStore {
     @Override
     public ActorId actor() {
@@ -53,8 +54,8 @@ public sealed interface ApplyDecision {
     }
   }
 
-  /// The last missing piece: merge it together with all that waits in the buffer, in the order of
-  /// the positions, and empty the buffer of this version.
+  /// The chunk completes its version. Merge it with the version's buffered chunks in sequence order,
+  /// then delete those chunks from the buffer.
   record Complete(Changeset.Full lastPiece, ActorVersions before, ActorVersions after)
       implements ToStore {
     @Override
@@ -63,10 +64,10 @@ public sealed interface ApplyDecision {
     }
   }
 
-  /// There are no rows to store.
+  /// Record cleared versions, which have no rows to store.
   ///
-  /// @param versions those of the changeset that were not held yet
-  /// @param buffered those of them of which chunks wait in the buffer and are to be thrown away
+  /// @param versions the changeset's versions that were not already complete
+  /// @param buffered those of them with buffered chunks, which must be discarded
   record Clear(
       ActorId actor,
       RangeSet versions,

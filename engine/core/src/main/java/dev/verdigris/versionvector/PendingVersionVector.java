@@ -15,28 +15,30 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The book as it will be if the transaction under way commits. Not thread-safe; the writer's.
+/// The version vector as it will be if the current transaction commits. Confined to the writer
+/// thread.
 ///
-/// For each changeset: [#place] says what to do, the store does it, [#stored] records it. Before
-/// COMMIT the store writes [#deltas] into the same transaction; after it, [VersionVector#publish] makes the
-/// draft the book. A draft whose transaction rolled back is dropped, and nothing was claimed.
+/// For each changeset, the store calls [#decide], carries out the decision and calls
+/// [#recordStored]. It writes the [#deltas] in the same transaction before COMMIT and calls
+/// [VersionVector#publish] after it. If the transaction rolls back, the store discards this object
+/// and the committed vector is unaffected.
 public final class PendingVersionVector {
-  private final VersionVector book;
+  private final VersionVector committed;
   private final long generation;
-  private final SortedMap<ActorId, ActorVersions> moved = new TreeMap<>();
+  private final SortedMap<ActorId, ActorVersions> changed = new TreeMap<>();
 
-  PendingVersionVector(VersionVector book, long generation) {
-    this.book = book;
+  PendingVersionVector(VersionVector committed, long generation) {
+    this.committed = committed;
     this.generation = generation;
   }
 
-  /// The actor's book with what this draft has recorded.
+  /// Returns the actor's versions, including those recorded in this transaction.
   public ActorVersions get(ActorId actor) {
-    ActorVersions here = moved.get(actor);
-    return here != null ? here : book.get(actor);
+    ActorVersions pending = changed.get(actor);
+    return pending != null ? pending : committed.get(actor);
   }
 
-  /// What has to be done with the changeset. Records nothing.
+  /// Decides what the store must do with the changeset, without recording anything.
   public ApplyDecision place(Changeset changeset) {
     ActorVersions before = get(changeset.actor());
     if (before.holds(changeset)) {
@@ -51,22 +53,23 @@ public final class PendingVersionVector {
   private static ApplyDecision place(Changeset.Full chunk, ActorVersions before) {
     DbVersion version = chunk.version();
     Partial known = before.partials().get(version);
-    RangeSet held = RangeSet.of(chunk.seqs());
+    RangeSet received = RangeSet.of(chunk.seqs());
     Seq last = chunk.lastSeq();
     if (known != null) {
-      // Nodes may disagree on the last position: one that has lost the end of the transaction
-      // to later ones names a lower one. There is nothing above the lowest.
+      // Nodes may disagree on the last sequence number: a node on which later versions overwrote
+      // the
+      // end of the transaction reports a lower one. No rows survive above the lowest.
       last = last.isAfter(known.lastSeq()) ? known.lastSeq() : last;
-      held = known.held().plus(held).intersect(RangeSet.of(SeqRange.upTo(last)));
+      received = known.held().plus(received).intersect(RangeSet.of(SeqRange.upTo(last)));
     }
-    if (!held.containsAll(0, last.value())) {
-      var soFar = new Partial(held, last);
-      return soFar.equals(known)
+    if (!received.containsAll(0, last.value())) {
+      var progress = new Partial(received, last);
+      return progress.equals(known)
           ? new ApplyDecision.AlreadyHeld()
           : new ApplyDecision.Buffer(
-              chunk, soFar, before, Transitions.partHeld(before, version, soFar));
+              chunk, progress, before, Transitions.withPartialVersion(before, version, progress));
     }
-    ActorVersions after = Transitions.wholeHeld(before, version);
+    ActorVersions after = Transitions.withCompleteVersion(before, version);
     return chunk.isWhole()
         ? new ApplyDecision.Merge(chunk, known != null, before, after)
         : new ApplyDecision.Complete(chunk, before, after);
@@ -81,34 +84,39 @@ public final class PendingVersionVector {
                 .subMap(cleared.versions().first(), true, cleared.versions().last(), true)
                 .keySet());
     return new ApplyDecision.Clear(
-        cleared.actor(), versions, buffered, before, Transitions.wholesHeld(before, versions));
+        cleared.actor(),
+        versions,
+        buffered,
+        before,
+        Transitions.withCompleteVersions(before, versions));
   }
 
-  /// Records a placement: its rows are in the transaction.
+  /// Records that a decision was carried out in the current transaction.
   ///
-  /// @throws InvariantViolation if the actor's book has moved since it was placed
-  public void stored(ApplyDecision.ToStore placement) {
+  /// @throws InvariantViolation if the actor's versions have changed since the decision was made
+  public void stored(ApplyDecision.ToStore decision) {
     InvariantViolation.check(
-        get(placement.actor()).equals(placement.before()),
-        "a placement is recorded on the book it was decided on");
-    moved.put(placement.actor(), placement.after());
+        get(decision.actor()).equals(decision.before()),
+        "the version vector must not change between an apply decision and its recording");
+    changed.put(decision.actor(), decision.after());
   }
 
-  /// Records a transaction of our own: its rows are in the transaction.
+  /// Records a local version whose rows are in the current transaction.
   ///
-  /// @throws InvariantViolation unless it is the one after the last
+  /// @throws InvariantViolation if the version does not directly follow the local head
   public void ownStored(ActorId self, DbVersion version) {
     ActorVersions before = get(self);
     InvariantViolation.check(
-        version.equals(before.head().next()), "our own versions have no holes");
-    moved.put(self, Transitions.wholeHeld(before, version));
+        version.equals(before.head().next()), "local versions must be consecutive");
+    changed.put(self, Transitions.withCompleteVersion(before, version));
   }
 
-  /// What to write down, one for each actor that moved, in the order of the actors.
+  /// Returns the changes to persist: one delta per changed actor, ordered by actor ID.
   public List<VersionVectorDelta> deltas() {
-    var deltas = new ArrayList<VersionVectorDelta>(moved.size());
-    moved.forEach(
-        (actor, after) -> deltas.add(VersionVectorDelta.between(actor, book.get(actor), after)));
+    var deltas = new ArrayList<VersionVectorDelta>(changed.size());
+    changed.forEach(
+        (actor, after) ->
+            deltas.add(VersionVectorDelta.between(actor, committed.get(actor), after)));
     return deltas;
   }
 
@@ -116,7 +124,7 @@ public final class PendingVersionVector {
     return generation;
   }
 
-  SortedMap<ActorId, ActorVersions> moved() {
-    return moved;
+  SortedMap<ActorId, ActorVersions> changed() {
+    return changed;
   }
 }

@@ -6,21 +6,20 @@ import dev.verdigris.model.Partial;
 import dev.verdigris.model.RangeSet;
 import java.util.TreeMap;
 
-/// How one actor's book changes. Pure; in any order, with any repetition, the same recordings give
-/// the same book.
+/// Pure functions that update one actor's versions. The result does not depend on the order or
+/// repetition of the updates.
 final class Transitions {
   private Transitions() {}
 
-  /// As [#wholesHeld] for one, which mostly is the next.
-  static ActorVersions wholeHeld(ActorVersions before, DbVersion version) {
+  /// Like [#withCompleteVersions] for one version, with a fast path for the version after the head.
+  static ActorVersions withCompleteVersion(ActorVersions before, DbVersion version) {
     return version.value() == before.head().value() + 1
         ? new ActorVersions(version, before.gaps(), before.partials())
-        : wholesHeld(before, RangeSet.of(version.value(), version.value()));
+        : withCompleteVersions(before, RangeSet.of(version.value(), version.value()));
   }
 
-  /// Records that these versions are held whole. What lies between the head and a new version
-  /// becomes a gap.
-  static ActorVersions wholesHeld(ActorVersions before, RangeSet versions) {
+  /// Marks the versions as complete. Versions between the old head and a new version become a gap.
+  static ActorVersions withCompleteVersions(ActorVersions before, RangeSet versions) {
     var partials = new TreeMap<>(before.partials());
     partials.keySet().removeIf(version -> versions.contains(version.value()));
     DbVersion head = before.head();
@@ -32,10 +31,11 @@ final class Transitions {
     return new ActorVersions(head, gaps.minus(versions), partials);
   }
 
-  /// Records that `soFar` of the version is held.
-  static ActorVersions partHeld(ActorVersions before, DbVersion version, Partial soFar) {
+  /// Records the progress of a partially received version.
+  static ActorVersions withPartialVersion(
+      ActorVersions before, DbVersion version, Partial progress) {
     var partials = new TreeMap<>(before.partials());
-    partials.put(version, soFar);
+    partials.put(version, progress);
     RangeSet gaps =
         gapsUpTo(before.head(), version.value(), before.gaps())
             .minus(version.value(), version.value());

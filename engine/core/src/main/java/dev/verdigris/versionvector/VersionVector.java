@@ -7,46 +7,48 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What the database holds of every actor, ourselves included. Not thread-safe; the writer's.
+/// The versions that the database contains for every actor, including the local one. Confined to the
+/// writer thread.
 ///
-/// It changes only by [#publish]ing a draft whose transaction is durable, so it never claims what
-/// is not stored.
+/// It changes only when a durable transaction is [published][#publish], so it never claims a version
+/// that is not stored.
 public final class VersionVector {
-  private final SortedMap<ActorId, ActorVersions> books;
+  private final SortedMap<ActorId, ActorVersions> versionsByActor;
 
-  /// Counts the drafts published.
+  /// The number of transactions published.
   private long generation;
 
-  /// @param stored as read from the database
+  /// @param stored the versions as read from the database
   public VersionVector(SortedMap<ActorId, ActorVersions> stored) {
-    books = new TreeMap<>(stored);
+    versionsByActor = new TreeMap<>(stored);
   }
 
-  /// [ActorVersions#EMPTY] for an actor never heard of.
+  /// Returns the actor's versions, or [ActorVersions#EMPTY] for an unknown actor.
   public ActorVersions get(ActorId actor) {
-    return books.getOrDefault(actor, ActorVersions.EMPTY);
+    return versionsByActor.getOrDefault(actor, ActorVersions.EMPTY);
   }
 
-  /// An immutable copy.
+  /// Returns an immutable copy.
   public SortedMap<ActorId, ActorVersions> snapshot() {
-    return Collections.unmodifiableSortedMap(new TreeMap<>(books));
+    return Collections.unmodifiableSortedMap(new TreeMap<>(versionsByActor));
   }
 
-  /// Begins to record a transaction. Any number of drafts may be dropped; one can be published.
+  /// Starts recording a transaction. Of the pending vectors started from the same state, at most one
+  /// can be published; the others must be discarded.
   public PendingVersionVector draft() {
     return new PendingVersionVector(this, generation);
   }
 
-  /// Makes a draft whose transaction is durable the book.
+  /// Applies a pending vector whose transaction is durable.
   ///
-  /// @return the new books of the actors that moved, immutable
-  /// @throws InvariantViolation if another draft was published since this one began
+  /// @return an immutable map of the changed actors' new versions
+  /// @throws InvariantViolation if another pending vector was published since this one was started
   public SortedMap<ActorId, ActorVersions> publish(PendingVersionVector durable) {
     InvariantViolation.check(
         durable.generation() == generation,
-        "drafts are published in the order of their transactions");
+        "pending version vectors must be published in transaction order");
     generation++;
-    books.putAll(durable.moved());
-    return Collections.unmodifiableSortedMap(new TreeMap<>(durable.moved()));
+    versionsByActor.putAll(durable.changed());
+    return Collections.unmodifiableSortedMap(new TreeMap<>(durable.changed()));
   }
 }

@@ -13,31 +13,31 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// How one actor's book differs from what is written down, as rows to take away and rows to add.
+/// The difference between an actor's new and persisted versions, as table rows to delete and insert.
 ///
 /// @param head the new head
-/// @param gapsGone ranges that stood as gaps and do so no longer, or not with these bounds
-/// @param gapsNew ranges that are gaps now; with `gapsGone` taken away first, none overlaps another
-/// @param partialsNow versions whose partial is new or changed, with what is held of each now
-/// @param partialsGone versions that were partial and are held now
+/// @param removedGaps persisted gaps that no longer exist with the same bounds
+/// @param addedGaps new gaps; they overlap no other gap once `removedGaps` are deleted
+/// @param updatedPartials new or changed partial versions, with their current progress
+/// @param removedPartials versions that were partial and are now complete
 public record VersionVectorDelta(
     ActorId actor,
     DbVersion head,
     List<RangeSet.Range> gapsGone,
     List<RangeSet.Range> gapsNew,
-    NavigableMap<DbVersion, Partial> partialsNow,
-    SortedSet<DbVersion> partialsGone) {
+    NavigableMap<DbVersion, Partial> updatedPartials,
+    SortedSet<DbVersion> removedPartials) {
   public VersionVectorDelta {
     gapsGone = List.copyOf(gapsGone);
     gapsNew = List.copyOf(gapsNew);
-    partialsNow =
-        partialsNow.isEmpty()
+    updatedPartials =
+        updatedPartials.isEmpty()
             ? Collections.emptyNavigableMap()
-            : Collections.unmodifiableNavigableMap(new TreeMap<>(partialsNow));
-    partialsGone =
-        partialsGone.isEmpty()
+            : Collections.unmodifiableNavigableMap(new TreeMap<>(updatedPartials));
+    removedPartials =
+        removedPartials.isEmpty()
             ? Collections.emptySortedSet()
-            : Collections.unmodifiableSortedSet(new TreeSet<>(partialsGone));
+            : Collections.unmodifiableSortedSet(new TreeSet<>(removedPartials));
   }
 
   static VersionVectorDelta between(ActorId actor, ActorVersions before, ActorVersions after) {
@@ -50,22 +50,23 @@ public record VersionVectorDelta(
           Collections.emptyNavigableMap(),
           Collections.emptySortedSet());
     }
-    var partialsNow = new TreeMap<>(after.partials());
-    partialsNow
+    var updatedPartials = new TreeMap<>(after.partials());
+    updatedPartials
         .entrySet()
         .removeIf(partial -> partial.getValue().equals(before.partials().get(partial.getKey())));
-    var partialsGone = new TreeSet<>(before.partials().keySet());
-    partialsGone.removeAll(after.partials().keySet());
+    var removedPartials = new TreeSet<>(before.partials().keySet());
+    removedPartials.removeAll(after.partials().keySet());
     return new VersionVectorDelta(
         actor,
         after.head(),
         onlyInFirst(before.gaps(), after.gaps()),
         onlyInFirst(after.gaps(), before.gaps()),
-        partialsNow,
-        partialsGone);
+        updatedPartials,
+        removedPartials);
   }
 
-  /// The ranges of `first` that do not stand in `second` with the same bounds. Both rise.
+  /// Returns the ranges of `first` that do not occur in `second` with the same bounds. Both sets are
+  /// in ascending order.
   private static List<RangeSet.Range> onlyInFirst(RangeSet first, RangeSet second) {
     var only = new ArrayList<RangeSet.Range>();
     List<RangeSet.Range> others = second.ranges();

@@ -7,57 +7,59 @@ import java.util.HashMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The last published books as the `Node` knows them: at most what the database holds, and a little
-/// behind it. Not thread-safe; the node's.
+/// The state machine's copy of the last published version vector. It may lag slightly behind the
+/// database but is never ahead of it. Confined to the event loop.
 public final class VersionVectorView {
-  /// Looked up for every changeset and every name of one; walked only as a sorted copy.
-  private final HashMap<ActorId, ActorVersions> books = new HashMap<>();
+  /// A hash map, because it is queried for every changeset and rumor ID. It is iterated only through
+  /// a sorted copy.
+  private final HashMap<ActorId, ActorVersions> versionsByActor = new HashMap<>();
 
   private long revision;
 
   public VersionVectorView(SortedMap<ActorId, ActorVersions> published) {
-    published.forEach(this::learn);
+    published.forEach(this::update);
   }
 
   public ActorVersions get(ActorId actor) {
-    return books.getOrDefault(actor, ActorVersions.EMPTY);
+    return versionsByActor.getOrDefault(actor, ActorVersions.EMPTY);
   }
 
-  /// A copy; actors of which nothing was ever heard are not in it.
-  public SortedMap<ActorId, ActorVersions> books() {
-    return new TreeMap<>(books);
+  /// Returns a copy that contains only the known actors.
+  public SortedMap<ActorId, ActorVersions> snapshot() {
+    return new TreeMap<>(versionsByActor);
   }
 
-  /// Of how many actors something was heard.
+  /// Returns the number of known actors.
   public int actorCount() {
-    return books.size();
+    return versionsByActor.size();
   }
 
-  public boolean hasHeardOf(ActorId actor) {
-    return books.containsKey(actor);
+  public boolean containsActor(ActorId actor) {
+    return versionsByActor.containsKey(actor);
   }
 
-  /// Rises with every change.
+  /// Returns a counter that increases with every change.
   public long revision() {
     return revision;
   }
 
-  /// Takes over what the writer published.
+  /// Updates an actor's entry to what the writer published.
   ///
-  /// @return whether more is missing of the actor than before
-  /// @throws InvariantViolation if the head falls
-  public boolean learn(ActorId actor, ActorVersions published) {
+  /// @return whether more of the actor's versions are missing than before
+  /// @throws InvariantViolation if the head decreases
+  public boolean update(ActorId actor, ActorVersions published) {
     ActorVersions before = get(actor);
-    InvariantViolation.check(!before.head().isAfter(published.head()), "heads never fall");
+    InvariantViolation.check(
+        !before.head().isAfter(published.head()), "an actor's head version must not decrease");
     if (published.equals(before)) {
       return false;
     }
-    books.put(actor, published);
+    versionsByActor.put(actor, published);
     revision++;
     return missing(published) > missing(before);
   }
 
-  private static long missing(ActorVersions book) {
-    return book.gaps().count() + book.partials().size();
+  private static long missing(ActorVersions actorVersions) {
+    return actorVersions.gaps().count() + actorVersions.partials().size();
   }
 }

@@ -1,10 +1,10 @@
-/// What we hold of every actor, and what it means to record that more is held.
+/// The version vector with gaps, which records the versions that this node has stored for every
+/// actor (Corrosion calls it the bookie). Start with [PendingVersionVector#decide], then read
+/// [ApplyDecision]. The store persists each [VersionVectorDelta] in the same transaction as the rows
+/// that it covers.
 ///
-/// - Not here: the tables it is kept in (the store writes a `VersionVectorDelta` with the rows it claims).
-/// - Imports: model. Imported by: intake, sync, node, and the store.
-/// - Thread: `VersionVector` and `PendingVersionVector` belong to the writer, `VersionVectorView` to the owner of the `Node`.
-/// - Start at: `PendingVersionVector.place`, then `ApplyDecision`.
-/// - Sources: `docs/vocabulary.md`; what Corrosion calls bookie.
+/// [VersionVector] and [PendingVersionVector] are confined to the writer thread, and
+/// [VersionVectorView] to the event loop.
 @NullMarked
 package dev.verdigris.versionvector;
 

@@ -12,11 +12,11 @@ import dev.verdigris.model.VersionRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Changesets within messages, and changes on their own, as the store keeps those of versions that
-/// have come in part.
+/// Encodes and decodes changesets within messages, and the standalone lists of changes in which the
+/// store buffers partially received versions.
 public final class ChangesetCodec {
-  /// First byte of changes on their own. They outlive the process, so a reader keeps all versions
-  /// it ever wrote.
+  /// The first byte of a standalone list. These lists are persisted, so the decoder must support
+  /// every format version ever written.
   private static final int STORED_VERSION = 1;
 
   private static final int CAPACITY_BYTES = 1_024;
@@ -26,13 +26,13 @@ public final class ChangesetCodec {
 
   private ChangesetCodec() {}
 
-  /// Changes on their own, in a form that later versions can read from disk.
+  /// Encodes a standalone list of changes in a format that later releases can read from disk.
   ///
-  /// @throws IllegalArgumentException if the changes are beyond a limit of [WireFormat]
+  /// @throws IllegalArgumentException if the changes exceed a limit of [WireFormat]
   public static byte[] encode(List<Change> changes) {
-    var names = new Names();
+    var names = new NameTable();
     var rows = new WireWriter(CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
-    Rows.write(rows, names, changes, 0);
+    RowCodec.write(rows, names, changes, 0);
     var out = new WireWriter(rows.size() + CAPACITY_BYTES, WireFormat.PUSH_BYTES_MAX);
     out.u8(STORED_VERSION);
     names.write(out);
@@ -40,93 +40,93 @@ public final class ChangesetCodec {
     return out.toBytes();
   }
 
-  /// @param stored what [#encode] returned, in this or an earlier version
-  /// @throws MalformedMessage if it is anything else
+  /// @param stored the result of [#encode] in this or an earlier release
+  /// @throws MalformedMessage if the bytes are not a valid encoding
   public static List<Change> decode(byte[] stored) throws MalformedMessage {
-    MessageCodec.limitFrame(stored, WireFormat.PUSH_BYTES_MAX);
+    MessageCodec.checkFrameSize(stored, WireFormat.PUSH_BYTES_MAX);
     var in = new WireReader(stored);
     int version = in.u8("stored version");
     if (version != STORED_VERSION) {
       throw new MalformedMessage("stored version", version);
     }
-    return Rows.read(in, Names.read(in), 0);
+    return RowCodec.read(in, NameTable.read(in), 0);
   }
 
-  /// The most bytes that a change adds to a message, names aside: those are written once per
-  /// message. Several cells of one row take less, since they share their key. Holds for changes
-  /// in the order of their positions.
+  /// Returns an upper bound on the bytes that a change adds to a message, excluding table and column
+  /// names, which are written once per message. Cells of the same row need less because they share
+  /// the key. The bound assumes that changes are ordered by sequence number.
   ///
-  /// @param change with no number beyond [WireFormat#COUNTER_MAX]
+  /// @param change must contain no number above [WireFormat#COUNTER_MAX]
   public static int sizeOf(Change change) {
-    return Rows.sizeOf(change);
+    return RowCodec.sizeOf(change);
   }
 
-  /// A chunk of a transaction, less its actor, which each message writes in its own way.
-  static void writeFull(WireWriter out, Names names, Changeset.Full full) {
+  /// Writes a chunk without its actor ID, which each message type encodes differently.
+  static void writeFull(WireWriter out, NameTable names, Changeset.Full full) {
     long first = full.seqs().first().value();
     long last = full.seqs().last().value();
     out.counter(full.version().value(), "version");
-    out.counter(first, "first position");
-    out.counter(last - first, "positions");
-    out.counter(full.lastSeq().value(), "last position");
+    out.counter(first, "first sequence number");
+    out.counter(last - first, "sequence numbers");
+    out.counter(full.lastSeq().value(), "last sequence number");
     out.fixed64(full.timestamp().ntp64());
     for (Change change : full.changes()) {
       if (change.seq().value() < first || change.seq().value() > last) {
         throw new IllegalArgumentException(
-            "position " + change.seq() + " is outside " + full.seqs());
+            "sequence number " + change.seq() + " is outside the chunk's range " + full.seqs());
       }
     }
-    Rows.write(out, names, full.changes(), first);
+    RowCodec.write(out, names, full.changes(), first);
   }
 
   static Changeset.Full readFull(WireReader in, String[] names, ActorId actor)
       throws MalformedMessage {
     DbVersion version = readVersion(in);
-    long first = in.counter("first position");
-    long last = first + in.counter("positions");
-    long lastOfAll = in.counter("last position");
-    if (last > lastOfAll) {
-      throw new MalformedMessage("positions up to", last);
+    long first = in.counter("first sequence number");
+    long last = first + in.counter("sequence numbers");
+    long lastSeq = in.counter("last sequence number");
+    if (last > lastSeq) {
+      throw new MalformedMessage("end of the chunk's sequence range", last);
     }
     var timestamp = new Timestamp(in.fixed64("timestamp"));
-    List<Change> changes = Rows.read(in, names, first);
+    List<Change> changes = RowCodec.read(in, names, first);
     for (Change change : changes) {
       if (change.seq().value() < first || change.seq().value() > last) {
-        throw new MalformedMessage("position outside its chunk", change.seq().value());
+        throw new MalformedMessage("sequence number for this chunk", change.seq().value());
       }
     }
     return new Changeset.Full(
-        actor, version, changes, SeqRange.of(first, last), new Seq(lastOfAll), timestamp);
+        actor, version, changes, SeqRange.of(first, last), new Seq(lastSeq), timestamp);
   }
 
-  /// @return null, with the section passed over, if the kind is not known here
+  /// @return null if the changeset kind is unknown, in which case the section is skipped
   static @Nullable Changeset readSection(WireReader in, String[] names, ActorId actor)
       throws MalformedMessage {
     int kind = in.u8("changeset kind");
-    int outer = in.enter("changeset");
+    int outer = in.enterSection("changeset");
     Changeset changeset =
         switch (kind) {
           case FULL -> readFull(in, names, actor);
           case CLEARED -> new Changeset.Cleared(actor, readVersions(in));
           default -> null;
         };
-    in.leave(outer);
+    in.leaveSection(outer);
     return changeset;
   }
 
-  static void writeSection(WireWriter out, Names names, Changeset changeset) {
+  static void writeSection(WireWriter out, NameTable names, Changeset changeset) {
     switch (changeset) {
       case Changeset.Full full -> {
         out.u8(FULL);
-        int section = out.open();
+        int section = out.beginSection();
         writeFull(out, names, full);
-        out.close(section);
+        out.endSection(section);
       }
       case Changeset.Cleared(_, var versions) -> {
         out.u8(CLEARED);
-        int section = out.open();
+        int section = out.beginSection();
         writeVersions(out, versions);
-        out.close(section);
+        out.endSection(section);
       }
     }
   }

@@ -1,15 +1,15 @@
 package dev.verdigris.wire;
 
-/// What a well-formed frame holds, as far as this version knows.
+/// The result of decoding a well-formed frame.
 ///
-/// @param <M> the message family of the codec
+/// @param <M> the codec's message type
 public sealed interface Decoded<M> {
-  /// @param skipped how many parts were left out because their kind is not known here; from 0.
-  ///     Count them: a cluster that is being upgraded shows some, a settled one none
+  /// @param skipped the number of elements skipped because their kind is unknown. It should be
+  ///     nonzero only during a rolling upgrade, so callers should count it
   record Known<M>(M message, int skipped) implements Decoded<M> {}
 
-  /// A message that a newer version may send and this one passes over. Not an error.
+  /// A message of a kind that a newer release may send. It is skipped and is not an error.
   ///
-  /// @param kind the first byte of the frame, 0 to 255
+  /// @param kind the first byte of the frame, from 0 to 255
   record Unknown<M>(int kind) implements Decoded<M> {}
 }

@@ -14,7 +14,7 @@ import dev.verdigris.protocol.SyncState;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// [SyncMessage] as bytes: the frames of one bidirectional stream.
+/// Encodes and decodes [SyncMessage]s as the frames of a bidirectional stream.
 public final class SyncCodec {
   private static final int CAPACITY_BYTES = 1_024;
 
@@ -27,13 +27,13 @@ public final class SyncCodec {
 
   private SyncCodec() {}
 
-  /// @throws IllegalArgumentException if the message is beyond a limit of [WireFormat]
+  /// @throws IllegalArgumentException if the message exceeds a limit of [WireFormat]
   public static byte[] encode(SyncMessage message) {
     var out = new WireWriter(CAPACITY_BYTES, WireFormat.SYNC_BYTES_MAX);
     switch (message) {
       case SyncMessage.Start(var from, var cluster, var clock, var digest) -> {
         out.u8(WireFormat.SYNC_START);
-        Members.writeActor(out, from);
+        SwimCodec.writeActor(out, from);
         out.varint(cluster.packed());
         out.fixed64(clock.ntp64());
         out.fixed64(digest);
@@ -41,9 +41,9 @@ public final class SyncCodec {
       case SyncMessage.State(var clock, var state, var snapshotBytes) -> {
         out.u8(WireFormat.SYNC_STATE);
         out.fixed64(clock.ntp64());
-        Books.write(out, state);
+        SyncStateCodec.write(out, state);
         if (snapshotBytes > 0) {
-          out.counter(snapshotBytes, "snapshot");
+          out.counter(snapshotBytes, "snapshot size");
         }
       }
       case SyncMessage.Equal(var clock) -> {
@@ -68,37 +68,38 @@ public final class SyncCodec {
         writeChanges(out, changeset);
       }
       case SyncMessage.RequestDone() -> out.u8(WireFormat.SYNC_REQUEST_DONE);
-      case SyncMessage.Holds(GcWatermarks(var held, var fence, var firstLife)) -> {
-        out.u8(WireFormat.SYNC_HOLDS);
-        out.counter(held, "held");
-        out.counter(fence, "fence");
-        out.counter(firstLife, "first life");
+      case SyncMessage.Holds(
+              GcWatermarks(var appliedWatermark, var gcWatermark, var initialCausalLength)) -> {
+        out.u8(WireFormat.SYNC_WATERMARKS);
+        out.counter(appliedWatermark, "applied watermark");
+        out.counter(gcWatermark, "GC watermark");
+        out.counter(initialCausalLength, "initial causal length");
       }
       case SyncMessage.WantSnapshot() -> out.u8(WireFormat.SYNC_WANT_SNAPSHOT);
       case SyncMessage.SnapshotPart(var bytes) -> {
         out.u8(WireFormat.SYNC_SNAPSHOT_PART);
-        out.lengthAndBytes(bytes, WireFormat.SNAPSHOT_PART_BYTES_MAX, "snapshot part");
+        out.lengthAndBytes(bytes, WireFormat.SNAPSHOT_PART_BYTES_MAX, "snapshot part bytes");
       }
       case SyncMessage.SnapshotDone(var bytes) -> {
         out.u8(WireFormat.SYNC_SNAPSHOT_DONE);
-        out.counter(bytes, "snapshot");
+        out.counter(bytes, "snapshot size");
       }
     }
     return out.toBytes();
   }
 
-  /// @param frame one frame of the stream without the transport's prefix
-  /// @throws MalformedMessage if no version of the format could have written this
+  /// @param frame one stream frame without the transport's prefix
+  /// @throws MalformedMessage if the frame is not valid in any version of the format
   public static Decoded<SyncMessage> decode(byte[] frame) throws MalformedMessage {
-    MessageCodec.limitFrame(frame, WireFormat.SYNC_BYTES_MAX);
+    MessageCodec.checkFrameSize(frame, WireFormat.SYNC_BYTES_MAX);
     var in = new WireReader(frame);
     int kind = in.u8("kind");
     return switch (kind) {
       case WireFormat.SYNC_START -> known(readStart(in), in);
       case WireFormat.SYNC_STATE -> {
         Timestamp clock = readClock(in);
-        SyncState state = Books.read(in);
-        long snapshotBytes = in.remaining() > 0 ? in.counter("snapshot") : 0;
+        SyncState state = SyncStateCodec.read(in);
+        long snapshotBytes = in.remaining() > 0 ? in.counter("snapshot size") : 0;
         yield known(new SyncMessage.State(clock, state, snapshotBytes), in);
       }
       case WireFormat.SYNC_EQUAL -> known(new SyncMessage.Equal(readClock(in)), in);
@@ -111,27 +112,27 @@ public final class SyncCodec {
             : known(new SyncMessage.Changes(changeset), in);
       }
       case WireFormat.SYNC_REQUEST_DONE -> known(new SyncMessage.RequestDone(), in);
-      case WireFormat.SYNC_HOLDS -> known(new SyncMessage.Holds(readHorizon(in)), in);
+      case WireFormat.SYNC_WATERMARKS -> known(new SyncMessage.Holds(readWatermarks(in)), in);
       case WireFormat.SYNC_WANT_SNAPSHOT -> known(new SyncMessage.WantSnapshot(), in);
       case WireFormat.SYNC_SNAPSHOT_PART ->
           known(
               new SyncMessage.SnapshotPart(
-                  in.lengthAndBytes(WireFormat.SNAPSHOT_PART_BYTES_MAX, "snapshot part")),
+                  in.lengthAndBytes(WireFormat.SNAPSHOT_PART_BYTES_MAX, "snapshot part bytes")),
               in);
       case WireFormat.SYNC_SNAPSHOT_DONE ->
-          known(new SyncMessage.SnapshotDone(in.counter("snapshot")), in);
+          known(new SyncMessage.SnapshotDone(in.counter("snapshot size")), in);
       default -> new Decoded.Unknown<>(kind);
     };
   }
 
-  private static GcWatermarks readHorizon(WireReader in) throws MalformedMessage {
-    long held = in.counter("held");
-    long fence = in.counter("fence");
-    long firstLife = in.counter("first life");
-    if (firstLife % 2 == 0) {
-      throw new MalformedMessage("first life", firstLife);
+  private static GcWatermarks readWatermarks(WireReader in) throws MalformedMessage {
+    long appliedWatermark = in.counter("applied watermark");
+    long gcWatermark = in.counter("GC watermark");
+    long initialCausalLength = in.counter("initial causal length");
+    if (initialCausalLength % 2 == 0) {
+      throw new MalformedMessage("initial causal length", initialCausalLength);
     }
-    return new GcWatermarks(held, fence, firstLife);
+    return new GcWatermarks(appliedWatermark, gcWatermark, initialCausalLength);
   }
 
   private static Decoded<SyncMessage> known(SyncMessage message, WireReader in) {
@@ -139,8 +140,8 @@ public final class SyncCodec {
   }
 
   private static SyncMessage.Start readStart(WireReader in) throws MalformedMessage {
-    ActorId from = Members.readActor(in);
-    ClusterId cluster = Members.readCluster(in);
+    ActorId from = SwimCodec.readActor(in);
+    ClusterId cluster = SwimCodec.readCluster(in);
     Timestamp clock = readClock(in);
     return new SyncMessage.Start(from, cluster, clock, in.fixed64("digest"));
   }
@@ -149,21 +150,22 @@ public final class SyncCodec {
     return new Timestamp(in.fixed64("clock"));
   }
 
-  /// An unknown reason reads as [Reason#BUSY]: whatever it is, the client must look elsewhere.
+  /// Decodes an unknown reason as [Reason#BUSY], because in any case the client must try another
+  /// peer.
   private static Reason readReason(WireReader in) throws MalformedMessage {
     return switch (in.u8("reason")) {
       case BUSY -> Reason.BUSY;
       case OTHER_CLUSTER -> Reason.OTHER_CLUSTER;
       case LEAVING -> Reason.LEAVING;
       default -> {
-        in.noteSkipped();
+        in.countSkipped();
         yield Reason.BUSY;
       }
     };
   }
 
   private static void writeRequest(WireWriter out, SyncMessage.Request request) {
-    var actors = new Actors();
+    var actors = new ActorTable();
     var needs = new WireWriter(CAPACITY_BYTES, WireFormat.SYNC_BYTES_MAX);
     needs.count(request.needs().size(), WireFormat.NEEDS_PER_REQUEST_MAX, "needs");
     for (Need need : request.needs()) {
@@ -172,56 +174,57 @@ public final class SyncCodec {
             case Need.Whole _ -> WHOLE;
             case Need.Part _ -> PART;
           });
-      int section = needs.open();
+      int section = needs.beginSection();
       needs.varint(actors.numberOf(need.actor()));
       switch (need) {
         case Need.Whole(_, var versions) -> ChangesetCodec.writeVersions(needs, versions);
         case Need.Part(_, var version, var seqs) -> {
           needs.counter(version.value(), "version");
-          Books.writeRanges(needs, seqs);
+          SyncStateCodec.writeRanges(needs, seqs);
         }
       }
-      needs.close(section);
+      needs.endSection(section);
     }
     actors.write(out);
     out.append(needs);
   }
 
   private static SyncMessage.Request readRequest(WireReader in) throws MalformedMessage {
-    ActorId[] actors = Actors.read(in, WireFormat.NEEDS_PER_REQUEST_MAX);
+    ActorId[] actors = ActorTable.read(in, WireFormat.NEEDS_PER_REQUEST_MAX);
     int count = in.count(WireFormat.NEEDS_PER_REQUEST_MAX, 2, "needs");
     var needs = new ArrayList<Need>(count);
     for (int i = 0; i < count; i++) {
       int kind = in.u8("need kind");
-      int outer = in.enter("need");
+      int outer = in.enterSection("need");
       switch (kind) {
         case WHOLE -> {
-          ActorId actor = Actors.readReference(in, actors);
+          ActorId actor = ActorTable.readReference(in, actors);
           needs.add(new Need.Whole(actor, ChangesetCodec.readVersions(in)));
         }
         case PART -> {
-          ActorId actor = Actors.readReference(in, actors);
+          ActorId actor = ActorTable.readReference(in, actors);
           DbVersion version = ChangesetCodec.readVersion(in);
-          needs.add(new Need.Part(actor, version, Books.readRanges(in, "positions")));
+          needs.add(
+              new Need.Part(actor, version, SyncStateCodec.readRanges(in, "sequence numbers")));
         }
-        default -> in.noteSkipped();
+        default -> in.countSkipped();
       }
-      in.leave(outer);
+      in.leaveSection(outer);
     }
     return new SyncMessage.Request(needs);
   }
 
   private static void writeChanges(WireWriter out, Changeset changeset) {
-    var names = new Names();
+    var names = new NameTable();
     var section = new WireWriter(CAPACITY_BYTES, WireFormat.SYNC_BYTES_MAX);
     ChangesetCodec.writeSection(section, names, changeset);
-    Members.writeActor(out, changeset.actor());
+    SwimCodec.writeActor(out, changeset.actor());
     names.write(out);
     out.append(section);
   }
 
   private static @Nullable Changeset readChanges(WireReader in) throws MalformedMessage {
-    ActorId actor = Members.readActor(in);
-    return ChangesetCodec.readSection(in, Names.read(in), actor);
+    ActorId actor = SwimCodec.readActor(in);
+    return ChangesetCodec.readSection(in, NameTable.read(in), actor);
   }
 }

@@ -6,9 +6,10 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// Reads a frame without believing it: nothing is allocated before the bytes for it are there.
+/// Reads an untrusted frame. It allocates memory only after checking that the corresponding bytes
+/// are present.
 ///
-/// Each method names what it reads, for the message of the exception.
+/// Each method takes the name of the field that it reads, for use in exception messages.
 final class WireReader {
   private static final VarHandle BIG_ENDIAN_LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -16,7 +17,7 @@ final class WireReader {
   private final byte[] bytes;
   private int at;
 
-  /// Where the innermost section ends.
+  /// The end offset of the innermost section.
   private int limit;
 
   private int skipped;
@@ -31,116 +32,117 @@ final class WireReader {
     return limit - at;
   }
 
-  /// How many parts of unknown kinds were passed over.
+  /// Returns the number of elements skipped because their kind is unknown.
   int skipped() {
     return skipped;
   }
 
-  void noteSkipped() {
+  void countSkipped() {
     skipped++;
   }
 
-  /// Counts the ranges of all sets of the message.
-  void spendRanges(int count) throws MalformedMessage {
+  /// Counts ranges against the limit for the whole message.
+  void countRanges(int count) throws MalformedMessage {
     if (count > rangesLeft) {
-      throw new MalformedMessage("ranges beyond those allowed", count);
+      throw new MalformedMessage(
+          "message exceeds the limit of " + WireFormat.RANGES_PER_MESSAGE_MAX + " ranges");
     }
     rangesLeft -= count;
   }
 
-  int u8(String what) throws MalformedMessage {
-    need(1, what);
+  int u8(String field) throws MalformedMessage {
+    requireBytes(1, field);
     return bytes[at++] & 0xff;
   }
 
-  int u16(String what) throws MalformedMessage {
-    need(2, what);
+  int u16(String field) throws MalformedMessage {
+    requireBytes(2, field);
     return (bytes[at++] & 0xff) << 8 | bytes[at++] & 0xff;
   }
 
-  long fixed64(String what) throws MalformedMessage {
-    need(Long.BYTES, what);
+  long fixed64(String field) throws MalformedMessage {
+    requireBytes(Long.BYTES, field);
     long value = (long) BIG_ENDIAN_LONG.get(bytes, at);
     at += Long.BYTES;
     return value;
   }
 
-  /// Takes only the shortest form of a number, so that equal messages have equal bytes.
-  long varint(String what) throws MalformedMessage {
-    need(1, what);
+  /// Reads a varint. Only the shortest encoding is accepted, so equal messages have equal bytes.
+  long varint(String field) throws MalformedMessage {
+    requireBytes(1, field);
     byte first = bytes[at++];
-    return first >= 0 ? first : longVarint(first, what);
+    return first >= 0 ? first : longVarint(first, field);
   }
 
-  private long longVarint(byte first, String what) throws MalformedMessage {
+  private long longVarint(byte first, String field) throws MalformedMessage {
     long value = first & 0x7f;
     for (int shift = 7; shift < Long.SIZE; shift += 7) {
-      need(1, what);
+      requireBytes(1, field);
       byte next = bytes[at++];
       value |= (next & 0x7fL) << shift;
       if (next >= 0) {
         boolean overlong = next == 0;
         boolean over64Bits = shift == 63 && next != 1;
         if (overlong || over64Bits) {
-          throw new MalformedMessage(what + ", varint ends with", next);
+          throw new MalformedMessage("final byte of the varint for " + field, next);
         }
         return value;
       }
     }
-    throw new MalformedMessage(what + ", varint of more bytes than", 10);
+    throw new MalformedMessage("varint for " + field + " is longer than 10 bytes");
   }
 
-  long signed(String what) throws MalformedMessage {
-    long folded = varint(what);
-    return folded >>> 1 ^ -(folded & 1);
+  long signed(String field) throws MalformedMessage {
+    long zigzag = varint(field);
+    return zigzag >>> 1 ^ -(zigzag & 1);
   }
 
-  long counter(String what) throws MalformedMessage {
-    long value = varint(what);
+  long counter(String field) throws MalformedMessage {
+    long value = varint(field);
     if (value < 0 || value > WireFormat.COUNTER_MAX) {
-      throw new MalformedMessage(what, value);
+      throw new MalformedMessage(field, value);
     }
     return value;
   }
 
-  /// How many elements follow.
+  /// Reads an element count.
   ///
-  /// @param bytesEach the least that one of them takes; at least 1
-  int count(int max, int bytesEach, String what) throws MalformedMessage {
-    long count = varint(what);
+  /// @param bytesEach the minimum encoded size of one element; at least 1
+  int count(int max, int bytesEach, String field) throws MalformedMessage {
+    long count = varint(field);
     if (count < 0 || count > max || count > remaining() / bytesEach) {
-      throw new MalformedMessage(what, count);
+      throw new MalformedMessage("number of " + field, count);
     }
     return (int) count;
   }
 
-  byte[] raw(int length, String what) throws MalformedMessage {
-    need(length, what);
+  byte[] raw(int length, String field) throws MalformedMessage {
+    requireBytes(length, field);
     at += length;
     return Arrays.copyOfRange(bytes, at - length, at);
   }
 
-  byte[] lengthAndBytes(int max, String what) throws MalformedMessage {
-    return raw(count(max, 1, what), what);
+  byte[] lengthAndBytes(int max, String field) throws MalformedMessage {
+    return raw(count(max, 1, field), field);
   }
 
-  /// Enters a section; [#leave] takes what this returns.
-  int enter(String what) throws MalformedMessage {
-    int length = count(Integer.MAX_VALUE, 1, what);
+  /// Enters a length-prefixed section. Pass the result to [#leaveSection].
+  int enterSection(String field) throws MalformedMessage {
+    int length = count(Integer.MAX_VALUE, 1, field);
     int outer = limit;
     limit = at + length;
     return outer;
   }
 
-  /// Passes over what is left of the section: fields of a newer version.
-  void leave(int outer) {
+  /// Skips the rest of the section, which contains fields added by a newer release.
+  void leaveSection(int outer) {
     at = limit;
     limit = outer;
   }
 
-  private void need(int count, String what) throws MalformedMessage {
+  private void requireBytes(int count, String field) throws MalformedMessage {
     if (count > limit - at) {
-      throw new MalformedMessage(what + " ends early, at byte", at);
+      throw new MalformedMessage(field + " is truncated at byte " + at);
     }
   }
 }

@@ -5,9 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// Bytes that grow, up to a limit.
+/// A growable output buffer with a size limit.
 ///
-/// Every method throws [IllegalArgumentException] for what no reader would take.
+/// Every method throws [IllegalArgumentException] for data that a decoder would reject.
 final class WireWriter {
   private static final VarHandle BIG_ENDIAN_LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -19,8 +19,8 @@ final class WireWriter {
   private int size;
   private int rangesLeft = WireFormat.RANGES_PER_MESSAGE_MAX;
 
-  /// @param capacity bytes to begin with
-  /// @param bytesMax bytes that may be written in all
+  /// @param capacity the initial buffer size
+  /// @param bytesMax the maximum total size
   WireWriter(int capacity, int bytesMax) {
     this.bytesMax = bytesMax;
     bytes = new byte[capacity];
@@ -54,7 +54,7 @@ final class WireWriter {
     size += Long.BYTES;
   }
 
-  /// Seven bits per byte, the lowest first; the high bit says that more follow.
+  /// Writes seven bits per byte, least significant first. The high bit marks a continuation.
   void varint(long value) {
     reserve(VARINT_BYTES_MAX);
     long rest = value;
@@ -65,29 +65,31 @@ final class WireWriter {
     bytes[size++] = (byte) rest;
   }
 
-  /// Small numbers of either sign in few bytes: 0, -1, 1, -2, … become 0, 1, 2, 3, ….
+  /// Writes a zigzag varint, which maps 0, -1, 1, -2, … to 0, 1, 2, 3, ….
   void signed(long value) {
     varint(value << 1 ^ value >> 63);
   }
 
-  void counter(long value, String what) {
+  void counter(long value, String field) {
     if (value < 0 || value > WireFormat.COUNTER_MAX) {
-      throw new IllegalArgumentException(what + ": " + value);
+      throw new IllegalArgumentException(
+          field + " is outside the range of the wire format: " + value);
     }
     varint(value);
   }
 
-  void count(int count, int max, String what) {
+  void count(int count, int max, String field) {
     if (count > max) {
-      throw new IllegalArgumentException(what + ": " + count + " of at most " + max);
+      throw new IllegalArgumentException(field + " exceed the limit of " + max + ": " + count);
     }
     varint(count);
   }
 
-  /// Counts the ranges of all sets of the message.
-  void spendRanges(int count) {
+  /// Counts ranges against the limit for the whole message.
+  void countRanges(int count) {
     if (count > rangesLeft) {
-      throw new IllegalArgumentException("ranges beyond those allowed: " + count);
+      throw new IllegalArgumentException(
+          "ranges exceed the limit of " + WireFormat.RANGES_PER_MESSAGE_MAX + " per message");
     }
     rangesLeft -= count;
   }
@@ -98,8 +100,8 @@ final class WireWriter {
     size += from.length;
   }
 
-  void lengthAndBytes(byte[] from, int max, String what) {
-    count(from.length, max, what);
+  void lengthAndBytes(byte[] from, int max, String field) {
+    count(from.length, max, field);
     raw(from);
   }
 
@@ -109,14 +111,14 @@ final class WireWriter {
     size += other.size;
   }
 
-  /// Begins a section that a reader can skip; [#close] takes what this returns.
-  int open() {
+  /// Starts a length-prefixed section that a decoder can skip. Pass the result to [#endSection].
+  int beginSection() {
     u8(0);
     return size;
   }
 
-  /// Writes the section's length in front of it.
-  void close(int start) {
+  /// Ends a section by writing its length in front of it.
+  void endSection(int start) {
     int length = size - start;
     int lengthBytes = sizeOf(length);
     if (lengthBytes > 1) {
@@ -128,7 +130,7 @@ final class WireWriter {
     size += length;
   }
 
-  /// Bytes of `value` as a varint.
+  /// Returns the encoded size of `value` as a varint.
   static int sizeOf(long value) {
     return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
   }
@@ -141,7 +143,7 @@ final class WireWriter {
 
   private void grow(int count) {
     long needed = (long) size + count;
-    // A varint reserves more than it may take, so the limit is exact only in `toBytes`.
+    // A varint reserves more space than it may use, so only `toBytes` enforces the exact limit.
     if (needed > bytesMax + (long) VARINT_BYTES_MAX) {
       throw tooLarge(needed);
     }
@@ -153,6 +155,7 @@ final class WireWriter {
   }
 
   private IllegalArgumentException tooLarge(long needed) {
-    return new IllegalArgumentException("frame: " + needed + " bytes of at most " + bytesMax);
+    return new IllegalArgumentException(
+        "frame exceeds the limit of " + bytesMax + " bytes: " + needed);
   }
 }

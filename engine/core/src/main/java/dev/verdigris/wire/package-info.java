@@ -1,10 +1,10 @@
-/// How messages become bytes: one codec per message family, one document for what they write.
+/// The wire format, with one codec per message family. Start with [WireFormat], then read
+/// [MessageCodec#decode]. `dev.verdigris.protocol` defines the messages, and `dev.verdigris.net`
+/// frames and transports them.
 ///
-/// - Not here: what a message means (`verdigris.protocol`); frames and lanes (`verdigris.net`).
-/// - Imports: model, protocol. Imported by: drivers and `verdigris.store`, nothing in core.
-/// - Thread: every method is static and keeps nothing; call it from anywhere.
-/// - Start at: `WireFormat`, then `MessageCodec.decode`.
-/// - Sources: `docs/wire.md`; the varint of Protocol Buffers, in its canonical form only.
+/// The public methods are static and stateless, so any thread may call them. `docs/internals/wire.md`
+/// specifies the format. Varints are those of Protocol Buffers, restricted to their shortest
+/// encoding.
 @NullMarked
 package dev.verdigris.wire;
 

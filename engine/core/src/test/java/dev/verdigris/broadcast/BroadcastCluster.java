@@ -23,20 +23,21 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Many [Broadcast]s on one virtual time line, with a network between them and nothing else: who
-/// has seen what is a bit, and membership is what the test says.
+/// Runs many [Broadcast] instances in virtual time on a simulated network. A bit set replaces
+/// deduplication, and the test controls the membership.
 class BroadcastCluster {
-  /// How a lost message shows.
+  /// How the network treats a lost message.
   enum Loss {
-    /// It never comes.
-    GONE,
-    /// The transport sends it again after one and a half round trips and 25 ms, as QUIC does.
-    LATE
+    /// The message never arrives.
+    DROPPED,
+    /// The transport retransmits it after one and a half round trips plus 25 ms, as QUIC does.
+    RETRANSMITTED
   }
 
-  private record Happening(long at, long number, Runnable what) implements Comparable<Happening> {
+  private record ScheduledTask(long at, long number, Runnable action)
+      implements Comparable<ScheduledTask> {
     @Override
-    public int compareTo(Happening other) {
+    public int compareTo(ScheduledTask other) {
       int byTime = Long.compare(at, other.at);
       return byTime != 0 ? byTime : Long.compare(number, other.number);
     }
@@ -45,14 +46,14 @@ class BroadcastCluster {
   private static final double JITTER_MAX = 0.15;
 
   final SplittableRandom random;
-  final Terrain terrain;
+  final Topology topology;
   final double loss;
-  final Loss kind;
+  final Loss lossKind;
   final List<Host> hosts = new ArrayList<>();
   private final Map<Integer, ClusterMap> maps = new HashMap<>();
   private final Map<ActorId, Host> byActor = new HashMap<>();
-  private final PriorityQueue<Happening> agenda = new PriorityQueue<>();
-  private long numbers;
+  private final PriorityQueue<ScheduledTask> schedule = new PriorityQueue<>();
+  private long nextNumber;
   long now;
 
   long payloads;
@@ -60,18 +61,18 @@ class BroadcastCluster {
   long duplicates;
   long deliveries;
   long messages;
-  long namesOnly;
-  long asks;
+  long idOnlyMessages;
+  long requests;
 
-  /// Of each message, when it was written and how much later who got it.
-  final List<Message0> written = new ArrayList<>();
+  /// The time of each write and its delivery delay to each host.
+  final List<WriteRecord> written = new ArrayList<>();
 
-  static final class Message0 {
+  static final class WriteRecord {
     final long at;
     final int origin;
     final long[] delay;
 
-    Message0(long at, int origin, int hosts) {
+    WriteRecord(long at, int origin, int hosts) {
       this.at = at;
       this.origin = origin;
       delay = new long[hosts];
@@ -79,7 +80,7 @@ class BroadcastCluster {
       delay[origin] = 0;
     }
 
-    /// Until the last of those that count had it, in milliseconds; -1 if one has not.
+    /// Returns the milliseconds until all counted hosts received the write, or -1 if one has not.
     double allMillis(BitSet counted) {
       long last = 0;
       for (int i = counted.nextSetBit(0); i >= 0; i = counted.nextSetBit(i + 1)) {
@@ -92,40 +93,41 @@ class BroadcastCluster {
     }
   }
 
-  /// @param region of each host; hosts of a region are neighbours unless it is `lonely`
-  record Terrain(int[] region, double[][] rttMillis, boolean lonely) {
-    static Terrain even(int hosts, double rttMillis) {
-      return new Terrain(new int[hosts], new double[][] {{rttMillis}}, true);
+  /// @param region the region of each host; each region is a latency zone unless `unzoned` is set
+  record Topology(int[] region, double[][] rttMillis, boolean unzoned) {
+    static Topology uniform(int hosts, double rttMillis) {
+      return new Topology(new int[hosts], new double[][] {{rttMillis}}, true);
     }
   }
 
-  BroadcastCluster(Terrain terrain, BroadcastConfig config, double loss, Loss kind, long seed) {
-    this.terrain = terrain;
+  BroadcastCluster(
+      Topology topology, BroadcastConfig config, double loss, Loss lossKind, long seed) {
+    this.topology = topology;
     this.loss = loss;
-    this.kind = kind;
+    this.lossKind = lossKind;
     random = new SplittableRandom(seed);
-    for (int i = 0; i < terrain.region().length; i++) {
+    for (int i = 0; i < topology.region().length; i++) {
       var host = new Host(i, new ActorId(random.nextLong(), random.nextLong()), config);
       hosts.add(host);
       byActor.put(host.actor, host);
     }
-    know(new BitSet(), new BitSet());
+    setMembership(new BitSet(), new BitSet());
   }
 
-  int neighbourhood(int host) {
-    return terrain.lonely() ? 0 : terrain.region()[host] + 1;
+  int zone(int host) {
+    return topology.unzoned() ? 0 : topology.region()[host] + 1;
   }
 
   double rtt(int a, int b) {
-    return terrain.rttMillis()[terrain.region()[a]][terrain.region()[b]];
+    return topology.rttMillis()[topology.region()[a]][topology.region()[b]];
   }
 
-  /// Tells every host who is suspected and who is known to be down. Hosts of a region share what
-  /// they know, themselves included.
-  void know(BitSet suspected, BitSet down) {
+  /// Sets the suspected and down members on every host. Hosts in a region share one cluster map,
+  /// which includes themselves.
+  void setMembership(BitSet suspected, BitSet down) {
     maps.clear();
     for (Host host : hosts) {
-      int region = terrain.region()[host.index];
+      int region = topology.region()[host.index];
       ClusterMap map =
           maps.computeIfAbsent(
               region,
@@ -139,13 +141,13 @@ class BroadcastCluster {
                             other.address,
                             Duration.ofNanos((long) (rtt(host.index, other.index) * 1e6)),
                             null,
-                            neighbourhood(other.index),
+                            zone(other.index),
                             suspected.get(other.index)));
                   }
                 }
                 return new ClusterMap(peers);
               });
-      host.broadcast.map(map, neighbourhood(host.index));
+      host.broadcast.map(map, zone(host.index));
     }
   }
 
@@ -157,7 +159,7 @@ class BroadcastCluster {
     final BitSet seen = new BitSet();
     boolean down;
     long version;
-    final Map<RumorId, Integer> own = new HashMap<>();
+    final Map<RumorId, Integer> localWrites = new HashMap<>();
     private long timer = -1;
 
     Host(int index, ActorId actor, BroadcastConfig config) {
@@ -169,7 +171,7 @@ class BroadcastCluster {
               config,
               actor,
               ClusterId.DEFAULT,
-              new Broadcast.Roster(List::of, () -> neighbourhood(index)),
+              new Broadcast.Roster(List::of, () -> zone(index)),
               random.split());
     }
 
@@ -179,29 +181,29 @@ class BroadcastCluster {
       }
       Changeset.Full chunk = whole(actor, ++version);
       int message = written.size();
-      written.add(new Message0(now, index, hosts.size()));
-      own.put(RumorId.of(chunk), message);
+      written.add(new WriteRecord(now, index, hosts.size()));
+      localWrites.put(RumorId.of(chunk), message);
       seen.set(message);
       broadcast.originate(chunk, moment());
-      settle();
+      flush();
     }
 
-    void settle() {
-      broadcast.settle(moment(), this::act);
+    void flush() {
+      broadcast.settle(moment(), this::perform);
     }
 
-    private void act(Effect effect) {
+    private void perform(Effect effect) {
       switch (effect) {
         case Effect.Send(var to, Message.Push push) -> send(hosts.get((int) to.low()), push);
         case Effect.StartTimer(TimerKey.PushDue _, var after) -> {
-          long number = numbers;
+          long number = nextNumber;
           timer = number;
           at(
               now + after.toNanos(),
               () -> {
                 if (timer == number && !down) {
                   broadcast.timerFired();
-                  settle();
+                  flush();
                 }
               });
         }
@@ -214,12 +216,12 @@ class BroadcastCluster {
       messages++;
       payloads += push.rumors().size();
       longHaul += rtt > 150 ? push.rumors().size() : 0;
-      namesOnly += push.rumors().isEmpty() ? 1 : 0;
-      asks += push.wanted().size();
-      double jitter = terrain.lonely() ? 0 : random.nextDouble() * JITTER_MAX;
+      idOnlyMessages += push.rumors().isEmpty() ? 1 : 0;
+      requests += push.wanted().size();
+      double jitter = topology.unzoned() ? 0 : random.nextDouble() * JITTER_MAX;
       double millis = rtt / 2 * (1 + jitter);
       if (random.nextDouble() < loss) {
-        if (kind == Loss.GONE) {
+        if (lossKind == Loss.DROPPED) {
           return;
         }
         millis += rtt * 1.5 + 25;
@@ -251,15 +253,15 @@ class BroadcastCluster {
       for (RumorId id : push.wanted()) {
         broadcast.wanted(id, push.sender(), moment());
       }
-      settle();
+      flush();
     }
   }
 
   private int numberOf(RumorId id) {
     Host origin = byActor.get(id.actor());
-    Integer number = origin == null ? null : origin.own.get(id);
+    Integer number = origin == null ? null : origin.localWrites.get(id);
     if (number == null) {
-      throw new AssertionError("nobody wrote " + id);
+      throw new AssertionError("no host wrote " + id);
     }
     return number;
   }
@@ -268,29 +270,29 @@ class BroadcastCluster {
     return new Moment(now);
   }
 
-  void at(long when, Runnable what) {
-    agenda.add(new Happening(when, numbers++, what));
+  void at(long when, Runnable action) {
+    schedule.add(new ScheduledTask(when, nextNumber++, action));
   }
 
-  /// Every host in a random turn writes, so many times in all, at even distances.
+  /// Schedules `count` writes at a constant rate, cycling through the hosts in random order.
   void write(int count, double perSecond) {
-    var turns = new ArrayList<Integer>();
+    var order = new ArrayList<Integer>();
     for (int i = 0; i < hosts.size(); i++) {
-      turns.add(i);
+      order.add(i);
     }
-    java.util.Collections.shuffle(turns, new java.util.Random(random.nextLong()));
+    java.util.Collections.shuffle(order, new java.util.Random(random.nextLong()));
     for (int i = 0; i < count; i++) {
-      Host host = hosts.get(turns.get(i % turns.size()));
+      Host host = hosts.get(order.get(i % order.size()));
       at(now + (long) (i / perSecond * 1e9), host::write);
     }
   }
 
   void run(double seconds) {
     long end = now + (long) (seconds * 1e9);
-    while (!agenda.isEmpty() && agenda.peek().at() <= end) {
-      Happening next = agenda.remove();
+    while (!schedule.isEmpty() && schedule.peek().at() <= end) {
+      ScheduledTask next = schedule.remove();
       now = next.at();
-      next.what().run();
+      next.action().run();
     }
     now = end;
   }
@@ -299,15 +301,15 @@ class BroadcastCluster {
     which.stream().forEach(index -> hosts.get(index).down = true);
   }
 
-  BitSet living() {
-    var living = new BitSet();
-    hosts.stream().filter(host -> !host.down).forEach(host -> living.set(host.index));
-    return living;
+  BitSet aliveHosts() {
+    var aliveHosts = new BitSet();
+    hosts.stream().filter(host -> !host.down).forEach(host -> aliveHosts.set(host.index));
+    return aliveHosts;
   }
 
-  /// p50, p99 and max of the time until all living hosts had each message, and the share of
-  /// deliveries that were made.
-  record Figures(
+  /// Delivery statistics, including the p50, p99 and maximum time until a write reached all live
+  /// hosts, and the fraction of expected deliveries that were made.
+  record Statistics(
       double p50,
       double p99,
       double max,
@@ -315,22 +317,22 @@ class BroadcastCluster {
       double extra,
       double longHaul,
       double messagesPerWrite,
-      double namesPerWrite,
-      double asksPerWrite,
+      double idMessagesPerWrite,
+      double requestsPerWrite,
       double eachP50,
       double eachP99) {}
 
-  Figures figures(int from, @Nullable BitSet only) {
-    BitSet counted = only == null ? living() : only;
+  Statistics statistics(int from, @Nullable BitSet only) {
+    BitSet counted = only == null ? aliveHosts() : only;
     var all = new ArrayList<Double>();
     var each = new ArrayList<Double>();
     long missing = 0;
-    long owed = 0;
-    for (Message0 message : written.subList(from, written.size())) {
+    long expected = 0;
+    for (WriteRecord message : written.subList(from, written.size())) {
       double millis = message.allMillis(counted);
       all.add(millis < 0 ? Double.POSITIVE_INFINITY : millis);
       for (int i = counted.nextSetBit(0); i >= 0; i = counted.nextSetBit(i + 1)) {
-        owed++;
+        expected++;
         if (message.delay[i] < 0) {
           missing++;
         } else {
@@ -341,16 +343,16 @@ class BroadcastCluster {
     all.sort(null);
     each.sort(null);
     double writes = written.size();
-    return new Figures(
+    return new Statistics(
         quantile(all, 0.5),
         quantile(all, 0.99),
         all.getLast(),
-        1 - (double) missing / owed,
+        1 - (double) missing / expected,
         (double) duplicates / (writes * hosts.size()),
         (double) longHaul / payloads,
         messages / writes,
-        namesOnly / writes,
-        asks / writes,
+        idOnlyMessages / writes,
+        requests / writes,
         quantile(each, 0.5),
         quantile(each, 0.99));
   }

@@ -79,7 +79,7 @@ class BroadcastTest {
     return config(1L << 20, 1L << 20, 100);
   }
 
-  /// Peers 1 to `count`, the nearest first.
+  /// Returns peers 1 to `count`, nearest first.
   private static List<Peer> peers(int count) {
     var peers = new ArrayList<Peer>();
     for (int i = 1; i <= count; i++) {
@@ -88,7 +88,7 @@ class BroadcastTest {
     return peers;
   }
 
-  private void settle(Broadcast broadcast, List<Peer> peers) {
+  private void flush(Broadcast broadcast, List<Peer> peers) {
     effects.clear();
     this.peers = peers;
     broadcast.settle(now, effects::add);
@@ -111,7 +111,7 @@ class BroadcastTest {
         .toList();
   }
 
-  /// Lets time pass until the timer that was started fires.
+  /// Advances time to the timer that was started and fires it. Returns false if there is none.
   private boolean fireTimer(Broadcast broadcast) {
     for (Effect effect : effects) {
       if (effect instanceof Effect.StartTimer(TimerKey.PushDue _, var after)) {
@@ -124,10 +124,10 @@ class BroadcastTest {
   }
 
   @Test
-  void inASmallClusterTheWriterTellsEveryoneAndNobodyRelays() {
+  void writerPushesToAllPeersWithoutRelaysInSmallCluster() {
     Broadcast broadcast = broadcast(config());
     broadcast.originate(whole(SELF, 1), now);
-    settle(broadcast, peers(3));
+    flush(broadcast, peers(3));
     assertThat(receivers()).containsExactly(1L, 2L, 3L);
     assertThat(rumors()).allMatch(rumor -> rumor.duty().equals(RelayInstruction.NONE));
     assertThat(fireTimer(broadcast)).isFalse();
@@ -135,35 +135,35 @@ class BroadcastTest {
   }
 
   @Test
-  void howChangesetsStartOutChangesWhileTheNodeRuns() {
+  void modeChangeAppliesToLaterChangesets() {
     Broadcast broadcast = broadcast(BroadcastConfig.DEFAULT);
     broadcast.originate(whole(SELF, 1), now);
-    settle(broadcast, peers(40));
+    flush(broadcast, peers(40));
     assertThat(rumors()).noneMatch(rumor -> rumor.duty() instanceof RelayInstruction.Hops);
-    broadcast.use(BroadcastConfig.Mode.GOSSIP);
+    broadcast.setMode(BroadcastConfig.Mode.GOSSIP);
     broadcast.originate(whole(SELF, 2), now);
-    settle(broadcast, peers(40));
+    flush(broadcast, peers(40));
     assertThat(rumors())
         .isNotEmpty()
         .allMatch(rumor -> rumor.duty() instanceof RelayInstruction.Hops);
   }
 
   @Test
-  void aRumorWithoutHopsLeftIsNotRelayed() {
+  void rumorWithoutRemainingHopsIsNotRelayed() {
     Broadcast broadcast = broadcast(config());
     broadcast.relay(rumor(1, 0), actor(1), now);
     broadcast.relay(rumor(2, Integer.MIN_VALUE), actor(1), now);
-    settle(broadcast, peers(20));
+    flush(broadcast, peers(20));
     assertThat(sends()).isEmpty();
     assertThat(broadcast.stats().relayed()).isZero();
   }
 
   @Test
-  void aRelayLeavesOutSenderAndOriginAndTakesAHop() {
+  void relaySkipsSenderAndOriginAndDecrementsHops() {
     for (int seed = 0; seed < 50; seed++) {
       Broadcast broadcast = broadcast(config(), seed);
       broadcast.relay(rumor(1, 4), actor(2), now);
-      settle(broadcast, peers(20));
+      flush(broadcast, peers(20));
       assertThat(receivers())
           .as("seed " + seed)
           .hasSize(5)
@@ -174,57 +174,59 @@ class BroadcastTest {
   }
 
   @Test
-  void noPeerIsBelievedToHaveMoreHopsThanWeGive() {
+  void receivedHopCountIsCappedAtLocalLimit() {
     Broadcast broadcast = broadcast(config());
     broadcast.relay(rumor(1, Integer.MAX_VALUE), actor(2), now);
-    settle(broadcast, peers(20));
-    assertThat(rumors()).isNotEmpty().allMatch(rumor -> rumor.duty().equals(new RelayInstruction.Hops(9)));
+    flush(broadcast, peers(20));
+    assertThat(rumors())
+        .isNotEmpty()
+        .allMatch(rumor -> rumor.duty().equals(new RelayInstruction.Hops(9)));
   }
 
   @Test
-  void theNearestAreAmongTheTargetsAndComeFirst() {
+  void targetsIncludeNearestPeers() {
     Broadcast broadcast = broadcast(config());
     broadcast.originate(whole(SELF, 1), now);
-    settle(broadcast, peers(40));
+    flush(broadcast, peers(40));
     List<Long> inOrder = sends().stream().map(send -> send.to().low()).toList();
     assertThat(inOrder).hasSize(6).contains(1L, 2L);
   }
 
   @Test
-  void resendsGoToOthersWithGrowingPausesAndEnd() {
+  void resendsGoToNewPeersWithBackoffUpToLimit() {
     Broadcast broadcast = broadcast(config());
     broadcast.originate(whole(SELF, 1), now);
-    var told = new TreeSet<Long>();
+    var recipients = new TreeSet<Long>();
     var at = new ArrayList<Duration>();
     do {
-      settle(broadcast, peers(40));
+      flush(broadcast, peers(40));
       for (long receiver : receivers()) {
-        assertThat(told.add(receiver)).as("told once: " + receiver).isTrue();
+        assertThat(recipients.add(receiver)).as("first push to peer " + receiver).isTrue();
       }
       at.add(now.since(Moment.START));
     } while (fireTimer(broadcast));
     assertThat(at).containsExactly(Duration.ZERO, Duration.ofMillis(500), Duration.ofMillis(1_500));
-    assertThat(told).hasSize(18);
+    assertThat(recipients).hasSize(18);
   }
 
   @Test
-  void whatOneStepHasForOnePeerGoesTogether() {
+  void changesetsForOnePeerAreBatchedPerStep() {
     Broadcast broadcast = broadcast(config());
     for (int version = 1; version <= 5; version++) {
       broadcast.originate(whole(SELF, version), now);
     }
-    settle(broadcast, peers(2));
+    flush(broadcast, peers(2));
     assertThat(sends()).hasSize(2);
     assertThat(rumors()).hasSize(10);
   }
 
   @Test
-  void aPushIsBoundedInBytes() {
+  void pushRespectsByteLimit() {
     Broadcast broadcast = broadcast(config(1L << 30, 1L << 30, 100));
     for (int version = 1; version <= 20; version++) {
       broadcast.originate(chunk(SELF, version, 0, 199, 199), now);
     }
-    settle(broadcast, peers(1));
+    flush(broadcast, peers(1));
     assertThat(sends())
         .hasSizeGreaterThan(2)
         .allSatisfy(
@@ -239,7 +241,7 @@ class BroadcastTest {
   }
 
   @Test
-  void theBudgetHoldsInTheLongRun() {
+  void rateLimitHoldsOverTime() {
     long size = chunk(SELF, 1, 0, 9, 9).estimatedBytes();
     Broadcast broadcast = broadcast(config(10 * size, size, 1_000));
     for (int version = 1; version <= 100; version++) {
@@ -247,7 +249,7 @@ class BroadcastTest {
     }
     int sent = 0;
     do {
-      settle(broadcast, peers(1));
+      flush(broadcast, peers(1));
       sent += rumors().size();
     } while (fireTimer(broadcast));
     assertThat(sent).isEqualTo(100);
@@ -255,31 +257,31 @@ class BroadcastTest {
   }
 
   @Test
-  void underBacklogTheLeastSentGoesFirst() {
+  void backlogSendsLeastSentChangesetFirst() {
     long size = whole(SELF, 1).estimatedBytes();
     Broadcast broadcast = broadcast(config(size, 1, 1_000));
     broadcast.originate(whole(SELF, 1), now);
-    settle(broadcast, peers(40));
-    // Version 1 is due again by the time the debt is paid; version 2 was never sent.
+    flush(broadcast, peers(40));
+    // Version 1 is due again once the token bucket has refilled; version 2 has never been sent.
     now = now.plus(Duration.ofSeconds(20));
     broadcast.originate(whole(SELF, 2), now);
-    settle(broadcast, peers(40));
+    flush(broadcast, peers(40));
     assertThat(rumors()).extracting(rumor -> rumor.changeset().version().value()).containsOnly(2L);
   }
 
   @Test
-  void atTheLimitTheMostSentIsDroppedAndThatIsSaid() {
+  void fullBacklogDropsMostSentChangesetAndReportsIt() {
     Broadcast broadcast = broadcast(config(1L << 20, 1L << 20, 2));
     broadcast.originate(whole(SELF, 1), now);
-    settle(broadcast, peers(40));
+    flush(broadcast, peers(40));
     broadcast.originate(whole(SELF, 2), now);
     broadcast.originate(whole(SELF, 3), now);
-    settle(broadcast, peers(40));
+    flush(broadcast, peers(40));
     assertThat(effects)
         .contains(new Effect.Announce(new Event.ChangesDropped(Event.Queue.BROADCAST, 1)));
     fireTimer(broadcast);
     now = now.plus(Duration.ofSeconds(1));
-    settle(broadcast, peers(40));
+    flush(broadcast, peers(40));
     assertThat(rumors())
         .extracting(rumor -> rumor.changeset().version().value())
         .contains(2L, 3L)
@@ -288,20 +290,20 @@ class BroadcastTest {
   }
 
   @Test
-  void aBusyLinkGathersAndAnIdleOneDoesNot() {
+  void busyLinkBatchesWhileIdleLinkSendsImmediately() {
     Broadcast broadcast = broadcast(config());
     List<Peer> peers = peersAt(Duration.ofMillis(160), 3);
     broadcast.originate(whole(SELF, 1), now);
-    settle(broadcast, peers);
+    flush(broadcast, peers);
     assertThat(sends()).as("an idle link").hasSize(3);
     for (int version = 2; version <= 4; version++) {
       now = now.plus(Duration.ofMillis(2));
       broadcast.originate(whole(SELF, version), now);
-      settle(broadcast, peers);
+      flush(broadcast, peers);
       assertThat(sends()).as("a busy link").isEmpty();
     }
     now = Moment.START.plus(Duration.ofMillis(10));
-    settle(broadcast, peers);
+    flush(broadcast, peers);
     assertThat(sends()).hasSize(3);
     assertThat(rumors()).hasSize(9);
   }
@@ -313,7 +315,7 @@ class BroadcastTest {
   }
 
   @Test
-  void aPeerWhoseBudgetIsSpentWaitsAndOthersDoNot() {
+  void perPeerRateLimitDelaysChangesetsWithoutDroppingThem() {
     long size = chunk(SELF, 1, 0, 199, 199).estimatedBytes();
     Broadcast broadcast = broadcast(config().with(limits(1L << 30, 1L << 30, 1_000, size)));
     for (int version = 1; version <= 10; version++) {
@@ -321,7 +323,7 @@ class BroadcastTest {
     }
     int sent = 0;
     do {
-      settle(broadcast, peers(2));
+      flush(broadcast, peers(2));
       sent += rumors().size();
     } while (fireTimer(broadcast));
     assertThat(sent).isEqualTo(20);
@@ -329,18 +331,18 @@ class BroadcastTest {
   }
 
   @Test
-  void aGossipedRumorReachesNearlyEveryone() {
+  void gossipModeReachesAlmostAllNodes() {
     for (long seed = 0; seed < 5; seed++) {
       var cluster =
           new BroadcastCluster(
-              BroadcastCluster.Terrain.even(60, 10),
+              BroadcastCluster.Topology.uniform(60, 10),
               BroadcastConfig.DEFAULT.with(BroadcastConfig.Mode.GOSSIP),
               0,
-              BroadcastCluster.Loss.GONE,
+              BroadcastCluster.Loss.DROPPED,
               seed);
       cluster.write(60, 100);
       cluster.run(10);
-      assertThat(cluster.figures(0, null).delivered()).as("seed " + seed).isGreaterThan(0.99);
+      assertThat(cluster.statistics(0, null).delivered()).as("seed " + seed).isGreaterThan(0.99);
       assertThat((double) cluster.payloads / cluster.deliveries).isLessThan(12);
     }
   }

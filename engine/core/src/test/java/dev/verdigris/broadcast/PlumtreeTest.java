@@ -52,8 +52,8 @@ class PlumtreeTest {
         new SplittableRandom(1));
   }
 
-  /// Ends the step; what it sent.
-  private List<Message.Push> settle(Broadcast broadcast) {
+  /// Ends the step and returns the pushes that it sent.
+  private List<Message.Push> flush(Broadcast broadcast) {
     pushes.clear();
     broadcast.settle(
         now,
@@ -67,13 +67,13 @@ class PlumtreeTest {
     return List.copyOf(pushes);
   }
 
-  /// Lets the timer fire until it is not started any more; what was sent at each moment.
+  /// Fires the timer until it is no longer restarted, and returns all pushes sent.
   private List<Message.Push> drain(Broadcast broadcast) {
-    var all = new ArrayList<>(settle(broadcast));
+    var all = new ArrayList<>(flush(broadcast));
     while (timer.isAfter(now)) {
       now = timer;
       broadcast.timerFired();
-      all.addAll(settle(broadcast));
+      all.addAll(flush(broadcast));
     }
     return all;
   }
@@ -82,12 +82,12 @@ class PlumtreeTest {
     return pushes.stream().flatMap(push -> push.rumors().stream()).toList();
   }
 
-  private static List<RumorId> asked(List<Message.Push> pushes) {
+  private static List<RumorId> requested(List<Message.Push> pushes) {
     return pushes.stream().flatMap(push -> push.wanted().stream()).toList();
   }
 
-  private static BroadcastLimits small(
-      int keptMax, int answersMax, int missingMax, int missingPerPeerMax) {
+  private static BroadcastLimits smallLimits(
+      int cacheEntriesMax, int responsesMax, int missingMax, int missingPerPeerMax) {
     BroadcastLimits all = BroadcastLimits.DEFAULT;
     return new BroadcastLimits(
         all.bytesPerSecond(),
@@ -99,79 +99,93 @@ class PlumtreeTest {
         all.peerWaitingBytesMax(),
         all.pushBytesMax(),
         all.keptFor(),
-        keptMax,
+        cacheEntriesMax,
         all.keptBytesMax(),
-        answersMax,
+        responsesMax,
         missingMax,
         missingPerPeerMax,
         all.namesMax());
   }
 
   @Test
-  void everyNodeOfAWorldGetsOneCopyAndHardlyEverTwo() {
+  void globalClusterDeliversToAllWithFewDuplicates() {
     for (long seed = 1; seed <= 2; seed++) {
       var cluster =
           new BroadcastCluster(
-              Geo.terrain(200), BroadcastConfig.DEFAULT, 0, BroadcastCluster.Loss.GONE, seed);
+              GeoTopology.create(200),
+              BroadcastConfig.DEFAULT,
+              0,
+              BroadcastCluster.Loss.DROPPED,
+              seed);
       cluster.write(200, 200);
       cluster.run(6);
-      BroadcastCluster.Figures figures = cluster.figures(0, null);
-      assertThat(figures.delivered()).as("seed " + seed).isEqualTo(1);
-      assertThat(figures.p50()).as("seed " + seed).isLessThan(135);
-      assertThat(figures.max()).as("seed " + seed).isLessThan(180);
-      assertThat(figures.extra()).as("seed " + seed).isLessThan(0.25);
+      BroadcastCluster.Statistics statistics = cluster.statistics(0, null);
+      assertThat(statistics.delivered()).as("seed " + seed).isEqualTo(1);
+      assertThat(statistics.p50()).as("seed " + seed).isLessThan(135);
+      assertThat(statistics.max()).as("seed " + seed).isLessThan(180);
+      assertThat(statistics.extra()).as("seed " + seed).isLessThan(0.25);
     }
   }
 
   @Test
-  void whatGetsLostIsAskedForAndComesSoon() {
+  void lostRumorsAreRequestedAndArriveQuickly() {
     for (long seed = 1; seed <= 2; seed++) {
       var cluster =
           new BroadcastCluster(
-              Geo.terrain(200), BroadcastConfig.DEFAULT, 0.05, BroadcastCluster.Loss.GONE, seed);
+              GeoTopology.create(200),
+              BroadcastConfig.DEFAULT,
+              0.05,
+              BroadcastCluster.Loss.DROPPED,
+              seed);
       cluster.write(200, 200);
       cluster.run(6);
-      BroadcastCluster.Figures figures = cluster.figures(0, null);
-      assertThat(figures.delivered()).as("seed " + seed).isGreaterThan(0.9999);
-      assertThat(figures.p50()).as("seed " + seed).isLessThan(150);
+      BroadcastCluster.Statistics statistics = cluster.statistics(0, null);
+      assertThat(statistics.delivered()).as("seed " + seed).isGreaterThan(0.9999);
+      assertThat(statistics.p50()).as("seed " + seed).isLessThan(150);
     }
   }
 
   @Test
-  void theLivingAreReachedWhenAFifthHasCrashedAndNobodyKnows() {
+  void reachesLiveNodesDespiteUndetectedCrashes() {
     for (long seed = 1; seed <= 2; seed++) {
-      var cluster = crashed(seed);
+      var cluster = clusterWithCrashedHosts(seed);
       int from = cluster.written.size();
       cluster.write(100, 100);
       cluster.run(8);
-      assertThat(cluster.figures(from, null).delivered()).as("seed " + seed).isGreaterThan(0.997);
-      assertThat(cluster.figures(from, null).eachP99()).as("seed " + seed).isLessThan(170);
+      assertThat(cluster.statistics(from, null).delivered())
+          .as("seed " + seed)
+          .isGreaterThan(0.997);
+      assertThat(cluster.statistics(from, null).eachP99()).as("seed " + seed).isLessThan(170);
     }
   }
 
   @Test
-  void theTreeLeavesSuspectedNodesOut() {
+  void treeAvoidsSuspectedRelays() {
     for (long seed = 1; seed <= 2; seed++) {
-      var cluster = crashed(seed);
+      var cluster = clusterWithCrashedHosts(seed);
       var dead = new BitSet();
       dead.set(0, 200);
-      dead.andNot(cluster.living());
-      cluster.know(dead, new BitSet());
+      dead.andNot(cluster.aliveHosts());
+      cluster.setMembership(dead, new BitSet());
       int from = cluster.written.size();
-      long before = cluster.asks;
+      long before = cluster.requests;
       cluster.write(100, 100);
       cluster.run(8);
-      BroadcastCluster.Figures figures = cluster.figures(from, null);
-      assertThat(figures.delivered()).as("seed " + seed).isEqualTo(1);
-      assertThat(figures.p99()).as("seed " + seed).isLessThan(180);
-      assertThat(cluster.asks - before).as("asks, seed " + seed).isLessThan(100 * 20);
+      BroadcastCluster.Statistics statistics = cluster.statistics(from, null);
+      assertThat(statistics.delivered()).as("seed " + seed).isEqualTo(1);
+      assertThat(statistics.p99()).as("seed " + seed).isLessThan(180);
+      assertThat(cluster.requests - before).as("requests, seed " + seed).isLessThan(100 * 20);
     }
   }
 
-  private static BroadcastCluster crashed(long seed) {
+  private static BroadcastCluster clusterWithCrashedHosts(long seed) {
     var cluster =
         new BroadcastCluster(
-            Geo.terrain(200), BroadcastConfig.DEFAULT, 0, BroadcastCluster.Loss.GONE, seed);
+            GeoTopology.create(200),
+            BroadcastConfig.DEFAULT,
+            0,
+            BroadcastCluster.Loss.DROPPED,
+            seed);
     cluster.write(20, 200);
     cluster.run(2);
     var dead = new BitSet();
@@ -184,68 +198,68 @@ class PlumtreeTest {
   }
 
   @Test
-  void manyWritersOfAFlatClusterShareTheirMessages() {
+  void concurrentWritersShareMessagesInUniformCluster() {
     var cluster =
         new BroadcastCluster(
-            BroadcastCluster.Terrain.even(25, 200),
+            BroadcastCluster.Topology.uniform(25, 200),
             BroadcastConfig.DEFAULT,
             0,
-            BroadcastCluster.Loss.GONE,
+            BroadcastCluster.Loss.DROPPED,
             1);
     cluster.write(1_000, 100);
     cluster.run(15);
-    BroadcastCluster.Figures figures = cluster.figures(0, null);
-    assertThat(figures.delivered()).isEqualTo(1);
-    assertThat(figures.messagesPerWrite()).isLessThan(12);
-    assertThat(figures.p50()).isLessThanOrEqualTo(250);
-    assertThat(figures.max()).isLessThanOrEqualTo(400);
+    BroadcastCluster.Statistics statistics = cluster.statistics(0, null);
+    assertThat(statistics.delivered()).isEqualTo(1);
+    assertThat(statistics.messagesPerWrite()).isLessThan(12);
+    assertThat(statistics.p50()).isLessThanOrEqualTo(250);
+    assertThat(statistics.max()).isLessThanOrEqualTo(400);
   }
 
   @Test
-  void whatItsWriterTellsAllItselfIsNamedToOneOtherAndWithoutHaste() {
+  void directlyPushedRumorIsAdvertisedToOnePeerAfterDelay() {
     peers.add(peer(3, 4));
     peers.add(peer(4, 4));
     Broadcast broadcast = broadcast();
     broadcast.relay(
         new Message.Rumor(whole(NEAR.actor(), 1), RelayInstruction.NONE), NEAR.actor(), now);
     now = now.plus(Duration.ofMillis(249));
-    assertThat(settle(broadcast)).isEmpty();
+    assertThat(flush(broadcast)).isEmpty();
     now = now.plus(Duration.ofMillis(1));
-    assertThat(settle(broadcast)).hasSize(1).allMatch(push -> push.held().size() == 1);
+    assertThat(flush(broadcast)).hasSize(1).allMatch(push -> push.held().size() == 1);
   }
 
   @Test
-  void aNameThatNothingFollowsIsAskedForAtTheNearestHolderFirst() {
+  void advertisedRumorIsRequestedAfterGracePeriod() {
     Broadcast broadcast = broadcast();
     RumorId id = RumorId.of(whole(actor(9), 1));
     broadcast.heard(id, FAR.actor(), now);
     broadcast.heard(id, NEAR.actor(), now);
-    assertThat(settle(broadcast)).as("it is probably on its way").isEmpty();
+    assertThat(flush(broadcast)).as("no request during the grace period").isEmpty();
     now = now.plus(Duration.ofMillis(20));
-    List<Message.Push> sent = settle(broadcast);
-    assertThat(asked(sent)).containsExactly(id);
+    List<Message.Push> sent = flush(broadcast);
+    assertThat(requested(sent)).containsExactly(id);
   }
 
   @Test
-  void whatHasComeIsNotAskedFor() {
+  void receivedRumorIsNotRequested() {
     Broadcast broadcast = broadcast();
     Changeset.Full chunk = whole(actor(9), 1);
     broadcast.heard(RumorId.of(chunk), NEAR.actor(), now);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
-    assertThat(asked(drain(broadcast))).isEmpty();
+    assertThat(requested(drain(broadcast))).isEmpty();
   }
 
   @Test
-  void askingEnds() {
+  void requestsStopAtLimit() {
     Broadcast broadcast = broadcast();
     broadcast.heard(RumorId.of(whole(actor(9), 1)), NEAR.actor(), now);
-    assertThat(asked(drain(broadcast))).hasSize(TreeConfig.DEFAULT.asksMax());
+    assertThat(requested(drain(broadcast))).hasSize(TreeConfig.DEFAULT.requestsMax());
     assertThat(broadcast.stats().missing()).isZero();
   }
 
   @Test
-  void whoNamesRumorsWithoutEndFillsOnlyItsShare() {
-    Broadcast broadcast = broadcast(small(100, 10, 30, 20));
+  void advertisementFloodIsLimitedPerPeer() {
+    Broadcast broadcast = broadcast(smallLimits(100, 10, 30, 20));
     for (int version = 1; version <= 1_000; version++) {
       broadcast.heard(RumorId.of(whole(actor(9), version)), NEAR.actor(), now);
     }
@@ -253,12 +267,12 @@ class PlumtreeTest {
     assertThat(broadcast.stats().missingRefused()).isEqualTo(980);
     broadcast.heard(RumorId.of(whole(actor(8), 1)), FAR.actor(), now);
     assertThat(broadcast.stats().missing()).isEqualTo(21);
-    assertThat(asked(drain(broadcast))).hasSizeLessThanOrEqualTo(21 * 6);
+    assertThat(requested(drain(broadcast))).hasSizeLessThanOrEqualTo(21 * 6);
     assertThat(broadcast.stats().missing()).isZero();
   }
 
   @Test
-  void whoAsksWithoutEndGetsTwoCopies() {
+  void repeatedRequestsFromOnePeerGetTwoCopies() {
     Broadcast broadcast = broadcast();
     Changeset.Full chunk = whole(actor(9), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
@@ -267,17 +281,17 @@ class PlumtreeTest {
       broadcast.wanted(RumorId.of(whole(actor(9), 2)), NEAR.actor(), now);
     }
     assertThat(rumors(drain(broadcast)))
-        .hasSize(RecentChangesetCache.ANSWERS_PER_PEER_MAX)
+        .hasSize(RecentChangesetCache.RESPONSES_PER_PEER_MAX)
         .allMatch(rumor -> rumor.duty().equals(RelayInstruction.NONE));
     assertThat(broadcast.stats().refused()).isEqualTo(198);
   }
 
   @Test
-  void oneChangesetIsSentToSoManyWhoAskAndNoMore() {
+  void responsesPerChangesetAreLimited() {
     for (int i = 3; i < 40; i++) {
       peers.add(peer(i, 4));
     }
-    Broadcast broadcast = broadcast(small(100, 10, 30, 20));
+    Broadcast broadcast = broadcast(smallLimits(100, 10, 30, 20));
     Changeset.Full chunk = whole(actor(99), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
     peers.forEach(peer -> broadcast.wanted(RumorId.of(chunk), peer.actor(), now));
@@ -285,8 +299,8 @@ class PlumtreeTest {
   }
 
   @Test
-  void whatIsKeptForThoseWhoAskIsBounded() {
-    Broadcast broadcast = broadcast(small(5, 10, 30, 20));
+  void cacheEvictsOldestEntriesAtLimit() {
+    Broadcast broadcast = broadcast(smallLimits(5, 10, 30, 20));
     for (int version = 1; version <= 50; version++) {
       broadcast.relay(
           new Message.Rumor(whole(actor(9), version), RelayInstruction.NONE), FAR.actor(), now);
@@ -298,18 +312,18 @@ class PlumtreeTest {
   }
 
   @Test
-  void whatWasKeptIsForgottenInTimeAlsoWhenNothingNewComes() {
+  void cacheEntriesExpireWhileIdle() {
     Broadcast broadcast = broadcast();
     broadcast.relay(new Message.Rumor(whole(actor(9), 1), RelayInstruction.NONE), FAR.actor(), now);
     drain(broadcast);
     assertThat(broadcast.stats().kept()).isEqualTo(1);
     now = now.plus(BroadcastLimits.DEFAULT.keptFor()).plus(Duration.ofSeconds(1));
-    settle(broadcast);
+    flush(broadcast);
     assertThat(broadcast.stats().kept()).isZero();
   }
 
   @Test
-  void strangersAreNeitherAskedNorAnswered() {
+  void ignoresAdvertisementsAndRequestsFromNonMembers() {
     Broadcast broadcast = broadcast();
     Changeset.Full chunk = whole(actor(9), 1);
     broadcast.relay(new Message.Rumor(chunk, RelayInstruction.NONE), FAR.actor(), now);
@@ -320,7 +334,7 @@ class PlumtreeTest {
   }
 
   @Test
-  void namesAreToldAndAskedForThoughTheBudgetIsSpent() {
+  void advertisementsAndRequestsBypassRateLimit() {
     Broadcast broadcast =
         broadcast(
             new BroadcastLimits(
@@ -340,22 +354,22 @@ class PlumtreeTest {
                 50,
                 1_024));
     broadcast.originate(chunk(SELF, 1, 0, 99, 99), now);
-    settle(broadcast); // in debt for hours now
+    flush(broadcast); // The rate limit is now exhausted for hours.
     broadcast.originate(chunk(SELF, 2, 0, 99, 99), now);
     RumorId missing = RumorId.of(whole(actor(9), 1));
     broadcast.heard(missing, NEAR.actor(), now);
-    settle(broadcast);
+    flush(broadcast);
     now = now.plus(Duration.ofMillis(200));
-    List<Message.Push> sent = settle(broadcast);
-    assertThat(asked(sent)).contains(missing);
+    List<Message.Push> sent = flush(broadcast);
+    assertThat(requested(sent)).contains(missing);
     assertThat(sent)
         .anyMatch(push -> push.held().stream().anyMatch(id -> id.version().value() == 2));
     assertThat(rumors(sent)).isEmpty();
   }
 
-  /// Whatever slices peers ask for, one first sight is passed on to each peer at most once.
+  /// For any slice that a peer specifies, a new rumor is relayed to each peer at most once.
   @Test
-  void noDutyMakesANodeTellAPeerTwice() {
+  void noRelayInstructionCausesTwoPushesToOnePeer() {
     for (long seed = 0; seed < 300; seed++) {
       var random = new SplittableRandom(seed);
       peers.clear();
@@ -370,8 +384,8 @@ class PlumtreeTest {
                 random.nextInt(5) == 0));
       }
       Broadcast broadcast = broadcast();
-      long a = ClusterMap.placeOf(actor(random.nextInt(121)), random.nextInt(6));
-      long b = ClusterMap.placeOf(actor(random.nextInt(121)), random.nextInt(6));
+      long a = ClusterMap.positionOf(actor(random.nextInt(121)), random.nextInt(6));
+      long b = ClusterMap.positionOf(actor(random.nextInt(121)), random.nextInt(6));
       broadcast.relay(
           new Message.Rumor(
               whole(actor(500), 1),
@@ -394,9 +408,9 @@ class PlumtreeTest {
     }
   }
 
-  /// The slices that a writer and those it tells hand out cover everybody, each once.
+  /// The slices that the writer and its relays delegate cover every member exactly once.
   @Test
-  void slicesTileTheCluster() {
+  void slicesPartitionTheCluster() {
     for (long seed = 0; seed < 40; seed++) {
       var random = new SplittableRandom(seed);
       int hosts = 1 + random.nextInt(300);
@@ -411,54 +425,55 @@ class PlumtreeTest {
       }
       var cluster =
           new BroadcastCluster(
-              new BroadcastCluster.Terrain(region, rtt, random.nextInt(4) == 0),
+              new BroadcastCluster.Topology(region, rtt, random.nextInt(4) == 0),
               BroadcastConfig.DEFAULT,
               0,
-              BroadcastCluster.Loss.GONE,
+              BroadcastCluster.Loss.DROPPED,
               seed);
       cluster.write(1, 1);
       cluster.run(0.35);
-      assertThat(cluster.figures(0, null).delivered()).as("seed " + seed).isEqualTo(1);
-      assertThat(cluster.duplicates).as("seed " + seed).isLessThanOrEqualTo(cluster.asks);
-      assertThat(cluster.asks)
-          .as("asks too early, seed " + seed)
+      assertThat(cluster.statistics(0, null).delivered()).as("seed " + seed).isEqualTo(1);
+      assertThat(cluster.duplicates).as("seed " + seed).isLessThanOrEqualTo(cluster.requests);
+      assertThat(cluster.requests)
+          .as("premature requests, seed " + seed)
           .isLessThanOrEqualTo(1 + hosts / 10);
     }
   }
 
   @Test
-  void whoHadToAskTellsThoseBesideItToo() {
+  void requestedRumorIsAlsoAdvertisedToAdjacentPeers() {
     for (int number = 3; number <= 60; number++) {
       peers.add(peer(number, 4));
     }
-    int listeners = TreeConfig.DEFAULT.listeners();
-    assertThat(toldSoon(Duration.ZERO)).isLessThanOrEqualTo(listeners);
-    assertThat(toldSoon(Duration.ofMillis(3))).isGreaterThan(listeners);
+    int listeners = TreeConfig.DEFAULT.lazyPeers();
+    assertThat(advertisementCount(Duration.ZERO)).isLessThanOrEqualTo(listeners);
+    assertThat(advertisementCount(Duration.ofMillis(3))).isGreaterThan(listeners);
   }
 
   @Test
-  void strangersAreBesideNobody() {
-    var strangers =
+  void unzonedMembersHaveNoAdjacentPeers() {
+    var unzoned =
         new ClusterMap(
             List.of(new Peer(actor(1), new NodeAddress(0, 1, 1), Duration.ofMillis(200))));
-    assertThat(Tree.beside(strangers, ClusterMap.placeOf(SELF, 0))).isEmpty();
+    assertThat(Tree.adjacentPeers(unzoned, ClusterMap.positionOf(SELF, 0))).isEmpty();
   }
 
-  /// How many hear the name of a rumor from us, which comes so long after we have heard it.
-  private long toldSoon(Duration late) {
+  /// Returns how many peers get an advertisement for a rumor that arrives `delay` after it was
+  /// advertised to this node.
+  private long advertisementCount(Duration delay) {
     Broadcast broadcast = broadcast();
     var rumor = new Message.Rumor(whole(actor(99), 1), RelayInstruction.NONE);
     broadcast.heard(RumorId.of(rumor.changeset()), NEAR.actor(), now);
-    now = now.plus(late);
-    settle(broadcast);
+    now = now.plus(delay);
+    flush(broadcast);
     broadcast.relay(rumor, NEAR.actor(), now);
     now = now.plus(Duration.ofMillis(100));
-    return settle(broadcast).stream().filter(push -> !push.held().isEmpty()).count();
+    return flush(broadcast).stream().filter(push -> !push.held().isEmpty()).count();
   }
 
-  /// What a node on two processors commits at most, and half as much again.
+  /// The load is 1.5 times the maximum commit rate of a node with two CPUs.
   @Test
-  void twoPeersAreSentAllOfALongLoadAsItComes() {
+  void sustainedLoadReachesTwoPeersWithoutDrops() {
     long bytesPerSecond = 16L << 20;
     Broadcast broadcast = broadcast();
     long versions = 0;
@@ -468,7 +483,7 @@ class PlumtreeTest {
       bytes += next.estimatedBytes();
       now = Moment.START.plus(Duration.ofSeconds(bytes).dividedBy(bytesPerSecond));
       broadcast.originate(next, now);
-      sent += rumors(settle(broadcast)).size();
+      sent += rumors(flush(broadcast)).size();
     }
 
     assertThat(broadcast.stats().dropped()).isZero();
@@ -476,50 +491,51 @@ class PlumtreeTest {
   }
 
   @Test
-  void amongAFewNeighboursLessIsKeptForThoseWhoAsk() {
-    assertThat(keptOf(RecentChangesetCache.AMONG_FEW_MAX + 1))
-        .isEqualTo(RecentChangesetCache.AMONG_FEW_MAX);
+  void smallSingleZoneClusterUsesSmallerCache() {
+    assertThat(cachedAfter(RecentChangesetCache.SMALL_CLUSTER_CAPACITY + 1))
+        .isEqualTo(RecentChangesetCache.SMALL_CLUSTER_CAPACITY);
 
     peers.add(new Peer(actor(3), new NodeAddress(0, 3, 1), Duration.ofMillis(90), null, 2, false));
-    assertThat(keptOf(RecentChangesetCache.AMONG_FEW_MAX + 1))
-        .isEqualTo(RecentChangesetCache.AMONG_FEW_MAX + 1);
+    assertThat(cachedAfter(RecentChangesetCache.SMALL_CLUSTER_CAPACITY + 1))
+        .isEqualTo(RecentChangesetCache.SMALL_CLUSTER_CAPACITY + 1);
   }
 
   @Test
-  void aNodeThatIsAloneKeepsAsLittle() {
+  void isolatedNodeUsesSmallerCache() {
     peers.clear();
-    var inNoNeighbourhood = new Broadcast.Roster(() -> peers, () -> 0);
+    var unzonedRoster = new Broadcast.Roster(() -> peers, () -> 0);
     var broadcast =
         new Broadcast(
             BroadcastConfig.DEFAULT,
             SELF,
             ClusterId.DEFAULT,
-            inNoNeighbourhood,
+            unzonedRoster,
             new SplittableRandom(1));
-    for (int version = 1; version <= RecentChangesetCache.AMONG_FEW_MAX + 1; version++) {
+    for (int version = 1; version <= RecentChangesetCache.SMALL_CLUSTER_CAPACITY + 1; version++) {
       broadcast.originate(whole(SELF, version), now);
     }
 
-    assertThat(broadcast.stats().kept()).isEqualTo(RecentChangesetCache.AMONG_FEW_MAX);
+    assertThat(broadcast.stats().kept()).isEqualTo(RecentChangesetCache.SMALL_CLUSTER_CAPACITY);
   }
 
   @Test
-  void aNeighbourWhoAsksForAllHasAllKeptAndOneWhoSeldomDoesHasNot() {
-    assertThat(keptOf(1_000, 1)).isEqualTo(1_000);
-    assertThat(keptOf(1_000, 2 * RecentChangesetCache.ROOM_PER_QUESTION))
+  void cacheGrowsWithFrequentRequestsButNotRareOnes() {
+    assertThat(cachedAfter(1_000, 1)).isEqualTo(1_000);
+    assertThat(cachedAfter(1_000, 2 * RecentChangesetCache.CAPACITY_PER_REQUEST))
         .isLessThanOrEqualTo(
-            RecentChangesetCache.AMONG_FEW_MAX + RecentChangesetCache.ROOM_PER_QUESTION);
+            RecentChangesetCache.SMALL_CLUSTER_CAPACITY
+                + RecentChangesetCache.CAPACITY_PER_REQUEST);
   }
 
-  private long keptOf(int versions) {
-    return keptOf(versions, Integer.MAX_VALUE);
+  private long cachedAfter(int versions) {
+    return cachedAfter(versions, Integer.MAX_VALUE);
   }
 
-  private long keptOf(int versions, int askedOneIn) {
+  private long cachedAfter(int versions, int requestInterval) {
     Broadcast broadcast = broadcast();
     for (int version = 1; version <= versions; version++) {
       broadcast.originate(whole(SELF, version), now);
-      if (version % askedOneIn == 0) {
+      if (version % requestInterval == 0) {
         broadcast.wanted(RumorId.of(whole(SELF, version)), NEAR.actor(), now);
       }
     }

@@ -14,30 +14,30 @@ import org.junit.jupiter.api.Test;
 class RowMergeTest {
   private static final int COLUMNS = 2;
 
-  /// Who wrote, in which version. The actors' numbers fall as the actors rise.
+  /// The writing actor and its version. A lower number denotes a greater actor ID.
   private record Stamp(long actor, long version) {}
 
   private record Change(int column, SqlValue value, long columnVersion, long length) {}
 
-  /// What one transaction did to the row.
-  private record Written(Stamp stamp, List<Change> changes) {}
+  /// The changes that one transaction made to the row.
+  private record Transaction(Stamp stamp, List<Change> changes) {}
 
   private record Cell(long columnVersion, Stamp stamp) {}
 
-  /// A row and its clock, kept as the store keeps them: by doing what comes out.
+  /// A row and its clocks, maintained as the store does: by applying each merge result.
   private static final class Row implements RowMerge.TieBreak {
     final RowMerge merge = new RowMerge(this);
     long length;
-    @Nullable Stamp record;
+    @Nullable Stamp sentinel;
     @Nullable Cell[] cells = new Cell[COLUMNS];
     SqlValue[] values = {};
     boolean present;
-    int looks;
+    int valueReads;
 
     @Override
     public SqlValue valueOf(int column) {
-      assertThat(present).as("values are asked of live rows only").isTrue();
-      looks++;
+      assertThat(present).as("values are read only from rows that exist").isTrue();
+      valueReads++;
       return values[column];
     }
 
@@ -47,7 +47,7 @@ class RowMergeTest {
     }
 
     /// @return whether anything changed
-    boolean merge(Written written) {
+    boolean merge(Transaction written) {
       begin();
       for (Change change : written.changes()) {
         merge.merge(
@@ -64,7 +64,7 @@ class RowMergeTest {
       }
       write();
       length = merge.causalLength();
-      record = merge.hasRecord() ? new Stamp(merge.recordActor(), merge.recordVersion()) : null;
+      sentinel = merge.hasRecord() ? new Stamp(merge.recordActor(), merge.recordVersion()) : null;
       for (int column = 0; column < COLUMNS; column++) {
         cells[column] =
             merge.columnVersion(column) == 0
@@ -73,7 +73,9 @@ class RowMergeTest {
                     merge.columnVersion(column),
                     new Stamp(merge.actor(column), merge.version(column)));
       }
-      assertThat(present).as("a row is there while it is alive").isEqualTo(merge.isAlive());
+      assertThat(present)
+          .as("the row exists if its causal length is odd")
+          .isEqualTo(merge.isAlive());
       return true;
     }
 
@@ -83,8 +85,8 @@ class RowMergeTest {
         return;
       }
       merge.beginKnown(COLUMNS, length);
-      if (record != null) {
-        merge.knowRecord(record.actor(), record.version());
+      if (sentinel != null) {
+        merge.knowRecord(sentinel.actor(), sentinel.version());
       }
       for (int column = 0; column < COLUMNS; column++) {
         Cell cell = cells[column];
@@ -137,7 +139,7 @@ class RowMergeTest {
     public String toString() {
       return length
           + " "
-          + record
+          + sentinel
           + " "
           + Arrays.toString(cells)
           + " "
@@ -145,29 +147,29 @@ class RowMergeTest {
     }
   }
 
-  private static String merged(List<Written> order) {
+  private static String merged(List<Transaction> order) {
     var row = new Row();
     order.forEach(row::merge);
     return row.toString();
   }
 
   @Test
-  void everyOrderOfUpToFourTransactionsGivesOneRow() {
+  void allOrdersOfUpToFourTransactionsConverge() {
     var random = new Random(1);
     for (int round = 0; round < 3_000; round++) {
-      List<Written> written = transactions(random, 2 + random.nextInt(3));
+      List<Transaction> written = transactions(random, 2 + random.nextInt(3));
       String expected = merged(written);
-      for (List<Written> order : permutations(written)) {
+      for (List<Transaction> order : permutations(written)) {
         assertThat(merged(order)).as("round %d, %s", round, order).isEqualTo(expected);
       }
     }
   }
 
   @Test
-  void repetitionAndShufflingChangeNothing() {
+  void mergeIsIdempotentAndCommutative() {
     for (long seed = 0; seed < 500; seed++) {
       var random = new Random(seed);
-      List<Written> written = transactions(random, random.nextInt(20));
+      List<Transaction> written = transactions(random, random.nextInt(20));
       String expected = merged(written);
       for (int i = 0; i < 5; i++) {
         var delivered = new ArrayList<>(written);
@@ -184,84 +186,86 @@ class RowMergeTest {
   }
 
   @Test
-  void halvesMergedApartAndThenTogetherGiveTheSame() {
+  void mergeIsAssociative() {
     for (long seed = 0; seed < 500; seed++) {
       var random = new Random(seed);
-      List<Written> written = transactions(random, random.nextInt(12));
+      List<Transaction> written = transactions(random, random.nextInt(12));
       var left = new Row();
       int middle = random.nextInt(written.size() + 1);
       written.subList(0, middle).forEach(left::merge);
       var right = new Row();
       written.subList(middle, written.size()).forEach(right::merge);
-      remains(left).forEach(right::merge);
+      survivingWrites(left).forEach(right::merge);
       assertThat(right.toString()).as("seed %d", seed).isEqualTo(merged(written));
     }
   }
 
-  /// What a replica would pass on of a row: only what still stands in it.
-  private static List<Written> remains(Row row) {
-    var remains = new ArrayList<Written>();
-    if (row.record != null) {
-      remains.add(new Written(row.record, List.of(record(row.length))));
+  /// Returns the writes that a replica would send for a row: only those that were not overwritten.
+  private static List<Transaction> survivingWrites(Row row) {
+    var survivingWrites = new ArrayList<Transaction>();
+    if (row.sentinel != null) {
+      survivingWrites.add(new Transaction(row.sentinel, List.of(sentinel(row.length))));
     }
     for (int column = 0; column < COLUMNS; column++) {
       Cell cell = row.cells[column];
       if (cell != null) {
-        remains.add(
-            new Written(
+        survivingWrites.add(
+            new Transaction(
                 cell.stamp(),
                 List.of(new Change(column, row.values[column], cell.columnVersion(), row.length))));
       }
     }
-    return remains;
+    return survivingWrites;
   }
 
   @Test
-  void whatLosesWritesNothing() {
+  void losingChangeWritesNothing() {
     var row = new Row();
-    row.merge(written(1, 1, cell(0, "b", 2, 1), cell(1, "b", 1, 1)));
-    assertThat(row.merge(written(2, 1, cell(0, "z", 1, 1)))).as("older").isFalse();
-    assertThat(row.merge(written(2, 1, cell(1, "a", 1, 1)))).as("smaller").isFalse();
-    assertThat(row.merge(written(2, 1, cell(1, "a", 0, 1)))).as("less than once").isFalse();
+    row.merge(transaction(1, 1, cell(0, "b", 2, 1), cell(1, "b", 1, 1)));
+    assertThat(row.merge(transaction(2, 1, cell(0, "z", 1, 1))))
+        .as("lower column version")
+        .isFalse();
+    assertThat(row.merge(transaction(2, 1, cell(1, "a", 1, 1)))).as("smaller value").isFalse();
+    assertThat(row.merge(transaction(2, 1, cell(1, "a", 0, 1)))).as("column version 0").isFalse();
   }
 
   @Test
-  void theRowIsLookedAtOnlyToSettleATie() {
+  void storedValueIsReadOnlyToBreakTie() {
     var row = new Row();
-    row.merge(written(1, 1, cell(0, "b", 2, 1)));
-    row.merge(written(1, 1, cell(0, "b", 2, 1)));
-    row.merge(written(2, 1, cell(0, "a", 1, 1)));
-    row.merge(written(2, 2, cell(0, "a", 3, 1)));
-    assertThat(row.looks).as("come again, older, newer").isZero();
-    row.merge(written(3, 1, cell(0, "c", 3, 1)));
-    assertThat(row.looks).isEqualTo(1);
+    row.merge(transaction(1, 1, cell(0, "b", 2, 1)));
+    row.merge(transaction(1, 1, cell(0, "b", 2, 1)));
+    row.merge(transaction(2, 1, cell(0, "a", 1, 1)));
+    row.merge(transaction(2, 2, cell(0, "a", 3, 1)));
+    assertThat(row.valueReads).as("reads for a repeated, an older and a newer write").isZero();
+    row.merge(transaction(3, 1, cell(0, "c", 3, 1)));
+    assertThat(row.valueReads).isEqualTo(1);
     assertThat(row.values[0]).isEqualTo(SqlValue.of("c"));
   }
 
   @Test
-  void anEqualValueOfAGreaterActorMovesTheClockButNotTheRow() {
+  void equalValueFromGreaterActorUpdatesOnlyTheClock() {
     var row = new Row();
-    row.merge(written(2, 1, cell(0, "same", 1, 1)));
-    assertThat(row.merge(written(1, 7, cell(0, "same", 1, 1)))).isTrue();
+    row.merge(transaction(2, 1, cell(0, "same", 1, 1)));
+    assertThat(row.merge(transaction(1, 7, cell(0, "same", 1, 1)))).isTrue();
     assertThat(row.merge.write()).isEqualTo(RowMerge.Write.KEEP);
     assertThat(row.cells[0]).isEqualTo(new Cell(1, new Stamp(1, 7)));
   }
 
   @Test
-  void aNewLifeForgetsTheOldOnesColumns() {
+  void higherCausalLengthDiscardsOlderColumns() {
     var row = new Row();
-    row.merge(written(1, 1, cell(0, "old", 9, 1), cell(1, "old", 9, 1)));
-    row.merge(written(2, 1, cell(0, "new", 1, 3)));
+    row.merge(transaction(1, 1, cell(0, "old", 9, 1), cell(1, "old", 9, 1)));
+    row.merge(transaction(2, 1, cell(0, "new", 1, 3)));
     assertThat(row.values).containsExactly(SqlValue.of("new"), SqlValue.of("default"));
-    row.merge(written(1, 2, cell(1, "late", 10, 1)));
+    row.merge(transaction(1, 2, cell(1, "late", 10, 1)));
     assertThat(row.values).containsExactly(SqlValue.of("new"), SqlValue.of("default"));
   }
 
-  private static Written written(long actor, long version, Change... changes) {
-    return new Written(new Stamp(actor, version), List.of(changes));
+  private static Transaction transaction(long actor, long version, Change... changes) {
+    return new Transaction(new Stamp(actor, version), List.of(changes));
   }
 
-  private static Change record(long length) {
+  private static Change sentinel(long length) {
     return new Change(RowMerge.ROW, SqlValue.NULL, length, length);
   }
 
@@ -269,22 +273,22 @@ class RowMergeTest {
     return new Change(column, SqlValue.of(value), columnVersion, length);
   }
 
-  /// Transactions of a few sites, with many ties between them.
-  private static List<Written> transactions(Random random, int count) {
-    var written = new ArrayList<Written>();
+  /// Generates transactions from a few actors, with many ties between them.
+  private static List<Transaction> transactions(Random random, int count) {
+    var written = new ArrayList<Transaction>();
     for (int i = 0; i < count; i++) {
       var stamp = new Stamp(1 + random.nextInt(3), i + 1);
       long length = 1L + random.nextInt(4);
       var changes = new ArrayList<Change>();
       if (length % 2 == 0 || random.nextInt(3) == 0) {
-        changes.add(record(length));
+        changes.add(sentinel(length));
       }
       for (int column = 0; length % 2 == 1 && column < COLUMNS; column++) {
         if (random.nextBoolean() || changes.isEmpty()) {
           changes.add(new Change(column, value(random), 1 + random.nextInt(2), length));
         }
       }
-      written.add(new Written(stamp, changes));
+      written.add(new Transaction(stamp, changes));
     }
     return written;
   }
@@ -298,16 +302,16 @@ class RowMergeTest {
     };
   }
 
-  private static List<List<Written>> permutations(List<Written> items) {
+  private static List<List<Transaction>> permutations(List<Transaction> items) {
     if (items.isEmpty()) {
       return List.of(List.of());
     }
-    var all = new ArrayList<List<Written>>();
+    var all = new ArrayList<List<Transaction>>();
     for (int i = 0; i < items.size(); i++) {
       var rest = new ArrayList<>(items);
-      Written first = rest.remove(i);
-      for (List<Written> tail : permutations(rest)) {
-        var order = new ArrayList<Written>();
+      Transaction first = rest.remove(i);
+      for (List<Transaction> tail : permutations(rest)) {
+        var order = new ArrayList<Transaction>();
         order.add(first);
         order.addAll(tail);
         all.add(order);

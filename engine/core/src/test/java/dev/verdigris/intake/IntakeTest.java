@@ -30,21 +30,25 @@ class IntakeTest {
   private static final ActorId A = actor(1);
   private static final SyncId SESSION = new SyncId(SyncId.Role.CLIENT, 1);
 
-  private final VersionVector book = new VersionVector(new TreeMap<>());
-  private final VersionVectorView view = new VersionVectorView(book.snapshot());
+  private final VersionVector versionVector = new VersionVector(new TreeMap<>());
+  private final VersionVectorView view = new VersionVectorView(versionVector.snapshot());
   private final List<Effect> effects = new ArrayList<>();
 
-  private static final int ACTORS_HELD_MAX = 20;
+  private static final int ACTORS_STORED_MAX = 20;
 
   private Intake intake(int waitingMax, int batchMax) {
     return new Intake(
-        new IntakeConfig(waitingMax, 1L << 20, batchMax, 1L << 20), SELF, view, 4, ACTORS_HELD_MAX);
+        new IntakeConfig(waitingMax, 1L << 20, batchMax, 1L << 20),
+        SELF,
+        view,
+        4,
+        ACTORS_STORED_MAX);
   }
 
-  /// Ends the step; the changesets of the batch that begins, none if none does.
-  private List<Changeset> settle(Intake intake) {
+  /// Ends the step and returns the batch that it starts, or an empty list.
+  private List<Changeset> flush(Intake intake) {
     effects.clear();
-    intake.settle(effects::add);
+    intake.flush(effects::add);
     return effects.stream()
         .filter(Effect.Apply.class::isInstance)
         .flatMap(effect -> ((Effect.Apply) effect).batch().stream())
@@ -52,85 +56,85 @@ class IntakeTest {
   }
 
   private void store(List<Changeset> batch) {
-    var draft = book.draft();
+    var pending = versionVector.draft();
     for (Changeset changeset : batch) {
-      if (draft.place(changeset) instanceof ApplyDecision.ToStore toStore) {
-        draft.stored(toStore);
+      if (pending.place(changeset) instanceof ApplyDecision.ToStore toStore) {
+        pending.stored(toStore);
       }
     }
-    book.publish(draft).forEach(view::learn);
+    versionVector.publish(pending).forEach(view::update);
   }
 
   @Test
-  void anIdleWriterGetsTheFirstAtOnceAndABusyOneTheRestTogether() {
+  void appliesImmediatelyWhenIdleAndBatchesWhenBusy() {
     Intake intake = intake(100, 100);
     intake.pushed(whole(A, 1));
-    assertThat(settle(intake)).containsExactly(whole(A, 1));
+    assertThat(flush(intake)).containsExactly(whole(A, 1));
     intake.pushed(whole(A, 2));
     intake.pushed(whole(A, 3));
-    assertThat(settle(intake)).isEmpty();
+    assertThat(flush(intake)).isEmpty();
     store(List.of(whole(A, 1)));
-    intake.applied(false);
-    assertThat(settle(intake)).containsExactly(whole(A, 2), whole(A, 3));
+    intake.onBatchFinished(false);
+    assertThat(flush(intake)).containsExactly(whole(A, 2), whole(A, 3));
   }
 
   @Test
-  void aBatchIsLimitedInChangesButHoldsAtLeastOneChangeset() {
+  void batchRespectsChangeLimitButHasAtLeastOneChangeset() {
     Intake intake = intake(100, 10);
     intake.pushed(chunk(A, 1, 0, 19, 19));
     intake.pushed(chunk(A, 2, 0, 5, 5));
     intake.pushed(chunk(A, 3, 0, 5, 5));
     for (int version = 1; version <= 3; version++) {
-      assertThat(settle(intake)).hasSize(1);
-      intake.applied(false);
+      assertThat(flush(intake)).hasSize(1);
+      intake.onBatchFinished(false);
     }
   }
 
   @Test
-  void whatIsHeldWaitsOrIsBeingAppliedIsADuplicate() {
+  void queuedOrStoredChangesetIsDuplicate() {
     Intake intake = intake(100, 100);
-    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.FIRST);
+    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.FIRST_SEEN);
     assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.DUPLICATE);
-    store(settle(intake));
+    store(flush(intake));
     assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.DUPLICATE);
-    intake.applied(false);
+    intake.onBatchFinished(false);
     assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.DUPLICATE);
     assertThat(intake.stats().duplicates()).isEqualTo(3);
   }
 
   @Test
-  void inventedActorsFillTheBookUpToALimitAndNoActorThatIsHeldSuffers() {
+  void actorLimitRejectsNewActorsButNotKnownOnes() {
     Intake intake = intake(100, 100);
-    for (int i = 0; i < ACTORS_HELD_MAX; i++) {
+    for (int i = 0; i < ACTORS_STORED_MAX; i++) {
       assertThat(intake.pushed(whole(new ActorId(7, i), 1))).isNotEqualTo(Sighting.DUPLICATE);
-      store(settle(intake));
-      intake.applied(false);
+      store(flush(intake));
+      intake.onBatchFinished(false);
     }
-    var oneTooMany = new ActorId(7, ACTORS_HELD_MAX);
+    var oneTooMany = new ActorId(7, ACTORS_STORED_MAX);
     assertThat(intake.pushed(whole(oneTooMany, 1))).isEqualTo(Sighting.DUPLICATE);
-    assertThat(intake.synced(SESSION, whole(oneTooMany, 1))).isFalse();
+    assertThat(intake.offerSynced(SESSION, whole(oneTooMany, 1))).isFalse();
     assertThat(intake.stats().actorsRefused()).isEqualTo(2);
     assertThat(intake.pushed(whole(new ActorId(7, 3), 2))).isNotEqualTo(Sighting.DUPLICATE);
   }
 
   @Test
-  void ourOwnVersionsNeverComeBackIn() {
+  void localVersionsFromPeersAreIgnored() {
     Intake intake = intake(100, 100);
     assertThat(intake.pushed(whole(SELF, 1))).isEqualTo(Sighting.DUPLICATE);
-    assertThat(intake.synced(SESSION, cleared(SELF, 1, 3))).isFalse();
-    assertThat(settle(intake)).isEmpty();
+    assertThat(intake.offerSynced(SESSION, cleared(SELF, 1, 3))).isFalse();
+    assertThat(flush(intake)).isEmpty();
   }
 
-  /// The incident this guards against: a schema error made every apply fail, each failure made
-  /// the node forget the changeset, and so each copy that came was relayed as if it were news.
+  /// Guards against a relay storm: if a schema error makes every apply fail and each failure makes
+  /// the node forget the changeset, every copy that arrives is relayed as new.
   @Test
-  void aChangesetWhoseApplyFailsIsAppliedAgainButNotRelayedAgain() {
+  void failedChangesetIsAppliedAgainButNotRelayedAgain() {
     Intake intake = intake(100, 100);
-    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.FIRST);
+    assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.FIRST_SEEN);
     for (int i = 0; i < 50; i++) {
-      assertThat(settle(intake)).containsExactly(whole(A, 1));
-      intake.applied(true);
-      assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.AGAIN);
+      assertThat(flush(intake)).containsExactly(whole(A, 1));
+      intake.onBatchFinished(true);
+      assertThat(intake.pushed(whole(A, 1))).isEqualTo(Sighting.REQUEUED);
     }
     assertThat(intake.stats().batchesFailed()).isEqualTo(50);
   }
@@ -144,11 +148,11 @@ class IntakeTest {
       for (int step = 0; step < 600; step++) {
         Changeset.Full piece = whole(actor(1 + random.nextInt(8)), 1 + random.nextInt(40));
         switch (random.nextInt(6)) {
-          case 0 -> intake.applied(true);
-          case 1 -> intake.synced(SESSION, piece);
-          case 2 -> settle(intake);
+          case 0 -> intake.onBatchFinished(true);
+          case 1 -> intake.offerSynced(SESSION, piece);
+          case 2 -> flush(intake);
           default -> {
-            if (intake.pushed(piece) == Sighting.FIRST) {
+            if (intake.pushed(piece) == Sighting.FIRST_SEEN) {
               firsts.merge(piece.actor() + "/" + piece.version(), 1, Integer::sum);
             }
           }
@@ -159,60 +163,60 @@ class IntakeTest {
   }
 
   @Test
-  void atTheLimitTheOldestBroadcastIsDroppedAndMayComeAgain() {
+  void fullQueueDropsOldestBroadcastAndAcceptsItAgain() {
     Intake intake = intake(2, 100);
     intake.pushed(whole(A, 1));
-    settle(intake);
+    flush(intake);
     intake.pushed(whole(A, 2));
     intake.pushed(whole(actor(2), 2));
     intake.pushed(whole(A, 4));
-    assertThat(settle(intake)).isEmpty();
+    assertThat(flush(intake)).isEmpty();
     assertThat(effects)
         .containsExactly(new Effect.Announce(new Event.ChangesDropped(Event.Queue.INTAKE, 1)));
-    intake.applied(false);
-    assertThat(settle(intake)).containsExactly(whole(actor(2), 2), whole(A, 4));
-    assertThat(intake.pushed(whole(A, 2))).isEqualTo(Sighting.AGAIN);
+    intake.onBatchFinished(false);
+    assertThat(flush(intake)).containsExactly(whole(actor(2), 2), whole(A, 4));
+    assertThat(intake.pushed(whole(A, 2))).isEqualTo(Sighting.REQUEUED);
     assertThat(intake.pushed(whole(actor(2), 2))).isEqualTo(Sighting.DUPLICATE);
   }
 
   @Test
-  void whatASyncBringsIsNeverDropped() {
+  void syncedChangesetsAreNeverDropped() {
     Intake intake = intake(2, 100);
     intake.pushed(whole(A, 1));
-    settle(intake);
+    flush(intake);
     intake.pushed(whole(A, 2));
     for (int version = 3; version <= 9; version++) {
-      assertThat(intake.synced(SESSION, whole(A, version))).isTrue();
+      assertThat(intake.offerSynced(SESSION, whole(A, version))).isTrue();
     }
-    assertThat(intake.holdsOf(SESSION)).isTrue();
-    intake.applied(false);
-    assertThat(settle(intake)).hasSize(7).doesNotContain(whole(A, 2));
-    assertThat(intake.applied(false))
+    assertThat(intake.hasPendingFrom(SESSION)).isTrue();
+    intake.onBatchFinished(false);
+    assertThat(flush(intake)).hasSize(7).doesNotContain(whole(A, 2));
+    assertThat(intake.onBatchFinished(false))
         .containsExactlyEntriesOf(new TreeMap<>(Map.of(SESSION, 7 * costOf(whole(A, 3)))));
-    assertThat(intake.holdsOf(SESSION)).isFalse();
+    assertThat(intake.hasPendingFrom(SESSION)).isFalse();
   }
 
   @Test
-  void aFailedBatchStillGivesItsSessionsRoom() {
+  void failedBatchStillReturnsSyncCredit() {
     Intake intake = intake(10, 10);
-    intake.synced(SESSION, whole(A, 1));
-    settle(intake);
-    assertThat(intake.applied(true)).containsEntry(SESSION, costOf(whole(A, 1)));
-    assertThat(intake.synced(SESSION, whole(A, 1))).isTrue();
+    intake.offerSynced(SESSION, whole(A, 1));
+    flush(intake);
+    assertThat(intake.onBatchFinished(true)).containsEntry(SESSION, costOf(whole(A, 1)));
+    assertThat(intake.offerSynced(SESSION, whole(A, 1))).isTrue();
   }
 
   @Test
-  void aDriftingClockIsAnnouncedOnceUntilItIsRightAgain() {
+  void clockDriftIsReportedOnceUntilItRecovers() {
     var clocks = new PeerClocks(new HybridClock(() -> 1_000_000_000L));
-    var right = Timestamp.ofUnixNanos(1_000_000_000L);
+    var correct = Timestamp.ofUnixNanos(1_000_000_000L);
     var ahead = Timestamp.ofUnixNanos(9_000_000_000L);
-    clocks.follow(ahead); // of a change that may be old
+    clocks.observeChange(ahead); // The commit time of a change, which may be old.
     assertThat(effects).isEmpty();
-    clocks.told(A, ahead, effects::add);
-    clocks.told(A, ahead, effects::add);
+    clocks.observePeer(A, ahead, effects::add);
+    clocks.observePeer(A, ahead, effects::add);
     assertThat(effects).containsExactly(new Effect.Announce(new Event.ClockDrift(A, ahead)));
-    clocks.told(A, right, effects::add);
-    clocks.told(A, ahead, effects::add);
+    clocks.observePeer(A, correct, effects::add);
+    clocks.observePeer(A, ahead, effects::add);
     assertThat(effects).hasSize(2);
   }
 }

@@ -14,51 +14,51 @@ import org.junit.jupiter.api.Test;
 
 class PeerClocksTest {
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final Duration RIGHT = Duration.ofDays(20_000);
+  private static final Duration TRUE_TIME = Duration.ofDays(20_000);
 
-  private Duration ours = RIGHT;
-  private final PeerClocks clocks = new PeerClocks(new HybridClock(() -> ours.toNanos()));
+  private Duration localTime = TRUE_TIME;
+  private final PeerClocks clocks = new PeerClocks(new HybridClock(() -> localTime.toNanos()));
   private final List<Event> events = new ArrayList<>();
 
-  private void told(int peer, Duration time) {
-    clocks.told(
+  private void observePeer(int peer, Duration time) {
+    clocks.observePeer(
         new ActorId(0, peer),
         Timestamp.ofUnixNanos(time.toNanos()),
         effect -> events.add(((Effect.Announce) effect).event()));
   }
 
   @Test
-  void aClockThatIsBehindIsAnnouncedOnceAndWhenItIsRightAgain() {
-    told(1, RIGHT.minusSeconds(2));
-    told(2, RIGHT.minus(HOUR));
-    told(2, RIGHT.minus(HOUR));
-    told(1, RIGHT.minusSeconds(2));
+  void laggingClockIsReportedOnceAndOnRecovery() {
+    observePeer(1, TRUE_TIME.minusSeconds(2));
+    observePeer(2, TRUE_TIME.minus(HOUR));
+    observePeer(2, TRUE_TIME.minus(HOUR));
+    observePeer(1, TRUE_TIME.minusSeconds(2));
     assertThat(events).containsExactly(new Event.ClockBehind(new ActorId(0, 2), HOUR));
-    told(2, RIGHT);
+    observePeer(2, TRUE_TIME);
     assertThat(events).last().isEqualTo(new Event.ClockBehind(new ActorId(0, 2), Duration.ZERO));
   }
 
   @Test
-  void ourClockIsTheWrongOneWhereMostOthersAgree() {
+  void localClockIsReportedWhenMostPeersAgree() {
     for (Duration error : List.of(HOUR, HOUR.negated())) {
-      ours = RIGHT.plus(error);
-      told(1, RIGHT);
-      told(2, RIGHT);
-      told(3, RIGHT.plus(HOUR));
-      told(1, RIGHT);
+      localTime = TRUE_TIME.plus(error);
+      observePeer(1, TRUE_TIME);
+      observePeer(2, TRUE_TIME);
+      observePeer(3, TRUE_TIME.plus(HOUR));
+      observePeer(1, TRUE_TIME);
       assertThat(events)
           .filteredOn(Event.OwnClockWrong.class::isInstance)
           .containsExactly(new Event.OwnClockWrong(error));
-      ours = RIGHT;
-      told(1, RIGHT);
-      told(2, RIGHT);
+      localTime = TRUE_TIME;
+      observePeer(1, TRUE_TIME);
+      observePeer(2, TRUE_TIME);
       events.clear();
     }
   }
 
   @Test
-  void ofTwoNodesNobodyCanSayWhoseClockIsWrong() {
-    told(1, RIGHT.plus(HOUR));
+  void localClockIsNotBlamedWithOnlyOnePeer() {
+    observePeer(1, TRUE_TIME.plus(HOUR));
     assertThat(events).singleElement().isInstanceOf(Event.ClockDrift.class);
   }
 }

@@ -13,31 +13,30 @@ import org.junit.jupiter.api.Test;
 
 class SeenSetTest {
   @Test
-  void aChunkIsFirstSightOnce() {
-    var sightings = new SeenSet(8);
-    assertThat(sightings.isFirst(chunk(actor(1), 5, 0, 4, 9))).isTrue();
-    assertThat(sightings.isFirst(chunk(actor(1), 5, 5, 9, 9))).isTrue();
-    assertThat(sightings.isFirst(chunk(actor(1), 5, 0, 4, 9))).isFalse();
-    assertThat(sightings.isFirst(chunk(actor(1), 5, 2, 7, 9))).isFalse();
-    assertThat(sightings.isFirst(whole(actor(2), 5))).isTrue();
+  void chunkIsNewOnlyOnce() {
+    var seenSet = new SeenSet(8);
+    assertThat(seenSet.add(chunk(actor(1), 5, 0, 4, 9))).isTrue();
+    assertThat(seenSet.add(chunk(actor(1), 5, 5, 9, 9))).isTrue();
+    assertThat(seenSet.add(chunk(actor(1), 5, 0, 4, 9))).isFalse();
+    assertThat(seenSet.add(chunk(actor(1), 5, 2, 7, 9))).isFalse();
+    assertThat(seenSet.add(whole(actor(2), 5))).isTrue();
   }
 
-  /// However many versions and actors there are and in whatever order they come and come again,
-  /// with room for only a few of them.
+  /// Covers many versions and actors, repeated in random order, with capacity for only a few.
   @Test
-  void nothingIsFirstSightTwiceEvenIfThereIsNoRoomToRememberIt() {
+  void chunkIsNeverNewTwiceEvenAfterEviction() {
     for (long seed = 0; seed < 20; seed++) {
       var random = new SplittableRandom(seed);
-      var sightings = new SeenSet(3);
+      var seenSet = new SeenSet(3);
       Map<String, Integer> firsts = new TreeMap<>();
       for (int i = 0; i < 4_000; i++) {
         int actor = random.nextInt(6);
-        // Even versions only, so that the remembered ranges never grow together.
+        // Uses only even versions, so that the stored ranges never merge.
         int version = 2 * (1 + random.nextInt(600));
         int lastSeq = version % 3;
         int first = random.nextInt(lastSeq + 1);
         Changeset.Full piece = chunk(actor(actor), version, first, first, lastSeq);
-        if (sightings.isFirst(piece)) {
+        if (seenSet.add(piece)) {
           firsts.merge(actor + "/" + version + "/" + first, 1, Integer::sum);
         }
       }
@@ -46,16 +45,16 @@ class SeenSetTest {
   }
 
   @Test
-  void manyPositionsOfManyVersionsTakeBoundedRoom() {
-    var sightings = new SeenSet(1);
-    int positions = 4 * SeenSet.RANGES_PER_ACTOR_MAX;
+  void manyPartialVersionsUseBoundedMemory() {
+    var seenSet = new SeenSet(1);
+    int seqCount = 4 * SeenSet.RANGES_PER_ACTOR_MAX;
     for (int version = 1; version <= 50; version += 2) {
       int firsts = 0;
-      for (int seq = 0; seq < positions; seq += 2) {
-        firsts += sightings.isFirst(chunk(actor(1), version, seq, seq, positions)) ? 1 : 0;
-        assertThat(sightings.rangesOf(actor(1))).isLessThanOrEqualTo(SeenSet.RANGES_PER_ACTOR_MAX);
+      for (int seq = 0; seq < seqCount; seq += 2) {
+        firsts += seenSet.add(chunk(actor(1), version, seq, seq, seqCount)) ? 1 : 0;
+        assertThat(seenSet.rangesOf(actor(1))).isLessThanOrEqualTo(SeenSet.RANGES_PER_ACTOR_MAX);
       }
-      assertThat(firsts).as("in order, all of it is first sight").isEqualTo(positions / 2);
+      assertThat(firsts).as("chunks that arrive in order are all new").isEqualTo(seqCount / 2);
     }
   }
 }

@@ -15,7 +15,7 @@ class ActorIdTest {
   private static final String HEX = "8f0e1d2c3b4a59687786a5b4c3d2e1f0";
 
   @Test
-  void readsBothWaysOfWritingIt() {
+  void parsesHexAndUuidFormats() {
     ActorId id = ActorId.parse(HEX);
     assertThat(id).hasToString(HEX);
     assertThat(id.toUuidString()).isEqualTo("8f0e1d2c-3b4a-5968-7786-a5b4c3d2e1f0");
@@ -25,7 +25,7 @@ class ActorIdTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "8f", HEX + "00", "8f0e1d2c3b4a59687786a5b4c3d2e1fg"})
-  void refusesAnythingElse(String text) {
+  void rejectsInvalidText(String text) {
     assertThatThrownBy(() -> ActorId.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 

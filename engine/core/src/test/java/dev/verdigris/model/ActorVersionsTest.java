@@ -13,50 +13,50 @@ import org.junit.jupiter.api.Test;
 class ActorVersionsTest {
   private static final ActorId A = actor(1);
 
-  /// Versions 1 to 10, of which 3 and 4 are gaps and 7 has come up to position 4 of 9.
-  private static final ActorVersions BOOK =
+  /// Versions 1 to 10, where 3 and 4 are gaps and 7 has sequence numbers 0 to 4 out of 0 to 9.
+  private static final ActorVersions VERSIONS =
       new ActorVersions(
           new DbVersion(10),
           RangeSet.of(3, 4),
           new TreeMap<>(Map.of(new DbVersion(7), new Partial(RangeSet.of(0, 4), new Seq(9)))));
 
   @Test
-  void aVersionIsHeldIfItIsNoGapNotPartialAndNotAboveTheHead() {
-    assertThat(BOOK.held().ranges())
+  void containsVersionsUpToHeadExceptGapsAndPartials() {
+    assertThat(VERSIONS.held().ranges())
         .containsExactly(
             new RangeSet.Range(1, 2), new RangeSet.Range(5, 6), new RangeSet.Range(8, 10));
     for (long version = 1; version <= 12; version++) {
-      assertThat(BOOK.holds(new DbVersion(version)))
+      assertThat(VERSIONS.holds(new DbVersion(version)))
           .as("version " + version)
-          .isEqualTo(BOOK.held().contains(version));
+          .isEqualTo(VERSIONS.held().contains(version));
     }
   }
 
   @Test
-  void aChunkIsHeldIfItsPositionsAre() {
-    assertThat(BOOK.holds(chunk(A, 7, 2, 4, 9))).isTrue();
-    assertThat(BOOK.holds(chunk(A, 7, 2, 5, 9))).isFalse();
-    assertThat(BOOK.holds(whole(A, 3))).isFalse();
-    assertThat(BOOK.holds(whole(A, 10))).isTrue();
-    assertThat(BOOK.holds(whole(A, 11))).isFalse();
+  void containsChunkIfAllItsSeqsAreStored() {
+    assertThat(VERSIONS.holds(chunk(A, 7, 2, 4, 9))).isTrue();
+    assertThat(VERSIONS.holds(chunk(A, 7, 2, 5, 9))).isFalse();
+    assertThat(VERSIONS.holds(whole(A, 3))).isFalse();
+    assertThat(VERSIONS.holds(whole(A, 10))).isTrue();
+    assertThat(VERSIONS.holds(whole(A, 11))).isFalse();
   }
 
   @Test
-  void aChunkThatNamesALowerLastPositionIsNews() {
-    assertThat(BOOK.holds(chunk(A, 7, 0, 4, 4))).isFalse();
+  void chunkWithLowerLastSeqIsNew() {
+    assertThat(VERSIONS.holds(chunk(A, 7, 0, 4, 4))).isFalse();
   }
 
   @Test
-  void aClearingIsHeldIfEveryVersionOfItIs() {
-    assertThat(BOOK.holds(cleared(A, 8, 10))).isTrue();
-    assertThat(BOOK.holds(cleared(A, 8, 11))).isFalse();
-    assertThat(BOOK.holds(cleared(A, 2, 3))).isFalse();
-    assertThat(BOOK.holds(cleared(A, 6, 8))).isFalse();
+  void containsClearedRangeIfAllItsVersionsAreComplete() {
+    assertThat(VERSIONS.holds(cleared(A, 8, 10))).isTrue();
+    assertThat(VERSIONS.holds(cleared(A, 8, 11))).isFalse();
+    assertThat(VERSIONS.holds(cleared(A, 2, 3))).isFalse();
+    assertThat(VERSIONS.holds(cleared(A, 6, 8))).isFalse();
   }
 
   @Test
   void isCompleteWithoutGapsAndPartials() {
-    assertThat(BOOK.isComplete()).isFalse();
+    assertThat(VERSIONS.isComplete()).isFalse();
     assertThat(ActorVersions.EMPTY.isComplete()).isTrue();
     assertThat(ActorVersions.EMPTY.held()).isEqualTo(RangeSet.EMPTY);
   }

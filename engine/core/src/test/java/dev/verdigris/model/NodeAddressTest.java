@@ -18,16 +18,16 @@ class NodeAddressTest {
     "20010db8000000000000ff0000428329, 443, [2001:db8:0:0:0:ff00:42:8329]:443",
     "fe80000000000000ffffffffffffffff, 9, [fe80:0:0:0:ffff:ffff:ffff:ffff]:9",
   })
-  void keepsTheBytesAndShowsThem(String ip, int port, String shown) {
+  void preservesAndFormatsAddress(String ip, int port, String formatted) {
     NodeAddress address = NodeAddress.of(HexFormat.of().parseHex(ip), port);
-    assertThat(address).hasToString(shown);
+    assertThat(address).hasToString(formatted);
     assertThat(HexFormat.of().formatHex(address.ip())).isEqualTo(ip);
     assertThat(address.isIpv4()).isEqualTo(ip.length() == 8);
     assertThat(NodeAddress.of(address.ip(), port)).isEqualTo(address);
   }
 
   @Test
-  void aMappedIpv4AddressIsTheIpv4Address() {
+  void mappedIpv4AddressEqualsPlainOne() {
     byte[] mapped = HexFormat.of().parseHex("00000000000000000000ffff7f000001");
     assertThat(NodeAddress.of(mapped, 1)).isEqualTo(NodeAddress.of(new byte[] {127, 0, 0, 1}, 1));
   }
@@ -42,7 +42,7 @@ class NodeAddressTest {
   }
 
   @Test
-  void refusesWhatIsNoAddress() {
+  void rejectsInvalidLengthAndPort() {
     assertThatThrownBy(() -> NodeAddress.of(new byte[5], 1))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new NodeAddress(0, 0, 65_536))

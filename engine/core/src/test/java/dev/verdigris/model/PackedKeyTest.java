@@ -51,25 +51,27 @@ class PackedKeyTest {
   @ParameterizedTest
   @CsvSource({
     "'', empty key",
-    "01, key ends early: 1",
-    "0109, key ends early: 2",
-    "010b0261, key ends early: 4",
-    "0102000000, key ends early: 5",
-    "0100, value type in key: 0",
-    "0106, value type in key: 6",
-    "0107, value type in key: 7",
-    "014901, number width in key: 9",
-    "0143ffffffffffffffff, key ends early: 10",
-    "01437fffffffffffffff, key ends early: 10",
+    "01, key is truncated at byte 1",
+    "0109, key is truncated at byte 2",
+    "010b0261, key is truncated at byte 4",
+    "0102000000, key is truncated at byte 5",
+    "0100, invalid value type in key: 0",
+    "0106, invalid value type in key: 6",
+    "0107, invalid value type in key: 7",
+    "014901, invalid number width in key: 9",
+    "0143ffffffffffffffff, key is truncated at byte 10",
+    "01437fffffffffffffff, key is truncated at byte 10",
   })
-  void refusesBytesThatAreNoKey(String hex, String why) {
+  void rejectsMalformedKeys(String hex, String message) {
     var key = new PackedKey(HexFormat.of().parseHex(hex));
-    assertThatThrownBy(key::unpack).isInstanceOf(MalformedMessage.class).hasMessage(why);
-    assertThatThrownBy(key::requireWellFormed).isInstanceOf(MalformedMessage.class).hasMessage(why);
+    assertThatThrownBy(key::unpack).isInstanceOf(MalformedMessage.class).hasMessage(message);
+    assertThatThrownBy(key::requireWellFormed)
+        .isInstanceOf(MalformedMessage.class)
+        .hasMessage(message);
   }
 
   @Test
-  void theCheckAgreesWithUnpackingOnAnyBytes() {
+  void validationAgreesWithUnpackOnRandomBytes() {
     long seed = 20_260_401;
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     for (int i = 0; i < 20_000; i++) {
@@ -79,9 +81,9 @@ class PackedKeyTest {
         bytes[0] = (byte) random.nextInt(4);
       }
       var key = new PackedKey(bytes);
-      assertThat(isRefused(key::requireWellFormed))
+      assertThat(isRejected(key::requireWellFormed))
           .as("seed %d, key %s", seed, key)
-          .isEqualTo(isRefused(key::unpack));
+          .isEqualTo(isRejected(key::unpack));
     }
   }
 
@@ -89,7 +91,7 @@ class PackedKeyTest {
     void run() throws MalformedMessage;
   }
 
-  private static boolean isRefused(Attempt attempt) {
+  private static boolean isRejected(Attempt attempt) {
     try {
       attempt.run();
       return false;
@@ -99,7 +101,7 @@ class PackedKeyTest {
   }
 
   @Test
-  void aKeyHasAtMost255Values() throws MalformedMessage {
+  void keyHasAtMost255Values() throws MalformedMessage {
     var values = new ArrayList<SqlValue>(Collections.nCopies(PackedKey.VALUES_MAX, SqlValue.NULL));
     assertThat(PackedKey.pack(values).unpack()).isEqualTo(values);
     values.add(SqlValue.NULL);

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 
 class RangeSetBoundsTest {
   @Test
-  void boundsMakeTheSetThatAddingThemWould() {
+  void ofBoundsEqualsUnionOfRanges() {
     assertThat(RangeSet.ofBounds()).isEqualTo(RangeSet.EMPTY);
     assertThat(RangeSet.ofBounds(0, 0, 2, 5)).isEqualTo(RangeSet.of(0, 0).plus(2, 5));
   }
 
   @Test
-  void theArrayIsNotKept() {
+  void ofBoundsCopiesItsArgument() {
     long[] bounds = {1, 2};
     RangeSet set = RangeSet.ofBounds(bounds);
     bounds[1] = 9;
@@ -21,7 +21,7 @@ class RangeSetBoundsTest {
   }
 
   @Test
-  void refusesBoundsThatAreNoSet() {
+  void rejectsInvalidBounds() {
     long[][] wrong = {
       {1},
       {-1, 0},

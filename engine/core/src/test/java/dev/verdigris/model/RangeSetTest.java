@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Against a naive `BitSet`.
+/// Compares [RangeSet] with `BitSet` as the reference implementation.
 class RangeSetTest {
   private static final int NUMBERS_MAX = 40;
 
@@ -18,27 +18,27 @@ class RangeSetTest {
       var random = new SplittableRandom(seed);
       var left = new BitSet();
       var right = new BitSet();
-      RangeSet a = grow(left, random);
-      RangeSet b = grow(right, random);
-      String which = "seed " + seed + ": " + a + " and " + b;
+      RangeSet a = randomSet(left, random);
+      RangeSet b = randomSet(right, random);
+      String context = "seed " + seed + ": " + a + " and " + b;
 
-      assertSame(a, left, which);
-      assertSame(a.plus(b), with(left, right, 'p'), which);
-      assertSame(a.minus(b), with(left, right, 'm'), which);
-      assertSame(a.intersect(b), with(left, right, 'i'), which);
+      assertSame(a, left, context);
+      assertSame(a.plus(b), combine(left, right, 'p'), context);
+      assertSame(a.minus(b), combine(left, right, 'm'), context);
+      assertSame(a.intersect(b), combine(left, right, 'i'), context);
       assertThat(RangeSet.ofAll(Stream.of(a, b).flatMap(set -> set.ranges().stream()).toList()))
-          .as(which)
+          .as(context)
           .isEqualTo(a.plus(b));
-      assertThat(a.containsAll(b)).as(which).isEqualTo(with(right, left, 'm').isEmpty());
+      assertThat(a.containsAll(b)).as(context).isEqualTo(combine(right, left, 'm').isEmpty());
       int first = random.nextInt(NUMBERS_MAX);
       int last = random.nextInt(first, NUMBERS_MAX);
-      assertThat(a.containsAll(first, last)).as(which).isEqualTo(left.nextClearBit(first) > last);
+      assertThat(a.containsAll(first, last)).as(context).isEqualTo(left.nextClearBit(first) > last);
       int next = left.nextSetBit(first);
-      assertThat(a.intersects(first, last)).as(which).isEqualTo(next >= 0 && next <= last);
+      assertThat(a.intersects(first, last)).as(context).isEqualTo(next >= 0 && next <= last);
     }
   }
 
-  private static RangeSet grow(BitSet bits, SplittableRandom random) {
+  private static RangeSet randomSet(BitSet bits, SplittableRandom random) {
     RangeSet set = RangeSet.EMPTY;
     int steps = random.nextInt(12);
     for (int i = 0; i < steps; i++) {
@@ -51,7 +51,7 @@ class RangeSetTest {
     return set;
   }
 
-  private static BitSet with(BitSet a, BitSet b, char operation) {
+  private static BitSet combine(BitSet a, BitSet b, char operation) {
     var result = (BitSet) a.clone();
     switch (operation) {
       case 'p' -> result.or(b);
@@ -61,25 +61,25 @@ class RangeSetTest {
     return result;
   }
 
-  private static void assertSame(RangeSet set, BitSet bits, String which) {
-    assertThat(set.count()).as(which).isEqualTo(bits.cardinality());
+  private static void assertSame(RangeSet set, BitSet bits, String context) {
+    assertThat(set.count()).as(context).isEqualTo(bits.cardinality());
     for (int i = 0; i <= NUMBERS_MAX; i++) {
-      assertThat(set.contains(i)).as("%s at %s", which, i).isEqualTo(bits.get(i));
+      assertThat(set.contains(i)).as("%s at %s", context, i).isEqualTo(bits.get(i));
     }
     long before = -2;
     RangeSet rebuilt = RangeSet.EMPTY;
     for (RangeSet.Range range : set.ranges()) {
       assertThat(range.first())
-          .as("%s: neither touching nor falling", which)
+          .as("%s: ranges ascend and do not touch", context)
           .isGreaterThan(before + 1);
       before = range.last();
       rebuilt = RangeSet.of(range.first(), range.last()).plus(rebuilt);
     }
-    assertThat(rebuilt).as(which).isEqualTo(set).hasSameHashCodeAs(set);
+    assertThat(rebuilt).as(context).isEqualTo(set).hasSameHashCodeAs(set);
   }
 
   @Test
-  void reachesUpToTheLargestNumberThatHasASuccessor() {
+  void supportsNumbersBelowLongMaxValue() {
     RangeSet all = RangeSet.of(0, Long.MAX_VALUE - 1);
     assertThat(all.minus(5, 5).ranges())
         .containsExactly(new RangeSet.Range(0, 4), new RangeSet.Range(6, Long.MAX_VALUE - 1));

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Reads what was recorded from cr-sqlite; the head of each file says how.
+/// Reads fixtures recorded from cr-sqlite. The header of each file describes its format.
 final class RecordedValues {
   private RecordedValues() {}
 
-  /// The file's lines, comments left out, each cut into words.
+  /// Returns the file's non-comment lines, split into words.
   static List<List<String>> lines(String file) throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/model", file)).stream()
         .filter(line -> !line.startsWith("#"))
@@ -28,7 +28,7 @@ final class RecordedValues {
       case "real" -> SqlValue.of(Double.longBitsToDouble(Long.parseUnsignedLong(content, 16)));
       case "text" -> new SqlValue.Text(HexFormat.of().parseHex(content));
       case "blob" -> SqlValue.ofBlob(HexFormat.of().parseHex(content));
-      default -> throw new AssertionError("no value is written " + word);
+      default -> throw new AssertionError("unknown value syntax: " + word);
     };
   }
 }

@@ -3,7 +3,7 @@ package dev.verdigris.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Made-up actors and changesets for tests.
+/// Creates actor IDs and changesets for tests.
 public final class Samples {
   private Samples() {}
 
@@ -11,7 +11,8 @@ public final class Samples {
     return new ActorId(0xa, number);
   }
 
-  /// Positions `first` to `last` of a transaction whose last position is `lastSeq`, a row each.
+  /// Returns a chunk with one row for each sequence number from `first` to `last`, of a transaction
+  /// that ends at `lastSeq`.
   public static Changeset.Full chunk(
       ActorId actor, long version, long first, long last, long lastSeq) {
     List<Change> changes = new ArrayList<>();
@@ -28,7 +29,7 @@ public final class Samples {
         new Timestamp(version << 32));
   }
 
-  /// A transaction of one row.
+  /// Returns a whole transaction with one row.
   public static Changeset.Full whole(ActorId actor, long version) {
     return chunk(actor, version, 0, 0, 0);
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class SqlValueTest {
   @Test
-  void mergeOrderIsTheOneRecordedFromCrSqlite() throws IOException {
+  void mergeOrderMatchesCrSqlite() throws IOException {
     List<List<SqlValue>> ascending =
         RecordedValues.lines("value-order.txt").stream()
             .map(line -> line.stream().map(RecordedValues::parse).toList())

@@ -14,7 +14,7 @@ class TimestampTest {
     "1000000000, 4294967296, 1000",
     "500000000, 2147483648, 500",
     "1767225600123456789, 7590176157184220471, 1767225600123",
-    // After 2038 the number no longer fits a signed one.
+    // After 2038, the value no longer fits in a signed long.
     "4102444800000000000, 17619866249645260800, 4102444800000",
   })
   void countsSecondsInTheHighBits(long unixNanos, String ntp64, long unixMillis) {
@@ -31,7 +31,7 @@ class TimestampTest {
   }
 
   @Test
-  void refusesWhatIsNoNumber() {
+  void rejectsTextOutsideUnsigned64BitRange() {
     assertThatThrownBy(() -> Timestamp.parse("-1")).isInstanceOf(NumberFormatException.class);
     assertThatThrownBy(() -> Timestamp.parse("18446744073709551616"))
         .isInstanceOf(NumberFormatException.class);

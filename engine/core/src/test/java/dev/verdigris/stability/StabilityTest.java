@@ -12,7 +12,7 @@ import dev.verdigris.protocol.GcWatermarks;
 import dev.verdigris.protocol.Identity;
 import dev.verdigris.protocol.SyncState;
 import dev.verdigris.protocol.TombstoneGcState;
-import dev.verdigris.stability.Stability.Meeting;
+import dev.verdigris.stability.Stability.SyncVerdict;
 import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ class StabilityTest {
   private static final ActorId SELF = new ActorId(0, 1);
   private static final ActorId FIRST = new ActorId(0, 2);
   private static final ActorId SECOND = new ActorId(0, 3);
-  private static final GcWatermarks FENCED = new GcWatermarks(1_000, 1_000, 1);
+  private static final GcWatermarks PEER_WATERMARKS = new GcWatermarks(1_000, 1_000, 1);
 
   private final HybridClock clock = new HybridClock(() -> 1_000_000_000L);
   private final Stability stability =
@@ -36,18 +36,20 @@ class StabilityTest {
           clock);
   private final List<Effect> effects = new ArrayList<>();
 
-  private Meeting meet(ActorId peer) {
-    var books = new TreeMap<>(Map.of(SELF, ActorVersions.EMPTY, FIRST, ActorVersions.EMPTY));
-    var state = new SyncState(books);
-    return stability.meet(peer, FENCED, state, state, true, new Moment(0), effects::add);
+  private SyncVerdict evaluate(ActorId peer) {
+    var versionsByActor =
+        new TreeMap<>(Map.of(SELF, ActorVersions.EMPTY, FIRST, ActorVersions.EMPTY));
+    var state = new SyncState(versionsByActor);
+    return stability.evaluatePeer(
+        peer, PEER_WATERMARKS, state, state, true, new Moment(0), effects::add);
   }
 
   @Test
-  void theFirstWhoSaysThatWeAreLeftBehindIsNamedOnceAndTheSecondEndsUs() {
-    assertThat(meet(FIRST)).isEqualTo(Meeting.REFUSE);
-    assertThat(meet(FIRST)).isEqualTo(Meeting.REFUSE);
+  void nodeIsStaleOnlyAfterSecondPeerReportsIt() {
+    assertThat(evaluate(FIRST)).isEqualTo(SyncVerdict.REJECT);
+    assertThat(evaluate(FIRST)).isEqualTo(SyncVerdict.REJECT);
     assertThat(effects).containsExactly(new Effect.Announce(new Event.SaidLeftBehind(FIRST)));
-    assertThat(meet(SECOND)).isEqualTo(Meeting.LEFT_BEHIND);
+    assertThat(evaluate(SECOND)).isEqualTo(SyncVerdict.STALE);
     assertThat(effects).hasSize(1);
   }
 }

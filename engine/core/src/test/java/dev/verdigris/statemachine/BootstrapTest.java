@@ -30,52 +30,52 @@ class BootstrapTest {
     return members;
   }
 
-  private Duration look(Bootstrap bootstrap, boolean alone) {
+  private Duration resolve(Bootstrap bootstrap, boolean isolated) {
     effects.clear();
-    bootstrap.look(alone, effects::add);
+    bootstrap.resolve(isolated, effects::add);
     assertThat(effects).first().isEqualTo(new Effect.ResolveBootstrap());
     return ((Effect.StartTimer) effects.getLast()).after();
   }
 
   @Test
-  void pausesGrowToASteadyFewMinutes() {
+  void intervalBacksOffToFiveMinutes() {
     var bootstrap = new Bootstrap(List.of(), new SplittableRandom(1));
-    assertThat(look(bootstrap, false)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(7));
+    assertThat(resolve(bootstrap, false)).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(7));
     for (int i = 1; i < Bootstrap.GROWING_ATTEMPTS; i++) {
-      assertThat(look(bootstrap, false)).isLessThan(Duration.ofSeconds(157));
+      assertThat(resolve(bootstrap, false)).isLessThan(Duration.ofSeconds(157));
     }
     for (int i = 0; i < 100; i++) {
-      assertThat(look(bootstrap, false))
+      assertThat(resolve(bootstrap, false))
           .isBetween(Duration.ofSeconds(209), Duration.ofSeconds(391));
     }
   }
 
   @Test
-  void aNodeThatIsAloneKeepsLookingOften() {
+  void isolatedNodeKeepsShortInterval() {
     var bootstrap = new Bootstrap(List.of(), new SplittableRandom(1));
     for (int i = 0; i < 100; i++) {
-      assertThat(look(bootstrap, true)).isLessThan(Duration.ofSeconds(27));
+      assertThat(resolve(bootstrap, true)).isLessThan(Duration.ofSeconds(27));
     }
   }
 
   @Test
-  void withoutConfiguredAddressesSomeRememberedMembersAreAsked() {
+  void fallsBackToPersistedMembersWithoutConfiguredAddresses() {
     var bootstrap = new Bootstrap(members(20), new SplittableRandom(1));
     var configured = List.of(new NodeAddress(0, 77, 1));
     assertThat(bootstrap.choose(configured)).isEqualTo(configured);
     assertThat(bootstrap.choose(List.of()))
-        .hasSize(Bootstrap.REMEMBERED_ASKED_MAX)
+        .hasSize(Bootstrap.PERSISTED_TARGETS_MAX)
         .doesNotHaveDuplicates()
         .allMatch(address -> address.low() < 20);
   }
 
   @Test
-  void membersAreWrittenDownOnlyIfTheyHaveChanged() {
-    var notes = new MemberPersistence(members(2));
-    notes.write(members(2), effects::add);
+  void membersArePersistedOnlyIfChanged() {
+    var persistence = new MemberPersistence(members(2));
+    persistence.saveIfChanged(members(2), effects::add);
     assertThat(effects).isEmpty();
-    notes.write(members(3), effects::add);
-    notes.write(members(3), effects::add);
+    persistence.saveIfChanged(members(3), effects::add);
+    persistence.saveIfChanged(members(3), effects::add);
     assertThat(effects).containsExactly(new Effect.Remember(members(3)));
   }
 }

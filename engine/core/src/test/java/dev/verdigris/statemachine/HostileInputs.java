@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// What an authenticated peer that means harm can say: all that the codecs let through, about few
-/// actors, so that it contradicts itself and everyone, with numbers at the edges.
+/// Generates input from a malicious authenticated peer: anything that the codecs accept, with
+/// boundary values and few actors, so that messages contradict each other.
 final class HostileInputs {
   private static final int ACTORS = 5;
 
@@ -50,7 +50,7 @@ final class HostileInputs {
   }
 
   private Message.SwimPacket packet() {
-    // Mostly to us at the address we have, or it would not be looked at.
+    // Usually addressed correctly, because the node would otherwise drop the packet.
     ActorId to = oneIn(8) ? actor() : Samples.actor(0);
     return new Message.SwimPacket(
         identity(),
@@ -96,49 +96,49 @@ final class HostileInputs {
     return new Message.Push(
         actor(),
         cluster(),
-        list(4, () -> new Message.Rumor(full(), duty())),
+        list(4, () -> new Message.Rumor(full(), instruction())),
         list(4, () -> RumorId.of(full())),
         list(4, () -> RumorId.of(full())),
         oneIn(2) ? 0 : random.nextLong() >>> 2);
   }
 
-  private RelayInstruction duty() {
+  private RelayInstruction instruction() {
     if (random.nextBoolean()) {
       return new RelayInstruction.Hops(random.nextInt() & Integer.MAX_VALUE);
     }
-    long a = random.nextLong(RelayInstruction.Slice.PLACE_MAX);
-    long b = random.nextLong(RelayInstruction.Slice.PLACE_MAX);
+    long a = random.nextLong(RelayInstruction.Slice.POSITION_MAX);
+    long b = random.nextLong(RelayInstruction.Slice.POSITION_MAX);
     return new RelayInstruction.Slice(
-        Math.min(a, b), Math.max(a, b), random.nextInt(RelayInstruction.Slice.FELLOWS_MAX + 1));
+        Math.min(a, b), Math.max(a, b), random.nextInt(RelayInstruction.Slice.SIBLINGS_MAX + 1));
   }
 
   SyncMessage.Start start() {
     return new SyncMessage.Start(actor(), cluster(), timestamp(), random.nextLong());
   }
 
-  /// Mostly what a client may say, so that the session gets anywhere.
+  /// Usually returns a valid client message, so that sessions make progress.
   SyncMessage toServer() {
     return oneIn(8)
-        ? anything()
+        ? anySyncMessage()
         : oneIn(8) ? new SyncMessage.WantSnapshot() : new SyncMessage.Request(list(5, this::need));
   }
 
-  /// Mostly what a server may say.
+  /// Usually returns a valid server message.
   ///
-  /// @param asked what the client has asked of it, if anything
-  SyncMessage toClient(List<Need> asked) {
+  /// @param requested what the client has requested so far
+  SyncMessage toClient(List<Need> requested) {
     if (oneIn(16)) {
-      return anything();
+      return anySyncMessage();
     }
-    if (asked.isEmpty()) {
+    if (requested.isEmpty()) {
       return new SyncMessage.State(timestamp(), state(), oneIn(4) ? 1 << 20 : 0);
     }
     return oneIn(3)
         ? new SyncMessage.RequestDone()
-        : new SyncMessage.Changes(answer(asked.get(random.nextInt(asked.size()))));
+        : new SyncMessage.Changes(responseTo(requested.get(random.nextInt(requested.size()))));
   }
 
-  private SyncMessage anything() {
+  private SyncMessage anySyncMessage() {
     return switch (random.nextInt(11)) {
       case 0 -> start();
       case 1 -> new SyncMessage.State(timestamp(), state());
@@ -147,7 +147,7 @@ final class HostileInputs {
       case 4 -> new SyncMessage.Request(list(5, this::need));
       case 5 ->
           new SyncMessage.Changes(oneIn(2) ? full() : new Changeset.Cleared(actor(), versions()));
-      case 6 -> holds();
+      case 6 -> watermarks();
       case 7 -> new SyncMessage.WantSnapshot();
       case 8 -> new SyncMessage.SnapshotPart(new byte[random.nextInt(9)]);
       case 9 -> new SyncMessage.SnapshotDone(random.nextInt(9));
@@ -155,15 +155,15 @@ final class HostileInputs {
     };
   }
 
-  private SyncMessage holds() {
+  private SyncMessage watermarks() {
     return new SyncMessage.Holds(
         new GcWatermarks(
             random.nextLong() >>> 2, random.nextLong() >>> 2, random.nextLong() >>> 2 | 1));
   }
 
-  /// A changeset about what was asked for, whatever it says of it.
-  private Changeset answer(Need asked) {
-    return switch (asked) {
+  /// Returns a changeset with arbitrary content for a requested version.
+  private Changeset responseTo(Need requested) {
+    return switch (requested) {
       case Need.Whole(var actor, var versions) when oneIn(3) ->
           new Changeset.Cleared(actor, versions);
       case Need.Whole(var actor, var versions) ->
@@ -175,14 +175,14 @@ final class HostileInputs {
   }
 
   private SyncState state() {
-    var books = new TreeMap<ActorId, ActorVersions>();
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     for (int i = random.nextInt(ACTORS); i > 0; i--) {
-      books.put(actor(), book());
+      versionsByActor.put(actor(), actorVersions());
     }
-    return new SyncState(books);
+    return new SyncState(versionsByActor);
   }
 
-  private ActorVersions book() {
+  private ActorVersions actorVersions() {
     long head = counter(0);
     RangeSet gaps = head < 2 ? RangeSet.EMPTY : ranges(1, head - 1);
     var partials = new TreeMap<DbVersion, Partial>();
@@ -210,7 +210,7 @@ final class HostileInputs {
     long first = oneIn(2) ? 0 : counter(0);
     long last =
         Math.min(first + (oneIn(8) ? counter(0) : random.nextInt(5)), WireFormat.COUNTER_MAX);
-    long lastOfAll = oneIn(3) ? last : Math.min(last + counter(0), WireFormat.COUNTER_MAX);
+    long lastSeq = oneIn(3) ? last : Math.min(last + counter(0), WireFormat.COUNTER_MAX);
     var change =
         new Change(
             "t",
@@ -221,7 +221,7 @@ final class HostileInputs {
             counter(0),
             new Seq(last));
     return new Changeset.Full(
-        actor, version, List.of(change), SeqRange.of(first, last), new Seq(lastOfAll), timestamp());
+        actor, version, List.of(change), SeqRange.of(first, last), new Seq(lastSeq), timestamp());
   }
 
   private VersionRange versions() {
@@ -238,7 +238,7 @@ final class HostileInputs {
     return set;
   }
 
-  /// We are number 0, and now and then nobody.
+  /// Returns one of a few actors, of which number 0 is the node under test, or occasionally NIL.
   private ActorId actor() {
     return oneIn(16) ? ActorId.NIL : Samples.actor(random.nextInt(ACTORS));
   }
@@ -261,12 +261,12 @@ final class HostileInputs {
         });
   }
 
-  private long counter(long least) {
+  private long counter(long min) {
     return switch (random.nextInt(8)) {
       case 0 -> WireFormat.COUNTER_MAX - random.nextInt(2);
-      case 1 -> Math.max(least, WireFormat.COUNTER_MAX >> random.nextInt(62));
+      case 1 -> Math.max(min, WireFormat.COUNTER_MAX >> random.nextInt(62));
       case 2 -> (1L << 32) - 1 - random.nextInt(2);
-      default -> least + random.nextInt(12);
+      default -> min + random.nextInt(12);
     };
   }
 

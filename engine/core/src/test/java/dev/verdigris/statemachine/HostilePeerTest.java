@@ -16,8 +16,8 @@ import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
 import dev.verdigris.protocol.SyncMessage;
 import dev.verdigris.protocol.TimerKey;
-import dev.verdigris.time.HybridClock;
 import dev.verdigris.sync.SyncStats;
+import dev.verdigris.time.HybridClock;
 import dev.verdigris.time.Moment;
 import dev.verdigris.versionvector.ApplyDecision;
 import dev.verdigris.versionvector.VersionVector;
@@ -34,8 +34,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// One node among peers that say anything the codecs let through, in any order: it never throws,
-/// asks its driver for nothing that cannot be done, and keeps its own history and its limits.
+/// Feeds a node anything that the codecs accept, in any order. The node must never throw, never emit
+/// an impossible effect, and preserve its own history and its limits.
 class HostilePeerTest {
   private static final long SEEDS = Long.getLong("verdigris.core.seeds", 12);
   private static final int STEPS = 1_500;
@@ -43,56 +43,61 @@ class HostilePeerTest {
   private static final ActorId SELF = Samples.actor(0);
 
   @Test
-  void nothingAPeerSaysStopsANode() {
-long received = 0;
-long served = 0;
-long malformed = 0;
+  void nodeSurvivesArbitraryPeerInput() {
+    long received = 0;
+    long served = 0;
+    long malformed = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      var victim = new Victim(seed);
+      var harness = new Harness(seed);
       try {
-        victim.run();
+        harness.run();
       } catch (Throwable thrown) {
-        fail("seed " + seed + " after " + victim.last, thrown);
-}
-SyncStats stats = victim.node.stats().sync();
-received += stats.changesetsReceived();
-served += stats.served();
-malformed += stats.malformed();
-}
-// The inputs must have reached both sides of the sync protocol and its validation.
-assertThat(received).as("changesets received through sync").isPositive();
-assertThat(served).as("sync sessions served").isPositive();
-assertThat(malformed).as("sync sessions closed as malformed").isPositive();
+        fail("seed " + seed + " after " + harness.last, thrown);
+      }
+      SyncStats stats = harness.node.stats().sync();
+      received += stats.changesetsReceived();
+      served += stats.served();
+      malformed += stats.malformed();
+    }
+    // The inputs must have reached both sides of the sync protocol and its validation.
+    assertThat(received).as("changesets received through sync").isPositive();
+    assertThat(served).as("sync sessions served").isPositive();
+    assertThat(malformed).as("sync sessions closed as malformed").isPositive();
   }
 
-  /// The node, and a driver that keeps to the contract of inputs whatever the peers do.
-  private static final class Victim {
+  /// The node under test, with a driver that honors the input contract regardless of what peers do.
+  private static final class Harness {
     private final SplittableRandom random;
     private final HostileInputs peers;
-    private final VersionVector book = new VersionVector(new TreeMap<>());
+    private final VersionVector versionVector = new VersionVector(new TreeMap<>());
     private final NodeStateMachine node;
     private final LinkedHashSet<TimerKey> timers = new LinkedHashSet<>();
     private final TreeSet<SyncId> sessions = new TreeSet<>();
     private final TreeSet<SyncId> serving = new TreeSet<>();
-    private final TreeMap<SyncId, List<Need>> asked = new TreeMap<>();
+    private final TreeMap<SyncId, List<Need>> requested = new TreeMap<>();
     private @Nullable List<Changeset> applying;
     private Moment now = Moment.START;
     private long accepted;
     private long ownVersions;
     private @Nullable Input last;
 
-    Victim(long seed) {
+    Harness(long seed) {
       random = new SplittableRandom(seed);
       peers = new HostileInputs(random);
       var clock = new HybridClock(() -> 1_000_000_000_000L + now.nanos());
       var self = new Identity(SELF, TestCluster.address(0), clock.now(), ClusterId.DEFAULT);
       node =
           new NodeStateMachine(
-              ProtocolConfig.DEFAULT, self, book.snapshot(), List.of(), clock, random.split());
+              ProtocolConfig.DEFAULT,
+              self,
+              versionVector.snapshot(),
+              List.of(),
+              clock,
+              random.split());
     }
 
     void run() {
-      node.start(now, this::act);
+      node.start(now, this::perform);
       for (int i = 0; i < STEPS; i++) {
         now = now.plus(Duration.ofMillis(random.nextInt(300)));
         feed(next());
@@ -105,7 +110,7 @@ assertThat(malformed).as("sync sessions closed as malformed").isPositive();
 
     private void feed(Input input) {
       last = input;
-      node.handle(input, now, this::act);
+      node.handle(input, now, this::perform);
       assertThat(node.stats().sync().serverOpen())
           .isLessThanOrEqualTo(ProtocolConfig.DEFAULT.sync().serverSessionsMax());
       assertThat(node.stats().sync().clientOpen())
@@ -120,7 +125,7 @@ assertThat(malformed).as("sync sessions closed as malformed").isPositive();
         case 4, 5, 6 -> sessions.isEmpty() ? new Input.Rejoin() : received(any(sessions));
         case 7 -> serving.isEmpty() ? timer() : served();
         case 8 -> timer();
-        default -> fromTheStore();
+        default -> storeInput();
       };
     }
 
@@ -128,7 +133,7 @@ assertThat(malformed).as("sync sessions closed as malformed").isPositive();
       return new Input.SyncReceived(
           id,
           switch (id.role()) {
-            case CLIENT -> peers.toClient(asked.getOrDefault(id, List.of()));
+            case CLIENT -> peers.toClient(requested.getOrDefault(id, List.of()));
             case SERVER -> peers.toServer();
           });
     }
@@ -158,38 +163,38 @@ assertThat(malformed).as("sync sessions closed as malformed").isPositive();
       return new Input.TimerFired(key);
     }
 
-    private Input fromTheStore() {
+    private Input storeInput() {
       List<Changeset> batch = applying;
       if (batch == null) {
-        var draft = book.draft();
-        draft.ownStored(SELF, draft.get(SELF).head().next());
-        book.publish(draft);
+        var pending = versionVector.draft();
+        pending.ownStored(SELF, pending.get(SELF).head().next());
+        versionVector.publish(pending);
         ownVersions++;
-        return new Input.Committed(book.get(SELF));
+        return new Input.Committed(versionVector.get(SELF));
       }
       applying = null;
       return random.nextInt(8) == 0 ? new Input.ApplyFailed() : new Input.Applied(apply(batch));
     }
 
     private SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
-      var draft = book.draft();
+      var pending = versionVector.draft();
       for (Changeset changeset : batch) {
         assertThat(changeset.actor()).isNotEqualTo(SELF);
-        if (draft.place(changeset) instanceof ApplyDecision.ToStore placement) {
-          draft.stored(placement);
+        if (pending.place(changeset) instanceof ApplyDecision.ToStore decision) {
+          pending.stored(decision);
         }
       }
-      return book.publish(draft);
+      return versionVector.publish(pending);
     }
 
-    private void act(Effect effect) {
+    private void perform(Effect effect) {
       switch (effect) {
         case Effect.Send(_, var message) -> MessageCodec.encode(message);
         case Effect.SendSync(var id, var message) -> {
           assertThat(sessions).contains(id);
           SyncCodec.encode(message);
           if (message instanceof SyncMessage.Request(var needs)) {
-            asked.computeIfAbsent(id, _ -> new ArrayList<>()).addAll(needs);
+            requested.computeIfAbsent(id, _ -> new ArrayList<>()).addAll(needs);
           }
         }
         case Effect.StartTimer(var key, var after) -> {
@@ -198,23 +203,24 @@ assertThat(malformed).as("sync sessions closed as malformed").isPositive();
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
         case Effect.Apply(var batch) -> {
-          assertThat(applying).as("at most one is under way").isNull();
+          assertThat(applying).as("only one batch is applied at a time").isNull();
           applying = batch;
         }
         case Effect.OpenSync(var id, _, var first) -> {
           sessions.add(id);
           SyncCodec.encode(first);
         }
-        case Effect.Serve(var id, _) -> assertThat(serving.add(id)).as("one at a time").isTrue();
+        case Effect.Serve(var id, _) ->
+            assertThat(serving.add(id)).as("only one response is sent at a time").isTrue();
         case Effect.GiveSnapshot(var id) ->
-            assertThat(serving.add(id)).as("one at a time").isTrue();
+            assertThat(serving.add(id)).as("only one response is sent at a time").isTrue();
         case Effect.TakeSnapshot(var id, _) -> assertThat(sessions).contains(id);
         case Effect.GrantSync(var id, var bytes) -> {
           assertThat(sessions).contains(id);
           assertThat(bytes).isPositive();
         }
         case Effect.CloseSync(var id, _) -> {
-          assertThat(sessions.remove(id)).as("closed once").isTrue();
+          assertThat(sessions.remove(id)).as("a session is closed only once").isTrue();
           serving.remove(id);
         }
         case Effect.ProduceAgain _,

@@ -20,8 +20,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A store that keeps versions as they came: enough to see whether everything gets everywhere.
-/// Survives a restart of its node.
+/// A fake store that keeps versions as they arrive, which is enough to check convergence. It
+/// survives a restart of its node.
 final class LogStore {
   static final int CHUNK_ROWS = 10;
 
@@ -33,11 +33,11 @@ final class LogStore {
     }
   }
 
-  /// Rows of one version, merged or still buffered.
+  /// The rows of one version, either merged or buffered.
   private record Rows(TreeMap<Seq, Change> rows, Seq lastSeq, Timestamp timestamp) {}
 
   private final ActorId self;
-  private final VersionVector book = new VersionVector(new TreeMap<>());
+  private final VersionVector versionVector = new VersionVector(new TreeMap<>());
   private final TreeMap<Key, Rows> merged = new TreeMap<>();
   private final TreeMap<Key, Rows> buffered = new TreeMap<>();
 
@@ -45,54 +45,54 @@ final class LogStore {
     this.self = self;
   }
 
-  SortedMap<ActorId, ActorVersions> books() {
-    return book.snapshot();
+  SortedMap<ActorId, ActorVersions> versions() {
+    return versionVector.snapshot();
   }
 
-  ActorVersions own() {
-    return book.get(self);
+  ActorVersions localVersions() {
+    return versionVector.get(self);
   }
 
-  /// A transaction of our own with so many rows, and its chunks.
+  /// Commits a local transaction with `rowCount` rows and returns its chunks.
   List<Changeset.Full> commit(int rowCount) {
-    var draft = book.draft();
-    DbVersion version = own().head().next();
+    var pending = versionVector.draft();
+    DbVersion version = localVersions().head().next();
     merge(Samples.chunk(self, version.value(), 0, rowCount - 1, rowCount - 1));
-    draft.ownStored(self, version);
-    book.publish(draft);
+    pending.ownStored(self, version);
+    versionVector.publish(pending);
     return chunks(version);
   }
 
-  /// The chunks of a version of our own.
+  /// Returns the chunks of a local version.
   List<Changeset.Full> chunks(DbVersion own) {
     Rows rows = Objects.requireNonNull(merged.get(new Key(self, own)));
     return chunks(merged, own, RangeSet.of(0, rows.lastSeq().value()), self);
   }
 
   SortedMap<ActorId, ActorVersions> apply(List<Changeset> batch) {
-    var draft = book.draft();
+    var pending = versionVector.draft();
     for (Changeset changeset : batch) {
-      switch (draft.place(changeset)) {
+      switch (pending.place(changeset)) {
         case ApplyDecision.AlreadyHeld _ -> {}
         case ApplyDecision.Merge merge -> {
           merge(merge.whole());
-          draft.stored(merge);
+          pending.stored(merge);
         }
         case ApplyDecision.Buffer buffer -> {
           put(buffered, buffer.chunk());
-          draft.stored(buffer);
+          pending.stored(buffer);
         }
         case ApplyDecision.Complete complete -> {
           put(buffered, complete.lastPiece());
           Key key = key(complete.lastPiece());
           Rows whole = Objects.requireNonNull(buffered.remove(key));
           merged.put(key, whole);
-          draft.stored(complete);
+          pending.stored(complete);
         }
-        case ApplyDecision.Clear clear -> draft.stored(clear);
+        case ApplyDecision.Clear clear -> pending.stored(clear);
       }
     }
-    return book.publish(draft);
+    return versionVector.publish(pending);
   }
 
   private void merge(Changeset.Full whole) {
@@ -100,9 +100,9 @@ final class LogStore {
     put(merged, whole);
   }
 
-  private static void put(Map<Key, Rows> where, Changeset.Full chunk) {
+  private static void put(Map<Key, Rows> target, Changeset.Full chunk) {
     Rows rows =
-        where.computeIfAbsent(
+        target.computeIfAbsent(
             key(chunk), _ -> new Rows(new TreeMap<>(), chunk.lastSeq(), chunk.timestamp()));
     chunk.changes().forEach(change -> rows.rows().put(change.seq(), change));
   }
@@ -112,19 +112,19 @@ final class LogStore {
   }
 
   List<Changeset> read(List<Need> needs) {
-    var answers = new ArrayList<Changeset>();
+    var changesets = new ArrayList<Changeset>();
     for (Need need : needs) {
       switch (need) {
         case Need.Whole(var actor, var versions) -> {
           for (long v = versions.first().value(); v <= versions.last().value(); v++) {
             var version = new DbVersion(v);
             Rows rows = Objects.requireNonNull(merged.get(new Key(actor, version)));
-            answers.addAll(
+            changesets.addAll(
                 chunks(merged, version, RangeSet.of(SeqRange.upTo(rows.lastSeq())), actor));
           }
         }
         case Need.Part(var actor, var version, var seqs) ->
-            answers.addAll(
+            changesets.addAll(
                 chunks(
                     merged.containsKey(new Key(actor, version)) ? merged : buffered,
                     version,
@@ -132,7 +132,7 @@ final class LogStore {
                     actor));
       }
     }
-    return answers;
+    return changesets;
   }
 
   private static List<Changeset.Full> chunks(
@@ -156,16 +156,16 @@ final class LogStore {
     return chunks;
   }
 
-  /// All rows merged, to compare stores by.
+  /// Returns a summary of all merged rows, for comparing stores.
   String content() {
     var text = new StringBuilder();
     merged.forEach((key, rows) -> text.append(key).append(rows.rows().size()).append('\n'));
     return text.toString();
   }
 
-  /// The invariant that matters most: what the book claims is stored.
-  boolean holdsWhatItClaims() {
-    return book.snapshot().entrySet().stream()
+  /// Checks the central invariant: every version that the version vector claims is stored.
+  boolean storesAllClaimedVersions() {
+    return versionVector.snapshot().entrySet().stream()
         .allMatch(
             entry ->
                 entry.getValue().held().ranges().stream()

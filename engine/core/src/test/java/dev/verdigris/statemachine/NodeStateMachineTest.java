@@ -8,9 +8,9 @@ import dev.verdigris.model.ClusterId;
 import dev.verdigris.protocol.Event;
 import dev.verdigris.protocol.Input;
 import dev.verdigris.protocol.Message;
+import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.protocol.SyncEnd;
 import dev.verdigris.protocol.SyncId;
-import dev.verdigris.protocol.RelayInstruction;
 import dev.verdigris.statemachine.TestCluster.Host;
 import java.time.Duration;
 import java.util.List;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whole nodes with each other.
+/// Tests clusters of complete state machines.
 class NodeStateMachineTest {
-  private static final Duration LONG = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static TestCluster joined(int count, long seed) {
     return joined(new TestCluster(count, seed, ProtocolConfig.DEFAULT));
@@ -33,17 +33,18 @@ class NodeStateMachineTest {
 
   private static TestCluster joined(TestCluster cluster) {
     cluster.startAll();
-    cluster.runUntil(cluster::everyoneKnowsEveryone, LONG);
+    cluster.runUntil(cluster::isFullyConnected, TIMEOUT);
     return cluster;
   }
 
   @Test
-  void inASmallClusterACommitIsEverywhereAtOnceAndNothingComesTwice() {
+  void smallClusterReplicatesImmediatelyWithoutDuplicates() {
     TestCluster cluster = joined(3, 1);
     cluster.run(Duration.ofSeconds(20));
     for (int i = 0; i < 10; i++) {
       cluster.hosts.get(i % 3).commit(1);
-      assertThat(cluster.runUntil(cluster::allEqual, LONG)).isLessThan(Duration.ofMillis(10));
+      assertThat(cluster.runUntil(cluster::hasConverged, TIMEOUT))
+          .isLessThan(Duration.ofMillis(10));
     }
     cluster.assertSame();
     for (Host host : cluster.hosts) {
@@ -53,7 +54,7 @@ class NodeStateMachineTest {
   }
 
   @Test
-  void inALargerClusterRelaysCarryACommitToNearlyAllAtOnce() {
+  void largerClusterRelaysCommitsToAlmostAllNodesImmediately() {
     TestCluster cluster = joined(30, 2);
     cluster.run(Duration.ofSeconds(20));
     int commits = 20;
@@ -63,46 +64,48 @@ class NodeStateMachineTest {
       writer.commit(1);
       cluster.run(Duration.ofMillis(50));
       for (Host host : cluster.hosts) {
-        late += host.node().book(writer.actor).holds(writer.store.own().head()) ? 0 : 1;
+        late += host.node().book(writer.actor).holds(writer.store.localVersions().head()) ? 0 : 1;
       }
     }
-    assertThat(late).as("of 600").isLessThan(12);
+    assertThat(late).as("late deliveries out of 600").isLessThan(12);
     for (Host host : cluster.hosts) {
       assertThat(host.node().stats().broadcast().duplicates())
           .as("bounded by the fanout")
           .isLessThan(commits * 12L);
     }
-    cluster.runUntil(cluster::allEqual, LONG);
+    cluster.runUntil(cluster::hasConverged, TIMEOUT);
     cluster.assertSame();
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void whatIsLostOnTheWaySyncRepairs(long seed) {
+  void syncRepairsLostPushes(long seed) {
     TestCluster cluster = joined(12, seed);
     cluster.pushLoss = 0.4;
     for (int i = 0; i < 120; i++) {
       cluster.hosts.get(i % 12).commit(1 + i % 25);
       cluster.run(Duration.ofMillis(20));
-}
-// No node can get this commit through broadcast, or request it after an advertisement.
-cluster.pushLoss = 1;
-cluster.hosts.getFirst().commit(1);
+    }
+    // No node can get this commit through broadcast, or request it after an advertisement.
+    cluster.pushLoss = 1;
+    cluster.hosts.getFirst().commit(1);
 
-cluster.runUntil(cluster::allEqual, LONG);
-cluster.assertSame();
-assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sync().changesetsReceived() > 0);
+    cluster.runUntil(cluster::hasConverged, TIMEOUT);
+    cluster.assertSame();
+    assertThat(cluster.hosts.subList(1, 12))
+        .allMatch(host -> host.node().stats().sync().changesetsReceived() > 0);
   }
 
-  /// Its neighbour has kept only the latest until it asks: at first a sync has to help.
+  /// The third node caches only the latest changesets until it receives requests, so sync has to
+  /// help at first.
   @ParameterizedTest
   @ValueSource(ints = {1, 5, 30})
-  void aNodeThatTheWriterCannotReachKeepsUpWithAFlood(int commitsPerStep) {
+  void nodePartitionedFromWriterKeepsUpUnderLoad(int commitsPerStep) {
     TestCluster cluster = joined(3, commitsPerStep);
     cluster.run(Duration.ofSeconds(20));
     Host writer = cluster.hosts.get(0);
-    Host cutOff = cluster.hosts.get(2);
-    cluster.cut(writer, cutOff);
+    Host partitioned = cluster.hosts.get(2);
+    cluster.partition(writer, partitioned);
     for (int step = 1; step <= 800; step++) {
       for (int i = 0; i < commitsPerStep; i++) {
         writer.commit(1);
@@ -111,7 +114,7 @@ assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sy
       int stepsBehindMax = step <= 400 ? 300 : 60;
       if (step > stepsBehindMax) {
         assertThat(
-                cutOff
+                partitioned
                     .node()
                     .book(writer.actor)
                     .held()
@@ -123,7 +126,7 @@ assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sy
   }
 
   @Test
-  void aNodeThatStartsEmptyCatchesUpByItselfAndQuickly() {
+  void emptyNodeCatchesUpQuickly() {
     var cluster = new TestCluster(4, 5, ProtocolConfig.DEFAULT);
     for (Host host : cluster.hosts.subList(0, 3)) {
       host.start();
@@ -135,59 +138,59 @@ assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sy
     cluster.run(Duration.ofSeconds(5));
     Host late = cluster.hosts.get(3);
     late.start();
-    Duration took = cluster.runUntil(cluster::allEqual, LONG);
-    assertThat(took).isLessThan(Duration.ofSeconds(2));
+    Duration elapsed = cluster.runUntil(cluster::hasConverged, TIMEOUT);
+    assertThat(elapsed).isLessThan(Duration.ofSeconds(2));
     cluster.assertSame();
   }
 
   @Test
-  void aNodeThatWasAwayCatchesUp() {
+  void nodeCatchesUpAfterBeingOffline() {
     TestCluster cluster = joined(3, 7);
-    Host away = cluster.hosts.get(1);
-    away.crash();
+    Host offline = cluster.hosts.get(1);
+    offline.crash();
     for (int i = 0; i < 500; i++) {
       cluster.hosts.get(i % 2 * 2).commit(2);
       cluster.run(Duration.ofMillis(10));
     }
-    away.start();
-    away.commit(1);
-    assertThat(cluster.runUntil(cluster::allEqual, LONG)).isLessThan(Duration.ofSeconds(20));
+    offline.start();
+    offline.commit(1);
+    assertThat(cluster.runUntil(cluster::hasConverged, TIMEOUT)).isLessThan(Duration.ofSeconds(20));
     cluster.assertSame();
   }
 
   @Test
-  void whatANodeWroteJustBeforeItDiedIsEverywhereSoonAfterItsReturn() {
+  void writesJustBeforeCrashReplicateSoonAfterRestart() {
     TestCluster cluster = joined(5, 11);
-    cluster.run(Duration.ofMinutes(1)); // by now all are at rest and sync rarely
+    cluster.run(Duration.ofMinutes(1)); // The cluster has converged by now and syncs rarely.
     Host writer = cluster.hosts.get(1);
     writer.store.commit(3);
     writer.store.commit(LogStore.CHUNK_ROWS * 5 / 2);
     writer.crash();
     writer.start();
-    assertThat(cluster.runUntil(cluster::allEqual, LONG)).isLessThan(Duration.ofSeconds(3));
+    assertThat(cluster.runUntil(cluster::hasConverged, TIMEOUT)).isLessThan(Duration.ofSeconds(3));
     cluster.assertSame();
   }
 
   @Test
-  void aNodeThatIsBehindSaysByHowMuchUntilItIsNotAnyMore() {
+  void nodeReportsLagUntilCaughtUp() {
     TestCluster cluster = joined(3, 10);
     cluster.run(Duration.ofSeconds(20));
-    Host away = cluster.hosts.get(1);
-    away.crash();
+    Host offline = cluster.hosts.get(1);
+    offline.crash();
     for (int i = 0; i < 100; i++) {
       cluster.hosts.getFirst().commit(1);
       cluster.run(Duration.ofMillis(10));
     }
-    away.start();
-    cluster.runUntil(() -> cluster.lagOf(away).versions() == 100, LONG);
-    cluster.runUntil(cluster::allEqual, LONG);
-    assertThat(cluster.lagOf(away).actors()).isEmpty();
+    offline.start();
+    cluster.runUntil(() -> cluster.lagOf(offline).versions() == 100, TIMEOUT);
+    cluster.runUntil(cluster::hasConverged, TIMEOUT);
+    assertThat(cluster.lagOf(offline).actors()).isEmpty();
     cluster.run(Duration.ofSeconds(20));
-    assertThat(away.node().lastSyncs()).hasSize(2);
+    assertThat(offline.node().lastSyncs()).hasSize(2);
   }
 
   @Test
-  void twoSidesThatBothWroteWhilePartedAgreeAfterHealing() {
+  void partitionsWithConcurrentWritesConvergeAfterHealing() {
     TestCluster cluster = joined(3, 8);
     cluster.isolate(cluster.hosts.get(2));
     for (int i = 0; i < 50; i++) {
@@ -195,43 +198,44 @@ assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sy
       cluster.run(Duration.ofSeconds(1));
     }
     cluster.heal();
-    cluster.runUntil(cluster::allEqual, LONG);
+    cluster.runUntil(cluster::hasConverged, TIMEOUT);
     cluster.assertSame();
   }
 
   @Test
-  void aLargeTransactionOfWhichPiecesWereLostIsResumedNotRepeated() {
+  void syncFetchesOnlyMissingChunksOfLargeTransaction() {
     TestCluster cluster = joined(2, 9);
     Host writer = cluster.hosts.get(0);
     Host reader = cluster.hosts.get(1);
     cluster.run(Duration.ofSeconds(20));
     cluster.pushLoss = 0.5;
     writer.commit(10_000);
-    cluster.pushLoss = 1; // nobody can ask either
+    cluster.pushLoss = 1; // Requests for the lost chunks are dropped too.
     cluster.run(Duration.ofMillis(100));
     long missing =
         reader.node().book(writer.actor).partials().firstEntry().getValue().missing().count();
     assertThat(missing).isBetween(1L, 9_999L);
-    cluster.runUntil(cluster::allEqual, LONG);
+    cluster.runUntil(cluster::hasConverged, TIMEOUT);
     cluster.assertSame();
     assertThat(reader.node().stats().sync().changesetsReceived() * LogStore.CHUNK_ROWS)
-        .as("rows brought by sync")
+        .as("rows fetched by sync")
         .isLessThan(missing + 1_000);
   }
 
-  /// Replays the incident in which a schema error made applies fail and nodes relay for ever.
+  /// Simulates a schema error that makes every apply fail, which must not cause endless relaying.
   @Test
-  void aClusterThatCannotApplyDoesNotRelayWithoutEnd() {
-    cannotApply(joined(12, 10));
-    cannotApply(joined(40, 16));
+  void failingAppliesCauseNoRelayStormInTreeMode() {
+    assertBoundedRelayingWhileAppliesFail(joined(12, 10));
+    assertBoundedRelayingWhileAppliesFail(joined(40, 16));
   }
 
   @Test
-  void neitherDoesOneThatGossips() {
-    cannotApply(joined(new TestCluster(12, 17, withMode(BroadcastConfig.Mode.GOSSIP))));
+  void failingAppliesCauseNoRelayStormInGossipMode() {
+    assertBoundedRelayingWhileAppliesFail(
+        joined(new TestCluster(12, 17, withMode(BroadcastConfig.Mode.GOSSIP))));
   }
 
-  private static void cannotApply(TestCluster cluster) {
+  private static void assertBoundedRelayingWhileAppliesFail(TestCluster cluster) {
     cluster.hosts.forEach(host -> host.appliesFail = true);
     for (int i = 0; i < 20; i++) {
       cluster.hosts.getFirst().commit(1);
@@ -243,12 +247,12 @@ assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sy
       assertThat(host.node().stats().broadcast().asked()).isLessThan(20);
     }
     cluster.hosts.forEach(host -> host.appliesFail = false);
-    cluster.runUntil(cluster::allEqual, LONG);
+    cluster.runUntil(cluster::hasConverged, TIMEOUT);
     cluster.assertSame();
   }
 
   @Test
-  void aBatchOfWhatIsHeldAlreadyHasNotFailed() {
+  void alreadyStoredBatchDoesNotCountAsFailed() {
     TestCluster cluster = joined(2, 14);
     Host writer = cluster.hosts.get(0);
     Host reader = cluster.hosts.get(1);
@@ -276,7 +280,7 @@ assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sy
   }
 
   @Test
-  void aNodeWhoseStoreFailsDoesNotPullTheSameWithoutPause() {
+  void syncBacksOffWhileAppliesFail() {
     TestCluster cluster = joined(3, 11);
     Host broken = cluster.hosts.get(2);
     broken.appliesFail = true;
@@ -290,12 +294,12 @@ assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sy
         .as("two per round, and rounds back off to 15 s")
         .isBetween(2L, 2L * 15);
     broken.appliesFail = false;
-    cluster.runUntil(cluster::allEqual, LONG);
+    cluster.runUntil(cluster::hasConverged, TIMEOUT);
     cluster.assertSame();
   }
 
   @Test
-  void whatItWritesItselfDoesNotHurryANodeWhoseStoreFailsToApply() {
+  void localWritesDoNotResetSyncBackoffWhileAppliesFail() {
     TestCluster cluster = joined(3, 15);
     Host broken = cluster.hosts.get(2);
     broken.appliesFail = true;
@@ -314,39 +318,43 @@ assertThat(cluster.hosts.subList(1, 12)).allMatch(host -> host.node().stats().sy
   }
 
   @Test
-  void equalReplicasSyncRarelyAndEndAfterOneAnswer() {
+  void equalReplicasSyncRarelyAndFinishAfterOneResponse() {
     TestCluster cluster = joined(3, 12);
     cluster.hosts.get(0).commit(5);
     cluster.run(Duration.ofMinutes(1));
     long before = cluster.hosts.get(0).node().stats().sync().rounds();
-cluster.hosts.get(0).events.clear();
+    cluster.hosts.get(0).events.clear();
     cluster.run(Duration.ofMinutes(5));
     Host host = cluster.hosts.get(0);
     assertThat(host.node().stats().sync().rounds() - before).isBetween(15L, 40L);
-    assertThat(host.events).filteredOn(Event.SyncEnded.class::isInstance).map(Event.SyncEnded.class::cast).hasSizeGreaterThanOrEqualTo(2 * 15).allMatch(ended -> ended.end() == SyncEnd.DONE && ended.changesets() == 0)
-// A server that responds with Equal never opens a session, so it reports none.
-.allMatch(ended -> ended.session().role() == SyncId.Role.CLIENT);
+    assertThat(host.events)
+        .filteredOn(Event.SyncEnded.class::isInstance)
+        .map(Event.SyncEnded.class::cast)
+        .hasSizeGreaterThanOrEqualTo(2 * 15)
+        .allMatch(ended -> ended.end() == SyncEnd.DONE && ended.changesets() == 0)
+        // A server that responds with Equal never opens a session, so it reports none.
+        .allMatch(ended -> ended.session().role() == SyncId.Role.CLIENT);
   }
 
   @Test
-  void whoLeavesSyncsNoMoreAndIsGoneForTheOthers() {
+  void leavingNodeStopsSyncingAndIsRemovedFromPeers() {
     TestCluster cluster = joined(3, 13);
     Host leaver = cluster.hosts.get(2);
-    cluster.runUntil(() -> leaver.node().stats().sync().clientOpen() > 0, LONG);
-long sessions = leaver.node().stats().sync().clientSessions();
+    cluster.runUntil(() -> leaver.node().stats().sync().clientOpen() > 0, TIMEOUT);
+    long sessions = leaver.node().stats().sync().clientSessions();
 
-leaver.feed(new Input.Leave());
-assertThat(leaver.node().stats().sync().clientOpen()).isZero();
-cluster.run(Duration.ofSeconds(5));
+    leaver.feed(new Input.Leave());
+    assertThat(leaver.node().stats().sync().clientOpen()).isZero();
+    cluster.run(Duration.ofSeconds(5));
     assertThat(cluster.hosts.get(0).node().stats().peers()).isOne();
 
-cluster.run(ProtocolConfig.DEFAULT.sync().roundMax().multipliedBy(2));
-assertThat(leaver.node().stats().sync().clientSessions()).isEqualTo(sessions);
+    cluster.run(ProtocolConfig.DEFAULT.sync().roundMax().multipliedBy(2));
+    assertThat(leaver.node().stats().sync().clientSessions()).isEqualTo(sessions);
     assertThat(leaver.node().stats().sync().clientOpen()).isZero();
   }
 
   @Test
-  void theSameSeedGivesTheSameRun() {
+  void sameSeedProducesSameTrace() {
     assertThat(scriptedRun()).isEqualTo(scriptedRun());
   }
 

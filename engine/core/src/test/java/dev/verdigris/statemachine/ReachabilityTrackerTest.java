@@ -18,132 +18,132 @@ class ReachabilityTrackerTest {
   private static final NodeAddress BOB = new NodeAddress(0, 0xffff_0a00_0002L, 8787);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  private final ReachabilityTracker reach = new ReachabilityTracker();
-  private final List<Event> told = new ArrayList<>();
+  private final ReachabilityTracker tracker = new ReachabilityTracker();
+  private final List<Event> events = new ArrayList<>();
   private Moment now = Moment.START;
 
-  private void hear(Effect effect) {
-    told.add(((Effect.Announce) effect).event());
+  private void recordEvent(Effect effect) {
+    events.add(((Effect.Announce) effect).event());
   }
 
-  private void after(Duration pause) {
+  private void advance(Duration pause) {
     now = now.plus(pause);
-    told.clear();
+    events.clear();
   }
 
-  private void fail(NodeAddress address, String why) {
-    reach.failed(address, why, _ -> true, now, this::hear);
-  }
-
-  @Test
-  void whoCannotBeReachedForAMinuteIsNamedOnceWithTheLatestCauseAndWhenItIsBack() {
-    fail(ANN, "nothing answers");
-    after(MINUTE.minusSeconds(1));
-    fail(ANN, "nothing answers");
-    assertThat(told).isEmpty();
-
-    after(Duration.ofSeconds(1));
-    fail(ANN, "refused");
-    assertThat(told).containsExactly(new Event.Unreachable("10.0.0.1:8787", MINUTE, "refused"));
-    after(Duration.ofHours(5));
-    fail(ANN, "refused");
-    assertThat(told).isEmpty();
-    after(Duration.ofHours(1));
-    fail(ANN, "refused");
-    assertThat(told).hasSize(1);
-
-    after(MINUTE);
-    reach.succeeded(ANN, now, this::hear);
-    assertThat(told).singleElement().isInstanceOf(Event.ReachedAgain.class);
-    after(MINUTE);
-    fail(ANN, "nothing answers");
-    assertThat(told).isEmpty();
+  private void fail(NodeAddress address, String reason) {
+    tracker.onConnectionFailed(address, reason, _ -> true, now, this::recordEvent);
   }
 
   @Test
-  void nothingIsSaidOfWhatWorksAgainWithinAMinuteNorOfThoseWhoHaveLeft() {
-    fail(ANN, "nothing answers");
-    reach.failed(BOB, "nothing answers", _ -> false, now, this::hear);
-    after(Duration.ofSeconds(30));
-    reach.succeeded(ANN, now, this::hear);
-    after(MINUTE);
-    fail(ANN, "nothing answers");
-    reach.failed(BOB, "nothing answers", _ -> false, now, this::hear);
-    assertThat(told).isEmpty();
+  void reportsOutageAfterOneMinuteWithLatestCauseAndReportsRecovery() {
+    fail(ANN, "no response");
+    advance(MINUTE.minusSeconds(1));
+    fail(ANN, "no response");
+    assertThat(events).isEmpty();
+
+    advance(Duration.ofSeconds(1));
+    fail(ANN, "timed out");
+    assertThat(events).containsExactly(new Event.Unreachable("10.0.0.1:8787", MINUTE, "timed out"));
+    advance(Duration.ofHours(5));
+    fail(ANN, "timed out");
+    assertThat(events).isEmpty();
+    advance(Duration.ofHours(1));
+    fail(ANN, "timed out");
+    assertThat(events).hasSize(1);
+
+    advance(MINUTE);
+    tracker.onConnected(ANN, now, this::recordEvent);
+    assertThat(events).singleElement().isInstanceOf(Event.ReachedAgain.class);
+    advance(MINUTE);
+    fail(ANN, "no response");
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void aNameThatDoesNotResolveIsNamedAsRarely() {
+  void ignoresBriefOutagesAndMembersThatLeft() {
+    fail(ANN, "no response");
+    tracker.onConnectionFailed(BOB, "no response", _ -> false, now, this::recordEvent);
+    advance(Duration.ofSeconds(30));
+    tracker.onConnected(ANN, now, this::recordEvent);
+    advance(MINUTE);
+    fail(ANN, "no response");
+    tracker.onConnectionFailed(BOB, "no response", _ -> false, now, this::recordEvent);
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void unresolvedNameIsReportedWithSameRateLimit() {
     var unresolved = new TreeMap<>(Map.of("db.test", "unknown"));
-    reach.lookedUp(List.of(ANN), unresolved, now, this::hear);
-    after(MINUTE);
-    reach.lookedUp(List.of(ANN), unresolved, now, this::hear);
-    assertThat(told).containsExactly(new Event.Unreachable("db.test", MINUTE, "unknown"));
-    after(MINUTE);
-    reach.lookedUp(List.of(ANN), unresolved, now, this::hear);
-    reach.lookedUp(List.of(ANN), new TreeMap<>(), now, this::hear);
-    reach.lookedUp(List.of(ANN), unresolved, now, this::hear);
-    assertThat(told).isEmpty();
+    tracker.onBootstrapResolved(List.of(ANN), unresolved, now, this::recordEvent);
+    advance(MINUTE);
+    tracker.onBootstrapResolved(List.of(ANN), unresolved, now, this::recordEvent);
+    assertThat(events).containsExactly(new Event.Unreachable("db.test", MINUTE, "unknown"));
+    advance(MINUTE);
+    tracker.onBootstrapResolved(List.of(ANN), unresolved, now, this::recordEvent);
+    tracker.onBootstrapResolved(List.of(ANN), new TreeMap<>(), now, this::recordEvent);
+    tracker.onBootstrapResolved(List.of(ANN), unresolved, now, this::recordEvent);
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void aNodeThatStaysAloneSaysWhomItHasTriedAndWhatCameBack() {
-    reach.look(true, now, this::hear);
-    reach.lookedUp(List.of(ANN, BOB), new TreeMap<>(Map.of("db.test", "unknown")), now, this::hear);
-    fail(ANN, "nothing answers");
-    reach.succeeded(BOB, now, this::hear);
-    after(Duration.ofSeconds(9));
-    reach.look(true, now, this::hear);
-    assertThat(told).isEmpty();
+  void isolationReportListsConnectionAttempts() {
+    tracker.checkIsolation(true, now, this::recordEvent);
+    tracker.onBootstrapResolved(
+        List.of(ANN, BOB), new TreeMap<>(Map.of("db.test", "unknown")), now, this::recordEvent);
+    fail(ANN, "no response");
+    tracker.onConnected(BOB, now, this::recordEvent);
+    advance(Duration.ofSeconds(9));
+    tracker.checkIsolation(true, now, this::recordEvent);
+    assertThat(events).isEmpty();
 
-    after(Duration.ofSeconds(6));
-    reach.look(true, now, this::hear);
-    assertThat(told)
+    advance(Duration.ofSeconds(6));
+    tracker.checkIsolation(true, now, this::recordEvent);
+    assertThat(events)
         .containsExactly(
             new Event.Alone(
                 Duration.ofSeconds(15),
                 List.of(
                     new Event.Attempt("db.test", false, "unknown"),
-                    new Event.Attempt("10.0.0.1:8787", false, "nothing answers"),
+                    new Event.Attempt("10.0.0.1:8787", false, "no response"),
                     new Event.Attempt("10.0.0.2:8787", true, null))));
-    after(MINUTE);
-    reach.look(true, now, this::hear);
-    fail(ANN, "nothing answers");
-    assertThat(told).isEmpty();
+    advance(MINUTE);
+    tracker.checkIsolation(true, now, this::recordEvent);
+    fail(ANN, "no response");
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void whoAnsweredBeforeWeWereAloneMayHaveLeft() {
-    reach.lookedUp(List.of(ANN), new TreeMap<>(), now, this::hear);
-    reach.succeeded(ANN, now, this::hear);
-    reach.look(true, now, this::hear);
-    after(MINUTE);
-    reach.look(true, now, this::hear);
-    assertThat(told)
+  void connectionFromBeforeIsolationIsNotReportedAsConnected() {
+    tracker.onBootstrapResolved(List.of(ANN), new TreeMap<>(), now, this::recordEvent);
+    tracker.onConnected(ANN, now, this::recordEvent);
+    tracker.checkIsolation(true, now, this::recordEvent);
+    advance(MINUTE);
+    tracker.checkIsolation(true, now, this::recordEvent);
+    assertThat(events)
         .containsExactly(
             new Event.Alone(MINUTE, List.of(new Event.Attempt("10.0.0.1:8787", false, null))));
   }
 
   @Test
-  void aNodeThatLooksForNobodyMayBeAlone() {
-    reach.look(true, now, this::hear);
-    reach.lookedUp(List.of(), new TreeMap<>(), now, this::hear);
-    after(MINUTE);
-    reach.look(true, now, this::hear);
-    assertThat(told).isEmpty();
+  void isolationIsNotReportedWithoutBootstrapTargets() {
+    tracker.checkIsolation(true, now, this::recordEvent);
+    tracker.onBootstrapResolved(List.of(), new TreeMap<>(), now, this::recordEvent);
+    advance(MINUTE);
+    tracker.checkIsolation(true, now, this::recordEvent);
+    assertThat(events).isEmpty();
   }
 
   @Test
-  void ofManyTroublesTheOldestAreForgotten() {
-    for (int i = 0; i <= ReachabilityTracker.NOTED_MAX; i++) {
-      fail(new NodeAddress(0, 0xffff_0b00_0000L + i, 1), "nothing answers");
+  void oldestFailureIsEvictedAtLimit() {
+    for (int i = 0; i <= ReachabilityTracker.FAILURES_MAX; i++) {
+      fail(new NodeAddress(0, 0xffff_0b00_0000L + i, 1), "no response");
     }
-    after(MINUTE);
-    fail(new NodeAddress(0, 0xffff_0b00_0000L, 1), "nothing answers");
-    assertThat(told).isEmpty();
+    advance(MINUTE);
+    fail(new NodeAddress(0, 0xffff_0b00_0000L, 1), "no response");
+    assertThat(events).isEmpty();
     fail(
-        new NodeAddress(0, 0xffff_0b00_0000L + ReachabilityTracker.NOTED_MAX, 1),
-        "nothing answers");
-    assertThat(told).hasSize(1);
+        new NodeAddress(0, 0xffff_0b00_0000L + ReachabilityTracker.FAILURES_MAX, 1), "no response");
+    assertThat(events).hasSize(1);
   }
 }

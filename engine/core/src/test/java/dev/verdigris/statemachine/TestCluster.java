@@ -37,21 +37,22 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Nodes with log stores on one virtual time line: enough to see the protocols work together. The
-/// full simulator with the real store lives in a module of its own.
+/// Runs nodes with fake stores in virtual time, to test the protocols together. The full simulator,
+/// which uses the real store, is a separate module.
 final class TestCluster {
-  private record Happening(Moment at, long number, Runnable what) {}
+  private record ScheduledTask(Moment at, long number, Runnable action) {}
 
   final List<Host> hosts = new ArrayList<>();
   double pushLoss;
   private final SplittableRandom random;
   private final ProtocolConfig config;
-  private final PriorityQueue<Happening> agenda =
-      new PriorityQueue<>(Comparator.comparing(Happening::at).thenComparingLong(Happening::number));
-  private final Set<String> cuts = new HashSet<>();
+  private final PriorityQueue<ScheduledTask> tasks =
+      new PriorityQueue<>(
+          Comparator.comparing(ScheduledTask::at).thenComparingLong(ScheduledTask::number));
+  private final Set<String> brokenLinks = new HashSet<>();
   private final StringBuilder trace = new StringBuilder();
   private Moment now = Moment.START;
-  private long numbers;
+  private long nextNumber;
 
   TestCluster(int count, long seed, ProtocolConfig config) {
     random = new SplittableRandom(seed);
@@ -61,8 +62,7 @@ final class TestCluster {
     }
   }
 
-  /// One node with its driver. `life` counts restarts, so that what was meant for an earlier life
-  /// gets lost.
+  /// One node and its driver. `restarts` lets the driver discard inputs meant for an earlier run.
   final class Host {
     final int index;
     final ActorId actor;
@@ -71,7 +71,7 @@ final class TestCluster {
     boolean appliesFail;
     long rumorsReceived;
     private @Nullable NodeStateMachine node;
-    private int life;
+    private int restarts;
     private final Map<TimerKey, Long> timers = new HashMap<>();
     private final TreeMap<SyncId, Stream> streams = new TreeMap<>();
     private long accepted;
@@ -89,13 +89,13 @@ final class TestCluster {
     void start() {
       var clock = new HybridClock(() -> 1_000_000_000_000L + now.nanos());
       var self = new Identity(actor, address(index), clock.now(), ClusterId.DEFAULT);
-      node = new NodeStateMachine(config, self, store.books(), List.of(), clock, random.split());
-      node.start(now, this::act);
+      node = new NodeStateMachine(config, self, store.versions(), List.of(), clock, random.split());
+      node.start(now, this::perform);
     }
 
     void crash() {
       node = null;
-      life++;
+      restarts++;
       timers.clear();
       List.copyOf(streams.values()).forEach(stream -> stream.end(this, SyncEnd.BROKEN));
       streams.clear();
@@ -103,7 +103,7 @@ final class TestCluster {
 
     void commit(int rows) {
       List<Changeset.Full> chunks = store.commit(rows);
-      feed(new Input.Committed(store.own()));
+      feed(new Input.Committed(store.localVersions()));
       chunks.forEach(chunk -> feed(new Input.Produced(chunk)));
     }
 
@@ -116,26 +116,26 @@ final class TestCluster {
             .append(' ')
             .append(input.getClass().getSimpleName())
             .append('\n');
-        node.handle(input, now, this::act);
+        node.handle(input, now, this::perform);
       }
     }
 
-    private void later(Duration delay, Input input) {
-      int before = life;
+    private void feedLater(Duration delay, Input input) {
+      int before = restarts;
       schedule(
           delay,
           () -> {
-            if (life == before) {
+            if (restarts == before) {
               feed(input);
             }
           });
     }
 
-    private void act(Effect effect) {
+    private void perform(Effect effect) {
       switch (effect) {
         case Effect.Send(var to, var message) -> send(to, message);
         case Effect.StartTimer(var key, var after) -> {
-          long token = numbers++;
+          long token = nextNumber++;
           timers.put(key, token);
           schedule(
               after,
@@ -149,7 +149,7 @@ final class TestCluster {
         case Effect.Apply(var batch) ->
             schedule(
                 Duration.ofMillis(1),
-                guard(
+                unlessRestarted(
                     () ->
                         feed(
                             appliesFail
@@ -165,7 +165,7 @@ final class TestCluster {
         }
         case Effect.Serve(var id, var needs) -> serve(id, needs);
         case Effect.GiveSnapshot _, Effect.TakeSnapshot _ ->
-            throw new IllegalStateException("nobody offers snapshots here");
+            throw new IllegalStateException("the test cluster does not support snapshots");
         case Effect.GrantSync(var id, var bytes) -> {
           Stream stream = streams.get(id);
           if (stream != null) {
@@ -179,10 +179,10 @@ final class TestCluster {
           }
         }
         case Effect.ResolveBootstrap _ ->
-            later(
+            feedLater(
                 Duration.ofMillis(1), new Input.BootstrapResolved(List.of(address(0), address(1))));
         case Effect.ProduceAgain(var own) ->
-            later(Duration.ofMillis(1), new Input.Produced(store.chunks(own).getLast()));
+            feedLater(Duration.ofMillis(1), new Input.Produced(store.chunks(own).getLast()));
         case Effect.Remember _,
             Effect.KeepStanding _,
             Effect.Forget _,
@@ -192,10 +192,10 @@ final class TestCluster {
       }
     }
 
-    private Runnable guard(Runnable action) {
-      int before = life;
+    private Runnable unlessRestarted(Runnable action) {
+      int before = restarts;
       return () -> {
-        if (life == before && node != null) {
+        if (restarts == before && node != null) {
           action.run();
         }
       };
@@ -206,14 +206,14 @@ final class TestCluster {
       boolean lost = message instanceof Message.Push && random.nextDouble() < pushLoss;
       if (!lost && connected(this, receiver)) {
         receiver.rumorsReceived += message instanceof Message.Push push ? push.rumors().size() : 0;
-        receiver.later(latency(), new Input.Received(message));
+        receiver.feedLater(latency(), new Input.Received(message));
       }
     }
 
     private void serve(SyncId id, List<Need> needs) {
       schedule(
           Duration.ofMillis(1),
-          guard(
+          unlessRestarted(
               () -> {
                 Stream stream = streams.get(id);
                 if (stream != null) {
@@ -227,7 +227,7 @@ final class TestCluster {
     }
   }
 
-  /// A bidirectional stream: reliable, in order, and pulled by the client's grants.
+  /// A reliable, ordered bidirectional stream with credit-based flow control toward the client.
   private final class Stream {
     private final Host client;
     private final Host server;
@@ -247,7 +247,7 @@ final class TestCluster {
       client.streams.put(clientId, this);
       if (server.node != null && connected(client, server)) {
         server.streams.put(serverId, this);
-        inOrder(server, new Input.SyncAccepted(serverId, first));
+        deliverInOrder(server, new Input.SyncAccepted(serverId, first));
       } else {
         end(server, SyncEnd.BROKEN);
       }
@@ -258,7 +258,7 @@ final class TestCluster {
         return;
       }
       if (from == client) {
-        inOrder(server, new Input.SyncReceived(serverId, message));
+        deliverInOrder(server, new Input.SyncReceived(serverId, message));
       } else {
         toClient.add(message);
         pull();
@@ -279,14 +279,14 @@ final class TestCluster {
           }
           granted -= cost;
         }
-        inOrder(client, new Input.SyncReceived(clientId, toClient.remove()));
+        deliverInOrder(client, new Input.SyncReceived(clientId, toClient.remove()));
       }
       if (serverDone) {
-        inOrder(client, new Input.SyncClosed(clientId, SyncEnd.DONE));
+        deliverInOrder(client, new Input.SyncClosed(clientId, SyncEnd.DONE));
       }
     }
 
-    private void inOrder(Host to, Input input) {
+    private void deliverInOrder(Host to, Input input) {
       Moment earliest = now.plus(latency());
       Moment busy = to == client ? clientBusyUntil : serverBusyUntil;
       Moment at = busy.isAfter(earliest) ? busy : earliest;
@@ -296,7 +296,7 @@ final class TestCluster {
       boolean closes = input instanceof Input.SyncClosed;
       schedule(
           at.since(now),
-          to.guard(
+          to.unlessRestarted(
               () -> {
                 if (closes ? to.streams.remove(id, this) : to.streams.get(id) == this) {
                   to.feed(input);
@@ -307,13 +307,13 @@ final class TestCluster {
     void end(Host by, SyncEnd end) {
       if (by == client) {
         client.streams.remove(clientId);
-        inOrder(
+        deliverInOrder(
             server,
             new Input.SyncClosed(serverId, end == SyncEnd.DONE ? SyncEnd.DONE : SyncEnd.BROKEN));
       } else {
         server.streams.remove(serverId);
         if (end == SyncEnd.BROKEN) {
-          inOrder(client, new Input.SyncClosed(clientId, SyncEnd.BROKEN));
+          deliverInOrder(client, new Input.SyncClosed(clientId, SyncEnd.BROKEN));
         } else {
           serverDone = true;
           pull();
@@ -330,8 +330,8 @@ final class TestCluster {
     return Duration.ofNanos(random.nextLong(500_000, 5_000_000));
   }
 
-  private void schedule(Duration delay, Runnable what) {
-    agenda.add(new Happening(now.plus(delay), numbers++, what));
+  private void schedule(Duration delay, Runnable action) {
+    tasks.add(new ScheduledTask(now.plus(delay), nextNumber++, action));
   }
 
   void startAll() {
@@ -343,60 +343,62 @@ final class TestCluster {
   }
 
   private boolean connected(Host a, Host b) {
-    return !cuts.contains(link(a, b));
+    return !brokenLinks.contains(link(a, b));
   }
 
-  void cut(Host a, Host b) {
-    cuts.add(link(a, b));
+  void partition(Host a, Host b) {
+    brokenLinks.add(link(a, b));
   }
 
-  /// Cuts every link of one host.
+  /// Breaks every link of one host.
   void isolate(Host host) {
-    hosts.forEach(other -> cuts.add(link(host, other)));
+    hosts.forEach(other -> brokenLinks.add(link(host, other)));
   }
 
   void heal() {
-    cuts.clear();
+    brokenLinks.clear();
   }
 
   void run(Duration duration) {
     Moment end = now.plus(duration);
-    while (!agenda.isEmpty() && !agenda.peek().at().isAfter(end)) {
+    while (!tasks.isEmpty() && !tasks.peek().at().isAfter(end)) {
       step();
     }
     now = end;
   }
 
-  /// How long it took.
+  /// Runs until the condition is true and returns the elapsed virtual time.
   Duration runUntil(BooleanSupplier condition, Duration limit) {
     Moment begin = now;
     while (!condition.getAsBoolean()) {
-      assertThat(now.since(begin)).as("waited for too long").isLessThan(limit);
+      assertThat(now.since(begin))
+          .as("virtual time spent waiting for the condition")
+          .isLessThan(limit);
       step();
     }
     return now.since(begin);
   }
 
   private void step() {
-    Happening next = agenda.remove();
+    ScheduledTask next = tasks.remove();
     now = next.at();
-    next.what().run();
+    next.action().run();
   }
 
-  boolean allEqual() {
-    Map<ActorId, ActorVersions> first = hosts.getFirst().store.books();
+  boolean hasConverged() {
+    Map<ActorId, ActorVersions> first = hosts.getFirst().store.versions();
     return first.values().stream().allMatch(ActorVersions::isComplete)
-        && hosts.stream().allMatch(host -> host.store.books().equals(first));
+        && hosts.stream().allMatch(host -> host.store.versions().equals(first));
   }
 
   void assertSame() {
     for (Host host : hosts) {
       assertThat(host.store.content()).isEqualTo(hosts.getFirst().store.content());
-      assertThat(host.store.holdsWhatItClaims()).isTrue();
+      assertThat(host.store.storesAllClaimedVersions()).isTrue();
     }
   }
 
-  boolean everyoneKnowsEveryone() {
+  boolean isFullyConnected() {
     return hosts.stream().allMatch(host -> host.node().stats().peers() == hosts.size() - 1);
   }
 

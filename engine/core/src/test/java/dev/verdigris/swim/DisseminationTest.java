@@ -10,13 +10,13 @@ import dev.verdigris.protocol.MemberUpdate;
 import org.junit.jupiter.api.Test;
 
 class DisseminationTest {
-  private static final int ONE = PacketSize.of(about(1));
+  private static final int UPDATE_BYTES = PacketSize.of(updateFor(1));
 
-  private static MemberUpdate about(int actor) {
-    return about(actor, Liveness.ALIVE);
+  private static MemberUpdate updateFor(int actor) {
+    return updateFor(actor, Liveness.ALIVE);
   }
 
-  private static MemberUpdate about(int actor, Liveness liveness) {
+  private static MemberUpdate updateFor(int actor, Liveness liveness) {
     return new MemberUpdate(
         new Identity(
             SwimCluster.actor(actor),
@@ -28,53 +28,53 @@ class DisseminationTest {
   }
 
   @Test
-  void theLeastSentGoesFirst() {
-    var news = new Dissemination(10);
-    news.add(about(1));
-    news.add(about(2));
-    assertThat(news.take(ONE, 3)).containsExactly(about(1));
-    assertThat(news.take(ONE, 3)).containsExactly(about(2));
-    news.add(about(3));
-    assertThat(news.take(2 * ONE, 3)).containsExactly(about(3), about(1));
+  void leastSentUpdateGoesFirst() {
+    var queue = new Dissemination(10);
+    queue.add(updateFor(1));
+    queue.add(updateFor(2));
+    assertThat(queue.take(UPDATE_BYTES, 3)).containsExactly(updateFor(1));
+    assertThat(queue.take(UPDATE_BYTES, 3)).containsExactly(updateFor(2));
+    queue.add(updateFor(3));
+    assertThat(queue.take(2 * UPDATE_BYTES, 3)).containsExactly(updateFor(3), updateFor(1));
   }
 
   @Test
-  void whatWasSentOftenEnoughIsForgotten() {
-    var news = new Dissemination(10);
-    news.add(about(1));
+  void updateIsRemovedAfterLastTransmission() {
+    var queue = new Dissemination(10);
+    queue.add(updateFor(1));
     for (int i = 0; i < 3; i++) {
-      assertThat(news.take(ONE, 3)).hasSize(1);
+      assertThat(queue.take(UPDATE_BYTES, 3)).hasSize(1);
     }
-    assertThat(news.isEmpty()).isTrue();
+    assertThat(queue.isEmpty()).isTrue();
   }
 
   @Test
-  void newerNewsOfAMemberReplacesTheOlderAndIsSentFromTheStart() {
-    var news = new Dissemination(10);
-    news.add(about(1));
-    news.take(ONE, 2);
-    news.add(about(1, Liveness.DOWN));
-    assertThat(news.take(10 * ONE, 2)).containsExactly(about(1, Liveness.DOWN));
-    assertThat(news.take(10 * ONE, 2)).containsExactly(about(1, Liveness.DOWN));
-    assertThat(news.isEmpty()).isTrue();
+  void newerUpdateReplacesOlderAndResetsSendCount() {
+    var queue = new Dissemination(10);
+    queue.add(updateFor(1));
+    queue.take(UPDATE_BYTES, 2);
+    queue.add(updateFor(1, Liveness.DOWN));
+    assertThat(queue.take(10 * UPDATE_BYTES, 2)).containsExactly(updateFor(1, Liveness.DOWN));
+    assertThat(queue.take(10 * UPDATE_BYTES, 2)).containsExactly(updateFor(1, Liveness.DOWN));
+    assertThat(queue.isEmpty()).isTrue();
   }
 
   @Test
-  void nothingIsTakenThatDoesNotFit() {
-    var news = new Dissemination(10);
-    news.add(about(1));
-    assertThat(news.take(ONE - 1, 3)).isEmpty();
-    assertThat(news.take(2 * ONE - 1, 3)).hasSize(1);
+  void takesOnlyUpdatesThatFit() {
+    var queue = new Dissemination(10);
+    queue.add(updateFor(1));
+    assertThat(queue.take(UPDATE_BYTES - 1, 3)).isEmpty();
+    assertThat(queue.take(2 * UPDATE_BYTES - 1, 3)).hasSize(1);
   }
 
   @Test
-  void aFullBacklogGivesUpWhatWasSentMost() {
-    var news = new Dissemination(2);
-    news.add(about(1));
-    news.take(ONE, 5);
-    news.add(about(2));
-    news.add(about(3));
-    assertThat(news.size()).isEqualTo(2);
-    assertThat(news.has(SwimCluster.actor(1))).isFalse();
+  void fullQueueEvictsMostSentUpdate() {
+    var queue = new Dissemination(2);
+    queue.add(updateFor(1));
+    queue.take(UPDATE_BYTES, 5);
+    queue.add(updateFor(2));
+    queue.add(updateFor(3));
+    assertThat(queue.size()).isEqualTo(2);
+    assertThat(queue.has(SwimCluster.actor(1))).isFalse();
   }
 }

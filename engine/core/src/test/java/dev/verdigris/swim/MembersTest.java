@@ -20,12 +20,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MembersTest {
   private static final List<Liveness> ANY = List.of(Liveness.values());
 
-  private static MemberUpdate update(int actor, long birth, long incarnation, Liveness liveness) {
+  private static MemberUpdate update(
+      int actor, long generation, long incarnation, Liveness liveness) {
     return new MemberUpdate(
         new Identity(
             SwimCluster.actor(actor),
             SwimCluster.address(actor),
-            new Timestamp(birth),
+            new Timestamp(generation),
             ClusterId.DEFAULT),
         incarnation,
         liveness);
@@ -33,7 +34,7 @@ class MembersTest {
 
   @ParameterizedTest
   @CsvSource({
-    // held            news            wins
+    // current         incoming        wins
     "ALIVE,   5,       ALIVE,   5,     false",
     "ALIVE,   5,       ALIVE,   6,     true",
     "ALIVE,   5,       ALIVE,   4,     false",
@@ -50,48 +51,55 @@ class MembersTest {
     "DOWN,    5,       SUSPECT, 9,     false",
     "DOWN,    5,       DOWN,    9,     false",
   })
-  void whichNewsWinsInOneLife(
-      Liveness held, long heldIncarnation, Liveness news, long newsIncarnation, boolean wins) {
+  void updatePrecedenceWithinOneGeneration(
+      Liveness current,
+      long currentIncarnation,
+      Liveness incoming,
+      long incomingIncarnation,
+      boolean wins) {
     assertThat(
-            Members.isNews(
-                update(1, 10, heldIncarnation, held), update(1, 10, newsIncarnation, news)))
+            Members.overrides(
+                update(1, 10, currentIncarnation, current),
+                update(1, 10, incomingIncarnation, incoming)))
         .isEqualTo(wins);
   }
 
   @Test
-  void aLaterLifeAlwaysWinsAndAnEarlierNever() {
-    for (Liveness held : Liveness.values()) {
-      for (Liveness news : Liveness.values()) {
-        assertThat(Members.isNews(update(1, 10, 7, held), update(1, 11, 0, news))).isTrue();
-        assertThat(Members.isNews(update(1, 10, 7, held), update(1, 9, 8, news))).isFalse();
+  void laterGenerationAlwaysWinsAndEarlierNever() {
+    for (Liveness current : Liveness.values()) {
+      for (Liveness incoming : Liveness.values()) {
+        assertThat(Members.overrides(update(1, 10, 7, current), update(1, 11, 0, incoming)))
+            .isTrue();
+        assertThat(Members.overrides(update(1, 10, 7, current), update(1, 9, 8, incoming)))
+            .isFalse();
       }
     }
   }
 
-  /// Down is final in one life, so all orders end in the same state if it is among the news.
+  /// DOWN is final within a generation, so every order that contains it ends in the same state.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void newsInAnyOrderEndsInTheSameState(long seed) {
+  void updatesConvergeInAnyOrder(long seed) {
     var random = new SplittableRandom(seed);
     for (int round = 0; round < 500; round++) {
-      var news = new ArrayList<MemberUpdate>();
+      var incoming = new ArrayList<MemberUpdate>();
       for (int i = 0; i < 6; i++) {
-        news.add(
+        incoming.add(
             update(1, random.nextInt(2), random.nextInt(3), ANY.get(random.nextInt(ANY.size()))));
       }
-      List<MemberUpdate> reversed = news.reversed();
-      assertThat(told(news).identity())
-          .as("seed %d: %s", seed, news)
-          .isEqualTo(told(reversed).identity());
-      assertThat(told(news).liveness())
-          .as("seed %d: %s", seed, news)
-          .isEqualTo(told(reversed).liveness());
+      List<MemberUpdate> reversed = incoming.reversed();
+      assertThat(applyAll(incoming).identity())
+          .as("seed %d: %s", seed, incoming)
+          .isEqualTo(applyAll(reversed).identity());
+      assertThat(applyAll(incoming).liveness())
+          .as("seed %d: %s", seed, incoming)
+          .isEqualTo(applyAll(reversed).liveness());
     }
   }
 
-  private static Member told(List<MemberUpdate> news) {
+  private static Member applyAll(List<MemberUpdate> incoming) {
     var members = new Members(SwimCluster.actor(0), 10);
-    news.forEach(update -> members.apply(update, false));
+    incoming.forEach(update -> members.apply(update, false));
     Member member = members.find(SwimCluster.actor(1));
     if (member == null) {
       throw new AssertionError("the member is unknown");
@@ -100,25 +108,25 @@ class MembersTest {
   }
 
   @Test
-  void ofTwoNeighbourhoodsOfOneMemberTheLesserIsTrue() {
+  void lowerZoneNumberWins() {
     var members = new Members(SwimCluster.actor(0), 10);
     members.apply(update(1, 1, 0, Liveness.ALIVE), false);
-    assertThat(members.settle(SwimCluster.actor(1), 7)).isNotNull();
-    assertThat(members.settle(SwimCluster.actor(1), 9)).isNull();
-    assertThat(members.settle(SwimCluster.actor(1), 3)).isNotNull();
+    assertThat(members.assignZone(SwimCluster.actor(1), 7)).isNotNull();
+    assertThat(members.assignZone(SwimCluster.actor(1), 9)).isNull();
+    assertThat(members.assignZone(SwimCluster.actor(1), 3)).isNotNull();
     members.apply(update(1, 1, 5, Liveness.SUSPECT), false);
-    assertThat(members.peers().getFirst().neighbourhood()).isEqualTo(3);
+    assertThat(members.peers().getFirst().zone()).isEqualTo(3);
   }
 
   @Test
-  void weAreNeverAMemberOfOurs() {
+  void rejectsUpdateAboutLocalNode() {
     var members = new Members(SwimCluster.actor(0), 10);
     assertThatThrownBy(() -> members.apply(update(0, 1, 0, Liveness.ALIVE), false))
         .isInstanceOf(InvariantViolation.class);
   }
 
   @Test
-  void drawsAreDifferentMembersEachAboutEquallyOften() {
+  void samplesAreDistinctAndUniform() {
     var members = new Members(SwimCluster.actor(0), 100);
     for (int i = 1; i <= 10; i++) {
       members.apply(update(i, 1, 0, Liveness.ALIVE), false);
@@ -127,7 +135,7 @@ class MembersTest {
     var random = new SplittableRandom(5);
     var drawn = new int[11];
     for (int i = 0; i < 8_000; i++) {
-      List<Member> some = members.drawActive(3, SwimCluster.actor(9), random);
+      List<Member> some = members.sampleActive(3, SwimCluster.actor(9), random);
       assertThat(some).hasSize(3).doesNotHaveDuplicates();
       some.forEach(member -> drawn[(int) member.actor().low() - 1]++);
     }
@@ -136,6 +144,6 @@ class MembersTest {
     for (int i : new int[] {1, 2, 3, 5, 6, 7, 8, 10}) {
       assertThat(drawn[i]).isBetween(2_800, 3_200);
     }
-    assertThat(members.drawActive(50, null, random)).hasSize(9);
+    assertThat(members.sampleActive(50, null, random)).hasSize(9);
   }
 }

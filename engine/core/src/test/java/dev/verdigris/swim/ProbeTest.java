@@ -18,8 +18,8 @@ class ProbeTest {
   private final Members members = new Members(SwimCluster.actor(0), 100);
   private final Probe probe = new Probe(new SplittableRandom(1));
 
-  private void hear(int actor, Liveness liveness) {
-    Change change =
+  private void addMember(int actor, Liveness liveness) {
+    MemberChange change =
         members.apply(
             new MemberUpdate(
                 new Identity(
@@ -47,9 +47,9 @@ class ProbeTest {
   }
 
   @Test
-  void everyRoundVisitsEachActiveMemberOnceInAnOrderOfItsOwn() {
+  void eachPassVisitsEveryActiveMemberOnceInNewOrder() {
     for (int i = 1; i <= 20; i++) {
-      hear(i, i % 5 == 0 ? Liveness.DOWN : Liveness.ALIVE);
+      addMember(i, i % 5 == 0 ? Liveness.DOWN : Liveness.ALIVE);
     }
     List<ActorId> first = targets(16);
     List<ActorId> second = targets(16);
@@ -60,27 +60,27 @@ class ProbeTest {
   }
 
   @Test
-  void aNewMemberIsVisitedWithinTwoRounds() {
+  void newMemberIsVisitedWithinTwoPasses() {
     for (int i = 1; i <= 10; i++) {
-      hear(i, Liveness.ALIVE);
+      addMember(i, Liveness.ALIVE);
       targets(3);
     }
-    hear(11, Liveness.ALIVE);
+    addMember(11, Liveness.ALIVE);
     assertThat(targets(22)).contains(SwimCluster.actor(11));
   }
 
   @Test
-  void theLastActiveMemberIsFoundAmongMembersThatAreDown() {
+  void findsOnlyActiveMemberAmongDownMembers() {
     for (int i = 1; i <= 20; i++) {
-      hear(i, i == 13 ? Liveness.ALIVE : Liveness.DOWN);
+      addMember(i, i == 13 ? Liveness.ALIVE : Liveness.DOWN);
     }
     assertThat(targets(10)).hasSize(10).containsOnly(SwimCluster.actor(13));
   }
 
   @Test
-  void aForgottenMemberIsNotVisitedAndNobodyIsSkippedForIt() {
+  void removingMemberSkipsNoOtherMember() {
     for (int i = 1; i <= 10; i++) {
-      hear(i, Liveness.ALIVE);
+      addMember(i, Liveness.ALIVE);
     }
     List<ActorId> visited = targets(4);
     probe.remove(visited.getFirst());
@@ -92,7 +92,7 @@ class ProbeTest {
   @Test
   void withoutActiveMembersThereIsNoTarget() {
     assertThat(probe.nextTarget(members)).isNull();
-    hear(1, Liveness.DOWN);
+    addMember(1, Liveness.DOWN);
     assertThat(probe.nextTarget(members)).isNull();
   }
 }

@@ -23,9 +23,10 @@ class RttTest {
     "200, 5",
     "90000, 5"
   })
-  void theFirstMeasurementChoosesTheRing(long millis, int ring) {
+  void firstSampleDeterminesRing(long millis, int ring) {
     var rtt = new Rtt();
-    rtt.add(Duration.ofMillis(millis).plusNanos(999_999)); // whole milliseconds count
+    // Fractions of a millisecond are truncated.
+    rtt.add(Duration.ofMillis(millis).plusNanos(999_999));
     assertThat(rtt.ring()).isEqualTo(ring);
   }
 
@@ -44,12 +45,12 @@ class RttTest {
     "4, 201, 4",
     "4, 202, 5"
   })
-  void aRingIsLeftOneAtATimeAndOnlyWhenItsBoundIsClearlyPassed(int ring, long millis, int next) {
+  void ringChangesOneStepAtATimeWithHysteresis(int ring, long millis, int next) {
     assertThat(Rtt.nextRing(ring, millis)).isEqualTo(next);
   }
 
   @Test
-  void theLeastOfTheLastTwentyCounts() {
+  void usesMinimumOfLastTwentySamples() {
     var rtt = new Rtt();
     assertThat(rtt.min()).isNull();
     assertThat(rtt.ring()).isNull();
@@ -68,7 +69,7 @@ class RttTest {
   }
 
   @Test
-  void aRoundTripIsNeverNegative() {
+  void negativeSampleCountsAsZero() {
     var rtt = new Rtt();
     rtt.add(Duration.ofMillis(-5));
     assertThat(rtt.min()).isEqualTo(Duration.ZERO);

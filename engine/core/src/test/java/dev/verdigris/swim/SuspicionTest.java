@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Who is blamed for silence, how long it may refute, and who is believed.
-class SuspicionTest extends SwimScene {
+/// Tests when members are suspected, how long they have to refute, and how flapping is damped.
+class SuspicionTest extends SwimFixture {
   @Test
-  void whoDoesNotAnswerIsSuspectedToldSoAndDownWhenItsTimeIsOver() {
+  void unresponsiveMemberIsSuspectedNotifiedAndDeclaredDownAfterTimeout() {
     receive(BOB, new SwimBody.Gossip());
     failProbe();
-    assertThat(announced()).containsExactly(new Event.MemberSuspected(BOB, List.of(ANN.actor())));
+    assertThat(events()).containsExactly(new Event.MemberSuspected(BOB, List.of(ANN.actor())));
     assertThat(started(new TimerKey.Suspicion(BOB.actor())))
         .singleElement()
         .extracting(Effect.StartTimer::after)
-        .isEqualTo(CONFIG.suspecting().least());
+        .isEqualTo(CONFIG.suspecting().minTimeout());
     assertThat(sent())
         .isNotEmpty()
         .allMatch(
@@ -34,9 +34,9 @@ class SuspicionTest extends SwimScene {
                 packet.to().equals(BOB.actor())
                     && packet.updates().getFirst().equals(suspect(BOB, 0, ANN)));
 
-    pass(CONFIG.suspecting().least());
+    advance(CONFIG.suspecting().minTimeout());
     fire(new TimerKey.Suspicion(BOB.actor()));
-    assertThat(announced()).containsExactly(new Event.MemberDown(BOB, DownReason.SILENT));
+    assertThat(events()).containsExactly(new Event.MemberDown(BOB, DownReason.SILENT));
     assertThat(onlySent(SwimBody.YouAreDown.class).updates()).containsExactly(down(BOB, 0));
     assertThat(swim.peers()).isEmpty();
   }
@@ -45,16 +45,16 @@ class SuspicionTest extends SwimScene {
   void failingAgainDoesNotProlongTheSuspicion() {
     receive(BOB, new SwimBody.Gossip());
     failProbe();
-    pass(CONFIG.probing().directTimeout());
+    advance(CONFIG.probing().directTimeout());
     fire(new TimerKey.ProbeIndirect());
-    passTheRestOfThePeriod();
+    advanceToEndOfPeriod();
     fire(new TimerKey.ProbeNext());
 
     assertThat(started(new TimerKey.Suspicion(BOB.actor()))).isEmpty();
   }
 
   @Test
-  void aSuspicionWeOnlyHearOfIsTimedOnceWeFailToReachTheMemberOurselves() {
+  void gossipedSuspicionIsTimedOnlyAfterLocalProbeFails() {
     receive(BOB, new SwimBody.Gossip());
     receive(CYN, new SwimBody.Gossip(), suspect(BOB, 0));
     receive(CYN, new SwimBody.Gossip(), down(CYN, 0));
@@ -66,7 +66,7 @@ class SuspicionTest extends SwimScene {
   }
 
   @Test
-  void aGreaterIncarnationEndsTheSuspicion() {
+  void higherIncarnationEndsSuspicion() {
     receive(BOB, new SwimBody.Gossip());
     failProbe();
     receive(CYN, new SwimBody.Gossip(), alive(BOB, 1));
@@ -76,10 +76,10 @@ class SuspicionTest extends SwimScene {
   }
 
   @Test
-  void afterAPauseOfOurOwnNobodyIsBlamed() {
+  void noMemberIsSuspectedAfterLocalPause() {
     receive(BOB, new SwimBody.Gossip());
     fire(new TimerKey.ProbeNext());
-    pass(Duration.ofSeconds(30)); // both timers are long due, the answer waits behind them
+    advance(Duration.ofSeconds(30)); // Both timers are overdue, and the ack is queued after them.
     fire(new TimerKey.ProbeIndirect());
     fire(new TimerKey.ProbeNext());
 
@@ -87,7 +87,7 @@ class SuspicionTest extends SwimScene {
   }
 
   @Test
-  void eachIndependentAccuserShortensTheTimeToRefute() {
+  void eachIndependentAccuserShortensSuspicionTimeout() {
     receive(
         BOB,
         new SwimBody.Gossip(),
@@ -101,66 +101,67 @@ class SuspicionTest extends SwimScene {
             .filter(member -> liveness(member) == Liveness.SUSPECT)
             .findFirst()
             .orElseThrow();
-    Identity teller = suspected.equals(BOB) ? CYN : BOB;
+    Identity reporter = suspected.equals(BOB) ? CYN : BOB;
     var key = new TimerKey.Suspicion(suspected.actor());
     assertThat(started(key))
         .extracting(Effect.StartTimer::after)
-        .containsExactly(CONFIG.suspecting().most());
+        .containsExactly(CONFIG.suspecting().maxTimeout());
 
-    receive(teller, new SwimBody.Gossip(), suspect(suspected, 0, identity(7, 7)));
+    receive(reporter, new SwimBody.Gossip(), suspect(suspected, 0, identity(7, 7)));
     assertThat(started(key))
         .extracting(Effect.StartTimer::after)
         .containsExactly(Duration.ofSeconds(5));
-    receive(teller, new SwimBody.Gossip(), suspect(suspected, 0, identity(7, 7), ANN));
+    receive(reporter, new SwimBody.Gossip(), suspect(suspected, 0, identity(7, 7), ANN));
     assertThat(started(key)).isEmpty();
-    assertThat(announced()).isEmpty();
-    pass(Duration.ofMillis(400));
-    receive(teller, new SwimBody.Gossip(), suspect(suspected, 0, identity(8, 8), identity(9, 9)));
+    assertThat(events()).isEmpty();
+    advance(Duration.ofMillis(400));
+    receive(reporter, new SwimBody.Gossip(), suspect(suspected, 0, identity(8, 8), identity(9, 9)));
     assertThat(started(key))
         .extracting(Effect.StartTimer::after)
         .containsExactly(Duration.ofMillis(600));
-    receive(teller, new SwimBody.Gossip(), suspect(suspected, 0, identity(10, 10)));
-    assertThat(effects).isEmpty(); // more accusers are neither needed nor passed on
+    receive(reporter, new SwimBody.Gossip(), suspect(suspected, 0, identity(10, 10)));
+    assertThat(effects).isEmpty(); // Further accusers are ignored and not gossiped.
   }
 
   @Test
-  void whoHasRefutedAgainAndAgainIsGivenAllTheTimeThereIs() {
+  void flappingMemberGetsMaximumSuspicionTimeout() {
     receive(BOB, new SwimBody.Gossip(), alive(CYN, 0));
     for (int incarnation = 0; incarnation < 2; incarnation++) {
       receive(CYN, new SwimBody.Gossip(), suspect(BOB, incarnation, CYN));
       receive(BOB, new SwimBody.Gossip(), alive(BOB, incarnation + 1));
     }
-    receive(CYN, new SwimBody.Gossip(), suspect(BOB, 2, CYN)); // confirmed before we fail
+    // Confirmed before the local probe fails.
+    receive(CYN, new SwimBody.Gossip(), suspect(BOB, 2, CYN));
     failProbe();
     assertThat(started(new TimerKey.Suspicion(BOB.actor())))
         .extracting(Effect.StartTimer::after)
-        .containsExactly(CONFIG.suspecting().most());
+        .containsExactly(CONFIG.suspecting().maxTimeout());
   }
 
   @Test
-  void aVerdictThatComesLateIsPutOffUntilWhatWaitedIsHeard() {
+  void lateSuspicionTimerIsExtended() {
     receive(BOB, new SwimBody.Gossip());
     failProbe();
-    pass(Duration.ofSeconds(10)); // we stood still; the refutation waits behind the timer
+    advance(Duration.ofSeconds(10)); // This node was paused, so a refutation may be queued.
     fire(new TimerKey.Suspicion(BOB.actor()));
     assertThat(liveness(BOB)).isEqualTo(Liveness.SUSPECT);
     assertThat(started(new TimerKey.Suspicion(BOB.actor()))).hasSize(1);
     assertThat(swim.stats().pauses()).isEqualTo(1);
 
-    pass(CONFIG.suspecting().least());
+    advance(CONFIG.suspecting().minTimeout());
     fire(new TimerKey.Suspicion(BOB.actor()));
     assertThat(liveness(BOB)).isEqualTo(Liveness.DOWN);
   }
 
   @Test
-  void whoGetsNoSignOfLifeFromHelpersEitherBlamesItselfAndGivesOthersMoreTime() {
+  void silentHelpersWorsenLocalHealthAndLengthenTimeouts() {
     receive(
         BOB,
         new SwimBody.Gossip(),
         alive(CYN, 0),
         alive(identity(4, 4), 0),
         alive(identity(5, 5), 0));
-    failProbe(); // three targets, three helpers each, and not a word from any
+    failProbe(); // Three targets with three helpers each, and no response from any.
     assertThat(swim.stats().health()).isEqualTo(CONFIG.probing().healthMax());
     assertThat(started(new TimerKey.ProbeNext()))
         .extracting(Effect.StartTimer::after)
@@ -171,13 +172,13 @@ class SuspicionTest extends SwimScene {
   }
 
   @Test
-  void helpersThatTryClearUsAndAnswersMakeUsTrustOurselvesAgain() {
+  void helperAcksPreserveLocalHealthAndProbeAcksRestoreIt() {
     receive(BOB, new SwimBody.Gossip(), alive(CYN, 0));
     fire(new TimerKey.ProbeNext());
     receive(BOB, new SwimBody.Ack(probeOf(BOB)));
     fireProbeIndirect();
     receive(BOB, new SwimBody.Pinging(CYN, probeOf(CYN)));
-    passTheRestOfThePeriod();
+    advanceToEndOfPeriod();
     fire(new TimerKey.ProbeNext());
     assertThat(liveness(CYN)).isEqualTo(Liveness.SUSPECT);
     assertThat(swim.stats().health()).isZero();
@@ -187,13 +188,13 @@ class SuspicionTest extends SwimScene {
     receive(BOB, new SwimBody.Ack(probeOf(BOB)));
     receive(CYN, new SwimBody.Ack(probeOf(CYN)));
     fireProbeIndirect();
-    passTheRestOfThePeriod();
+    advanceToEndOfPeriod();
     fire(new TimerKey.ProbeNext());
     assertThat(swim.stats().health()).isZero();
   }
 
   @Test
-  void whomWeAccuseIsPingedInEachPeriodSoThatItMayAnswer() {
+  void accusedMembersArePingedEveryPeriod() {
     receive(
         BOB,
         new SwimBody.Gossip(),
@@ -203,7 +204,7 @@ class SuspicionTest extends SwimScene {
         alive(identity(6, 6), 0));
     failProbe();
     fireProbeIndirect();
-    pass(CONFIG.probing().period().multipliedBy(9));
+    advance(CONFIG.probing().period().multipliedBy(9));
     List<ActorId> accused =
         swim.members().stream()
             .filter(member -> member.liveness() == Liveness.SUSPECT)
@@ -218,29 +219,29 @@ class SuspicionTest extends SwimScene {
   }
 
   @Test
-  void whoComesAndGoesIsBelievedAtOnceButToldOfLessAndLess() {
+  void flappingMemberIsUpdatedLocallyButDampedInGossip() {
     receive(CYN, new SwimBody.Gossip());
-    int told = 0;
-    for (int birth = 20; birth < 60; birth += 2) {
-      Identity life = identity(2, birth);
-      receive(life, new SwimBody.Gossip());
-      told += tellsOf(life) ? 1 : 0;
-      assertThat(liveness(life)).isEqualTo(Liveness.ALIVE);
-      receive(CYN, new SwimBody.Gossip(), down(life, 0));
-      assertThat(liveness(life)).isEqualTo(Liveness.DOWN);
-      told += tellsOf(life) ? 1 : 0;
+    int gossiped = 0;
+    for (int generation = 20; generation < 60; generation += 2) {
+      Identity identity = identity(2, generation);
+      receive(identity, new SwimBody.Gossip());
+      gossiped += gossipsAbout(identity) ? 1 : 0;
+      assertThat(liveness(identity)).isEqualTo(Liveness.ALIVE);
+      receive(CYN, new SwimBody.Gossip(), down(identity, 0));
+      assertThat(liveness(identity)).isEqualTo(Liveness.DOWN);
+      gossiped += gossipsAbout(identity) ? 1 : 0;
     }
-    assertThat(told).isEqualTo(CONFIG.gossiping().flapsFree());
-    assertThat(swim.stats().newsHeldBack()).isEqualTo(40 - told);
+    assertThat(gossiped).isEqualTo(CONFIG.gossiping().flapAllowance());
+    assertThat(swim.stats().newsHeldBack()).isEqualTo(40 - gossiped);
 
     receive(identity(2, 70), new SwimBody.Gossip());
-    pass(CONFIG.gossiping().flapRelief());
+    advance(CONFIG.gossiping().flapRefillPeriod());
     fire(new TimerKey.ProbeNext());
     assertThat(sent()).anyMatch(packet -> packet.updates().contains(alive(identity(2, 70), 0)));
   }
 
-  /// Whether any of our next packets says something of a member.
-  private boolean tellsOf(Identity member) {
+  /// Returns whether any of the next gossip packets contains an update about the member.
+  private boolean gossipsAbout(Identity member) {
     for (int i = 0; i < 20; i++) {
       fire(new TimerKey.GossipNext());
       if (sent().stream()

@@ -30,18 +30,18 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Many `Swim`s on one thread, in virtual time, on a network that loses and delays packets. All
-/// chance comes from one seed. Invariants are checked after every step.
+/// Runs many [Swim] instances on one thread in virtual time, on a network that loses and delays
+/// packets. All randomness comes from one seed. Invariants are checked after every step.
 final class SwimCluster {
   private static final long EPOCH_NANOS = 1_767_225_600_000_000_000L;
 
-  /// What UDP, IP and QUIC put around a packet.
+  /// The header overhead of IP, UDP and QUIC.
   static final int DATAGRAM_OVERHEAD_BYTES = 28 + 30;
 
   private final long seed;
   private final SwimConfig config;
   private final RandomGenerator random;
-  private final PriorityQueue<Due> queue = new PriorityQueue<>();
+  private final PriorityQueue<ScheduledTask> queue = new PriorityQueue<>();
   private final List<Host> hosts = new ArrayList<>();
   private final Map<NodeAddress, Host> byAddress = new HashMap<>();
   private long now;
@@ -50,34 +50,35 @@ final class SwimCluster {
   double loss;
   Duration latencyMax = Duration.ofMillis(40);
 
-  /// If set, hosts stand on a square plane whose side takes this one way, instead of all being
-  /// within `latencyMax` of each other.
+  /// If set, hosts are placed on a square whose side has this one-way latency. Otherwise each delay
+  /// is random up to `latencyMax`.
   @Nullable Duration planeSide;
 
   BiPredicate<Integer, Integer> reachable = (_, _) -> true;
 
-  /// Null while nobody listens.
-  @Nullable Consumer<Seen> listener;
+  /// Receives events instead of `events` if it is set.
+  @Nullable Consumer<ObservedEvent> listener;
 
-  final List<Seen> events = new ArrayList<>();
+  final List<ObservedEvent> events = new ArrayList<>();
   long packets;
 
-  /// As encoded, with what the transport puts around them.
+  /// The encoded bytes sent, including transport overhead.
   long bytes;
 
   boolean tracing;
   long trace;
 
-  record Seen(int at, Event event, Duration when) {}
+  record ObservedEvent(int at, Event event, Duration when) {}
 
-  private record Due(long at, long sequence, Runnable action) implements Comparable<Due> {
+  private record ScheduledTask(long at, long sequence, Runnable action)
+      implements Comparable<ScheduledTask> {
     @Override
-    public int compareTo(Due other) {
+    public int compareTo(ScheduledTask other) {
       return at != other.at ? Long.compare(at, other.at) : Long.compare(sequence, other.sequence);
     }
   }
 
-  /// A machine: its process may crash and be started again, or be starved.
+  /// A host whose process can crash, restart or be starved of CPU.
   final class Host {
     final int index;
     final NodeAddress address;
@@ -85,10 +86,10 @@ final class SwimCluster {
     private final double y;
     private final Map<TimerKey, Long> timers = new HashMap<>();
     private final Map<Timestamp, Long> incarnations = new HashMap<>();
-    private List<RememberedMember> disk = List.of();
+    private List<RememberedMember> persistedMembers = List.of();
     ClusterId cluster = ClusterId.DEFAULT;
 
-    /// What came in and fired while it did not run: timers go first, as in the agent's loop.
+    /// Inputs queued while the process is paused. Timers run first, as in the real event loop.
     private final List<Runnable> firedMeanwhile = new ArrayList<>();
 
     private final List<Runnable> arrivedMeanwhile = new ArrayList<>();
@@ -116,7 +117,7 @@ final class SwimCluster {
       action.accept(swim, new Moment(now), this::perform);
       Long before = incarnations.put(swim.self().birth(), swim.incarnation());
       if (before != null && swim.incarnation() < before) {
-        throw new AssertionError("incarnation fell " + context());
+        throw new AssertionError("incarnation decreased " + context());
       }
     }
 
@@ -137,7 +138,7 @@ final class SwimCluster {
       }
     }
 
-    private void goOn() {
+    private void resume() {
       stopped = false;
       List<Runnable> waiting = new ArrayList<>(firedMeanwhile);
       waiting.addAll(arrivedMeanwhile);
@@ -159,14 +160,14 @@ final class SwimCluster {
         }
         case Effect.StopTimer(var key) -> timers.remove(key);
         case Effect.Announce(var event) -> {
-          var seen = new Seen(index, event, time());
+          var seen = new ObservedEvent(index, event, time());
           if (listener == null) {
             events.add(seen);
           } else {
             listener.accept(seen);
           }
         }
-        default -> throw new AssertionError("not a matter of SWIM: " + effect);
+        default -> throw new AssertionError("unexpected effect from SWIM: " + effect);
       }
     }
   }
@@ -217,7 +218,7 @@ final class SwimCluster {
     }
   }
 
-  /// Starts all with everyone in their memory, which is much quicker than to let them join.
+  /// Starts all hosts with complete persisted member lists, which is much faster than joining.
   void startAllKnowingEachOther() {
     var clock = new HybridClock(() -> EPOCH_NANOS + now);
     List<RememberedMember> all =
@@ -249,11 +250,11 @@ final class SwimCluster {
     var self = new Identity(actor(index), host.address, clock.now(), host.cluster);
     host.timers.clear();
     host.swim = new Swim(config, self, clock, new SplittableRandom(random.nextLong()));
-    host.step((swim, at, out) -> swim.start(host.disk, at, out));
+    host.step((swim, at, out) -> swim.start(host.persistedMembers, at, out));
     host.step((swim, at, out) -> swim.announceTo(List.of(address(through)), at, out));
   }
 
-  /// Starts a node on a host of its own that has the actor id of another host.
+  /// Starts a node on host `index` with the actor ID of host `of`.
   void startImpostor(int of, int index) {
     Host host = hosts.get(index);
     var clock = new HybridClock(() -> EPOCH_NANOS + now);
@@ -264,7 +265,7 @@ final class SwimCluster {
     host.step((swim, at, out) -> swim.announceTo(List.of(address(0)), at, out));
   }
 
-  boolean everyoneHolds(int index) {
+  boolean isKnownToAll(int index) {
     Host host = hosts.get(index);
     return hosts.stream()
         .filter(other -> other.swim != null && other != host)
@@ -277,10 +278,10 @@ final class SwimCluster {
                                 && peer.address().equals(host.address)));
   }
 
-  /// The process is gone, with its timers; what it had written down stays.
+  /// Kills the process and its timers, but keeps its persisted members.
   void crash(int index) {
     Host host = hosts.get(index);
-    host.disk = host.swim().remembered();
+    host.persistedMembers = host.swim().membersToPersist();
     host.swim = null;
   }
 
@@ -294,27 +295,27 @@ final class SwimCluster {
     host.step((swim, at, out) -> swim.moveTo(cluster, at, out));
   }
 
-  /// From now on the host runs for a moment, then stands still for a while, and so on. What comes
-  /// in meanwhile waits.
+  /// Makes the host alternate between running and pausing from now on. Inputs are queued during a
+  /// pause.
   ///
-  /// @param runMax the longest moment
-  /// @param stopMax the longest while
+  /// @param runMax the longest running interval
+  /// @param stopMax the longest pause
   void starve(int index, Duration runMax, Duration stopMax) {
     Host host = hosts.get(index);
     schedule(
-        upTo(runMax),
+        randomUpTo(runMax),
         () -> {
           host.stopped = true;
           schedule(
-              upTo(stopMax),
+              randomUpTo(stopMax),
               () -> {
-                host.goOn();
+                host.resume();
                 starve(index, runMax, stopMax);
               });
         });
   }
 
-  private Duration upTo(Duration max) {
+  private Duration randomUpTo(Duration max) {
     return Duration.ofNanos(random.nextLong(max.toNanos()) + 1);
   }
 
@@ -333,7 +334,7 @@ final class SwimCluster {
 
   private Duration delay(Host from, Host to) {
     if (planeSide == null) {
-      return upTo(latencyMax).plusNanos(100_000);
+      return randomUpTo(latencyMax).plusNanos(100_000);
     }
     double sides = StrictMath.hypot(from.x - to.x, from.y - to.y);
     double jitter = 1 + 0.1 * random.nextDouble();
@@ -341,19 +342,19 @@ final class SwimCluster {
   }
 
   void schedule(Duration after, Runnable action) {
-    queue.add(new Due(now + after.toNanos(), sequence++, action));
+    queue.add(new ScheduledTask(now + after.toNanos(), sequence++, action));
   }
 
   void run(Duration duration) {
     runUntil(duration, () -> false);
   }
 
-  /// @return how long it took; at most `limit`
+  /// @return the elapsed virtual time; at most `limit`
   Duration runUntil(Duration limit, BooleanSupplier reached) {
     long start = now;
     long end = now + limit.toNanos();
     while (!reached.getAsBoolean()) {
-      Due next = queue.peek();
+      ScheduledTask next = queue.peek();
       if (next == null || next.at() > end) {
         now = end;
         break;
@@ -365,8 +366,8 @@ final class SwimCluster {
     return Duration.ofNanos(now - start);
   }
 
-  /// Whether every running host has exactly the other running ones of its cluster for peers.
-  boolean agrees() {
+  /// Returns whether each running host's peers are exactly the other running hosts of its cluster.
+  boolean hasConverged() {
     List<Host> running = hosts.stream().filter(host -> host.swim != null).toList();
     var byCluster = new LinkedHashMap<ClusterId, List<ActorId>>();
     for (Host host : running) {
@@ -382,7 +383,7 @@ final class SwimCluster {
     return true;
   }
 
-  boolean nobodyHasForPeer(int index) {
+  boolean isRemovedFromAllPeers(int index) {
     return hosts.stream()
         .filter(host -> host.swim != null && host.index != index)
         .allMatch(
@@ -390,8 +391,12 @@ final class SwimCluster {
                 host.swim().peers().stream().noneMatch(peer -> peer.actor().equals(actor(index))));
   }
 
-  <E extends Event> List<E> seen(Class<E> kind) {
-    return events.stream().map(Seen::event).filter(kind::isInstance).map(kind::cast).toList();
+  <E extends Event> List<E> eventsOf(Class<E> kind) {
+    return events.stream()
+        .map(ObservedEvent::event)
+        .filter(kind::isInstance)
+        .map(kind::cast)
+        .toList();
   }
 
   Duration time() {

@@ -11,9 +11,9 @@ class SwimConfigTest {
   @ParameterizedTest
   @CsvSource({
     "1, 0, 1000",
-    "2, 0, 1000", // nobody could confirm
+    "2, 0, 1000", // No other member could confirm.
     "3, 0, 9000",
-    "3, 1, 1000", // one other could
+    "3, 1, 1000", // One other member can confirm.
     "1000, 0, 9000",
     "1000, 1, 5000",
     "1000, 2, 2660",
@@ -22,27 +22,27 @@ class SwimConfigTest {
     "10000, 0, 12000",
     "10000, 3, 1333"
   })
-  void theTimeToRefuteShrinksWithConfirmationsAndGrowsWithLargeClusters(
+  void suspicionTimeoutShrinksWithConfirmationsAndGrowsWithClusterSize(
       int members, int confirmed, long millis) {
     assertThat(SwimConfig.DEFAULT.suspecting().timeout(members, confirmed).toMillis())
         .isEqualTo(millis);
   }
 
   @Test
-  void inPlainSwimTheTimeToRefuteIsFixed() {
+  void plainSwimHasFixedSuspicionTimeout() {
     assertThat(SwimConfig.PLAIN.suspecting().timeout(1_000, 0))
         .isEqualTo(SwimConfig.PLAIN.suspecting().timeout(1_000, 3))
-        .isEqualTo(SwimConfig.DEFAULT.suspecting().least());
+        .isEqualTo(SwimConfig.DEFAULT.suspecting().minTimeout());
   }
 
   @ParameterizedTest
   @CsvSource({"1, 7", "2, 8", "3, 9", "30, 11", "1000, 14"})
-  void soDoTransmissions(int members, int transmissions) {
+  void transmissionsGrowWithClusterSize(int members, int transmissions) {
     assertThat(SwimConfig.DEFAULT.gossiping().transmissions(members)).isEqualTo(transmissions);
   }
 
   @Test
-  void whatCannotWorkIsRefused() {
+  void rejectsInvalidLimits() {
     assertThatThrownBy(() -> SwimConfig.DEFAULT.withPacketBytesMax(100))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("448");

@@ -23,27 +23,27 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// One node, fed by hand.
-class SwimTest extends SwimScene {
+/// Tests a single node by feeding it individual inputs.
+class SwimTest extends SwimFixture {
   @Test
-  void anAnnounceToOurAddressIsAnsweredWithMembers() {
+  void announceByAddressGetsFeedOfMembers() {
     receive(BOB, new SwimBody.Gossip());
     receive(new SwimPacket(CYN, 0, ActorId.NIL, ANN.address(), new SwimBody.Announce(), List.of()));
 
     SwimPacket feed = onlySent(SwimBody.Feed.class);
     assertThat(feed.to()).isEqualTo(CYN.actor());
     assertThat(feed.updates()).containsExactly(alive(BOB, 0));
-    assertThat(announced()).containsExactly(new Event.MemberUp(CYN));
+    assertThat(events()).containsExactly(new Event.MemberUp(CYN));
   }
 
   @Test
-  void whoAnnouncesItselfAtAnotherAddressOfOursLearnsTheOneWeTell() {
+  void announceToOtherLocalAddressReturnsAdvertisedAddress() {
     receive(new SwimPacket(BOB, 0, ActorId.NIL, CYN.address(), new SwimBody.Announce(), List.of()));
     assertThat(onlySent(SwimBody.Feed.class).sender()).isEqualTo(ANN);
   }
 
   @Test
-  void bootstrapAsksAFewOfManyAddressesAndNeverItself() {
+  void bootstrapSamplesAddressesAndSkipsOwnAddress() {
     var addresses = new ArrayList<NodeAddress>();
     for (int i = 0; i < 40; i++) {
       addresses.add(SwimCluster.address(i));
@@ -61,7 +61,7 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void aFeedThatTaughtSomethingIsSoonFollowedByAnotherQuestion() {
+  void feedWithNewMembersTriggersEarlyAnnounce() {
     receive(BOB, new SwimBody.Feed(), alive(CYN, 0));
     assertThat(started(new TimerKey.AnnounceToActive()))
         .singleElement()
@@ -73,7 +73,7 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void nowAndThenAFewActiveMembersAreAskedForWhatNewsHasMissed() {
+  void periodicallyAnnouncesToSomeActiveMembers() {
     receive(BOB, new SwimBody.Gossip(), alive(CYN, 0), alive(identity(4, 1), 0));
     fire(new TimerKey.AnnounceToActive());
 
@@ -87,7 +87,7 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void aFeedFillsItsPacketAndNoMore() {
+  void feedFillsPacketUpToSizeLimit() {
     for (int i = 2; i < 200; i++) {
       receive(identity(i, 1), new SwimBody.Gossip());
     }
@@ -98,10 +98,10 @@ class SwimTest extends SwimScene {
     assertThat(PacketSize.atMost(feed)).isLessThanOrEqualTo(CONFIG.limits().packetBytesMax());
   }
 
-  // What is not for us.
+  // Packets that must be ignored.
 
   @Test
-  void packetsForOthersAndForEarlierTenantsOfOurAddressAreDropped() {
+  void dropsPacketsForOtherActorsOrAddresses() {
     var ping = new SwimBody.Ping(1);
     receive(new SwimPacket(BOB, 0, CYN.actor(), ANN.address(), ping, List.of()));
     assertThat(effects).isEmpty();
@@ -113,14 +113,14 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void absurdContentChangesNothing() {
-    receive(ANN, new SwimBody.Ping(1), alive(CYN, 0)); // our own packet, reflected
-    receive(identity(9, -1), new SwimBody.Ping(1)); // born at the end of time
+  void ignoresImplausiblePacketsAndUpdates() {
+    receive(ANN, new SwimBody.Ping(1), alive(CYN, 0)); // This node's own packet, reflected.
+    receive(identity(9, -1), new SwimBody.Ping(1)); // The highest possible generation.
     receive(new SwimPacket(BOB, -1, ANN.actor(), ANN.address(), new SwimBody.Ping(1), List.of()));
     receive(
         new SwimPacket(
             BOB,
-            Self.INCARNATION_MAX + 1,
+            LocalMember.INCARNATION_MAX + 1,
             ANN.actor(),
             ANN.address(),
             new SwimBody.Ping(1),
@@ -140,7 +140,7 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void weAreNotSentToOurselvesThroughOthers() {
+  void doesNotForwardIndirectProbesToItself() {
     receive(BOB, new SwimBody.PingRequest(ANN, 1));
     assertThat(sent()).allMatch(packet -> packet.body() instanceof SwimBody.Gossip);
     receive(BOB, new SwimBody.IndirectAck(ANN, 1));
@@ -150,7 +150,7 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void birthsOfOthersDoNotMoveTheClock() {
+  void receivedGenerationsDoNotAdvanceClock() {
     Timestamp before = clock.now();
     Identity fromTheFuture = identity(2, before.ntp64() + (1L << 40));
     receive(fromTheFuture, new SwimBody.Gossip(), alive(identity(1, before.ntp64() + 1_000), 0));
@@ -161,13 +161,13 @@ class SwimTest extends SwimScene {
   // Probing.
 
   @Test
-  void aPingIsAnsweredWithItsNumber() {
+  void ackEchoesProbeNumber() {
     receive(BOB, new SwimBody.Ping(42));
     assertThat(onlySent(SwimBody.Ack.class).body()).isEqualTo(new SwimBody.Ack(42));
   }
 
   @Test
-  void aLateAnswerIsSoughtThroughOthersWhoPassItOn() {
+  void forwardedAckKeepsMemberAliveAfterDirectTimeout() {
     receive(BOB, new SwimBody.Gossip(), alive(CYN, 0));
     fire(new TimerKey.ProbeNext());
     long number = probeOf(CYN);
@@ -179,13 +179,13 @@ class SwimTest extends SwimScene {
     assertThat(request.body()).isEqualTo(new SwimBody.PingRequest(CYN, number));
 
     receive(BOB, new SwimBody.ForwardedAck(CYN, number));
-    passTheRestOfThePeriod();
+    advanceToEndOfPeriod();
     fire(new TimerKey.ProbeNext());
     assertThat(liveness(CYN)).isEqualTo(Liveness.ALIVE);
   }
 
   @Test
-  void theThreeHopsOfAnIndirectPing() {
+  void handlesEachHopOfIndirectProbe() {
     receive(BOB, new SwimBody.PingRequest(CYN, 7));
     SwimPacket ping = onlySent(SwimBody.IndirectPing.class);
     assertThat(ping.to()).isEqualTo(CYN.actor());
@@ -203,31 +203,31 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void anAnswerCountsOnlyFromTheTargetAndWithTheNumber() {
+  void ackCountsOnlyFromTargetWithMatchingNumber() {
     receive(BOB, new SwimBody.Gossip());
     fire(new TimerKey.ProbeNext());
     long number = ((SwimBody.Ping) onlySent(SwimBody.Ping.class).body()).probe();
     receive(BOB, new SwimBody.Ack(number - 1));
     receive(CYN, new SwimBody.Ack(number));
-    receive(CYN, new SwimBody.ForwardedAck(BOB, number)); // was never asked
-    pass(CONFIG.probing().directTimeout());
+    receive(CYN, new SwimBody.ForwardedAck(BOB, number)); // CYN was never asked to help.
+    advance(CONFIG.probing().directTimeout());
     fire(new TimerKey.ProbeIndirect());
-    passTheRestOfThePeriod();
+    advanceToEndOfPeriod();
     fire(new TimerKey.ProbeNext());
 
     assertThat(liveness(BOB)).isEqualTo(Liveness.SUSPECT);
   }
 
   @Test
-  void roundTripsAreMeasuredAndGiveTheRing() {
+  void measuredRoundTripsDetermineRing() {
     receive(BOB, new SwimBody.Gossip());
     assertThat(swim.peers()).containsExactly(new Peer(BOB.actor(), BOB.address(), null));
     for (int millis : new int[] {70, 60, 80}) {
       fire(new TimerKey.ProbeNext());
       long number = ((SwimBody.Ping) onlySent(SwimBody.Ping.class).body()).probe();
-      pass(Duration.ofMillis(millis));
+      advance(Duration.ofMillis(millis));
       receive(BOB, new SwimBody.Ack(number));
-      receive(BOB, new SwimBody.Ack(number)); // doubled by the network
+      receive(BOB, new SwimBody.Ack(number)); // Duplicated by the network.
     }
 
     MemberView bob = swim.members().getFirst();
@@ -235,76 +235,76 @@ class SwimTest extends SwimScene {
         .containsExactly(Duration.ofMillis(80), Duration.ofMillis(60), Duration.ofMillis(70));
     assertThat(bob.ring()).isEqualTo(3);
     assertThat(swim.peers().getFirst().rttMin())
-        .as("about")
+        .as("approximate minimum round-trip time")
         .isBetween(Duration.ofMillis(60), Duration.ofMillis(70));
   }
 
-  // News of ourselves.
+  // Updates about this node.
 
   @Test
-  void aSuspicionOfUsIsRefutedByAGreaterIncarnation() {
+  void refutesSuspicionWithHigherIncarnation() {
     receive(BOB, new SwimBody.Ping(1), suspect(ANN, 4));
 
     assertThat(swim.incarnation()).isEqualTo(5);
-    assertThat(announced()).contains(new Event.SuspicionRefuted(5));
+    assertThat(events()).contains(new Event.SuspicionRefuted(5));
     SwimPacket ack = onlySent(SwimBody.Ack.class);
     assertThat(ack.incarnation()).isEqualTo(5);
     assertThat(ack.updates()).contains(alive(ANN, 5));
 
-    receive(BOB, new SwimBody.Ping(1), suspect(ANN, 3)); // refuted already
+    receive(BOB, new SwimBody.Ping(1), suspect(ANN, 3)); // Already refuted.
     assertThat(swim.incarnation()).isEqualTo(5);
   }
 
   @Test
-  void whoIsHeldForDownComesBackWithALaterBirth() {
+  void rejoinsWithLaterGenerationWhenDeclaredDown() {
     receive(BOB, new SwimBody.YouAreDown(), down(ANN, 0));
 
     assertThat(swim.self().supersedes(ANN)).isTrue();
     assertThat(swim.incarnation()).isZero();
-    assertThat(announced()).contains(new Event.Rejoined(swim.self()));
+    assertThat(events()).contains(new Event.Rejoined(swim.self()));
     fire(new TimerKey.GossipNext());
     assertThat(onlySent(SwimBody.Gossip.class).updates()).contains(alive(swim.self(), 0));
   }
 
   @Test
-  void lateNewsOfAnEarlierLifeDoesNotEndTheNext() {
+  void delayedUpdateAboutEarlierGenerationCausesNoRejoin() {
     receive(BOB, new SwimBody.YouAreDown(), down(ANN, 0));
-    Identity reborn = swim.self();
-    pass(Duration.ofMinutes(1));
+    Identity rejoined = swim.self();
+    advance(Duration.ofMinutes(1));
     receive(BOB, new SwimBody.YouAreDown(), down(ANN, 0));
 
-    assertThat(swim.self()).isEqualTo(reborn);
+    assertThat(swim.self()).isEqualTo(rejoined);
   }
 
   @Test
-  void aLaterLifeInOurSlotIsOutlivedEvenIfItComesFromTheFuture() {
+  void supersedesFutureGenerationOfOwnActor() {
     Timestamp future = new Timestamp(clock.now().ntp64() + (1L << 40));
-    Identity rival = new Identity(ANN.actor(), CYN.address(), future, ClusterId.DEFAULT);
-    receive(BOB, new SwimBody.Gossip(), alive(rival, 3));
+    Identity duplicate = new Identity(ANN.actor(), CYN.address(), future, ClusterId.DEFAULT);
+    receive(BOB, new SwimBody.Gossip(), alive(duplicate, 3));
 
-    assertThat(swim.self().supersedes(rival)).isTrue();
+    assertThat(swim.self().supersedes(duplicate)).isTrue();
     assertThat(swim.self().address()).isEqualTo(ANN.address());
     assertThat(clock.now().compareTo(future)).isNegative();
   }
 
   @Test
-  void aLifeInOurSlotThatNobodyCouldOutliveIsNotHeardOf() {
-    Identity rival = identity(1, 0xffff_fffe_ffff_ffffL);
-    receive(BOB, new SwimBody.Gossip(), alive(rival, 3));
+  void ignoresGenerationThatCouldNotBeSuperseded() {
+    Identity duplicate = identity(1, 0xffff_fffe_ffff_ffffL);
+    receive(BOB, new SwimBody.Gossip(), alive(duplicate, 3));
     assertThat(swim.self()).isEqualTo(ANN);
 
     receive(
-        new Identity(CYN.actor(), CYN.address(), rival.birth(), ClusterId.DEFAULT),
+        new Identity(CYN.actor(), CYN.address(), duplicate.birth(), ClusterId.DEFAULT),
         new SwimBody.Gossip());
     assertThat(swim.members())
-        .as("nor of such a life of another")
+        .as("such a generation is also ignored for another actor")
         .extracting(MemberView::identity)
         .containsExactly(BOB);
   }
 
   @Test
-  void howeverFarAheadARivalIsThatWeHearOfPeersTakeTheLifeThatOutlivesIt() {
-    var latest = Timestamp.ofUnixNanos(WALL_NANOS + Self.BIRTH_AHEAD_MAX.toNanos());
+  void peersAcceptGenerationThatSupersedesLatestPlausibleOne() {
+    var latest = Timestamp.ofUnixNanos(WALL_NANOS + LocalMember.GENERATION_AHEAD_MAX.toNanos());
     receive(BOB, new SwimBody.Gossip(), alive(identity(1, latest.ntp64()), 3));
     assertThat(swim.self().birth().isAfter(latest)).isTrue();
 
@@ -319,31 +319,31 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void twoWhoShareAnActorDisplaceEachOtherNoMoreThanOncePerPause() {
-    int lives = 0;
+  void rejoinsAtMostOncePerRejoinPause() {
+    int rejoins = 0;
     for (int i = 0; i < 100; i++) {
       receive(BOB, new SwimBody.Gossip(), down(swim.self(), 0));
-      lives += (int) announced().stream().filter(Event.Rejoined.class::isInstance).count();
-      pass(Duration.ofMillis(100));
+      rejoins += (int) events().stream().filter(Event.Rejoined.class::isInstance).count();
+      advance(Duration.ofMillis(100));
     }
-    assertThat(lives).as("in ten seconds").isEqualTo(2);
+    assertThat(rejoins).as("rejoins in ten seconds").isEqualTo(2);
   }
 
   @Test
-  void whoComesBackElsewhereAfterWeOutlivedItIsAnotherNodeOfOurActor() {
-    receive(BOB, new SwimBody.Gossip(), alive(afterUs(), 0));
-    assertThat(announced()).noneMatch(Event.ActorShared.class::isInstance);
+  void reportsDuplicateActorIdWhenSupersededAgainFromOtherAddress() {
+    receive(BOB, new SwimBody.Gossip(), alive(laterIdentityElsewhere(), 0));
+    assertThat(events()).noneMatch(Event.ActorShared.class::isInstance);
 
-    pass(Duration.ofMinutes(1));
-    Identity rival = afterUs();
-    receive(BOB, new SwimBody.Gossip(), alive(rival, 0));
-    assertThat(announced())
-        .containsExactly(new Event.ActorShared(rival), new Event.Rejoined(swim.self()));
-    receive(BOB, new SwimBody.Gossip(), alive(rival, 0));
-    assertThat(announced()).isEmpty();
+    advance(Duration.ofMinutes(1));
+    Identity duplicate = laterIdentityElsewhere();
+    receive(BOB, new SwimBody.Gossip(), alive(duplicate, 0));
+    assertThat(events())
+        .containsExactly(new Event.ActorShared(duplicate), new Event.Rejoined(swim.self()));
+    receive(BOB, new SwimBody.Gossip(), alive(duplicate, 0));
+    assertThat(events()).isEmpty();
   }
 
-  private Identity afterUs() {
+  private Identity laterIdentityElsewhere() {
     return new Identity(
         ANN.actor(),
         CYN.address(),
@@ -352,26 +352,26 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void anIncarnationThatCannotRiseEndsThisLife() {
-    receive(BOB, new SwimBody.Gossip(), suspect(ANN, Self.INCARNATION_MAX));
+  void takesNewGenerationAtMaximumIncarnation() {
+    receive(BOB, new SwimBody.Gossip(), suspect(ANN, LocalMember.INCARNATION_MAX));
     assertThat(swim.self().supersedes(ANN)).isTrue();
     assertThat(swim.incarnation()).isZero();
   }
 
   @Test
-  void twoWhoHoldEachOtherForDownFallSilent() {
+  void mutuallyDownNodesStopExchangingYouAreDown() {
     receive(BOB, new SwimBody.Gossip());
     receive(CYN, new SwimBody.Gossip(), down(BOB, 0));
     receive(BOB, new SwimBody.YouAreDown(), down(ANN, 0));
     assertThat(onlySent(SwimBody.YouAreDown.class).sender()).isEqualTo(swim.self());
-    receive(BOB, new SwimBody.YouAreDown(), down(swim.self(), 0)); // within the pause
+    receive(BOB, new SwimBody.YouAreDown(), down(swim.self(), 0)); // Within the rejoin pause.
     assertThat(sent()).isEmpty();
   }
 
-  // Others: down, born again, gone.
+  // Other members that fail, rejoin or leave.
 
   @Test
-  void aMemberThatIsDownIsToldSoWhenItSpeaksAndNotListenedTo() {
+  void downMemberGetsYouAreDownAndItsUpdatesAreIgnored() {
     receive(BOB, new SwimBody.Gossip());
     receive(CYN, new SwimBody.Gossip(), down(BOB, 0));
     receive(BOB, new SwimBody.Ping(1), alive(identity(8, 1), 0));
@@ -386,20 +386,20 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void ofTwoLivesInOneSlotTheLaterBornWins() {
+  void laterGenerationOfSameActorWins() {
     receive(BOB, new SwimBody.Gossip());
-    Identity reborn =
+    Identity rejoined =
         new Identity(BOB.actor(), SwimCluster.address(99), new Timestamp(21), ClusterId.DEFAULT);
-    receive(reborn, new SwimBody.Gossip());
-    assertThat(swim.peers()).extracting(Peer::address).containsExactly(reborn.address());
+    receive(rejoined, new SwimBody.Gossip());
+    assertThat(swim.peers()).extracting(Peer::address).containsExactly(rejoined.address());
 
     receive(BOB, new SwimBody.Ping(1));
-    assertThat(onlySent(SwimBody.YouAreDown.class).updates()).containsExactly(alive(reborn, 0));
-    assertThat(swim.peers()).extracting(Peer::address).containsExactly(reborn.address());
+    assertThat(onlySent(SwimBody.YouAreDown.class).updates()).containsExactly(alive(rejoined, 0));
+    assertThat(swim.peers()).extracting(Peer::address).containsExactly(rejoined.address());
   }
 
   @Test
-  void membersThatAreDownAreAskedWhetherTheyAreBack() {
+  void periodicallyAnnouncesToDownMembers() {
     receive(BOB, new SwimBody.Gossip(), down(CYN, 0));
     fire(new TimerKey.AnnounceToDown());
 
@@ -410,46 +410,46 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void membersThatAreDownForLongAreForgottenAndNoOthers() {
+  void removalTimerRemovesOnlyDownMembers() {
     receive(BOB, new SwimBody.Gossip(), down(CYN, 0));
-    assertThat(started(new TimerKey.Forget(CYN.actor())))
+    assertThat(started(new TimerKey.RemoveMember(CYN.actor())))
         .singleElement()
         .extracting(Effect.StartTimer::after)
-        .isEqualTo(CONFIG.joining().forgetDownAfter());
-    fire(new TimerKey.Forget(CYN.actor()));
-    fire(new TimerKey.Forget(BOB.actor()));
+        .isEqualTo(CONFIG.joining().removeDownAfter());
+    fire(new TimerKey.RemoveMember(CYN.actor()));
+    fire(new TimerKey.RemoveMember(BOB.actor()));
 
     assertThat(swim.members()).extracting(MemberView::identity).containsExactly(BOB);
   }
 
   @Test
-  void aGoodbyeIsBelievedAtOnceAndPassedOn() {
+  void leaveNotificationIsAppliedImmediatelyAndGossiped() {
     receive(CYN, new SwimBody.Gossip());
     receive(BOB, new SwimBody.Gossip());
     receive(BOB, new SwimBody.Gossip(), down(BOB, 0));
 
-    assertThat(announced()).containsExactly(new Event.MemberDown(BOB, DownReason.LEFT));
+    assertThat(events()).containsExactly(new Event.MemberDown(BOB, DownReason.LEFT));
     assertThat(swim.stats().missed()).isZero();
     fire(new TimerKey.GossipNext());
     assertThat(onlySent(SwimBody.Gossip.class).updates()).contains(down(BOB, 0));
   }
 
   @Test
-  void aGoodbyeOfAStrangerOrASecondOneIsNeitherCelebratedNorAnswered() {
+  void unknownOrRepeatedLeaveIsNotReported() {
     receive(BOB, new SwimBody.Gossip(), down(BOB, 0));
-    assertThat(announced()).isEmpty();
+    assertThat(events()).isEmpty();
     receive(BOB, new SwimBody.Gossip(), down(BOB, 0));
     assertThat(effects).isEmpty();
   }
 
   @Test
-  void whoLeftSaysGoodbyeAndThenOnlyAnswersWithIt() {
+  void sendsOnlyLeaveNotificationsAfterLeaving() {
     receive(BOB, new SwimBody.Gossip());
     effects.clear();
     swim.leave(now, effects::add);
     assertThat(onlySent(SwimBody.Gossip.class).updates()).containsExactly(down(ANN, 0));
     assertThat(effects).contains(new Effect.StopTimer(new TimerKey.ProbeNext()));
-    assertThat(announced()).containsExactly(new Event.Left());
+    assertThat(events()).containsExactly(new Event.Left());
 
     receive(BOB, new SwimBody.Ping(1));
     assertThat(onlySent(SwimBody.Gossip.class).updates()).containsExactly(down(ANN, 0));
@@ -460,37 +460,37 @@ class SwimTest extends SwimScene {
     assertThat(swim.self()).isEqualTo(ANN);
   }
 
-  // Clusters, memory, limits.
+  // Cluster IDs, persistence and limits.
 
   @Test
-  void peersAreTheActiveMembersOfOurClusterInOrder() {
-    Identity stranger =
+  void peersAreSortedActiveMembersOfSameCluster() {
+    Identity foreign =
         new Identity(
             SwimCluster.actor(0), SwimCluster.address(0), new Timestamp(1), new ClusterId(7));
     receive(CYN, new SwimBody.Gossip());
     receive(BOB, new SwimBody.Gossip());
-    receive(stranger, new SwimBody.Gossip());
+    receive(foreign, new SwimBody.Gossip());
 
     assertThat(swim.peers()).extracting(Peer::actor).containsExactly(BOB.actor(), CYN.actor());
     assertThat(swim.peers()).isSameAs(swim.peers());
     assertThat(effects).isEmpty();
-    receive(stranger, new SwimBody.Gossip(), down(BOB, 0));
-    receive(CYN, new SwimBody.Gossip(), alive(stranger, 0));
+    receive(foreign, new SwimBody.Gossip(), down(BOB, 0));
+    receive(CYN, new SwimBody.Gossip(), alive(foreign, 0));
     assertThat(swim.members()).hasSize(2);
     assertThat(swim.peers()).hasSize(2);
     assertThat(swim.stats().otherCluster()).isEqualTo(3);
   }
 
   @Test
-  void aRestartedNodeTakesUpWhatItRemembered() {
+  void restartRestoresPersistedMembers() {
     receive(BOB, new SwimBody.Gossip(), suspect(CYN, 2), down(identity(4, 40), 1));
     fire(new TimerKey.ProbeNext());
-    List<RememberedMember> written = new ArrayList<>(swim.remembered());
-    written.add(new RememberedMember(alive(identity(5, 50), 0), Duration.ofMillis(20)));
+    List<RememberedMember> persisted = new ArrayList<>(swim.membersToPersist());
+    persisted.add(new RememberedMember(alive(identity(5, 50), 0), Duration.ofMillis(20)));
 
-    swim = fresh(CONFIG);
+    swim = newSwim(CONFIG);
     effects.clear();
-    swim.start(written, now, effects::add);
+    swim.start(persisted, now, effects::add);
 
     assertThat(swim.members())
         .extracting(MemberView::liveness)
@@ -498,11 +498,11 @@ class SwimTest extends SwimScene {
     assertThat(swim.members().get(1).incarnation()).isEqualTo(2);
     assertThat(swim.peers().getLast().rttMin()).isEqualTo(Duration.ofMillis(20));
     assertThat(sent()).hasSize(3).allMatch(packet -> packet.body() instanceof SwimBody.Announce);
-    assertThat(started(new TimerKey.Forget(SwimCluster.actor(4)))).hasSize(1);
+    assertThat(started(new TimerKey.RemoveMember(SwimCluster.actor(4)))).hasSize(1);
   }
 
   @Test
-  void aClockThatWentBackwardsDoesNotKeepUsFromSupersedingOurLastRun() {
+  void supersedesPreviousRunAfterClockWentBackwards() {
     var earlier = identity(1, 1L << 62);
     swim.start(List.of(new RememberedMember(alive(earlier, 9), null)), now, effects::add);
     assertThat(swim.self().supersedes(earlier)).isTrue();
@@ -510,14 +510,15 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void aFullMemberListMakesRoomByForgettingTheLongestDown() {
-    swim = fresh(CONFIG.with(new SwimConfig.Limits(3, 100, 1_178)));
+  void fullMemberListEvictsLongestDownMember() {
+    swim = newSwim(CONFIG.with(new SwimConfig.Limits(3, 100, 1_178)));
     receive(BOB, new SwimBody.Gossip(), down(identity(5, 1), 0), down(identity(4, 1), 0));
     receive(CYN, new SwimBody.Gossip());
     assertThat(swim.members())
         .extracting(MemberView::identity)
         .containsExactly(BOB, CYN, identity(4, 1));
-    assertThat(effects).contains(new Effect.StopTimer(new TimerKey.Forget(SwimCluster.actor(5))));
+    assertThat(effects)
+        .contains(new Effect.StopTimer(new TimerKey.RemoveMember(SwimCluster.actor(5))));
 
     receive(BOB, new SwimBody.Gossip(), down(identity(6, 1), 0));
     receive(BOB, new SwimBody.Gossip(), alive(identity(7, 1), 0));
@@ -529,8 +530,8 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void membersThatSomebodyInventsShutNobodyOut() {
-    swim = fresh(CONFIG.with(new SwimConfig.Limits(3, 100, 1_178)));
+  void inventedMembersDoNotLockOutRealOnes() {
+    swim = newSwim(CONFIG.with(new SwimConfig.Limits(3, 100, 1_178)));
     receive(BOB, new SwimBody.Gossip(), alive(identity(7, 1), 0), alive(identity(9, 1), 0));
     receive(CYN, new SwimBody.Ping(3));
     receive(identity(8, 1), new SwimBody.Ping(3));
@@ -538,14 +539,15 @@ class SwimTest extends SwimScene {
         .extracting(MemberView::identity)
         .containsExactly(BOB, CYN, identity(8, 1));
 
-    receive(identity(10, 1), new SwimBody.Ping(3)); // those who spoke to us are not displaced
+    // Members that made direct contact are not evicted.
+    receive(identity(10, 1), new SwimBody.Ping(3));
     assertThat(onlySent(SwimBody.Ack.class).to()).isEqualTo(SwimCluster.actor(10));
     assertThat(swim.members()).hasSize(3);
     assertThat(swim.stats().membersRefused()).isEqualTo(1);
   }
 
   @Test
-  void aPeerWhoseBirthIsMoreThanAYearAheadIsCountedAndReportedNowAndThen() {
+  void peerOverOneYearAheadIsCountedAndReportedPeriodically() {
     var ahead =
         new Identity(
             BOB.actor(),
@@ -553,41 +555,41 @@ class SwimTest extends SwimScene {
             new Timestamp(clock.now().ntp64() + (Duration.ofDays(400).toSeconds() << 32)),
             ClusterId.DEFAULT);
     receive(ahead, new SwimBody.Ping(1));
-    assertThat(announced()).containsExactly(new Event.ClockDrift(BOB.actor(), ahead.birth()));
+    assertThat(events()).containsExactly(new Event.ClockDrift(BOB.actor(), ahead.birth()));
     assertThat(onlySent(SwimBody.TooFarAhead.class).body())
         .isEqualTo(new SwimBody.TooFarAhead(Timestamp.ofUnixNanos(WALL_NANOS)));
     receive(ahead, new SwimBody.Ping(2));
-    assertThat(announced()).isEmpty();
+    assertThat(events()).isEmpty();
     receive(ahead, new SwimBody.TooFarAhead(clock.now()));
-    assertThat(effects).as("two of them would go on for ever").isEmpty();
-    pass(SkewedPeers.REPORT_PERIOD);
+    assertThat(effects).as("no response, or two skewed nodes would loop forever").isEmpty();
+    advance(SkewedPeers.REPORT_PERIOD);
     receive(ahead, new SwimBody.Ping(3));
-    assertThat(announced()).hasSize(1);
+    assertThat(events()).hasSize(1);
     receive(CYN, new SwimBody.Gossip(), alive(ahead, 0));
     assertThat(swim.stats().implausible()).isEqualTo(5);
     assertThat(swim.members()).hasSize(1);
   }
 
   @Test
-  void whoDoesNotHearUsIsNoMember() {
+  void senderOfTooFarAheadIsNotAddedAsMember() {
     receive(BOB, new SwimBody.TooFarAhead(clock.now()));
     assertThat(swim.members()).isEmpty();
     assertThat(effects).isEmpty();
   }
 
   @Test
-  void whoWasBornByAWrongClockIsBornAgainWhenItIsRight() {
+  void rejoinsAfterFutureClockIsCorrected() {
     var ahead = new Identity(ANN.actor(), ANN.address(), FAR_AHEAD, ClusterId.DEFAULT);
     swim = new Swim(CONFIG, ahead, clock, new SplittableRandom(1));
     fire(new TimerKey.ProbeNext());
-    assertThat(announced()).containsExactly(new Event.Rejoined(swim.self()));
+    assertThat(events()).containsExactly(new Event.Rejoined(swim.self()));
     assertThat(swim.self().birth()).isLessThan(clock.now());
     fire(new TimerKey.ProbeNext());
-    assertThat(announced()).isEmpty();
+    assertThat(events()).isEmpty();
   }
 
   @Test
-  void aBirthThatCannotBeGivesWayToOneThatCan() {
+  void plausibleGenerationReplacesImplausibleOne() {
     clockError = Duration.ofDays(400);
     receive(
         new Identity(BOB.actor(), BOB.address(), FAR_AHEAD, ClusterId.DEFAULT),
@@ -602,7 +604,7 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void whoMovesToAnotherClusterSaysGoodbyeAndLooksWhoCameAlong() {
+  void clusterChangeSendsLeaveAndAnnouncesToOldMembers() {
     receive(BOB, new SwimBody.Gossip());
     receive(CYN, new SwimBody.Gossip());
     effects.clear();
@@ -631,16 +633,16 @@ class SwimTest extends SwimScene {
   }
 
   @Test
-  void anOperatorCanAskForANewLife() {
+  void requestedRejoinTakesNewGeneration() {
     receive(BOB, new SwimBody.Gossip());
     effects.clear();
     swim.rejoin(now, effects::add);
     assertThat(swim.self().supersedes(ANN)).isTrue();
-    assertThat(announced()).containsExactly(new Event.Rejoined(swim.self()));
+    assertThat(events()).containsExactly(new Event.Rejoined(swim.self()));
   }
 
   @Test
-  void gossipStopsWhenThereIsNoMoreNews() {
+  void gossipStopsWhenNoUpdatesArePending() {
     receive(BOB, new SwimBody.Gossip());
     assertThat(started(new TimerKey.GossipNext())).hasSize(1);
     int rounds = 0;

@@ -2,7 +2,6 @@ package dev.verdigris.sync;
 
 import static dev.verdigris.model.Samples.actor;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.ActorVersions;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class AdvertisedSyncStateTest {
   private static final Partial PARTIAL = new Partial(RangeSet.of(0, 1), new Seq(4));
 
-  private static ActorVersions book(long head, RangeSet gaps, long... partials) {
+  private static ActorVersions actorVersions(long head, RangeSet gaps, long... partials) {
     var byVersion = new TreeMap<DbVersion, Partial>();
     for (long version : partials) {
       byVersion.put(new DbVersion(version), PARTIAL);
@@ -32,45 +31,50 @@ class AdvertisedSyncStateTest {
     return new ActorVersions(new DbVersion(head), gaps, byVersion);
   }
 
-  private static SyncState one(ActorVersions book) {
-    return new SyncState(new TreeMap<>(Collections.singletonMap(actor(1), book)));
+  private static SyncState stateOf(ActorVersions actorVersions) {
+    return new SyncState(new TreeMap<>(Collections.singletonMap(actor(1), actorVersions)));
   }
 
-  private static ActorVersions told(ActorVersions book, int partialsMax, int rangesMax) {
-    return AdvertisedSyncState.of(one(book), actor(1), 1, partialsMax, rangesMax)
+  private static ActorVersions advertised(
+      ActorVersions actorVersions, int partialsMax, int rangesMax) {
+    return AdvertisedSyncState.of(stateOf(actorVersions), actor(1), 1, partialsMax, rangesMax)
         .books()
         .getOrDefault(actor(1), ActorVersions.EMPTY);
   }
 
   @Test
-  void whatFitsIsToldAsItIs() {
-    ActorVersions book = book(9, RangeSet.of(2, 3).plus(6, 6), 5, 9);
-    assertThat(told(book, 2, 4)).isEqualTo(book);
+  void stateWithinLimitsIsUnchanged() {
+    ActorVersions actorVersions = actorVersions(9, RangeSet.of(2, 3).plus(6, 6), 5, 9);
+    assertThat(advertised(actorVersions, 2, 4)).isEqualTo(actorVersions);
   }
 
   @Test
-  void versionsFromTheFirstThatDoesNotFitAreNotClaimed() {
-    ActorVersions book = book(9, RangeSet.of(2, 3).plus(6, 6), 5, 9);
-    assertThat(told(book, 1, 4)).isEqualTo(book(8, RangeSet.of(2, 3).plus(6, 6), 5));
-    assertThat(told(book, 2, 3)).isEqualTo(book(8, RangeSet.of(2, 3).plus(6, 6), 5));
-    assertThat(told(book, 0, 4)).isEqualTo(book(4, RangeSet.of(2, 3)));
-    assertThat(told(book, 2, 1)).isEqualTo(book(4, RangeSet.of(2, 3)));
-    assertThat(told(book, 2, 0)).isEqualTo(book(1, RangeSet.EMPTY));
+  void headIsLoweredBelowFirstVersionThatDoesNotFit() {
+    ActorVersions actorVersions = actorVersions(9, RangeSet.of(2, 3).plus(6, 6), 5, 9);
+    assertThat(advertised(actorVersions, 1, 4))
+        .isEqualTo(actorVersions(8, RangeSet.of(2, 3).plus(6, 6), 5));
+    assertThat(advertised(actorVersions, 2, 3))
+        .isEqualTo(actorVersions(8, RangeSet.of(2, 3).plus(6, 6), 5));
+    assertThat(advertised(actorVersions, 0, 4)).isEqualTo(actorVersions(4, RangeSet.of(2, 3)));
+    assertThat(advertised(actorVersions, 2, 1)).isEqualTo(actorVersions(4, RangeSet.of(2, 3)));
+    assertThat(advertised(actorVersions, 2, 0)).isEqualTo(actorVersions(1, RangeSet.EMPTY));
   }
 
   @Test
-  void aHeadIsNeverInAGap() {
-    assertThat(told(book(9, RangeSet.of(2, 4), 5), 0, 4)).isEqualTo(book(1, RangeSet.EMPTY));
-    assertThat(told(book(9, RangeSet.of(1, 4), 5), 0, 4)).isEqualTo(ActorVersions.EMPTY);
+  void truncatedHeadIsNeverInGap() {
+    assertThat(advertised(actorVersions(9, RangeSet.of(2, 4), 5), 0, 4))
+        .isEqualTo(actorVersions(1, RangeSet.EMPTY));
+    assertThat(advertised(actorVersions(9, RangeSet.of(1, 4), 5), 0, 4))
+        .isEqualTo(ActorVersions.EMPTY);
   }
 
   @Test
-  void nodesThatKnowTooManyLeaveOutDifferentOnesAndNeverThemselves() {
-    var books = new TreeMap<ActorId, ActorVersions>();
+  void nodesOverActorLimitOmitDifferentActorsButNotThemselves() {
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     for (int i = 0; i < 5; i++) {
-      books.put(actor(i), book(1, RangeSet.EMPTY));
+      versionsByActor.put(actor(i), actorVersions(1, RangeSet.EMPTY));
     }
-    var state = new SyncState(books);
+    var state = new SyncState(versionsByActor);
     assertThat(AdvertisedSyncState.of(state, actor(1), 3, 9, 9).books())
         .containsOnlyKeys(actor(1), actor(2), actor(3));
     assertThat(AdvertisedSyncState.of(state, actor(4), 3, 9, 9).books())
@@ -78,37 +82,45 @@ class AdvertisedSyncStateTest {
   }
 
   @Test
-  void nothingIsToldThatIsNotHeldAndTheLimitsHold() {
+  void advertisesOnlyStoredVersionsWithinLimits() {
     for (long seed = 0; seed < 300; seed++) {
       var random = new SplittableRandom(seed);
-      var held = new SyncState(randomBooks(random));
+      var stored = new SyncState(randomVersions(random));
       int partialsMax = random.nextInt(12);
       int rangesMax = random.nextInt(30);
-      SyncState told = AdvertisedSyncState.of(held, actor(2), 4, partialsMax, rangesMax);
+      SyncState advertised = AdvertisedSyncState.of(stored, actor(2), 4, partialsMax, rangesMax);
       // The local actor is listed first and gets the whole budget, so at least the versions below
-// its first gap or partial version are advertised.
-ActorVersions own = held.books().getOrDefault(actor(2), ActorVersions.EMPTY);
-long prefix = 0;
-while (own.holds(new DbVersion(prefix + 1))) { prefix++; }
-assertThat(told.books().getOrDefault(actor(2), ActorVersions.EMPTY).head().value()).as("seed %d", seed).isGreaterThanOrEqualTo(prefix);
-int partials = 0;
+      // its first gap or partial version are advertised.
+      ActorVersions own = stored.books().getOrDefault(actor(2), ActorVersions.EMPTY);
+      long prefix = 0;
+      while (own.holds(new DbVersion(prefix + 1))) {
+        prefix++;
+      }
+      assertThat(advertised.books().getOrDefault(actor(2), ActorVersions.EMPTY).head().value())
+          .as("seed %d", seed)
+          .isGreaterThanOrEqualTo(prefix);
+      int partials = 0;
       int ranges = 0;
-      for (var entry : told.books().entrySet()) {
-        ActorVersions whole = held.books().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
-        ActorVersions cut = entry.getValue();
-        assertThat(whole.held().containsAll(cut.held())).as("seed %d", seed).isTrue();
-        assertThat(whole.partials()).as("seed %d", seed).containsAllEntriesOf(cut.partials());
-        assertThat(cut.gaps().contains(cut.head().value())).as("seed %d", seed).isFalse();
-        partials += cut.partials().size();
-        ranges += cut.gaps().rangeCount() + cut.partials().size();
+      for (var entry : advertised.books().entrySet()) {
+        ActorVersions original = stored.books().getOrDefault(entry.getKey(), ActorVersions.EMPTY);
+        ActorVersions truncated = entry.getValue();
+        assertThat(original.held().containsAll(truncated.held())).as("seed %d", seed).isTrue();
+        assertThat(original.partials())
+            .as("seed %d", seed)
+            .containsAllEntriesOf(truncated.partials());
+        assertThat(truncated.gaps().contains(truncated.head().value()))
+            .as("seed %d", seed)
+            .isFalse();
+        partials += truncated.partials().size();
+        ranges += truncated.gaps().rangeCount() + truncated.partials().size();
       }
       assertThat(partials).as("seed %d", seed).isLessThanOrEqualTo(partialsMax);
       assertThat(ranges).as("seed %d", seed).isLessThanOrEqualTo(rangesMax);
     }
   }
 
-  private static SortedMap<ActorId, ActorVersions> randomBooks(SplittableRandom random) {
-    var books = new TreeMap<ActorId, ActorVersions>();
+  private static SortedMap<ActorId, ActorVersions> randomVersions(SplittableRandom random) {
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     for (int i = 0; i < 6; i++) {
       RangeSet gaps = RangeSet.EMPTY;
       var partials = new TreeMap<DbVersion, Partial>();
@@ -119,14 +131,14 @@ int partials = 0;
           default -> {}
         }
       }
-      books.put(actor(i), new ActorVersions(new DbVersion(20), gaps, partials));
+      versionsByActor.put(actor(i), new ActorVersions(new DbVersion(20), gaps, partials));
     }
-    return books;
+    return versionsByActor;
   }
 
   @Test
-  void aStateAtEveryLimitMadeOfTheGreatestNumbersFitsAMessage() {
-    var books = new TreeMap<ActorId, ActorVersions>();
+  void largestPossibleStateFitsInOneMessage() {
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     int rangesOfEach = AdvertisedSyncState.RANGES_MAX / AdvertisedSyncState.ACTORS_MAX + 1;
     long step = WireFormat.COUNTER_MAX / (2 * rangesOfEach + 2);
     var gaps = new long[2 * rangesOfEach];
@@ -134,7 +146,7 @@ int partials = 0;
       gaps[i] = (i + 1) * step;
     }
     for (int i = 0; i < AdvertisedSyncState.ACTORS_MAX + 5; i++) {
-      books.put(
+      versionsByActor.put(
           actor(i),
           new ActorVersions(
               new DbVersion(WireFormat.COUNTER_MAX),
@@ -142,9 +154,10 @@ int partials = 0;
               new TreeMap<>(
                   Collections.singletonMap(new DbVersion(WireFormat.COUNTER_MAX - 1), PARTIAL))));
     }
-    SyncState told = AdvertisedSyncState.of(new SyncState(books), actor(3));
-    assertThat(told.books().size()).isEqualTo(AdvertisedSyncState.ACTORS_MAX);
-assertThat(told.books().get(actor(3))).isEqualTo(books.get(actor(3)));
-    assertThat(SyncCodec.encode(new SyncMessage.State(Timestamp.ZERO, told)).length).isBetween(WireFormat.SYNC_BYTES_MAX / 2, WireFormat.SYNC_BYTES_MAX);
+    SyncState advertised = AdvertisedSyncState.of(new SyncState(versionsByActor), actor(3));
+    assertThat(advertised.books().size()).isEqualTo(AdvertisedSyncState.ACTORS_MAX);
+    assertThat(advertised.books().get(actor(3))).isEqualTo(versionsByActor.get(actor(3)));
+    assertThat(SyncCodec.encode(new SyncMessage.State(Timestamp.ZERO, advertised)).length)
+        .isBetween(WireFormat.SYNC_BYTES_MAX / 2, WireFormat.SYNC_BYTES_MAX);
   }
 }

@@ -24,71 +24,76 @@ class NeedsTest {
   private static final ActorId A = actor(1);
   private static final int LAST_SEQ = 9;
 
-  private static SyncState state(ActorId actor, ActorVersions book) {
-    return new SyncState(new TreeMap<>(Map.of(actor, book)));
+  private static SyncState state(ActorId actor, ActorVersions actorVersions) {
+    return new SyncState(new TreeMap<>(Map.of(actor, actorVersions)));
   }
 
-  private static ActorVersions book(long head, RangeSet gaps, Map<Long, RangeSet> partials) {
+  private static ActorVersions actorVersions(
+      long head, RangeSet gaps, Map<Long, RangeSet> partials) {
     var parts = new TreeMap<DbVersion, Partial>();
     partials.forEach(
-        (version, held) -> parts.put(new DbVersion(version), new Partial(held, new Seq(LAST_SEQ))));
+        (version, stored) ->
+            parts.put(new DbVersion(version), new Partial(stored, new Seq(LAST_SEQ))));
     return new ActorVersions(new DbVersion(head), gaps, parts);
   }
 
   private static ActorVersions upTo(long head) {
-    return book(head, RangeSet.EMPTY, Map.of());
+    return actorVersions(head, RangeSet.EMPTY, Map.of());
   }
 
   @Test
-  void anEmptyNodeNeedsAllThePeerHolds() {
+  void emptyNodeNeedsAllPeerVersions() {
     assertThat(
             Needs.between(
                 state(A, ActorVersions.EMPTY),
-                state(A, book(9, RangeSet.of(3, 4), Map.of())),
+                state(A, actorVersions(9, RangeSet.of(3, 4), Map.of())),
                 SELF))
         .containsExactly(
             new Need.Whole(A, VersionRange.of(1, 2)), new Need.Whole(A, VersionRange.of(5, 9)));
   }
 
   @Test
-  void nothingAboveThePeersHeadIsAskedFor() {
+  void requestsNothingAbovePeerHead() {
     assertThat(
             Needs.between(
-                state(A, book(20, RangeSet.of(5, 15), Map.of())), state(A, upTo(10)), SELF))
+                state(A, actorVersions(20, RangeSet.of(5, 15), Map.of())),
+                state(A, upTo(10)),
+                SELF))
         .containsExactly(new Need.Whole(A, VersionRange.of(5, 10)));
   }
 
   @Test
-  void nothingOfOurOwnIsAskedFor() {
+  void requestsOtherActorsButNotLocalOne() {
     var remote = new SyncState(new TreeMap<>(Map.of(SELF, upTo(5), A, upTo(5))));
-assertThat(Needs.between(state(SELF, ActorVersions.EMPTY), remote, SELF)).containsExactly(new Need.Whole(A, VersionRange.of(1, 5)));
+    assertThat(Needs.between(state(SELF, ActorVersions.EMPTY), remote, SELF))
+        .containsExactly(new Need.Whole(A, VersionRange.of(1, 5)));
   }
 
   @Test
-  void ofAPartialOnlyWhatIsMissingIsAskedFor() {
-    ActorVersions ours = book(3, RangeSet.EMPTY, Map.of(3L, RangeSet.of(0, 4)));
-    assertThat(Needs.between(state(A, ours), state(A, upTo(3)), SELF))
+  void requestsOnlyMissingSeqsOfPartialVersion() {
+    ActorVersions local = actorVersions(3, RangeSet.EMPTY, Map.of(3L, RangeSet.of(0, 4)));
+    assertThat(Needs.between(state(A, local), state(A, upTo(3)), SELF))
         .containsExactly(new Need.Part(A, new DbVersion(3), RangeSet.of(5, LAST_SEQ)));
     assertThat(
             Needs.between(
-                state(A, ours),
-                state(A, book(3, RangeSet.EMPTY, Map.of(3L, RangeSet.of(3, 6)))),
+                state(A, local),
+                state(A, actorVersions(3, RangeSet.EMPTY, Map.of(3L, RangeSet.of(3, 6)))),
                 SELF))
         .containsExactly(new Need.Part(A, new DbVersion(3), RangeSet.of(5, 6)));
   }
 
   @Test
-  void aPartOfAVersionWeLackIsBetterThanNothing() {
+  void requestsAvailableSeqsOfVersionThatIsPartialOnPeer() {
     assertThat(
             Needs.between(
                 state(A, upTo(2)),
-                state(A, book(3, RangeSet.EMPTY, Map.of(3L, RangeSet.of(3, 6)))),
+                state(A, actorVersions(3, RangeSet.EMPTY, Map.of(3L, RangeSet.of(3, 6)))),
                 SELF))
         .containsExactly(new Need.Part(A, new DbVersion(3), RangeSet.of(3, 6)));
   }
 
   @Test
-  void longRangesAreCutIntoPieces() {
+  void longRangesAreSplitIntoPieces() {
     assertThat(Needs.split(List.of(new Need.Whole(A, VersionRange.of(1, 25))), 10, 100))
         .containsExactly(
             new Need.Whole(A, VersionRange.of(1, 10)),
@@ -106,51 +111,51 @@ assertThat(Needs.between(state(SELF, ActorVersions.EMPTY), remote, SELF)).contai
   }
 
   @Test
-  void onlyWhatIsHeldIsAskedForAndAskingForAllOfItConverges() {
+  void needsAreAvailableOnPeerAndSufficientToConverge() {
     for (long seed = 0; seed < 2_000; seed++) {
       var random = new SplittableRandom(seed);
-      ActorVersions ours = randomBook(random);
-      ActorVersions theirs = randomBook(random);
-      RangeSet whole = ours.held();
-      var parts = new TreeMap<>(ours.partials());
+      ActorVersions local = randomVersions(random);
+      ActorVersions remote = randomVersions(random);
+      RangeSet whole = local.held();
+      var parts = new TreeMap<>(local.partials());
       List<Need> needs =
-          Needs.split(Needs.between(state(A, ours), state(A, theirs), SELF), 3, 1_000);
+          Needs.split(Needs.between(state(A, local), state(A, remote), SELF), 3, 1_000);
       for (Need need : needs) {
-        String which = "seed " + seed + ": " + need;
-        assertThat(Needs.clip(need, theirs)).as(which).containsExactly(need);
+        String context = "seed " + seed + ": " + need;
+        assertThat(Needs.clip(need, remote)).as(context).containsExactly(need);
         switch (need) {
           case Need.Whole(_, var versions) -> {
-            assertThat(whole.intersect(RangeSet.of(versions)).isEmpty()).as(which).isTrue();
+            assertThat(whole.intersect(RangeSet.of(versions)).isEmpty()).as(context).isTrue();
             whole = whole.plus(RangeSet.of(versions));
           }
           case Need.Part(_, var version, var seqs) -> {
-            assertThat(whole.contains(version.value())).as(which).isFalse();
+            assertThat(whole.contains(version.value())).as(context).isFalse();
             Partial known =
                 parts.getOrDefault(version, new Partial(RangeSet.EMPTY, new Seq(LAST_SEQ)));
-            assertThat(known.held().intersect(seqs).isEmpty()).as(which).isTrue();
+            assertThat(known.held().intersect(seqs).isEmpty()).as(context).isTrue();
             parts.put(version, new Partial(known.held().plus(seqs), known.lastSeq()));
           }
         }
       }
-      // Afterwards we hold all that they hold, whole or in part.
-      for (long version = 1; version <= theirs.head().value(); version++) {
+      // The local node now has everything that the peer has, complete or partial.
+      for (long version = 1; version <= remote.head().value(); version++) {
         var number = new DbVersion(version);
         Partial part = parts.get(number);
-        RangeSet have =
+        RangeSet localSeqs =
             whole.contains(version)
                 ? RangeSet.of(0, LAST_SEQ)
                 : part == null ? RangeSet.EMPTY : part.held();
-        Partial theirPart = theirs.partials().get(number);
-        RangeSet they =
-            theirs.holds(number)
+        Partial remotePartial = remote.partials().get(number);
+        RangeSet remoteSeqs =
+            remote.holds(number)
                 ? RangeSet.of(0, LAST_SEQ)
-                : theirPart == null ? RangeSet.EMPTY : theirPart.held();
-        assertThat(have.containsAll(they)).as("seed " + seed + ", " + version).isTrue();
+                : remotePartial == null ? RangeSet.EMPTY : remotePartial.held();
+        assertThat(localSeqs.containsAll(remoteSeqs)).as("seed " + seed + ", " + version).isTrue();
       }
     }
   }
 
-  private static ActorVersions randomBook(SplittableRandom random) {
+  private static ActorVersions randomVersions(SplittableRandom random) {
     long head = random.nextInt(15);
     RangeSet gaps = RangeSet.EMPTY;
     var partials = new TreeMap<Long, RangeSet>();
@@ -164,33 +169,33 @@ assertThat(Needs.between(state(SELF, ActorVersions.EMPTY), remote, SELF)).contai
         default -> {}
       }
     }
-    return book(head, gaps, partials);
+    return actorVersions(head, gaps, partials);
   }
 
   @Test
-  void aRequestIsClippedToWhatIsHeld() {
-    ActorVersions held = book(8, RangeSet.of(3, 4), Map.of(6L, RangeSet.of(0, 4)));
-    assertThat(Needs.clip(new Need.Whole(A, VersionRange.of(2, 1L << 60)), held))
+  void requestIsClippedToStoredVersions() {
+    ActorVersions stored = actorVersions(8, RangeSet.of(3, 4), Map.of(6L, RangeSet.of(0, 4)));
+    assertThat(Needs.clip(new Need.Whole(A, VersionRange.of(2, 1L << 60)), stored))
         .containsExactly(
             new Need.Whole(A, VersionRange.of(2, 2)),
             new Need.Whole(A, VersionRange.of(5, 5)),
             new Need.Whole(A, VersionRange.of(7, 8)));
-    assertThat(Needs.clip(new Need.Part(A, new DbVersion(6), RangeSet.of(3, 9)), held))
+    assertThat(Needs.clip(new Need.Part(A, new DbVersion(6), RangeSet.of(3, 9)), stored))
         .containsExactly(new Need.Part(A, new DbVersion(6), RangeSet.of(3, 4)));
-    assertThat(Needs.clip(new Need.Part(A, new DbVersion(4), RangeSet.of(3, 9)), held)).isEmpty();
-    assertThat(Needs.clip(new Need.Part(A, DbVersion.ZERO, RangeSet.of(3, 9)), held)).isEmpty();
+    assertThat(Needs.clip(new Need.Part(A, new DbVersion(4), RangeSet.of(3, 9)), stored)).isEmpty();
+    assertThat(Needs.clip(new Need.Part(A, DbVersion.ZERO, RangeSet.of(3, 9)), stored)).isEmpty();
   }
 
-  /// A peer may say that it holds every other version in part, as many as a message may name.
+  /// A peer can claim that every second version is partial, up to the limit of a message.
   @Test
   @Timeout(10)
-  void aStateOfTheLargestSizeIsComparedAtOnce() {
+  void largestStateIsComparedQuickly() {
     var partials = new TreeMap<DbVersion, Partial>();
     for (long i = 1; i <= 1 << 16; i++) {
       partials.put(new DbVersion(2 * i), new Partial(RangeSet.EMPTY, Seq.ZERO));
     }
-    var book = new ActorVersions(partials.lastKey(), RangeSet.EMPTY, partials);
-    assertThat(Needs.between(new SyncState(new TreeMap<>()), state(A, book), SELF))
+    var actorVersions = new ActorVersions(partials.lastKey(), RangeSet.EMPTY, partials);
+    assertThat(Needs.between(new SyncState(new TreeMap<>()), state(A, actorVersions), SELF))
         .hasSize(1 << 16)
         .contains(new Need.Whole(A, VersionRange.of(3, 3)));
   }

@@ -22,30 +22,32 @@ class PeerLagTest {
   private static final ActorId B = actor(2);
   private static final ActorId PEER = actor(3);
 
-  private final VersionVectorView books =
+  private final VersionVectorView versionVector =
       new VersionVectorView(
-          new TreeMap<>(Map.of(A, book(10, RangeSet.EMPTY), B, book(5, RangeSet.of(2, 3)))));
-  private final PeerLag lag = new PeerLag(new CachedSyncState(books));
+          new TreeMap<>(
+              Map.of(
+                  A, actorVersions(10, RangeSet.EMPTY), B, actorVersions(5, RangeSet.of(2, 3)))));
+  private final PeerLag lag = new PeerLag(new CachedSyncState(versionVector));
   private Moment now = Moment.START;
 
-  private static ActorVersions book(long head, RangeSet gaps) {
+  private static ActorVersions actorVersions(long head, RangeSet gaps) {
     return new ActorVersions(new DbVersion(head), gaps, Collections.emptyNavigableMap());
   }
 
-  private void told(Map<ActorId, ActorVersions> held) {
-    lag.told(PEER, new SyncState(new TreeMap<>(held)), now);
+  private void peerReports(Map<ActorId, ActorVersions> versions) {
+    lag.onPeerState(PEER, new SyncState(new TreeMap<>(versions)), now);
   }
 
   @Test
-  void nothingIsKnownOfWhoHasNotBeenAsked() {
-    lag.equal(A, now);
-assertThat(lag.of(A, now)).isPresent();
-assertThat(lag.of(PEER, now)).isEmpty();
+  void lagIsKnownOnlyForSyncedPeers() {
+    lag.onEqualState(A, now);
+    assertThat(lag.of(A, now)).isPresent();
+    assertThat(lag.of(PEER, now)).isEmpty();
   }
 
   @Test
-  void whatWeHoldAndThePeerDoesNotIsCounted() {
-    told(Map.of(A, book(7, RangeSet.of(1, 2))));
+  void countsLocalVersionsMissingOnPeer() {
+    peerReports(Map.of(A, actorVersions(7, RangeSet.of(1, 2))));
     assertThat(lag.of(PEER, now))
         .map(Behind::versions)
         .as("1, 2, 8, 9, 10 of A; 1, 4, 5 of B")
@@ -53,23 +55,23 @@ assertThat(lag.of(PEER, now)).isEmpty();
   }
 
   @Test
-  void whatOnlyThePeerHoldsIsNotMissingThere() {
-    told(Map.of(A, book(12, RangeSet.EMPTY), B, book(5, RangeSet.EMPTY)));
+  void peerThatIsAheadHasNoLag() {
+    peerReports(Map.of(A, actorVersions(12, RangeSet.EMPTY), B, actorVersions(5, RangeSet.EMPTY)));
     assertThat(lag.of(PEER, now)).contains(new Behind(0, Duration.ZERO, Duration.ZERO));
   }
 
   @Test
-  void aPeerIsBehindSinceItWasFirstSeenSoWithoutAPause() {
-    told(Map.of());
+  void ageMeasuresContinuousPeerLag() {
+    peerReports(Map.of());
     now = now.plus(Duration.ofSeconds(20));
-    told(Map.of(A, book(10, RangeSet.EMPTY)));
+    peerReports(Map.of(A, actorVersions(10, RangeSet.EMPTY)));
     now = now.plus(Duration.ofSeconds(3));
     assertThat(lag.of(PEER, now))
         .contains(new Behind(3, Duration.ofSeconds(23), Duration.ofSeconds(3)));
-    lag.equal(PEER, now);
+    lag.onEqualState(PEER, now);
     now = now.plus(Duration.ofSeconds(4));
     assertThat(lag.of(PEER, now)).contains(new Behind(0, Duration.ZERO, Duration.ofSeconds(4)));
-    told(Map.of());
+    peerReports(Map.of());
     assertThat(lag.of(PEER, now)).map(Behind::age).contains(Duration.ZERO);
   }
 }

@@ -43,16 +43,16 @@ import org.junit.jupiter.api.Test;
 class SyncClientTest {
   private static final ActorId SELF = actor(0);
   private static final ActorId A = actor(7);
-  private static final Timestamp BORN = new Timestamp(5L << 32);
+  private static final Timestamp START_TIME = new Timestamp(5L << 32);
   private static final Identity IDENTITY =
-      new Identity(SELF, new NodeAddress(0, 0, 1), BORN, ClusterId.DEFAULT);
+      new Identity(SELF, new NodeAddress(0, 0, 1), START_TIME, ClusterId.DEFAULT);
   private static final List<Peer> PEERS = List.of(peer(1, 3), peer(2, 0));
   private static final SyncId FIRST = new SyncId(SyncId.Role.CLIENT, 0);
   private static final SyncId SECOND = new SyncId(SyncId.Role.CLIENT, 1);
 
   private final VersionVectorView view = new VersionVectorView(new TreeMap<>());
   private final HybridClock clock = new HybridClock(() -> 1);
-  private final Lag lag = new Lag(SELF, view, clock);
+  private final LagTracker lag = new LagTracker(SELF, view, clock);
   private final SyncClient client =
       new SyncClient(
           SyncConfig.DEFAULT,
@@ -73,31 +73,31 @@ class SyncClientTest {
     return new ActorVersions(new DbVersion(head), RangeSet.EMPTY, Collections.emptyNavigableMap());
   }
 
-  private void learn(ActorId actor, ActorVersions book) {
-    view.learn(actor, book);
-    lag.learned(actor, now);
+  private void store(ActorId actor, ActorVersions actorVersions) {
+    view.update(actor, actorVersions);
+    lag.onVersionsChanged(actor, now);
   }
 
-  private void settle(List<Peer> peers) {
+  private void flush(List<Peer> peers) {
     effects.clear();
-    client.settle(peers.isEmpty(), () -> peers, _ -> false, now, effects::add);
+    client.flush(peers.isEmpty(), () -> peers, _ -> false, now, effects::add);
   }
 
   private void receive(SyncId id, SyncMessage message) {
     effects.clear();
-    client.received(id, message, now, effects::add);
+    client.onMessage(id, message, now, effects::add);
   }
 
-  /// The peer says that it holds A up to `head`.
+  /// Receives a state in which the peer has A's versions up to `head`.
   private void state(SyncId id, long head) {
     receive(
         id,
         new SyncMessage.State(Timestamp.ZERO, new SyncState(new TreeMap<>(Map.of(A, upTo(head))))));
   }
 
-  private boolean bring(SyncId id, Changeset changeset) {
+  private boolean receiveChangeset(SyncId id, Changeset changeset) {
     effects.clear();
-    return client.brought(id, changeset, now, effects::add);
+    return client.acceptChangeset(id, changeset, now, effects::add);
   }
 
   private List<SyncId> opened() {
@@ -127,16 +127,16 @@ class SyncClientTest {
   }
 
   @Test
-  void theFirstSyncBeginsAsSoonAsThereIsAPeer() {
-    settle(List.of());
+  void firstSyncStartsWhenFirstPeerAppears() {
+    flush(List.of());
     assertThat(opened()).isEmpty();
-    settle(PEERS);
+    flush(PEERS);
     assertThat(opened()).containsExactly(FIRST, SECOND);
-    settle(PEERS);
+    flush(PEERS);
     assertThat(opened()).isEmpty();
   }
 
-  /// The peer says that it holds A up to `head`, and offers a snapshot.
+  /// Receives a state in which the peer has A's versions up to `head` and offers a snapshot.
   private void stateWithSnapshot(SyncId id, long head) {
     receive(
         id,
@@ -145,27 +145,27 @@ class SyncClientTest {
   }
 
   @Test
-  void whoLacksMostTakesASnapshotAndAsksNobodyMeanwhile() {
-    learn(A, upTo(1));
-    learn(SELF, upTo(1_000));
-    settle(PEERS);
+  void nodeMissingMostDataDownloadsSnapshotAndSuspendsOtherSyncs() {
+    store(A, upTo(1));
+    store(SELF, upTo(1_000));
+    flush(PEERS);
     stateWithSnapshot(FIRST, 100);
     assertThat(effects)
         .contains(
             new Effect.TakeSnapshot(FIRST, 1_000), new Effect.CloseSync(SECOND, SyncEnd.REJECTED));
     assertThat(requested()).isEmpty();
     effects.clear();
-    client.roundDue(PEERS, false, now.plus(Duration.ofMinutes(9)), effects::add);
+    client.onRoundTimer(PEERS, false, now.plus(Duration.ofMinutes(9)), effects::add);
     assertThat(opened()).isEmpty();
     assertThat(nextRound()).isPositive();
     effects.clear();
-    client.silenceDue(FIRST, false, (_, _) -> false, now.plus(Duration.ofHours(1)), effects::add);
+    client.checkTimeout(FIRST, false, (_, _) -> false, now.plus(Duration.ofHours(1)), effects::add);
     assertThat(effects).singleElement().isInstanceOf(Effect.StartTimer.class);
   }
 
   @Test
-  void aSnapshotComesAfterTheQuestionForOurOwnHistory() {
-    settle(PEERS);
+  void snapshotWaitsForLostHistoryCheck() {
+    flush(PEERS);
     receive(
         FIRST,
         new SyncMessage.State(
@@ -178,32 +178,32 @@ class SyncClientTest {
   }
 
   @Test
-  void whoHoldsMostAsksForTheRest() {
-    learn(A, upTo(60));
-    settle(PEERS);
+  void nodeWithMostDataRequestsChangesInsteadOfSnapshot() {
+    store(A, upTo(60));
+    flush(PEERS);
     stateWithSnapshot(FIRST, 100);
     assertThat(requested()).containsExactly(new Need.Whole(A, VersionRange.of(61, 100)));
   }
 
   @Test
-  void withoutASnapshotAfterAllChangesAreAskedFor() {
-    settle(PEERS);
+  void fallsBackToChangesWhenSnapshotIsUnavailable() {
+    flush(PEERS);
     stateWithSnapshot(FIRST, 100);
     receive(FIRST, new SyncMessage.SnapshotDone(0));
     assertThat(requested()).containsExactly(new Need.Whole(A, VersionRange.of(1, 100)));
   }
 
   @Test
-  void afterSomeSnapshotsThatBrokeOffChangesAreAskedFor() {
-    settle(PEERS);
+  void fallsBackToChangesAfterRepeatedSnapshotFailures() {
+    flush(PEERS);
     var id = FIRST;
     for (int i = 0; i < SyncClient.SNAPSHOTS_MAX; i++) {
       stateWithSnapshot(id, 100);
       assertThat(effects).contains(new Effect.TakeSnapshot(id, 1_000));
-      client.closed(id, SyncEnd.BROKEN, effects::add);
-      settle(PEERS);
+      client.onClosed(id, SyncEnd.BROKEN, effects::add);
+      flush(PEERS);
       now = now.plus(Duration.ofMinutes(1));
-      client.roundDue(PEERS, false, now, effects::add);
+      client.onRoundTimer(PEERS, false, now, effects::add);
       id = opened().getFirst();
     }
     stateWithSnapshot(id, 100);
@@ -211,8 +211,8 @@ class SyncClientTest {
   }
 
   @Test
-  void theNearerPeerIsAskedFirstIfNothingElseTellsThemApart() {
-    settle(PEERS);
+  void nearerPeerIsSyncedFirstByDefault() {
+    flush(PEERS);
     assertThat(
             effects.stream()
                 .filter(Effect.OpenSync.class::isInstance)
@@ -221,11 +221,11 @@ class SyncClientTest {
   }
 
   @Test
-  void aPeerWhoseOwnVersionsWeLackComesFirst() {
-    learn(
+  void writerOfMissingVersionsIsSyncedFirst() {
+    store(
         actor(1),
         new ActorVersions(new DbVersion(9), RangeSet.of(3, 6), Collections.emptyNavigableMap()));
-    settle(PEERS);
+    flush(PEERS);
     assertThat(
             effects.stream()
                 .filter(Effect.OpenSync.class::isInstance)
@@ -234,16 +234,16 @@ class SyncClientTest {
   }
 
   @Test
-  void equalReplicasAreDone() {
-    settle(PEERS);
+  void equalResponseCompletesSession() {
+    flush(PEERS);
     receive(FIRST, new SyncMessage.Equal(Timestamp.ZERO));
     assertThat(effects).contains(new Effect.CloseSync(FIRST, SyncEnd.DONE));
     assertThat(client.stats().clientOpen()).isOne();
   }
 
   @Test
-  void requestsArePulledAndNothingIsAskedOfTwoPeersAtOnce() {
-    settle(PEERS);
+  void requestsArePipelinedAndDisjointAcrossPeers() {
+    flush(PEERS);
     state(FIRST, 10_000);
     assertThat(requested()).containsExactlyElementsOf(pieces(0, 8));
     state(SECOND, 10_000);
@@ -252,18 +252,18 @@ class SyncClientTest {
     assertThat(requested()).containsExactlyElementsOf(pieces(16, 17));
   }
 
-  private void claimOfOurs(SyncId session, ActorVersions theirs) {
+  private void receiveClaimAboutSelf(SyncId session, ActorVersions remote) {
     receive(
         session,
-        new SyncMessage.State(Timestamp.ZERO, new SyncState(new TreeMap<>(Map.of(SELF, theirs)))));
+        new SyncMessage.State(Timestamp.ZERO, new SyncState(new TreeMap<>(Map.of(SELF, remote)))));
   }
 
-  /// What shows what a peer has under a number.
-  private static Need beginningOf(long version) {
+  /// Returns the request that reveals what a peer has stored under a local version number.
+  private static Need evidenceRequest(long version) {
     return new Need.Part(SELF, new DbVersion(version), RangeSet.of(0, 0));
   }
 
-  private List<Event> lost() {
+  private List<Event> historyLostEvents() {
     return effects.stream()
         .filter(
             effect ->
@@ -273,49 +273,52 @@ class SyncClientTest {
   }
 
   @Test
-  void aPeerThatShowsALaterVersionOfOursIsReportedOnce() {
-    for (Changeset proof : List.of(Samples.whole(SELF, 5), cleared(SELF, 5, 5))) {
+  void lostHistoryIsReportedOnceWhenPeerProvesLaterVersion() {
+    for (Changeset evidence : List.of(Samples.whole(SELF, 5), cleared(SELF, 5, 5))) {
       var fresh = new SyncClientTest();
-      fresh.learn(SELF, upTo(3));
-      fresh.settle(PEERS);
-      fresh.claimOfOurs(FIRST, upTo(5));
-      assertThat(fresh.requested()).containsExactly(beginningOf(5));
-      assertThat(fresh.bring(FIRST, proof)).as("it is not to be applied").isFalse();
-      assertThat(fresh.lost())
+      fresh.store(SELF, upTo(3));
+      fresh.flush(PEERS);
+      fresh.receiveClaimAboutSelf(FIRST, upTo(5));
+      assertThat(fresh.requested()).containsExactly(evidenceRequest(5));
+      assertThat(fresh.receiveChangeset(FIRST, evidence))
+          .as("the evidence must not be applied")
+          .isFalse();
+      assertThat(fresh.historyLostEvents())
           .containsExactly(
               new Event.HistoryLost(PEERS.getLast().actor(), new DbVersion(5), new DbVersion(3)));
-      fresh.claimOfOurs(SECOND, upTo(5));
+      fresh.receiveClaimAboutSelf(SECOND, upTo(5));
       assertThat(fresh.requested()).isEmpty();
     }
   }
 
   @Test
-  void whoHasWrittenAsManyVersionsAsWereLostFindsOutByTheirTimes() {
-    learn(SELF, upTo(9)); // all since the start
-    settle(PEERS);
-    claimOfOurs(FIRST, upTo(2));
-    assertThat(requested()).containsExactly(beginningOf(1));
+  void reusedVersionNumbersAreDetectedByTimestamp() {
+    store(SELF, upTo(9)); // All written since the node started.
+    flush(PEERS);
+    receiveClaimAboutSelf(FIRST, upTo(2));
+    assertThat(requested()).containsExactly(evidenceRequest(1));
     Changeset.Full old = Samples.whole(SELF, 1);
-    var ofThisLife =
-        new Changeset.Full(SELF, old.version(), old.changes(), old.seqs(), old.lastSeq(), BORN);
-    assertThat(bring(FIRST, ofThisLife)).isTrue();
-    assertThat(lost()).isEmpty();
-    claimOfOurs(SECOND, upTo(2));
-    assertThat(bring(SECOND, old)).isFalse();
-    assertThat(lost())
+    var writtenSinceStart =
+        new Changeset.Full(
+            SELF, old.version(), old.changes(), old.seqs(), old.lastSeq(), START_TIME);
+    assertThat(receiveChangeset(FIRST, writtenSinceStart)).isTrue();
+    assertThat(historyLostEvents()).isEmpty();
+    receiveClaimAboutSelf(SECOND, upTo(2));
+    assertThat(receiveChangeset(SECOND, old)).isFalse();
+    assertThat(historyLostEvents())
         .containsExactly(
             new Event.HistoryLost(PEERS.getFirst().actor(), new DbVersion(1), new DbVersion(9)));
   }
 
   @Test
-  void aPeerThatOnlyClaimsLaterVersionsOfOursHarmsNobody() {
-    learn(SELF, upTo(3));
-    settle(PEERS);
-    claimOfOurs(FIRST, upTo(1_000_000));
-assertThat(requested()).containsExactly(beginningOf(1_000_000));
-    assertThat(lost()).isEmpty();
+  void unprovenClaimOfLaterLocalVersionsIsIgnored() {
+    store(SELF, upTo(3));
+    flush(PEERS);
+    receiveClaimAboutSelf(FIRST, upTo(1_000_000));
+    assertThat(requested()).containsExactly(evidenceRequest(1_000_000));
+    assertThat(historyLostEvents()).isEmpty();
     receive(FIRST, new SyncMessage.RequestDone());
-    assertThat(lost()).isEmpty();
+    assertThat(historyLostEvents()).isEmpty();
     assertThat(effects).contains(new Effect.CloseSync(FIRST, SyncEnd.DONE));
   }
 
@@ -324,42 +327,42 @@ assertThat(requested()).containsExactly(beginningOf(1_000_000));
     return IntStream.range(from, to).mapToObj(i -> whole(i * size + 1, (i + 1) * size)).toList();
   }
 
-  /// One round trip for the state, one for all requests at once.
+  /// One round trip fetches the state, and one more serves all the pipelined requests.
   @Test
-  void aThousandVersionsScatteredAmongAMillionAreAskedForAtOnce() {
+  void thousandScatteredGapsAreRequestedAtOnce() {
     var gaps = RangeSet.EMPTY;
     for (long version = 1_000; version <= 1_000_000; version += 1_000) {
       gaps = gaps.plus(version, version);
     }
-    learn(A, new ActorVersions(new DbVersion(1_000_000), gaps, Collections.emptyNavigableMap()));
-    settle(List.of(PEERS.getFirst()));
+    store(A, new ActorVersions(new DbVersion(1_000_000), gaps, Collections.emptyNavigableMap()));
+    flush(List.of(PEERS.getFirst()));
     state(FIRST, 1_000_000);
     assertThat(requested()).hasSize(1_000);
     assertThat(lag.view(now).versions()).isEqualTo(1_000);
   }
 
   @Test
-  void aNodeThatStillHasToApplyWhatItGotAsksForNoMore() {
-    settle(PEERS);
+  void roundIsPostponedWhileApplyQueueIsBusy() {
+    flush(PEERS);
     receive(FIRST, new SyncMessage.Equal(Timestamp.ZERO));
     receive(SECOND, new SyncMessage.Equal(Timestamp.ZERO));
-    settle(PEERS);
-    lag.heard(A, new DbVersion(3), now);
+    flush(PEERS);
+    lag.onVersionReported(A, new DbVersion(3), now);
     now = now.plus(SyncConfig.DEFAULT.gapGrace());
     effects.clear();
-    client.roundDue(PEERS, true, now, effects::add);
+    client.onRoundTimer(PEERS, true, now, effects::add);
     assertThat(opened()).isEmpty();
-    client.roundDue(PEERS, false, now, effects::add);
+    client.onRoundTimer(PEERS, false, now, effects::add);
     assertThat(opened()).hasSize(2);
   }
 
   @Test
-  void whatMayStillBeOnItsWayBeginsNoRoundByItself() {
-    settle(PEERS);
+  void roundIsPostponedDuringGapGracePeriod() {
+    flush(PEERS);
     receive(FIRST, new SyncMessage.Equal(Timestamp.ZERO));
     receive(SECOND, new SyncMessage.Equal(Timestamp.ZERO));
-    settle(PEERS);
-    lag.heard(A, new DbVersion(3), now);
+    flush(PEERS);
+    lag.onVersionReported(A, new DbVersion(3), now);
     now = now.plus(SyncConfig.DEFAULT.gapGrace().minusNanos(1));
     round();
     assertThat(opened()).isEmpty();
@@ -369,29 +372,29 @@ assertThat(requested()).containsExactly(beginningOf(1_000_000));
     assertThat(opened()).hasSize(2);
   }
 
-  /// Under load something is always on its way.
+  /// Under load, some version is always in transit.
   @Test
-  void aRoundIsNotPutOffForLongerThanRoundsBackOff() {
-    settle(PEERS);
+  void roundIsPostponedForAtMostRoundMax() {
+    flush(PEERS);
     receive(FIRST, new SyncMessage.Equal(Timestamp.ZERO));
     receive(SECOND, new SyncMessage.Equal(Timestamp.ZERO));
-    settle(PEERS);
+    flush(PEERS);
     now = now.plus(SyncConfig.DEFAULT.roundMax());
-    lag.heard(A, new DbVersion(3), now);
+    lag.onVersionReported(A, new DbVersion(3), now);
     round();
     assertThat(opened()).hasSize(2);
   }
 
   private void round() {
     effects.clear();
-    client.roundDue(PEERS, false, now, effects::add);
+    client.onRoundTimer(PEERS, false, now, effects::add);
   }
 
   @Test
-  void itIsKnownWhenASyncWithAPeerWasLastCompleted() {
-    settle(PEERS);
+  void recordsCompletionOnlyForSuccessfulSessions() {
+    flush(PEERS);
     receive(FIRST, new SyncMessage.Equal(Timestamp.ZERO));
-    client.closed(SECOND, SyncEnd.BROKEN, effects::add);
+    client.onClosed(SECOND, SyncEnd.BROKEN, effects::add);
     assertThat(client.completedAt()).containsOnlyKeys(actor(2));
   }
 
@@ -400,183 +403,185 @@ assertThat(requested()).containsExactly(beginningOf(1_000_000));
   }
 
   @Test
-  void aSessionEndsWhenAllThatWasAskedForIsAnswered() {
-    settle(PEERS);
+  void sessionEndsWhenAllRequestsAreDone() {
+    flush(PEERS);
     state(FIRST, 10);
     assertThat(requested()).containsExactly(whole(1, 10));
-    assertThat(bring(FIRST, Samples.whole(A, 3))).isTrue();
+    assertThat(receiveChangeset(FIRST, Samples.whole(A, 3))).isTrue();
     receive(FIRST, new SyncMessage.RequestDone());
     assertThat(effects).contains(new Effect.CloseSync(FIRST, SyncEnd.DONE));
   }
 
   @Test
-  void whatWasNotAskedForIsNotBelieved() {
-    settle(PEERS);
+  void unrequestedChangesetClosesSessionAsMalformed() {
+    flush(PEERS);
     state(FIRST, 10);
-    assertThat(bring(FIRST, cleared(A, 5, 10))).isTrue();
-    assertThat(bring(FIRST, cleared(A, 5, 11))).isFalse();
+    assertThat(receiveChangeset(FIRST, cleared(A, 5, 10))).isTrue();
+    assertThat(receiveChangeset(FIRST, cleared(A, 5, 11))).isFalse();
     assertThat(effects).contains(new Effect.CloseSync(FIRST, SyncEnd.MALFORMED));
-    settle(PEERS);
+    flush(PEERS);
     state(SECOND, 10);
-    assertThat(bring(SECOND, Samples.whole(actor(3), 1))).isFalse();
+    assertThat(receiveChangeset(SECOND, Samples.whole(actor(3), 1))).isFalse();
     assertThat(client.stats().malformed()).isEqualTo(2);
     assertThat(client.stats().clientOpen()).isZero();
   }
 
   @Test
   void changesBeforeAnyRequestAndASecondStateAreMalformed() {
-    settle(PEERS);
-    assertThat(bring(FIRST, Samples.whole(A, 1))).isFalse();
+    flush(PEERS);
+    assertThat(receiveChangeset(FIRST, Samples.whole(A, 1))).isFalse();
     state(SECOND, 10);
     state(SECOND, 10);
     assertThat(effects).contains(new Effect.CloseSync(SECOND, SyncEnd.MALFORMED));
   }
 
   @Test
-  void aSilentServerIsGivenUpUnlessWeHoldItBack() {
-    settle(PEERS);
+  void silentServerTimesOutUnlessUnderBackpressure() {
+    flush(PEERS);
     state(FIRST, 10);
     now = now.plus(SyncConfig.DEFAULT.silenceTimeout());
     effects.clear();
-    client.silenceDue(FIRST, true, (_, _) -> true, now, effects::add);
+    client.checkTimeout(FIRST, true, (_, _) -> true, now, effects::add);
     assertThat(effects)
-        .containsExactly(new Effect.StartTimer(new TimerKey.SyncSilence(FIRST), SyncClient.GLANCE));
-    client.silenceDue(FIRST, false, (_, _) -> true, now, effects::add);
+        .containsExactly(
+            new Effect.StartTimer(
+                new TimerKey.SyncTimeout(FIRST), SyncClient.TIMEOUT_CHECK_PERIOD));
+    client.checkTimeout(FIRST, false, (_, _) -> true, now, effects::add);
     assertThat(effects).contains(new Effect.CloseSync(FIRST, SyncEnd.TIMED_OUT));
   }
 
   @Test
-  void whatASuspectedServerOwesIsAskedOfOthersAtOnce() {
-    settle(List.of(PEERS.getFirst()));
+  void suspectedServerIsReplacedImmediately() {
+    flush(List.of(PEERS.getFirst()));
     state(FIRST, 10);
-    now = now.plus(SyncClient.GLANCE);
+    now = now.plus(SyncClient.TIMEOUT_CHECK_PERIOD);
     effects.clear();
-    client.silenceDue(FIRST, false, (_, _) -> true, now, effects::add);
+    client.checkTimeout(FIRST, false, (_, _) -> true, now, effects::add);
     assertThat(client.peerOf(FIRST)).isNotNull();
-    client.silenceDue(FIRST, false, (_, _) -> false, now, effects::add);
+    client.checkTimeout(FIRST, false, (_, _) -> false, now, effects::add);
     assertThat(client.peerOf(FIRST)).isNull();
-    settle(PEERS);
+    flush(PEERS);
     assertThat(opened()).contains(SECOND);
   }
 
   @Test
-  void whatABrokenSessionOwedIsAskedForInTheNextRoundWhichComesSoon() {
-    settle(List.of(PEERS.getFirst()));
+  void brokenSessionSchedulesEarlyRound() {
+    flush(List.of(PEERS.getFirst()));
     for (int i = 0; i < 5; i++) {
       effects.clear();
       now = now.plus(SyncConfig.DEFAULT.roundMax());
-      client.roundDue(List.of(PEERS.getFirst()), false, now, effects::add);
+      client.onRoundTimer(List.of(PEERS.getFirst()), false, now, effects::add);
     }
     state(FIRST, 10);
-    client.closed(FIRST, SyncEnd.BROKEN, effects::add);
-    settle(List.of(PEERS.getFirst()));
+    client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
+    flush(List.of(PEERS.getFirst()));
     assertThat(nextRound()).isLessThan(SyncConfig.DEFAULT.roundMin().multipliedBy(2));
   }
 
-  /// What it was asked for, nobody else is asked for.
+  /// While the session is open, its ranges cannot be requested from another peer.
   @Test
-  void aServerThatNeverFinishesARequestIsGivenUpHoweverMuchItSays() {
-    settle(PEERS);
+  void serverThatNeverFinishesRequestTimesOutDespiteActivity() {
+    flush(PEERS);
     state(FIRST, 10);
-    Moment asked = now;
+    Moment requestedAt = now;
     do {
       now = now.plus(SyncConfig.DEFAULT.silenceTimeout().dividedBy(2));
-      assertThat(bring(FIRST, Samples.whole(A, 1))).isTrue();
-      client.silenceDue(FIRST, true, (_, _) -> true, now, effects::add);
-      assertThat(now.since(asked)).isLessThanOrEqualTo(SyncConfig.DEFAULT.serveTimeout());
+      assertThat(receiveChangeset(FIRST, Samples.whole(A, 1))).isTrue();
+      client.checkTimeout(FIRST, true, (_, _) -> true, now, effects::add);
+      assertThat(now.since(requestedAt)).isLessThanOrEqualTo(SyncConfig.DEFAULT.serveTimeout());
     } while (client.peerOf(FIRST) != null);
     assertThat(effects).contains(new Effect.CloseSync(FIRST, SyncEnd.TIMED_OUT));
   }
 
   @Test
-  void roundsBackOffWhileNothingIsMissingAndComeSoonWhenSomethingIs() {
-    settle(PEERS);
+  void roundsBackOffUntilGapAppears() {
+    flush(PEERS);
     receive(FIRST, new SyncMessage.Equal(Timestamp.ZERO));
     receive(SECOND, new SyncMessage.Equal(Timestamp.ZERO));
     Duration pause = Duration.ZERO;
     for (int round = 0; round < 8; round++) {
       effects.clear();
-      client.roundDue(PEERS, false, now, effects::add);
+      client.onRoundTimer(PEERS, false, now, effects::add);
       pause = nextRound();
       now = now.plus(pause);
       List.copyOf(opened()).forEach(id -> receive(id, new SyncMessage.Equal(Timestamp.ZERO)));
     }
     assertThat(pause).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(20));
     effects.clear();
-    client.roundDue(PEERS, false, now, effects::add);
+    client.onRoundTimer(PEERS, false, now, effects::add);
     effects.clear();
-    client.missingNoticed(now, effects::add);
+    client.scheduleEarlyRound(now, effects::add);
     assertThat(nextRound()).isBetween(Duration.ofMillis(700), Duration.ofMillis(1_300));
   }
 
   @Test
-  void whoIsFarBehindGoesOnWithoutAPauseOnceAllIsApplied() {
-    settle(List.of(PEERS.getFirst()));
+  void nodeFarBehindStartsNextRoundOnceChangesAreApplied() {
+    flush(List.of(PEERS.getFirst()));
     state(FIRST, 200);
-    bring(FIRST, Samples.whole(A, 1));
-    client.closed(FIRST, SyncEnd.BROKEN, effects::add);
+    receiveChangeset(FIRST, Samples.whole(A, 1));
+    client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
     effects.clear();
-    client.settle(false, () -> PEERS, _ -> true, now, effects::add);
-    assertThat(opened()).as("what it brought waits to be applied").isEmpty();
-    view.learn(A, upTo(1));
-    client.moved();
-    settle(PEERS);
+    client.flush(false, () -> PEERS, _ -> true, now, effects::add);
+    assertThat(opened()).as("no round while received changes are waiting to be applied").isEmpty();
+    view.update(A, upTo(1));
+    client.recordProgress();
+    flush(PEERS);
     assertThat(opened()).hasSize(2);
   }
 
   @Test
-  void whatChangedNothingIsNoReasonToHurry() {
-    settle(List.of(PEERS.getFirst()));
+  void sessionWithoutProgressWaitsForRegularRound() {
+    flush(List.of(PEERS.getFirst()));
     state(FIRST, 200);
-    assertThat(bring(FIRST, Samples.whole(A, 1))).isTrue();
-client.closed(FIRST, SyncEnd.BROKEN, effects::add);
-view.learn(SELF, upTo(1));
-    settle(PEERS);
+    assertThat(receiveChangeset(FIRST, Samples.whole(A, 1))).isTrue();
+    client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
+    view.update(SELF, upTo(1));
+    flush(PEERS);
     assertThat(opened()).as("local writes are not sync progress").isEmpty();
 
-now = now.plus(SyncConfig.DEFAULT.roundMin());
-round();
-assertThat(opened()).as("the regular round still starts").hasSize(2);
+    now = now.plus(SyncConfig.DEFAULT.roundMin());
+    round();
+    assertThat(opened()).as("the regular round still starts").hasSize(2);
   }
 
   @Test
-  void whatABrokenSessionHadAskedForIsAskedForAgainOnceItsChangesAreApplied() {
-    settle(PEERS);
+  void brokenSessionRangesAreRequestedAgainAfterItDrains() {
+    flush(PEERS);
     state(FIRST, 10);
-    client.closed(FIRST, SyncEnd.BROKEN, effects::add);
-    client.settle(false, () -> PEERS, _ -> false, now, effects::add);
+    client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
+    client.flush(false, () -> PEERS, _ -> false, now, effects::add);
     state(SECOND, 10);
     assertThat(requested()).containsExactly(whole(1, 10));
   }
 
   @Test
-  void whatABrokenSessionHadAskedForDoesNotWaitForTheChangesOfOthers() {
-    settle(PEERS);
+  void brokenSessionRangesDoNotWaitForOtherSessions() {
+    flush(PEERS);
     state(FIRST, 10);
-    client.closed(FIRST, SyncEnd.BROKEN, effects::add);
-    client.settle(false, () -> PEERS, SECOND::equals, now, effects::add);
+    client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
+    client.flush(false, () -> PEERS, SECOND::equals, now, effects::add);
     state(SECOND, 10);
     assertThat(requested()).containsExactly(whole(1, 10));
   }
 
   @Test
-  void aSessionKeepsItsClaimsAndItsPlaceUntilItsOwnChangesAreApplied() {
-    settle(PEERS);
+  void closedSessionKeepsRangesAndSlotUntilItsChangesAreApplied() {
+    flush(PEERS);
     state(FIRST, 10);
-    bring(FIRST, Samples.whole(A, 1));
-    client.closed(FIRST, SyncEnd.BROKEN, effects::add);
-    client.settle(false, () -> PEERS, FIRST::equals, now, effects::add);
+    receiveChangeset(FIRST, Samples.whole(A, 1));
+    client.onClosed(FIRST, SyncEnd.BROKEN, effects::add);
+    client.flush(false, () -> PEERS, FIRST::equals, now, effects::add);
     state(SECOND, 20);
     assertThat(requested()).containsExactly(whole(11, 20));
     now = now.plus(SyncConfig.DEFAULT.gapGrace());
     effects.clear();
-    client.roundDue(List.of(peer(3, 1), peer(4, 1), peer(5, 1)), false, now, effects::add);
-    assertThat(opened()).as("of three places two are taken").hasSize(1);
+    client.onRoundTimer(List.of(peer(3, 1), peer(4, 1), peer(5, 1)), false, now, effects::add);
+    assertThat(opened()).as("two of three session slots are in use").hasSize(1);
   }
 
   @Test
-  void whoLeavesEndsItsSyncs() {
-    settle(PEERS);
+  void leaveClosesSessionsAndStopsRounds() {
+    flush(PEERS);
     effects.clear();
     client.leave(effects::add);
     assertThat(effects)
@@ -585,7 +590,7 @@ assertThat(opened()).as("the regular round still starts").hasSize(2);
             new Effect.CloseSync(SECOND, SyncEnd.DONE),
             new Effect.StopTimer(new TimerKey.SyncRound()));
     effects.clear();
-    client.roundDue(PEERS, false, now, effects::add);
+    client.onRoundTimer(PEERS, false, now, effects::add);
     assertThat(effects).isEmpty();
   }
 }

@@ -44,7 +44,7 @@ class SyncServerTest {
           TombstoneGcState.NEW,
           new HybridClock(() -> 1));
 
-  private final CachedSyncState held =
+  private final CachedSyncState localState =
       new CachedSyncState(
           new VersionVectorView(
               new TreeMap<>(
@@ -54,7 +54,12 @@ class SyncServerTest {
                           new DbVersion(10), RangeSet.EMPTY, Collections.emptyNavigableMap())))));
   private final SyncServer server =
       new SyncServer(
-          SyncConfig.DEFAULT, SELF, ClusterId.DEFAULT, held, STABILITY, new HybridClock(() -> 1));
+          SyncConfig.DEFAULT,
+          SELF,
+          ClusterId.DEFAULT,
+          localState,
+          STABILITY,
+          new HybridClock(() -> 1));
   private final List<Effect> effects = new ArrayList<>();
 
   private static SyncId id(long number) {
@@ -67,7 +72,7 @@ class SyncServerTest {
 
   private void accept(long number, ActorId peer, ClusterId cluster, long digest) {
     effects.clear();
-    server.accepted(
+    server.onAccepted(
         id(number),
         new SyncMessage.Start(peer, cluster, Timestamp.ZERO, digest),
         0,
@@ -81,14 +86,14 @@ class SyncServerTest {
 
   private void request(long number, Need... needs) {
     effects.clear();
-    server.received(id(number), new SyncMessage.Request(List.of(needs)), NOW, effects::add);
+    server.onMessage(id(number), new SyncMessage.Request(List.of(needs)), NOW, effects::add);
   }
 
   private static Need whole(long first, long last) {
     return new Need.Whole(SELF, VersionRange.of(first, last));
   }
 
-  private List<SyncMessage> said() {
+  private List<SyncMessage> sentMessages() {
     return effects.stream()
         .filter(Effect.SendSync.class::isInstance)
         .map(effect -> ((Effect.SendSync) effect).message())
@@ -96,34 +101,34 @@ class SyncServerTest {
   }
 
   @Test
-  void equalReplicasAreDoneAfterOneAnswer() {
-    accept(1, ClusterId.DEFAULT, held.digest());
-    assertThat(said()).singleElement().isInstanceOf(SyncMessage.Equal.class);
+  void equalDigestEndsSessionAfterOneResponse() {
+    accept(1, ClusterId.DEFAULT, localState.digest());
+    assertThat(sentMessages()).singleElement().isInstanceOf(SyncMessage.Equal.class);
     assertThat(effects).last().isEqualTo(new Effect.CloseSync(id(1), SyncEnd.DONE));
-    assertThat(server.open()).isZero();
+    assertThat(server.openSessionCount()).isZero();
   }
 
   @Test
-  void aStateLargerThanAMessageCarriesIsToldInPart() {
-    var books = new TreeMap<ActorId, ActorVersions>();
+  void oversizedStateIsTruncated() {
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     for (int i = 0; i <= AdvertisedSyncState.ACTORS_MAX; i++) {
-      books.put(actor(i), held.get(SELF));
+      versionsByActor.put(actor(i), localState.get(SELF));
     }
     var large =
         new SyncServer(
             SyncConfig.DEFAULT,
             SELF,
             ClusterId.DEFAULT,
-            new CachedSyncState(new VersionVectorView(books)),
+            new CachedSyncState(new VersionVectorView(versionsByActor)),
             STABILITY,
             new HybridClock(() -> 1));
-    large.accepted(
+    large.onAccepted(
         id(1),
         new SyncMessage.Start(PEER, ClusterId.DEFAULT, Timestamp.ZERO, 0),
         0,
         NOW,
         effects::add);
-    assertThat(said())
+    assertThat(sentMessages())
         .singleElement()
         .isInstanceOfSatisfying(
             SyncMessage.State.class,
@@ -134,41 +139,42 @@ class SyncServerTest {
   }
 
   @Test
-  void aPeerThatComesAgainReplacesItsOwnSession() {
+  void newSessionFromSamePeerReplacesOldOne() {
     for (int i = 1; i <= SyncConfig.DEFAULT.serverSessionsMax(); i++) {
       accept(i, actor(i), ClusterId.DEFAULT, 0);
     }
     accept(9, actor(2), ClusterId.DEFAULT, 0);
     assertThat(effects).contains(new Effect.CloseSync(id(2), SyncEnd.BROKEN));
-    assertThat(said()).singleElement().isInstanceOf(SyncMessage.State.class);
-    assertThat(server.open()).isEqualTo(SyncConfig.DEFAULT.serverSessionsMax());
+    assertThat(sentMessages()).singleElement().isInstanceOf(SyncMessage.State.class);
+    assertThat(server.openSessionCount()).isEqualTo(SyncConfig.DEFAULT.serverSessionsMax());
   }
 
   @Test
-  void aDifferentStateIsAnsweredWithOurs() {
+  void differentDigestGetsLocalState() {
     accept(1);
-    assertThat(said())
+    assertThat(sentMessages())
         .singleElement()
         .isInstanceOfSatisfying(
-            SyncMessage.State.class, state -> assertThat(state.state()).isEqualTo(held.state()));
+            SyncMessage.State.class,
+            state -> assertThat(state.state()).isEqualTo(localState.state()));
   }
 
   @Test
-  void aSnapshotIsGivenOnceAndOnlyIfItWasOffered() {
+  void snapshotIsSentOnceAndOnlyIfOffered() {
     effects.clear();
-    server.accepted(
+    server.onAccepted(
         id(1),
         new SyncMessage.Start(PEER, ClusterId.DEFAULT, Timestamp.ZERO, 0),
         1_000,
         NOW,
         effects::add);
-    assertThat(said())
+    assertThat(sentMessages())
         .singleElement()
         .isInstanceOfSatisfying(
             SyncMessage.State.class, state -> assertThat(state.snapshotBytes()).isEqualTo(1_000));
     wantSnapshot(1);
     assertThat(effects).containsExactly(new Effect.GiveSnapshot(id(1)));
-    server.served(id(1), NOW, effects::add);
+    server.onServed(id(1), NOW, effects::add);
     wantSnapshot(1);
     assertThat(effects).contains(new Effect.CloseSync(id(1), SyncEnd.MALFORMED));
 
@@ -177,10 +183,10 @@ class SyncServerTest {
     assertThat(effects).contains(new Effect.CloseSync(id(2), SyncEnd.MALFORMED));
   }
 
-  /// The client has the answer to its last request before we know that it is sent.
+  /// The client can receive its last response before the server learns that sending has finished.
   @Test
-  void aSnapshotThatIsAskedForTooSoonComesNext() {
-    server.accepted(
+  void snapshotRequestWaitsForCurrentResponse() {
+    server.onAccepted(
         id(1),
         new SyncMessage.Start(PEER, ClusterId.DEFAULT, Timestamp.ZERO, 0),
         1_000,
@@ -189,13 +195,13 @@ class SyncServerTest {
     request(1, whole(1, 3));
     wantSnapshot(1);
     assertThat(effects).isEmpty();
-    server.served(id(1), NOW, effects::add);
+    server.onServed(id(1), NOW, effects::add);
     assertThat(effects).containsExactly(new Effect.GiveSnapshot(id(1)));
   }
 
   @Test
-  void aSnapshotMayTakeLongerThanAnyRequest() {
-    server.accepted(
+  void snapshotIsExemptFromServeTimeout() {
+    server.onAccepted(
         id(1),
         new SyncMessage.Start(PEER, ClusterId.DEFAULT, Timestamp.ZERO, 0),
         1_000,
@@ -203,44 +209,46 @@ class SyncServerTest {
         effects::add);
     wantSnapshot(1);
     effects.clear();
-    server.timerFired(
+    server.checkTimeout(
         id(1), NOW.plus(SyncConfig.DEFAULT.serveTimeout().multipliedBy(9)), effects::add);
     assertThat(effects).singleElement().isInstanceOf(Effect.StartTimer.class);
   }
 
   private void wantSnapshot(long number) {
     effects.clear();
-    server.received(id(number), new SyncMessage.WantSnapshot(), NOW, effects::add);
+    server.onMessage(id(number), new SyncMessage.WantSnapshot(), NOW, effects::add);
   }
 
   @Test
-  void strangersAndThoseTooManyAreTurnedAway() {
+  void rejectsSessionsFromOtherClusterWhenBusyAndWhenLeaving() {
     accept(1, new ClusterId(7), 0);
-    assertThat(said()).containsExactly(new SyncMessage.Rejected(SyncMessage.Reason.OTHER_CLUSTER));
+    assertThat(sentMessages())
+        .containsExactly(new SyncMessage.Rejected(SyncMessage.Reason.OTHER_CLUSTER));
     for (int i = 2; i < 2 + SyncConfig.DEFAULT.serverSessionsMax(); i++) {
       accept(i, actor(i), ClusterId.DEFAULT, 0);
     }
     accept(9);
-    assertThat(said()).containsExactly(new SyncMessage.Rejected(SyncMessage.Reason.BUSY));
-    server.closed(id(2), SyncEnd.DONE, effects::add);
+    assertThat(sentMessages()).containsExactly(new SyncMessage.Rejected(SyncMessage.Reason.BUSY));
+    server.onClosed(id(2), SyncEnd.DONE, effects::add);
     server.leave();
     accept(10);
-    assertThat(said()).containsExactly(new SyncMessage.Rejected(SyncMessage.Reason.LEAVING));
+    assertThat(sentMessages())
+        .containsExactly(new SyncMessage.Rejected(SyncMessage.Reason.LEAVING));
   }
 
   @Test
-  void requestsAreServedOneAfterTheOther() {
+  void requestsAreServedSequentially() {
     accept(1);
     request(1, whole(1, 3));
     assertThat(effects).containsExactly(new Effect.Serve(id(1), List.of(whole(1, 3))));
     request(1, whole(4, 5));
     assertThat(effects).isEmpty();
-    server.served(id(1), NOW, effects::add);
+    server.onServed(id(1), NOW, effects::add);
     assertThat(effects).contains(new Effect.Serve(id(1), List.of(whole(4, 5))));
   }
 
   @Test
-  void whatIsNamedTwiceInARequestIsServedOnce() {
+  void duplicateRangesInRequestAreServedOnce() {
     accept(1);
     var all = new Need.Whole(SELF, VersionRange.of(1, 10));
     var seqs = new Need.Part(SELF, new DbVersion(3), RangeSet.of(0, 4));
@@ -249,31 +257,31 @@ class SyncServerTest {
   }
 
   @Test
-  void whatIsNotHeldIsNotAnsweredFor() {
+  void servesOnlyStoredVersions() {
     accept(1);
     request(1, whole(8, 1_000), new Need.Whole(PEER, VersionRange.of(1, 5)));
     assertThat(effects).containsExactly(new Effect.Serve(id(1), List.of(whole(8, 10))));
-    server.served(id(1), NOW, effects::add);
+    server.onServed(id(1), NOW, effects::add);
     request(1, whole(11, 1_000));
-    assertThat(said()).containsExactly(new SyncMessage.RequestDone());
+    assertThat(sentMessages()).containsExactly(new SyncMessage.RequestDone());
   }
 
   @Test
-  void whoBreaksTheOrderIsCutOff() {
+  void unexpectedMessageClosesSession() {
     accept(1);
     effects.clear();
-    server.received(id(1), new SyncMessage.RequestDone(), NOW, effects::add);
+    server.onMessage(id(1), new SyncMessage.RequestDone(), NOW, effects::add);
     assertThat(effects).contains(new Effect.CloseSync(id(1), SyncEnd.MALFORMED));
-    assertThat(server.open()).isZero();
+    assertThat(server.openSessionCount()).isZero();
   }
 
   @Test
-  void whoAsksForTooMuchAtOnceIsCutOff() {
+  void exceedingRequestLimitsClosesSession() {
     accept(1);
     for (int i = 0; i <= SyncServer.REQUESTS_WAITING_MAX; i++) {
       request(1, whole(1, 1));
     }
-    assertThat(server.open()).isOne();
+    assertThat(server.openSessionCount()).isOne();
     request(1, whole(1, 1));
     assertThat(effects).contains(new Effect.CloseSync(id(1), SyncEnd.MALFORMED));
     accept(2);
@@ -285,21 +293,21 @@ class SyncServerTest {
   }
 
   @Test
-  void anIdleClientLosesItsPlaceButOneBeingServedHasLonger() {
+  void idleTimeoutAppliesOnlyBetweenResponses() {
     accept(1);
     request(1, whole(1, 3));
     effects.clear();
-    server.timerFired(id(1), NOW.plus(SyncConfig.DEFAULT.idleTimeout()), effects::add);
+    server.checkTimeout(id(1), NOW.plus(SyncConfig.DEFAULT.idleTimeout()), effects::add);
     assertThat(effects).singleElement().isInstanceOf(Effect.StartTimer.class);
     Moment later = NOW.plus(Duration.ofMinutes(1));
     effects.clear();
-    server.served(id(1), later, effects::add);
+    server.onServed(id(1), later, effects::add);
     assertThat(effects)
         .containsExactly(
             new Effect.StartTimer(
-                new TimerKey.SyncSilence(id(1)), SyncConfig.DEFAULT.idleTimeout()));
+                new TimerKey.SyncTimeout(id(1)), SyncConfig.DEFAULT.idleTimeout()));
     effects.clear();
-    server.timerFired(id(1), later.plus(SyncConfig.DEFAULT.idleTimeout()), effects::add);
+    server.checkTimeout(id(1), later.plus(SyncConfig.DEFAULT.idleTimeout()), effects::add);
     assertThat(effects)
         .contains(
             new Effect.CloseSync(id(1), SyncEnd.TIMED_OUT),

@@ -28,7 +28,7 @@ class HybridClockTest {
   }
 
   @Test
-  void itFollowsPhysicalTime() {
+  void followsPhysicalTime() {
     Timestamp first = clock.now();
     wall += Duration.ofSeconds(5).toNanos();
     assertThat(clock.now().unixMillis() - first.unixMillis()).isBetween(4_999L, 5_001L);
@@ -36,7 +36,7 @@ class HybridClockTest {
   }
 
   @Test
-  void itRisesWhilePhysicalTimeStandsStillOrFalls() {
+  void increasesWhilePhysicalTimeStallsOrGoesBackwards() {
     Timestamp first = clock.now();
     Timestamp second = clock.now();
     wall -= Duration.ofHours(1).toNanos();
@@ -46,36 +46,36 @@ class HybridClockTest {
   }
 
   @Test
-  void whatHappensAfterAnObservationIsAfterIt() {
-    Timestamp theirs = at(EPOCH + Duration.ofMillis(200).toNanos());
-    assertThat(clock.observe(theirs)).isTrue();
-    assertThat(clock.now().isAfter(theirs)).isTrue();
+  void advancesPastObservedTimestamp() {
+    Timestamp remote = at(EPOCH + Duration.ofMillis(200).toNanos());
+    assertThat(clock.observe(remote)).isTrue();
+    assertThat(clock.now().isAfter(remote)).isTrue();
   }
 
   @Test
-  void anOldObservationChangesNothing() {
+  void olderObservedTimestampHasNoEffect() {
     Timestamp before = clock.now();
     assertThat(clock.observe(at(EPOCH - 1_000_000))).isTrue();
     assertThat(clock.now().ntp64()).isEqualTo(before.ntp64() + 1);
   }
 
   @Test
-  void aTimeThatNoPeerWouldFollowIsGivenUpOnceThePhysicalClockIsRight() {
+  void farFutureTimeIsResetAfterPhysicalClockIsCorrected() {
     wall += Duration.ofDays(400).toNanos();
     Timestamp wrong = clock.now();
     assertThat(clock.followBack()).isNull();
     wall = EPOCH;
-    assertThat(clock.now().isAfter(wrong)).as("it waits to be told").isTrue();
+    assertThat(clock.now().isAfter(wrong)).as("the clock is reset only on request").isTrue();
 
-    HybridClock.SetBack back = Objects.requireNonNull(clock.followBack());
-    assertThat(back.from().isAfter(wrong)).isTrue();
-    assertThat(clock.now().ntp64()).isEqualTo(back.to().ntp64() + 1);
+    HybridClock.SetBack reset = Objects.requireNonNull(clock.followBack());
+    assertThat(reset.from().isAfter(wrong)).isTrue();
+    assertThat(clock.now().ntp64()).isEqualTo(reset.to().ntp64() + 1);
     assertThat(clock.now().unixMillis()).isBetween(EPOCH / 1_000_000 - 1, EPOCH / 1_000_000);
     assertThat(clock.followBack()).isNull();
   }
 
   @Test
-  void aTimeThatPeersFollowIsKeptAndSoIsAnyWhileThePhysicalClockIsUnset() {
+  void timeIsNotResetWithinLimitOrWhilePhysicalClockIsUnset() {
     clock.resume(at(EPOCH + Duration.ofDays(364).toNanos()));
     assertThat(clock.followBack()).isNull();
     wall = Duration.ofHours(1).toNanos();
@@ -85,7 +85,7 @@ class HybridClockTest {
   }
 
   @Test
-  void aTimeTooFarAheadIsNotFollowed() {
+  void ignoresTimestampBeyondMaximumDrift() {
     Timestamp before = clock.now();
     long limit = EPOCH + HybridClock.DRIFT_MAX.toNanos();
     assertThat(clock.observe(at(limit + 1_000))).isFalse();
@@ -96,7 +96,7 @@ class HybridClockTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void twoClocksThatTalkNeverOrderAnEffectBeforeItsCause(long seed) {
+  void communicatingClocksPreserveCausalOrder(long seed) {
     var random = new SplittableRandom(seed);
     long[] walls = {EPOCH, EPOCH + Duration.ofMillis(100).toNanos()};
     HybridClock[] clocks = {new HybridClock(() -> walls[0]), new HybridClock(() -> walls[1])};
@@ -114,10 +114,10 @@ class HybridClockTest {
   }
 
   @Test
-  void noTwoThreadsGetTheSameTime() throws InterruptedException, ExecutionException {
+  void concurrentCallersGetDistinctTimestamps() throws InterruptedException, ExecutionException {
     var seen = new TreeSet<Timestamp>();
     try (var threads = Executors.newFixedThreadPool(4)) {
-      Callable<List<Timestamp>> taking =
+      Callable<List<Timestamp>> takeTimestamps =
           () -> {
             var taken = new ArrayList<Timestamp>();
             for (int i = 0; i < 5_000; i++) {
@@ -126,7 +126,8 @@ class HybridClockTest {
             return taken;
           };
       for (Future<List<Timestamp>> each :
-          threads.invokeAll(List.of(taking, taking, taking, taking))) {
+          threads.invokeAll(
+              List.of(takeTimestamps, takeTimestamps, takeTimestamps, takeTimestamps))) {
         assertThat(each.get()).isSorted();
         seen.addAll(each.get());
       }

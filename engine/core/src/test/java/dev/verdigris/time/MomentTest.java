@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class MomentTest {
   @Test
-  void whatIsAddedHasPassed() {
+  void plusAndSinceAreConsistent() {
     Moment later = Moment.START.plus(Duration.ofMillis(1_500));
     assertThat(later.nanos()).isEqualTo(1_500_000_000L);
     assertThat(later.since(Moment.START)).isEqualTo(Duration.ofMillis(1_500));
@@ -18,7 +18,7 @@ class MomentTest {
   }
 
   @Test
-  void orderHoldsWhereTheNumbersOverflow() {
+  void orderSurvivesOverflow() {
     var before = new Moment(Long.MAX_VALUE - 10);
     Moment after = before.plus(Duration.ofNanos(100));
     assertThat(after.nanos()).isNegative();

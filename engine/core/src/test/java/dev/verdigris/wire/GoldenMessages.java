@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The messages whose bytes are written down, by the name of their file.
+/// The messages whose encodings are stored in golden files, keyed by file name.
 final class GoldenMessages {
   static final ActorId A = ActorId.parse("a0a1a2a3-a4a5-a6a7-a8a9-aaabacadaeaf");
   static final ActorId B = ActorId.parse("b0b1b2b3-b4b5-b6b7-b8b9-babbbcbdbebf");
@@ -85,13 +85,13 @@ final class GoldenMessages {
         packet(
             new SwimBody.Gossip(), new MemberUpdate(NODE_C, 1, Liveness.SUSPECT, List.of(B, A))));
     cases.put(
-        "swim-packet/neighbourhood",
+        "swim-packet/zones",
         packet(
             new SwimBody.Gossip(),
             new MemberUpdate(NODE_B, 1, Liveness.ALIVE, List.of(), 123_456_789),
             new MemberUpdate(NODE_A, 1, Liveness.SUSPECT, List.of(), 5)));
     cases.put(
-        "swim-packet/residences",
+        "swim-packet/locality-updates",
         new Message.SwimPacket(
             NODE_A,
             2,
@@ -99,8 +99,7 @@ final class GoldenMessages {
             NODE_B.address(),
             new SwimBody.Gossip(),
             List.of(),
-            List.of(
-                new LocalityUpdate(A, 77), new LocalityUpdate(B, MemberUpdate.NEIGHBOURHOOD_MAX))));
+            List.of(new LocalityUpdate(A, 77), new LocalityUpdate(B, MemberUpdate.ZONE_MAX))));
     cases.put("swim-packet/you-are-down", packet(new SwimBody.YouAreDown()));
     cases.put("swim-packet/too-far-ahead", packet(new SwimBody.TooFarAhead(CLOCK)));
     cases.put("push/empty", new Message.Push(A, ClusterId.DEFAULT, List.of()));
@@ -138,8 +137,8 @@ final class GoldenMessages {
                 new RumorId(B, new DbVersion(70_000), SeqRange.of(3, 9))),
             List.of(new RumorId(B, new DbVersion(69_999), SeqRange.of(0, 0)))));
     cases.put(
-        "push/held-before",
-        new Message.Push(A, ClusterId.DEFAULT, List.of()).withHeldBefore(1_800_000_000));
+        "push/applied-watermark",
+        new Message.Push(A, ClusterId.DEFAULT, List.of()).withAppliedWatermark(1_800_000_000));
     return cases;
   }
 
@@ -266,10 +265,10 @@ final class GoldenMessages {
     var partials = new TreeMap<DbVersion, Partial>();
     partials.put(new DbVersion(8), new Partial(RangeSet.ofBounds(0, 99, 200, 299), new Seq(999)));
     partials.put(new DbVersion(10), new Partial(RangeSet.of(5, 5), new Seq(5)));
-    var books = new TreeMap<ActorId, ActorVersions>();
-    books.put(
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
+    versionsByActor.put(
         A, new ActorVersions(new DbVersion(10), RangeSet.ofBounds(1, 2, 4, 4, 9, 9), partials));
-    books.put(B, ActorVersions.EMPTY);
-    return new SyncState(books);
+    versionsByActor.put(B, ActorVersions.EMPTY);
+    return new SyncState(versionsByActor);
   }
 }

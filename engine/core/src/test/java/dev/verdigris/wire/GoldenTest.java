@@ -13,20 +13,26 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// The bytes of each message, written down: a difference is a change of format.
+/// Compares the encoding of each message with a golden file. Any difference is a change of the wire
+/// format.
 ///
-/// `-Dgolden=write` writes the files anew; the difference is for the review.
+/// Each file has a one-line description followed by the bytes in hexadecimal. `-Dgolden=write`
+/// rewrites the bytes and keeps the descriptions; review the resulting diff.
 class GoldenTest {
-  private static final Path FOLDER = Path.of("src/test/resources/wire");
+  private static final Path DIRECTORY = Path.of("src/test/resources/wire");
   private static final int BYTES_PER_LINE = 32;
 
-  private record Case(String name, String shown, byte[] bytes) {
+  private record Case(String name, byte[] bytes) {
     Path file() {
-      return FOLDER.resolve(name + ".hex");
+      return DIRECTORY.resolve(name + ".hex");
     }
 
-    String text() {
-      var text = new StringBuilder("# ").append(shown.replace("\0", "\\0")).append('\n');
+    /// Returns the expected file content: the existing description line, or the name for a new
+    /// file, followed by the current encoding.
+    String text() throws IOException {
+      String description =
+          Files.exists(file()) ? Files.readAllLines(file()).getFirst() : "# " + name;
+      var text = new StringBuilder(description).append('\n');
       for (int at = 0; at < bytes.length; at += BYTES_PER_LINE) {
         int end = Math.min(at + BYTES_PER_LINE, bytes.length);
         text.append(HexFormat.of().formatHex(bytes, at, end)).append('\n');
@@ -36,36 +42,36 @@ class GoldenTest {
   }
 
   @BeforeAll
-  static void writeIfAsked() throws IOException {
+  static void rewriteIfRequested() throws IOException {
     if ("write".equals(System.getProperty("golden"))) {
-      for (Case one : cases()) {
-        Files.createDirectories(one.file().getParent());
-        Files.writeString(one.file(), one.text());
+      for (Case golden : cases()) {
+        Files.createDirectories(golden.file().getParent());
+        Files.writeString(golden.file(), golden.text());
       }
     }
   }
 
   @Test
-  void bytesAreTheOnesWrittenDown() {
-    for (Case one : cases()) {
-      assertThat(one.file()).hasContent(one.text());
+  void encodingsMatchGoldenFiles() throws IOException {
+    for (Case golden : cases()) {
+      assertThat(golden.file()).hasContent(golden.text()).content().startsWith("# ");
     }
   }
 
   @Test
-  void bytesWrittenDownAreReadAsTheirMessages() throws IOException, MalformedMessage {
+  void goldenFilesDecodeToTheirMessages() throws IOException, MalformedMessage {
     for (var entry : GoldenMessages.messages().entrySet()) {
-      assertThat(MessageCodec.decode(writtenDown(entry.getKey())))
+      assertThat(MessageCodec.decode(readGoldenBytes(entry.getKey())))
           .as(entry.getKey())
           .isEqualTo(new Decoded.Known<>(entry.getValue(), 0));
     }
     for (var entry : GoldenMessages.syncMessages().entrySet()) {
-      assertThat(SyncCodec.decode(writtenDown(entry.getKey())))
+      assertThat(SyncCodec.decode(readGoldenBytes(entry.getKey())))
           .as(entry.getKey())
           .isEqualTo(new Decoded.Known<>(entry.getValue(), 0));
     }
     for (var entry : GoldenMessages.storedChanges().entrySet()) {
-      assertThat(ChangesetCodec.decode(writtenDown(entry.getKey())))
+      assertThat(ChangesetCodec.decode(readGoldenBytes(entry.getKey())))
           .as(entry.getKey())
           .isEqualTo(entry.getValue());
     }
@@ -74,12 +80,12 @@ class GoldenTest {
   @Test
   void everyFileBelongsToAMessage() throws IOException {
     var expected = new TreeSet<String>();
-    cases().forEach(one -> expected.add(one.name() + ".hex"));
-    try (var files = Files.walk(FOLDER)) {
+    cases().forEach(golden -> expected.add(golden.name() + ".hex"));
+    try (var files = Files.walk(DIRECTORY)) {
       assertThat(
               files
                   .filter(Files::isRegularFile)
-                  .map(file -> FOLDER.relativize(file).toString().replace('\\', '/')))
+                  .map(file -> DIRECTORY.relativize(file).toString().replace('\\', '/')))
           .containsExactlyInAnyOrderElementsOf(expected);
     }
   }
@@ -87,23 +93,17 @@ class GoldenTest {
   private static List<Case> cases() {
     var cases = new ArrayList<Case>();
     GoldenMessages.messages()
-        .forEach(
-            (name, message) ->
-                cases.add(new Case(name, message.toString(), MessageCodec.encode(message))));
+        .forEach((name, message) -> cases.add(new Case(name, MessageCodec.encode(message))));
     GoldenMessages.syncMessages()
-        .forEach(
-            (name, message) ->
-                cases.add(new Case(name, message.toString(), SyncCodec.encode(message))));
+        .forEach((name, message) -> cases.add(new Case(name, SyncCodec.encode(message))));
     GoldenMessages.storedChanges()
-        .forEach(
-            (name, changes) ->
-                cases.add(new Case(name, changes.toString(), ChangesetCodec.encode(changes))));
+        .forEach((name, changes) -> cases.add(new Case(name, ChangesetCodec.encode(changes))));
     return cases;
   }
 
-  private static byte[] writtenDown(String name) throws IOException {
+  private static byte[] readGoldenBytes(String name) throws IOException {
     var hex = new StringBuilder();
-    for (String line : Files.readAllLines(FOLDER.resolve(name + ".hex"))) {
+    for (String line : Files.readAllLines(DIRECTORY.resolve(name + ".hex"))) {
       hex.append(line.startsWith("#") ? "" : line);
     }
     return HexFormat.of().parseHex(hex);

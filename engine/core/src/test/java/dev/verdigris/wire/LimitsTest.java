@@ -40,17 +40,17 @@ class LimitsTest {
   }
 
   private static PackedKey keyOf(int bytes) {
-    // One for the count, four for tag and length.
+    // One byte for the value count, and four for the tag and length.
     return PackedKey.pack(List.of(SqlValue.ofBlob(new byte[bytes - 5])));
   }
 
-  private static void refusedByTheWriter(List<Change> changes) {
+  private static void assertEncoderRejects(List<Change> changes) {
     assertThatThrownBy(() -> ChangesetCodec.encode(changes))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void theLargestChangeFitsEveryMessage() throws MalformedMessage {
+  void largestChangeFitsEveryMessageType() throws MalformedMessage {
     String name = "n".repeat(WireFormat.NAME_BYTES_MAX);
     PackedKey key = keyOf(WireFormat.KEY_BYTES_MAX);
     assertThat(key.bytes()).hasSize(WireFormat.KEY_BYTES_MAX);
@@ -66,29 +66,30 @@ class LimitsTest {
   }
 
   @Test
-  void aWriterRefusesWhatNoReaderTakes() {
-    refusedByTheWriter(
+  void encoderRejectsWhatDecoderWouldReject() {
+    assertEncoderRejects(
         List.of(cell("t", KEY, "c", new SqlValue.Text(new byte[WireFormat.VALUE_BYTES_MAX + 1]))));
-    refusedByTheWriter(List.of(cell("t", keyOf(WireFormat.KEY_BYTES_MAX + 1), "c", SqlValue.NULL)));
-    refusedByTheWriter(
+    assertEncoderRejects(
+        List.of(cell("t", keyOf(WireFormat.KEY_BYTES_MAX + 1), "c", SqlValue.NULL)));
+    assertEncoderRejects(
         List.of(cell("t", KEY, "n".repeat(WireFormat.NAME_BYTES_MAX + 1), SqlValue.NULL)));
-    refusedByTheWriter(List.of(cell("t", KEY, "c\0", SqlValue.NULL)));
-    refusedByTheWriter(List.of(cell("\ud800", KEY, "c", SqlValue.NULL)));
-    refusedByTheWriter(List.of(cell("t", KEY, "c", new SqlValue.Real(Double.NaN))));
-    refusedByTheWriter(List.of(new Change("t", KEY, "c", SqlValue.NULL, -1, 1, Seq.ZERO)));
-    refusedByTheWriter(List.of(new Change("t", KEY, "c", SqlValue.NULL, 1, -1, Seq.ZERO)));
-    refusedByTheWriter(
+    assertEncoderRejects(List.of(cell("t", KEY, "c\0", SqlValue.NULL)));
+    assertEncoderRejects(List.of(cell("\ud800", KEY, "c", SqlValue.NULL)));
+    assertEncoderRejects(List.of(cell("t", KEY, "c", new SqlValue.Real(Double.NaN))));
+    assertEncoderRejects(List.of(new Change("t", KEY, "c", SqlValue.NULL, -1, 1, Seq.ZERO)));
+    assertEncoderRejects(List.of(new Change("t", KEY, "c", SqlValue.NULL, 1, -1, Seq.ZERO)));
+    assertEncoderRejects(
         List.of(
             new Change("t", KEY, "c", SqlValue.NULL, 1, 1, new Seq(WireFormat.COUNTER_MAX + 1))));
     var half = new SqlValue.Blob(new byte[WireFormat.CHANGES_BYTES_MAX / 2]);
-    refusedByTheWriter(List.of(cell("t", KEY, "a", half), cell("t", KEY, "b", half)));
-    refusedByTheWriter(
+    assertEncoderRejects(List.of(cell("t", KEY, "a", half), cell("t", KEY, "b", half)));
+    assertEncoderRejects(
         Collections.nCopies(
             WireFormat.CHANGES_PER_CHANGESET_MAX + 1, cell("t", KEY, "c", SqlValue.NULL)));
   }
 
   @Test
-  void aChangesetOfTheMostChangesComesBack() throws MalformedMessage {
+  void changesetAtChangeLimitRoundTrips() throws MalformedMessage {
     List<Change> changes =
         Collections.nCopies(
             WireFormat.CHANGES_PER_CHANGESET_MAX, cell("t", KEY, "c", SqlValue.NULL));
@@ -96,44 +97,44 @@ class LimitsTest {
   }
 
   @Test
-  void aPushIsBoundedInRumorsChangesAndBytes() {
+  void encoderLimitsRumorsChangesAndBytesPerPush() {
     var rumor = GoldenMessages.onePush(List.of()).rumors().getFirst();
-    refusedByTheWriter(Collections.nCopies(WireFormat.RUMORS_PER_PUSH_MAX + 1, rumor), "rumors");
+    assertEncoderRejects(Collections.nCopies(WireFormat.RUMORS_PER_PUSH_MAX + 1, rumor), "rumors");
     var many =
         rumorOf(
             Collections.nCopies(
                 WireFormat.CHANGES_PER_CHANGESET_MAX,
                 new Change("t", KEY, Change.ROW, SqlValue.NULL, 1, 1, Seq.ZERO)));
-    refusedByTheWriter(Collections.nCopies(17, many), "changes in one push");
+    assertEncoderRejects(Collections.nCopies(17, many), "changes in one push");
     var large =
         rumorOf(
             List.of(cell("t", KEY, "c", new SqlValue.Blob(new byte[WireFormat.VALUE_BYTES_MAX]))));
-    refusedByTheWriter(Collections.nCopies(2, large), "frame");
+    assertEncoderRejects(Collections.nCopies(2, large), "frame");
   }
 
   private static Message.Rumor rumorOf(List<Change> changes) {
     return GoldenMessages.onePush(changes).rumors().getFirst();
   }
 
-  private static void refusedByTheWriter(List<Message.Rumor> rumors, String why) {
+  private static void assertEncoderRejects(List<Message.Rumor> rumors, String message) {
     var push = new Message.Push(GoldenMessages.A, ClusterId.DEFAULT, rumors);
     assertThatThrownBy(() -> MessageCodec.encode(push))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith(why);
+        .hasMessageStartingWith(message);
   }
 
   @Test
-  void aReaderCountsTheChangesOfAllRumors() {
-    // Plain row records of one row, one byte each: 17 times the most of a changeset.
+  void decoderLimitsChangesAcrossAllRumors() {
+    // Seventeen changesets at the change limit, each made of one-byte sentinels for a single row.
     var out = new WireWriter(1_024, WireFormat.PUSH_BYTES_MAX);
     out.u8(WireFormat.PUSH);
-    Members.writeActor(out, GoldenMessages.A);
+    SwimCodec.writeActor(out, GoldenMessages.A);
     out.varint(0);
     out.varint(1);
-    Members.writeActor(out, GoldenMessages.A);
-    var names = new Names();
+    SwimCodec.writeActor(out, GoldenMessages.A);
+    var names = new NameTable();
     var body = new WireWriter(1_024, WireFormat.PUSH_BYTES_MAX);
-    var most =
+    var largest =
         rumorOf(
                 Collections.nCopies(
                     WireFormat.CHANGES_PER_CHANGESET_MAX,
@@ -142,21 +143,22 @@ class LimitsTest {
     body.varint(17);
     for (int i = 0; i < 17; i++) {
       body.u8(1);
-      int section = body.open();
+      int section = body.beginSection();
       body.varint(0);
       body.varint(0);
-      ChangesetCodec.writeFull(body, names, most);
-      body.close(section);
+      ChangesetCodec.writeFull(body, names, largest);
+      body.endSection(section);
     }
     names.write(out);
     out.append(body);
     assertThatThrownBy(() -> MessageCodec.decode(out.toBytes()))
         .isInstanceOf(MalformedMessage.class)
-        .hasMessage("changes in one push: " + 17 * WireFormat.CHANGES_PER_CHANGESET_MAX);
+        .hasMessage(
+            "invalid number of changes in one push: " + 17 * WireFormat.CHANGES_PER_CHANGESET_MAX);
   }
 
   @Test
-  void positionsOutsideTheChunkAreRefused() {
+  void rejectsSeqOutsideChunkRange() {
     var full =
         new Changeset.Full(
             GoldenMessages.A,
@@ -170,7 +172,7 @@ class LimitsTest {
   }
 
   @Test
-  void aSafeDatagramCarriesAtLeast30Updates() {
+  void safeDatagramFitsAtLeast30Updates() {
     var updates = new ArrayList<MemberUpdate>();
     var packet =
         new Message.SwimPacket(
@@ -192,7 +194,7 @@ class LimitsTest {
   }
 
   @Test
-  void aDatagramIsBounded() {
+  void rejectsOversizedDatagram() {
     var update = new MemberUpdate(GoldenMessages.NODE_A, 1, Liveness.ALIVE);
     var packet =
         new Message.SwimPacket(
@@ -207,84 +209,86 @@ class LimitsTest {
         .hasMessageStartingWith("frame");
     var frame = new byte[WireFormat.DATAGRAM_BYTES_MAX + 1];
     frame[0] = WireFormat.SWIM_PACKET;
-    assertThatThrownBy(() -> MessageCodec.decode(frame)).hasMessage("frame bytes: 1201");
+    assertThatThrownBy(() -> MessageCodec.decode(frame)).hasMessage("invalid frame size: 1201");
   }
 
   @Test
-  void aStateIsBoundedInRangesAndPartials() {
+  void encoderLimitsRangesAndPartialsPerState() {
     var bounds = new long[2 * (WireFormat.RANGES_PER_MESSAGE_MAX + 1)];
     for (int i = 0; i < bounds.length; i++) {
       bounds[i] = i % 2 == 0 ? i + 1L : i;
     }
-    var gappy =
+    var manyGaps =
         new ActorVersions(
             new DbVersion(1L << 40), RangeSet.ofBounds(bounds), Collections.emptyNavigableMap());
-    stateRefused(gappy, "ranges");
+    assertEncoderRejectsState(manyGaps, "ranges");
     var partials = new TreeMap<DbVersion, Partial>();
     for (int i = 1; i <= WireFormat.PARTIALS_PER_STATE_MAX + 1; i++) {
       partials.put(new DbVersion(i), new Partial(RangeSet.EMPTY, Seq.ZERO));
     }
-    stateRefused(new ActorVersions(new DbVersion(1L << 40), RangeSet.EMPTY, partials), "partials");
+    assertEncoderRejectsState(
+        new ActorVersions(new DbVersion(1L << 40), RangeSet.EMPTY, partials), "partials");
   }
 
-  private static void stateRefused(ActorVersions book, String why) {
-    var books = new TreeMap<>(Collections.singletonMap(GoldenMessages.A, book));
-    var state = new SyncMessage.State(Timestamp.ZERO, new SyncState(books));
+  private static void assertEncoderRejectsState(ActorVersions actorVersions, String message) {
+    var versionsByActor = new TreeMap<>(Collections.singletonMap(GoldenMessages.A, actorVersions));
+    var state = new SyncMessage.State(Timestamp.ZERO, new SyncState(versionsByActor));
     assertThatThrownBy(() -> SyncCodec.encode(state))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith(why);
+        .hasMessageStartingWith(message);
   }
 
   @Test
-  void aKeyThatCannotBeUnpackedIsRefused() {
+  void decoderRejectsMalformedKey() {
     var bad = new PackedKey(new byte[] {1, 9});
     byte[] stored = ChangesetCodec.encode(List.of(cell("t", bad, "c", SqlValue.NULL)));
     assertThatThrownBy(() -> ChangesetCodec.decode(stored))
         .isInstanceOf(MalformedMessage.class)
-        .hasMessage("key ends early: 2");
+        .hasMessage("key is truncated at byte 2");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "01 00 01, changes without any bytes, changes: 1",
+    "01 00 01, changes without any bytes, invalid number of changes: 1",
     "01 010161 01 00 020101 00 00 00, a row without cells, row without cells",
-    "01 010161 01 01 020101 00 00 01 00, a table that is not in the list, name number: 1",
-    "01 010161 01 00 020101 00 00 01 02, a column that is not in the list, name number: 1",
-    "01 010161 01 00 020101 00 00 02 00 00, more cells than changes, cells: 2",
-    "01 010161 01 00 020101 01 00 01 00, a position below 0, position: -1",
-    "02, a stored version to come, stored version: 2",
+    "01 010161 01 01 020101 00 00 01 00, a table that is not in the list, invalid name index: 1",
+    "01 010161 01 00 020101 00 00 01 02, a column that is not in the list, invalid name index: 1",
+    "01 010161 01 00 020101 00 00 02 00 00, more cells than changes, invalid number of cells: 2",
+    "01 010161 01 00 020101 01 00 01 00, a negative sequence number, invalid sequence number: -1",
+    "02, a future format version, invalid stored version: 2",
   })
-  void changesThatCannotBeAreRefused(String hex, String what, String why) {
+  void decoderRejectsInconsistentChanges(String hex, String description, String message) {
     byte[] stored = HexFormat.of().parseHex(hex.replace(" ", ""));
     assertThatThrownBy(() -> ChangesetCodec.decode(stored))
-        .as(what)
+        .as(description)
         .isInstanceOf(MalformedMessage.class)
-        .hasMessage(why);
+        .hasMessage(message);
   }
 
-  /// The book of one actor, from its head on; no reason if it may stand.
+  /// Each case encodes one actor's versions, starting with the head. An empty message means valid.
   @ParameterizedTest
   @CsvSource({
-    "050101 0000, a gap up to the version after 1 and below the head, ''",
-    "05010000 00, a gap at version 0, gaps outside versions below: 5",
-    "05010500 00, a gap at the head, gaps outside versions below: 5",
-    "0000 01 01 00 00, a partial above the head, partial version: 1",
-    "0500 01 00 00 00, a partial of version 0, partial version: 0",
-    "05010200 01 02 00 00, a partial in a gap, partial version: 2",
-    "0500 02 020000 020000, a partial twice, partial version: 2",
-    "0500 01 02 03 010400, positions beyond the last, positions beyond: 3",
+    "050101 0000, a gap at version 1, ''",
+    "05010000 00, a gap at version 0, gaps must be between version 1 and the head 5",
+    "05010500 00, a gap at the head, gaps must be between version 1 and the head 5",
+    "0000 01 01 00 00, a partial above the head, invalid partial version: 1",
+    "0500 01 00 00 00, a partial of version 0, invalid partial version: 0",
+    "05010200 01 02 00 00, a partial in a gap, invalid partial version: 2",
+    "0500 02 020000 020000, a partial twice, invalid partial version: 2",
+    "0500 01 02 03 010400, a sequence number above the last, 'sequence numbers exceed the last one,"
+        + " 3'",
   })
-  void aBookThatCannotBeTrueIsRefused(String hex, String what, String why) {
-    byte[] book = HexFormat.of().parseHex(hex.replace(" ", ""));
+  void decoderRejectsInconsistentActorVersions(String hex, String description, String message) {
+    byte[] actorVersions = HexFormat.of().parseHex(hex.replace(" ", ""));
     var out = new WireWriter(64, 64);
     out.u8(WireFormat.SYNC_STATE);
     out.fixed64(0);
     out.varint(1);
-    Members.writeActor(out, GoldenMessages.A);
-    int section = out.open();
-    out.raw(book);
-    out.close(section);
-    assertThat(outcome(out.toBytes())).as(what).isEqualTo(why);
+    SwimCodec.writeActor(out, GoldenMessages.A);
+    int section = out.beginSection();
+    out.raw(actorVersions);
+    out.endSection(section);
+    assertThat(outcome(out.toBytes())).as(description).isEqualTo(message);
   }
 
   private static String outcome(byte[] frame) {
@@ -307,35 +311,36 @@ class LimitsTest {
         "ff",
         "8080"
       })
-  void numbersHaveOneForm(String hex) {
+  void rejectsNonCanonicalOrTruncatedVarints(String hex) {
     var in = new WireReader(HexFormat.of().parseHex(hex));
     assertThatThrownBy(() -> in.varint("n")).isInstanceOf(MalformedMessage.class);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "07, value form: 7",
-    "0f, value form: 15",
-    "0c, value form: 12",
-    "08, value form: 8",
-    "047ff8000000000000, REAL is not a number",
-    "030000000000000001, INTEGER in eight bytes: 1",
-    "81808080808080808001, INTEGER beside its form: 1152921504606846976",
-    "85808020, value bytes ends early",
-    "8d808020, value bytes: 8388609",
+    "07, invalid value form: 7",
+    "0f, invalid value form: 15",
+    "0c, invalid value form: 12",
+    "08, invalid value form: 8",
+    "047ff8000000000000, a REAL value must not be NaN",
+    "030000000000000001, invalid eight-byte encoding of a small INTEGER: 1",
+    "81808080808080808001, invalid inline INTEGER: 1152921504606846976",
+    "85808020, value is truncated",
+    "8d808020, invalid value size: 8388609",
   })
-  void valuesHaveOneForm(String hex, String why) throws MalformedMessage {
+  void rejectsInvalidValueEncodings(String hex, String message) throws MalformedMessage {
     var in = new WireReader(HexFormat.of().parseHex(hex));
-    assertThatThrownBy(() -> Values.read(in))
+    assertThatThrownBy(() -> ValueCodec.read(in))
         .isInstanceOf(MalformedMessage.class)
         .message()
-        .startsWith(why);
+        .startsWith(message);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0101ff", "01026180", "010100", "0103eda080", "0102c080"})
-  void namesAreUtf8WithoutNul(String hex) {
+  void rejectsNamesWithInvalidUtf8OrNul(String hex) {
     var in = new WireReader(HexFormat.of().parseHex(hex));
-    assertThatThrownBy(() -> Names.read(in)).hasMessage("name is not UTF-8 without NUL: 0");
+    assertThatThrownBy(() -> NameTable.read(in))
+        .hasMessage("name 0 is not valid UTF-8 or contains NUL");
   }
 }

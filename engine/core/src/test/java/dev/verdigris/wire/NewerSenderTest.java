@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// What a later version may add without a new format, written here as that version would.
+/// Tests forward compatibility by writing the extensions that a later release may add without
+/// changing the format version.
 class NewerSenderTest {
-  private static final int LATER_KIND = 99;
-  private static final byte[] LATER_FIELDS = {1, 2, 3, -1, -1};
+  private static final int FUTURE_KIND = 99;
+  private static final byte[] FUTURE_FIELDS = {1, 2, 3, -1, -1};
 
   private static byte[] frame(Consumer<WireWriter> fields) {
     var out = new WireWriter(64, WireFormat.SYNC_BYTES_MAX);
@@ -28,44 +29,44 @@ class NewerSenderTest {
     return out.toBytes();
   }
 
-  /// A section with fields we do not know after those we do.
+  /// Writes a section with unknown fields after the known ones.
   private static void section(WireWriter out, Consumer<WireWriter> fields) {
-    int section = out.open();
+    int section = out.beginSection();
     fields.accept(out);
-    out.raw(LATER_FIELDS);
-    out.close(section);
+    out.raw(FUTURE_FIELDS);
+    out.endSection(section);
   }
 
   @Test
-  void fieldsAfterTheLastOfAMessageArePassedOver() throws MalformedMessage {
+  void trailingFieldsAreSkipped() throws MalformedMessage {
     for (long seed = 0; seed < 500; seed++) {
       var random = new RandomMessages(seed);
       Message message = random.message();
-      assertThat(MessageCodec.decode(longer(MessageCodec.encode(message))))
+      assertThat(MessageCodec.decode(withFutureFields(MessageCodec.encode(message))))
           .as("seed %d", seed)
           .isEqualTo(new Decoded.Known<>(message, 0));
       SyncMessage sync = random.syncMessage();
-      assertThat(SyncCodec.decode(longer(SyncCodec.encode(sync))))
+      assertThat(SyncCodec.decode(withFutureFields(SyncCodec.encode(sync))))
           .as("seed %d", seed)
           .isEqualTo(new Decoded.Known<>(sync, 0));
     }
   }
 
-  private static byte[] longer(byte[] bytes) {
-    byte[] longer = Arrays.copyOf(bytes, bytes.length + LATER_FIELDS.length);
-    System.arraycopy(LATER_FIELDS, 0, longer, bytes.length, LATER_FIELDS.length);
+  private static byte[] withFutureFields(byte[] bytes) {
+    byte[] longer = Arrays.copyOf(bytes, bytes.length + FUTURE_FIELDS.length);
+    System.arraycopy(FUTURE_FIELDS, 0, longer, bytes.length, FUTURE_FIELDS.length);
     return longer;
   }
 
   @Test
-  void messagesOfUnknownKindsAreToldFromMalformedOnes() throws MalformedMessage {
-    byte[] later = {LATER_KIND, -1, -1, -1};
-    assertThat(MessageCodec.decode(later)).isEqualTo(new Decoded.Unknown<>(LATER_KIND));
-    assertThat(SyncCodec.decode(later)).isEqualTo(new Decoded.Unknown<>(LATER_KIND));
+  void unknownMessageKindIsNotMalformed() throws MalformedMessage {
+    byte[] later = {FUTURE_KIND, -1, -1, -1};
+    assertThat(MessageCodec.decode(later)).isEqualTo(new Decoded.Unknown<>(FUTURE_KIND));
+    assertThat(SyncCodec.decode(later)).isEqualTo(new Decoded.Unknown<>(FUTURE_KIND));
   }
 
   @Test
-  void aMessageOnTheWrongLaneIsUnknownThere() throws MalformedMessage {
+  void messageOnWrongChannelDecodesAsUnknown() throws MalformedMessage {
     byte[] push = MessageCodec.encode(GoldenMessages.message("push/one-cell"));
     assertThat(SyncCodec.decode(push)).isEqualTo(new Decoded.Unknown<>(WireFormat.PUSH));
     byte[] done = SyncCodec.encode(new SyncMessage.RequestDone());
@@ -74,25 +75,25 @@ class NewerSenderTest {
   }
 
   @Test
-  void updatesMayGrowAndBeliefsMayBeAdded() throws MalformedMessage {
+  void skipsNewUpdateFieldsAndUnknownLiveness() throws MalformedMessage {
     var known = new MemberUpdate(GoldenMessages.NODE_B, 4, Liveness.SUSPECT);
     byte[] frame =
         frame(
             out -> {
-              packetUpTo(
+              writePacketThroughBody(
                   out,
                   body -> {
                     body.u8(9);
                     section(body, _ -> {});
                   });
               out.varint(2);
-              // One whose liveness is later than ours, then one that has only grown.
+              // An update with an unknown liveness value, then one that only has extra fields.
               section(
                   out,
                   update -> {
                     update.raw(identityBytes());
                     update.varint(3);
-                    update.u8(LATER_KIND);
+                    update.u8(FUTURE_KIND);
                   });
               section(
                   out,
@@ -101,9 +102,9 @@ class NewerSenderTest {
                     update.varint(4);
                     update.u8(2);
                     update.varint(0); // accusers
-                    update.varint(0); // neighbourhood
+                    update.varint(0); // zone
                   });
-              out.varint(0); // residences
+              out.varint(0); // locality updates
             });
     var packet = known(frame);
     assertThat(packet.skipped()).isEqualTo(1);
@@ -111,19 +112,19 @@ class NewerSenderTest {
   }
 
   @Test
-  void aBodyOfAnUnknownKindStillCarriesItsNews() throws MalformedMessage {
+  void packetWithUnknownBodyKeepsItsUpdates() throws MalformedMessage {
     byte[] frame =
         frame(
             out -> {
-              packetUpTo(
+              writePacketThroughBody(
                   out,
                   body -> {
-                    body.u8(LATER_KIND);
+                    body.u8(FUTURE_KIND);
                     section(body, _ -> {});
                   });
               out.varint(1);
-              Members.writeUpdate(out, new MemberUpdate(GoldenMessages.NODE_B, 1, Liveness.DOWN));
-              out.varint(0); // residences
+              SwimCodec.writeUpdate(out, new MemberUpdate(GoldenMessages.NODE_B, 1, Liveness.DOWN));
+              out.varint(0); // locality updates
             });
     var packet = known(frame);
     assertThat(packet.skipped()).isEqualTo(1);
@@ -138,63 +139,63 @@ class NewerSenderTest {
                 List.of(new MemberUpdate(GoldenMessages.NODE_B, 1, Liveness.DOWN))));
   }
 
-  /// The head of the golden packets, up to and with the body.
-  private static void packetUpTo(WireWriter out, Consumer<WireWriter> body) {
+  /// Writes the header of the golden packets, followed by the given body.
+  private static void writePacketThroughBody(WireWriter out, Consumer<WireWriter> body) {
     byte[] ping = MessageCodec.encode(GoldenMessages.message("swim-packet/ping"));
-    // Kind, length and number of the ping, and the counts of updates and residences.
+    // Strips the ping's kind, length and probe number, and the two update counts.
     out.raw(Arrays.copyOf(ping, ping.length - 5));
     body.accept(out);
   }
 
   private static byte[] identityBytes() {
     var update = new WireWriter(64, 64);
-    Members.writeUpdate(update, new MemberUpdate(GoldenMessages.NODE_B, 0, Liveness.ALIVE));
-    // Less the section's length, the incarnation, the liveness and the neighbourhood.
+    SwimCodec.writeUpdate(update, new MemberUpdate(GoldenMessages.NODE_B, 0, Liveness.ALIVE));
+    // Strips the section length, incarnation, liveness and zone.
     return Arrays.copyOfRange(update.toBytes(), 1, update.size() - 3);
   }
 
   @Test
-  void rumorsMayGrowAndOtherKindsBeAdded() throws MalformedMessage {
+  void skipsNewRumorFieldsAndUnknownRumorKinds() throws MalformedMessage {
     var push = (Message.Push) GoldenMessages.message("push/one-cell");
     var rumor = push.rumors().getFirst();
-    var names = new Names();
+    var names = new NameTable();
     var rows = new WireWriter(64, 1_024);
     ChangesetCodec.writeFull(rows, names, rumor.changeset());
     byte[] frame =
         frame(
             out -> {
               out.u8(WireFormat.PUSH);
-              Members.writeActor(out, push.sender());
+              SwimCodec.writeActor(out, push.sender());
               out.varint(0);
               out.varint(0);
               names.write(out);
               out.varint(2);
-              out.u8(LATER_KIND);
+              out.u8(FUTURE_KIND);
               section(out, _ -> {});
               out.u8(1);
               section(
                   out,
                   fields -> {
-                    fields.varint(((RelayInstruction.Hops) rumor.duty()).left());
+                    fields.varint(((RelayInstruction.Hops) rumor.duty()).remaining());
                     fields.varint(0);
                     fields.append(rows);
                   });
-              out.varint(0); // names held
-              out.varint(0); // names wanted
+              out.varint(0); // advertised IDs
+              out.varint(0); // requested IDs
             });
     assertThat(MessageCodec.decode(frame)).isEqualTo(new Decoded.Known<>(push, 1));
   }
 
   @Test
-  void needsMayGrowAndOtherKindsBeAdded() throws MalformedMessage {
+  void skipsNewNeedFieldsAndUnknownNeedKinds() throws MalformedMessage {
     byte[] frame =
         frame(
             out -> {
               out.u8(WireFormat.SYNC_REQUEST);
               out.varint(1);
-              Members.writeActor(out, GoldenMessages.A);
+              SwimCodec.writeActor(out, GoldenMessages.A);
               out.varint(2);
-              out.u8(LATER_KIND);
+              out.u8(FUTURE_KIND);
               section(out, _ -> {});
               out.u8(1);
               section(
@@ -214,15 +215,15 @@ class NewerSenderTest {
   }
 
   @Test
-  void booksMayGrow() throws MalformedMessage {
+  void skipsNewActorVersionsFields() throws MalformedMessage {
     byte[] frame =
         frame(
             out -> {
               out.u8(WireFormat.SYNC_STATE);
               out.fixed64(1);
               out.varint(1);
-              Members.writeActor(out, GoldenMessages.A);
-              section(out, book -> book.raw(new byte[] {0, 0, 0}));
+              SwimCodec.writeActor(out, GoldenMessages.A);
+              section(out, actorVersions -> actorVersions.raw(new byte[] {0, 0, 0}));
             });
     var known = (Decoded.Known<SyncMessage>) SyncCodec.decode(frame);
     assertThat(((SyncMessage.State) known.message()).state().books())
@@ -231,22 +232,22 @@ class NewerSenderTest {
   }
 
   @Test
-  void changesetsOfUnknownKindsMakeTheMessageUnknown() throws MalformedMessage {
+  void unknownChangesetKindMakesMessageUnknown() throws MalformedMessage {
     byte[] frame =
         frame(
             out -> {
               out.u8(WireFormat.SYNC_CHANGES);
-              Members.writeActor(out, GoldenMessages.A);
+              SwimCodec.writeActor(out, GoldenMessages.A);
               out.varint(0);
-              out.u8(LATER_KIND);
+              out.u8(FUTURE_KIND);
               section(out, _ -> {});
             });
     assertThat(SyncCodec.decode(frame)).isEqualTo(new Decoded.Unknown<>(WireFormat.SYNC_CHANGES));
   }
 
   @Test
-  void anUnknownReasonStillRejects() throws MalformedMessage {
-    assertThat(SyncCodec.decode(new byte[] {WireFormat.SYNC_REJECTED, LATER_KIND}))
+  void unknownRejectionReasonDecodesAsBusy() throws MalformedMessage {
+    assertThat(SyncCodec.decode(new byte[] {WireFormat.SYNC_REJECTED, FUTURE_KIND}))
         .isEqualTo(new Decoded.Known<>(new SyncMessage.Rejected(SyncMessage.Reason.BUSY), 1));
   }
 

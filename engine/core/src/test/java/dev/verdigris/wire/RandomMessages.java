@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
-/// Makes any message that may be sent, edges more often than chance would.
+/// Generates arbitrary valid messages, biased toward boundary values.
 final class RandomMessages {
   private static final List<String> TABLES = List.of("services", "packages", "größe", "", "😀");
   private static final List<String> COLUMNS =
@@ -63,9 +63,7 @@ final class RandomMessages {
         address(),
         swimBody(),
         listOf(12, this::update),
-        listOf(
-            12,
-            () -> new LocalityUpdate(actor(), 1 + random.nextInt(MemberUpdate.NEIGHBOURHOOD_MAX))));
+        listOf(12, () -> new LocalityUpdate(actor(), 1 + random.nextInt(MemberUpdate.ZONE_MAX))));
   }
 
   SwimBody swimBody() {
@@ -106,15 +104,15 @@ final class RandomMessages {
             random.nextBoolean() ? null : (Integer) random.nextInt(0x10000)));
   }
 
-  private RelayInstruction duty() {
+  private RelayInstruction instruction() {
     if (random.nextBoolean()) {
       return new RelayInstruction.Hops(random.nextInt(300));
     }
-    long first = random.nextLong(RelayInstruction.Slice.PLACE_MAX);
+    long first = random.nextLong(RelayInstruction.Slice.POSITION_MAX);
     return new RelayInstruction.Slice(
         first,
-        random.nextLong(first, RelayInstruction.Slice.PLACE_MAX + 1),
-        random.nextInt(RelayInstruction.Slice.FELLOWS_MAX + 1));
+        random.nextLong(first, RelayInstruction.Slice.POSITION_MAX + 1),
+        random.nextInt(RelayInstruction.Slice.SIBLINGS_MAX + 1));
   }
 
   private RumorId rumorId() {
@@ -125,7 +123,7 @@ final class RandomMessages {
     return new Message.Push(
         actor(),
         new ClusterId(random.nextInt(300)),
-        listOf(6, () -> new Message.Rumor(full(), duty())),
+        listOf(6, () -> new Message.Rumor(full(), instruction())),
         listOf(3, this::rumorId),
         listOf(3, this::rumorId),
         counter(1));
@@ -152,14 +150,14 @@ final class RandomMessages {
   }
 
   SyncState syncState() {
-    var books = new TreeMap<ActorId, ActorVersions>();
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
     for (int i = random.nextInt(6); i > 0; i--) {
-      books.put(actor(), book());
+      versionsByActor.put(actor(), actorVersions());
     }
-    return new SyncState(books);
+    return new SyncState(versionsByActor);
   }
 
-  ActorVersions book() {
+  ActorVersions actorVersions() {
     long head = counter(0);
     RangeSet gaps = head < 2 ? RangeSet.EMPTY : ranges(1, head - 1);
     var partials = new TreeMap<DbVersion, Partial>();
@@ -191,17 +189,17 @@ final class RandomMessages {
   Changeset.Full full() {
     long first = random.nextBoolean() ? 0 : counter(0) / 2;
     long last = first + random.nextInt(40);
-    long lastOfAll = last + random.nextInt(3);
+    long lastSeq = last + random.nextInt(3);
     return new Changeset.Full(
         actor(),
         new DbVersion(counter(1)),
         changes(first, last),
         SeqRange.of(first, last),
-        new Seq(lastOfAll),
+        new Seq(lastSeq),
         timestamp());
   }
 
-  /// Mostly whole rows in order, and now and then changes as no writer makes them.
+  /// Generates mostly well-ordered rows, and occasionally sequences that no real writer produces.
   List<Change> changes(long firstSeq, long lastSeq) {
     var changes = new ArrayList<Change>();
     for (long seq = firstSeq; seq <= lastSeq && changes.size() < 30; seq++) {
@@ -277,12 +275,12 @@ final class RandomMessages {
     return new Timestamp(random.nextLong());
   }
 
-  private long counter(long least) {
+  private long counter(long min) {
     return switch (random.nextInt(8)) {
-      case 0 -> least;
+      case 0 -> min;
       case 1 -> WireFormat.COUNTER_MAX;
-      case 2 -> Math.max(least, WireFormat.COUNTER_MAX >> random.nextInt(62));
-      default -> least + random.nextInt(200);
+      case 2 -> Math.max(min, WireFormat.COUNTER_MAX >> random.nextInt(62));
+      default -> min + random.nextInt(200);
     };
   }
 

@@ -16,7 +16,7 @@ class RoundTripTest {
   private static final int SEEDS = 3_000;
 
   @Test
-  void messagesComeBackAsTheyWere() throws MalformedMessage {
+  void messagesRoundTrip() throws MalformedMessage {
     for (long seed = 0; seed < SEEDS; seed++) {
       Message message = new RandomMessages(seed).message();
       byte[] bytes = MessageCodec.encode(message);
@@ -27,7 +27,7 @@ class RoundTripTest {
   }
 
   @Test
-  void syncMessagesComeBackAsTheyWere() throws MalformedMessage {
+  void syncMessagesRoundTrip() throws MalformedMessage {
     for (long seed = 0; seed < SEEDS; seed++) {
       SyncMessage message = new RandomMessages(seed).syncMessage();
       byte[] bytes = SyncCodec.encode(message);
@@ -38,7 +38,7 @@ class RoundTripTest {
   }
 
   @Test
-  void storedChangesComeBackAsTheyWere() throws MalformedMessage {
+  void storedChangesRoundTrip() throws MalformedMessage {
     for (long seed = 0; seed < SEEDS; seed++) {
       List<Change> changes = new RandomMessages(seed).changes(3, 30);
       assertThat(ChangesetCodec.decode(ChangesetCodec.encode(changes)))
@@ -48,7 +48,7 @@ class RoundTripTest {
   }
 
   @Test
-  void theSizeOfAPacketIsKnownBeforeItIsWritten() {
+  void computedPacketSizeMatchesEncoding() {
     for (long seed = 0; seed < SEEDS; seed++) {
       var packet = new RandomMessages(seed).swimPacket();
       var bare =
@@ -59,7 +59,7 @@ class RoundTripTest {
               packet.toAddress(),
               packet.body(),
               List.of(),
-              packet.residences());
+              packet.localityUpdates());
       int updates = packet.updates().stream().mapToInt(MessageCodec::sizeOf).sum();
       assertThat(MessageCodec.encode(packet))
           .as("seed %d", seed)
@@ -68,9 +68,9 @@ class RoundTripTest {
     }
   }
 
-  /// SWIM fills packets by its own bound, without knowing the codec.
+  /// SWIM fills packets using its own size bound, independently of the codec.
   @Test
-  void aPacketTakesNoMoreThanSwimReckons() {
+  void encodedPacketIsWithinSwimSizeBound() {
     for (long seed = 0; seed < SEEDS; seed++) {
       var packet = new RandomMessages(seed).swimPacket();
       var updates =
@@ -83,7 +83,7 @@ class RoundTripTest {
               packet.toAddress(),
               packet.body(),
               updates,
-              packet.residences());
+              packet.localityUpdates());
       assertThat(MessageCodec.sizeOf(sent))
           .as("seed %d", seed)
           .isLessThanOrEqualTo(PacketSize.atMost(sent));
@@ -91,36 +91,36 @@ class RoundTripTest {
   }
 
   @Test
-  void aChangeTakesNoMoreThanItsSize() {
+  void encodedChangesAreWithinSizeBound() {
     for (long seed = 0; seed < SEEDS; seed++) {
       List<Change> changes =
           new RandomMessages(seed)
               .changes(0, 30).stream().sorted(Comparator.comparing(Change::seq)).toList();
-      var names = new Names();
+      var names = new NameTable();
       var rows = new WireWriter(64, WireFormat.CHANGES_BYTES_MAX);
-      Rows.write(rows, names, changes, 0);
+      RowCodec.write(rows, names, changes, 0);
       int bound = 1 + changes.stream().mapToInt(ChangesetCodec::sizeOf).sum();
       assertThat(rows.size()).as("seed %d", seed).isLessThanOrEqualTo(bound);
     }
   }
 
   @Test
-  void everyIntegerComesBackInItsShortestForm() throws MalformedMessage {
+  void integersRoundTripInShortestForm() throws MalformedMessage {
     for (int bit = 0; bit < Long.SIZE; bit++) {
       for (long delta = -2; delta <= 2; delta++) {
         for (long number : new long[] {(1L << bit) + delta, -(1L << bit) + delta}) {
           SqlValue value = SqlValue.of(number);
           var out = new WireWriter(16, 16);
-          Values.write(out, value);
-          assertThat(out.size()).isEqualTo(Values.sizeOf(value));
-          assertThat(Values.read(new WireReader(out.toBytes()))).isEqualTo(value);
+          ValueCodec.write(out, value);
+          assertThat(out.size()).isEqualTo(ValueCodec.sizeOf(value));
+          assertThat(ValueCodec.read(new WireReader(out.toBytes()))).isEqualTo(value);
         }
       }
     }
   }
 
   @Test
-  void everyVarintComesBackInTheBytesForetold() throws MalformedMessage {
+  void varintsRoundTripWithComputedSize() throws MalformedMessage {
     for (int bit = 0; bit < Long.SIZE; bit++) {
       for (long number : new long[] {(1L << bit) - 1, 1L << bit, -(1L << bit)}) {
         var out = new WireWriter(16, 16);

@@ -18,14 +18,17 @@ import java.util.Locale;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/// `docs/wire.md` names what the code names, with the numbers that the code has.
+/// Checks that `docs/internals/wire.md` uses the same names and numbers as the code.
 class WireDocTest {
   private static String document() throws IOException {
-    Path folder = Path.of("").toAbsolutePath();
-    while (!Files.exists(folder.resolve("docs/internals/wire.md"))) {
-      folder = Objects.requireNonNull(folder.getParent(), "no docs/internals/wire.md above us");
+    Path directory = Path.of("").toAbsolutePath();
+    while (!Files.exists(directory.resolve("docs/internals/wire.md"))) {
+      directory =
+          Objects.requireNonNull(
+              directory.getParent(),
+              "docs/internals/wire.md was not found in any parent directory");
     }
-    return Files.readString(folder.resolve("docs/internals/wire.md"));
+    return Files.readString(directory.resolve("docs/internals/wire.md"));
   }
 
   @Test
@@ -46,7 +49,7 @@ class WireDocTest {
   }
 
   @Test
-  void everyLimitStandsThereWithItsValue() throws IOException, IllegalAccessException {
+  void everyLimitIsDocumentedWithItsValue() throws IOException, IllegalAccessException {
     String document = document();
     for (Field field : WireFormat.class.getDeclaredFields()) {
       if (Modifier.isPublic(field.getModifiers()) && field.getName().contains("_")) {
@@ -59,7 +62,7 @@ class WireDocTest {
   }
 
   @Test
-  void everySizeStandsThereAsMeasured() throws IOException {
+  void documentedSizesMatchEncodings() throws IOException {
     String document = document();
     for (String name :
         List.of(

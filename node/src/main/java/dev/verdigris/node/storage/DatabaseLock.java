@@ -93,7 +93,7 @@ public final class DatabaseLock implements AutoCloseable {
 
   /// Has the next node begin with an empty database. From any thread.
   ///
-  /// @param peersFence see [dev.verdigris.protocol.GcWatermarks#fence]
+  /// @param peersFence see [dev.verdigris.protocol.GcWatermarks#gcWatermark]
   public void leaveBehind(long peersFence) throws IOException {
     endsInOrder = false;
     write(LEFT_BEHIND + peersFence + '.');

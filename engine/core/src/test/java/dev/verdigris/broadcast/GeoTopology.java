@@ -1,7 +1,7 @@
 package dev.verdigris.broadcast;
 
-/// The nineteen regions of a real global network: 4 ms within one, 1 ms more for every 75 km.
-final class Geo {
+/// The 19 regions of a real global network. The round-trip time is 4 ms plus 1 ms per 75 km.
+final class GeoTopology {
   private static final double[][] REGIONS = { // latitude, longitude, weight
     {52.31, 4.76, 274}, {59.65, 17.92, 20}, {19.09, 72.87, 33}, {49.01, 2.55, 175},
     {32.90, -97.04, 528}, {40.69, -74.17, 245}, {50.03, 8.57, 347}, {-23.43, -46.47, 111},
@@ -10,10 +10,10 @@ final class Geo {
     {37.36, -121.93, 682}, {-33.95, 151.18, 200}, {43.68, -79.63, 114}
   };
 
-  private Geo() {}
+  private GeoTopology() {}
 
-  /// Hosts spread over the regions by weight.
-  static BroadcastCluster.Terrain terrain(int hosts) {
+  /// Distributes the hosts over the regions by weight.
+  static BroadcastCluster.Topology create(int hosts) {
     var rtt = new double[REGIONS.length][REGIONS.length];
     double weights = 0;
     for (int a = 0; a < REGIONS.length; a++) {
@@ -31,7 +31,7 @@ final class Geo {
         region[next++] = a;
       }
     }
-    return new BroadcastCluster.Terrain(region, rtt, false);
+    return new BroadcastCluster.Topology(region, rtt, false);
   }
 
   private static double km(double[] a, double[] b) {

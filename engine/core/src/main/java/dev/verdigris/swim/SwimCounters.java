@@ -1,7 +1,7 @@
 package dev.verdigris.swim;
 
-/// What has happened to one [Swim] so far, as in [SwimStats].
-final class Counts {
+/// The mutable counters behind [SwimStats].
+final class SwimCounters {
   long ups;
   long suspicions;
   long accusations;
@@ -14,13 +14,16 @@ final class Counts {
   long implausible;
 
   SwimStats stats(
-      Members members, LocalHealthMultiplier health, Dissemination news, Damping damping) {
+      Members members,
+      LocalHealthMultiplier health,
+      Dissemination dissemination,
+      FlapDamping damping) {
     int suspected = members.suspectedCount();
     return new SwimStats(
         members.activeCount() - suspected,
         suspected,
         members.downCount(),
-        members.missedCount(),
+        members.failedCount(),
         ups,
         suspicions,
         accusations,
@@ -30,10 +33,10 @@ final class Counts {
         rejoins,
         pauses,
         health.score(),
-        news.size(),
-        news.dropped(),
-        damping.heldBack(),
-        members.refused(),
+        dissemination.size(),
+        dissemination.dropped(),
+        damping.suppressedCount(),
+        members.rejected(),
         otherCluster,
         implausible);
   }

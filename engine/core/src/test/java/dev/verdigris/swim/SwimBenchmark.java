@@ -9,25 +9,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Measures a membership: how soon crashes are seen, how often the living are held for down, what
-/// it costs.
-final class SwimFigures {
+/// Measures SWIM's crash detection time, false positive rate and traffic.
+final class SwimBenchmark {
   private static final Duration PLANE = Duration.ofMillis(110);
 
-  /// How long a starved node stands still at most before it runs for up to 100 ms.
+  /// The longest pause of a starved node, after which it runs for up to 100 ms.
   static final Duration STOP_MAX = Duration.ofSeconds(3);
 
-  private static final Duration SETTLING = Duration.ofSeconds(5);
+  private static final Duration WARM_UP = Duration.ofSeconds(5);
 
-  /// Until all have told who their neighbours are. On the plane, where neighbourhoods chain, some
-  /// minutes.
-  private static final Duration SETTLED = Duration.ofMinutes(3);
+  /// The time until all zone assignments have spread. It is several minutes on the plane, where
+  /// zones form chains.
+  private static final Duration ZONE_CONVERGENCE_TIME = Duration.ofMinutes(3);
 
-  private SwimFigures() {}
+  private SwimBenchmark() {}
 
-  /// From crashes until each of the others held the crashed node for down.
+  /// The times from each crash until the other nodes marked the crashed node as down.
   ///
-  /// @param missed pairs of a crash and an observer that did not see it
+  /// @param missed the pairs of crash and observer in which the crash was not detected
   record Detection(List<Duration> firsts, List<Duration> all, int missed) {
     static Duration percentile(List<Duration> times, double percent) {
       Duration[] sorted = times.toArray(Duration[]::new);
@@ -40,7 +39,7 @@ final class SwimFigures {
 
     @Override
     public String toString() {
-      return "by the first p50 %d p99 %d ms, by all p50 %d p99 %d max %d ms, missed %d"
+      return "first detection p50 %d p99 %d ms, all detections p50 %d p99 %d max %d ms, missed %d"
           .formatted(
               percentile(firsts, 50).toMillis(),
               percentile(firsts, 99).toMillis(),
@@ -56,7 +55,7 @@ final class SwimFigures {
     cluster.planeSide = PLANE;
     cluster.loss = loss;
     cluster.startAllKnowingEachOther();
-    cluster.run(SETTLING);
+    cluster.run(WARM_UP);
     var crashedAt = new HashMap<Integer, Duration>();
     var firsts = new HashMap<Integer, Duration>();
     var all = new ArrayList<Duration>();
@@ -77,15 +76,15 @@ final class SwimFigures {
       cluster.run(Duration.ofMillis(700));
     }
     cluster.run(Duration.ofSeconds(12));
-    // Those that crashed later may have seen the earlier ones or not.
+    // Nodes that crashed later may or may not have detected the earlier crashes.
     int expected = crashes * (size - crashes);
     return new Detection(new ArrayList<>(firsts.values()), all, Math.max(0, expected - all.size()));
   }
 
-  /// @param healthy verdicts on nodes that run as they should
-  /// @param starved verdicts on nodes that get too little CPU
-  /// @param held how often any node held a running one for down, by its own verdict or another's
-  record FalsePositives(long healthy, long starved, long held, long suspicions) {}
+  /// @param healthy times that a healthy node was declared down
+  /// @param starved times that a node starved of CPU was declared down
+  /// @param markedDown times that any node marked a running node as down, on its own or from gossip
+  record FalsePositives(long healthy, long starved, long markedDown, long suspicions) {}
 
   static FalsePositives falsePositives(
       SwimConfig config,
@@ -99,14 +98,14 @@ final class SwimFigures {
     cluster.planeSide = PLANE;
     cluster.loss = loss;
     cluster.startAllKnowingEachOther();
-    cluster.run(SETTLING);
+    cluster.run(WARM_UP);
     int starvedBelow = (int) (size * starvedShare);
     Map<String, Long> counts = new HashMap<>();
     cluster.listener =
         seen -> {
           switch (seen.event()) {
             case Event.MemberDown(var member, var reason) -> {
-              counts.merge("held", 1L, Long::sum);
+              counts.merge("markedDown", 1L, Long::sum);
               if (reason == DownReason.SILENT) {
                 boolean starved = SwimCluster.indexOf(member.actor()) < starvedBelow;
                 counts.merge(starved ? "starved" : "healthy", 1L, Long::sum);
@@ -123,32 +122,32 @@ final class SwimFigures {
     return new FalsePositives(
         counts.getOrDefault("healthy", 0L),
         counts.getOrDefault("starved", 0L),
-        counts.getOrDefault("held", 0L),
+        counts.getOrDefault("markedDown", 0L),
         counts.getOrDefault("suspicions", 0L));
   }
 
-  /// Bytes and packets sent per node and second, datagram headers included.
+  /// The bytes and packets sent per node per second, including datagram headers.
   record Traffic(double bytes, double packets) {}
 
   static Traffic steadyTraffic(int size, long seed) {
     var cluster = new SwimCluster(size, seed);
     cluster.planeSide = PLANE;
     cluster.startAllKnowingEachOther();
-    cluster.run(SETTLED);
+    cluster.run(ZONE_CONVERGENCE_TIME);
     return traffic(cluster, size, Duration.ofSeconds(15));
   }
 
-  /// While some nodes crash and start again all the time.
+  /// Measures traffic while some nodes crash and restart continuously.
   static Traffic flappingTraffic(int size, int flapping, long seed) {
     var cluster = new SwimCluster(size, seed);
     cluster.planeSide = PLANE;
     cluster.listener = _ -> {};
     cluster.startAllKnowingEachOther();
-    cluster.run(SETTLING);
+    cluster.run(WARM_UP);
     for (int i = 0; i < flapping; i++) {
       flap(cluster, i, size - 1);
     }
-    cluster.run(Duration.ofSeconds(90)); // the allowances are used up
+    cluster.run(Duration.ofSeconds(90)); // Lets the flap allowances run out.
     return traffic(cluster, size, Duration.ofSeconds(60));
   }
 
@@ -175,8 +174,8 @@ final class SwimFigures {
         (cluster.bytes - bytes) / nodeSeconds, (cluster.packets - packets) / nodeSeconds);
   }
 
-  /// Prints figures: `SwimFigures KIND NODES SEED [SECONDS]`; KIND is one of `detection`,
-  /// `starved` and `traffic`.
+  /// Prints the results. Usage: `SwimBenchmark KIND NODES SEED [SECONDS]`, where KIND is
+  /// `detection`, `starved` or `traffic`.
   public static void main(String[] args) {
     int size = Integer.parseInt(args[1]);
     long seed = Long.parseLong(args[2]);
@@ -192,7 +191,7 @@ final class SwimFigures {
         for (SwimConfig config : List.of(SwimConfig.PLAIN, SwimConfig.DEFAULT)) {
           print(
               start,
-              (config.equals(SwimConfig.PLAIN) ? "plain: " : "ours: ")
+              (config.equals(SwimConfig.PLAIN) ? "plain: " : "default: ")
                   + falsePositives(config, size, 0.05, 0.1, STOP_MAX, time, seed));
         }
       }

@@ -9,14 +9,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The names of tables and columns in one message: written once, in front of what refers to them.
-final class Names {
+/// The table and column names in one message. Each name is written once, in front of the fields that
+/// refer to it by index.
+final class NameTable {
   private final List<String> inOrder = new ArrayList<>();
 
-  /// Looked up only, never walked.
+  /// Never iterated, so its order cannot affect the encoding.
   private final Map<String, Integer> numbers = new HashMap<>();
 
-  /// The number of `name`, given out from 0 in the order of first use.
+  /// Returns the index of `name`, assigned from 0 in order of first use.
   int numberOf(String name) {
     Integer known = numbers.get(name);
     if (known != null) {
@@ -33,7 +34,8 @@ final class Names {
     for (String name : inOrder) {
       byte[] utf8 = name.getBytes(UTF_8);
       if (name.indexOf('\0') >= 0 || !new String(utf8, UTF_8).equals(name)) {
-        throw new IllegalArgumentException("no name can be written as " + name);
+        throw new IllegalArgumentException(
+            "table and column names must be valid Unicode without NUL: " + name);
       }
       out.lengthAndBytes(utf8, WireFormat.NAME_BYTES_MAX, "name bytes");
     }
@@ -44,9 +46,9 @@ final class Names {
     for (int i = 0; i < names.length; i++) {
       byte[] utf8 = in.lengthAndBytes(WireFormat.NAME_BYTES_MAX, "name bytes");
       String name = new String(utf8, UTF_8);
-      // SQLite would cut a name at a NUL and so read another one.
+      // SQLite would truncate the name at a NUL and so use a different table or column.
       if (name.indexOf('\0') >= 0 || !Arrays.equals(name.getBytes(UTF_8), utf8)) {
-        throw new MalformedMessage("name is not UTF-8 without NUL", i);
+        throw new MalformedMessage("name " + i + " is not valid UTF-8 or contains NUL");
       }
       names[i] = name;
     }

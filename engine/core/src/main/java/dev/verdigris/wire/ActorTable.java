@@ -8,25 +8,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The actors that one message speaks of: written once, in front of what refers to them.
-final class Actors {
+/// The table of actor IDs in one message. Each ID is written once, in front of the fields that refer
+/// to it by index.
+final class ActorTable {
   private final List<ActorId> inOrder = new ArrayList<>();
 
-  /// Looked up only, never walked.
+  /// Never iterated, so its order cannot affect the encoding.
   private final Map<ActorId, Integer> numbers = new HashMap<>();
 
-  /// How many the reader knows already.
-  private final int unwritten;
+  /// The number of leading entries that the reader already knows and that are not written.
+  private final int implicitCount;
 
-  /// @param known actors that the message names elsewhere; they get the first numbers
-  Actors(ActorId... known) {
+  /// @param known actors that appear elsewhere in the message; they get the first indexes
+  ActorTable(ActorId... known) {
     for (ActorId actor : known) {
       numberOf(actor);
     }
-    unwritten = inOrder.size();
+    implicitCount = inOrder.size();
   }
 
-  /// The number of `actor`, given out from 0 in the order of first use.
+  /// Returns the index of `actor`, assigned from 0 in order of first use.
   int numberOf(ActorId actor) {
     Integer known = numbers.get(actor);
     if (known != null) {
@@ -39,26 +40,26 @@ final class Actors {
   }
 
   void write(WireWriter out) {
-    out.varint(inOrder.size() - unwritten);
-    for (ActorId actor : inOrder.subList(unwritten, inOrder.size())) {
-      Members.writeActor(out, actor);
+    out.varint(inOrder.size() - implicitCount);
+    for (ActorId actor : inOrder.subList(implicitCount, inOrder.size())) {
+      SwimCodec.writeActor(out, actor);
     }
   }
 
-  /// @param max how many may be written: no more than there are things that refer to them
+  /// @param max the most entries allowed, which is the most references that the message can contain
   static ActorId[] read(WireReader in, int max, ActorId... known) throws MalformedMessage {
     int count = in.count(max, ActorId.BYTES, "actors");
     ActorId[] actors = Arrays.copyOf(known, known.length + count);
     for (int i = known.length; i < actors.length; i++) {
-      actors[i] = Members.readActor(in);
+      actors[i] = SwimCodec.readActor(in);
     }
     return actors;
   }
 
   static ActorId readReference(WireReader in, ActorId[] actors) throws MalformedMessage {
-    long number = in.varint("actor number");
+    long number = in.varint("actor index");
     if (number < 0 || number >= actors.length) {
-      throw new MalformedMessage("actor number", number);
+      throw new MalformedMessage("actor index", number);
     }
     return actors[(int) number];
   }

@@ -7,23 +7,24 @@ import dev.verdigris.model.Seq;
 import dev.verdigris.model.SqlValue;
 import java.util.List;
 
-/// Changes, grouped by row.
+/// Encodes and decodes changes, grouped by row.
 ///
-/// Changes that follow each other and agree in table, key, position and causal length share one
-/// head; that is all grouping does. Changes in any other order are heads with one cell each, so
-/// every list comes back as it was.
-final class Rows {
-  /// The cell that is the row's own record as every writer makes it: NULL, and the causal length
-  /// as column version. A column of number n is written as n + 1.
-  private static final int ROW_RECORD = 0;
+/// Consecutive changes with the same table, key, sequence number and causal length share one row
+/// header. Changes in any other order each get their own header, so every list round-trips
+/// unchanged.
+final class RowCodec {
+  /// The column code of an ordinary sentinel, whose value is NULL and whose column version is the
+  /// causal length. The column with name index n has code n + 1.
+  private static final int PLAIN_SENTINEL = 0;
 
-  /// A plain row record; what a list of changes can take at least per change.
+  /// The minimum size of a change, which is that of an ordinary sentinel.
   private static final int CELL_BYTES_MIN = 1;
 
-  private Rows() {}
+  private RowCodec() {}
 
-  /// @param seqBase the position expected first; the nearer, the shorter
-  static void write(WireWriter out, Names names, List<Change> changes, long seqBase) {
+  /// @param seqBase the expected first sequence number; numbers are encoded as differences from the
+  ///     expected one
+  static void write(WireWriter out, NameTable names, List<Change> changes, long seqBase) {
     int start = out.size();
     int count = changes.size();
     out.count(count, WireFormat.CHANGES_PER_CHANGESET_MAX, "changes");
@@ -34,7 +35,7 @@ final class Rows {
       while (end < count && sameRow(first, changes.get(end))) {
         end++;
       }
-      writeHead(out, names, first, seqExpected);
+      writeRowHeader(out, names, first, seqExpected);
       out.varint(end - i);
       for (; i < end; i++) {
         writeCell(out, names, changes.get(i));
@@ -42,7 +43,11 @@ final class Rows {
       seqExpected = first.seq().value() + 1;
     }
     if (out.size() - start > WireFormat.CHANGES_BYTES_MAX) {
-      throw new IllegalArgumentException("bytes of changes: " + (out.size() - start));
+      throw new IllegalArgumentException(
+          "changes exceed the limit of "
+              + WireFormat.CHANGES_BYTES_MAX
+              + " bytes: "
+              + (out.size() - start));
     }
   }
 
@@ -53,10 +58,11 @@ final class Rows {
         && (a.key() == b.key() || a.key().equals(b.key()));
   }
 
-  private static void writeHead(WireWriter out, Names names, Change row, long seqExpected) {
+  private static void writeRowHeader(
+      WireWriter out, NameTable names, Change row, long seqExpected) {
     long seq = row.seq().value();
     if (seq > WireFormat.COUNTER_MAX) {
-      throw new IllegalArgumentException("position: " + seq);
+      throw new IllegalArgumentException("sequence number exceeds the wire format limit: " + seq);
     }
     out.varint(names.numberOf(row.table()));
     out.lengthAndBytes(row.key().bytes(), WireFormat.KEY_BYTES_MAX, "key bytes");
@@ -64,26 +70,26 @@ final class Rows {
     out.counter(row.causalLength(), "causal length");
   }
 
-  private static void writeCell(WireWriter out, Names names, Change change) {
-    if (isPlainRowRecord(change)) {
-      out.varint(ROW_RECORD);
+  private static void writeCell(WireWriter out, NameTable names, Change change) {
+    if (isPlainSentinel(change)) {
+      out.varint(PLAIN_SENTINEL);
       return;
     }
     out.varint(names.numberOf(change.column()) + 1L);
     out.counter(change.columnVersion(), "column version");
-    Values.write(out, change.value());
+    ValueCodec.write(out, change.value());
   }
 
-  private static boolean isPlainRowRecord(Change change) {
+  private static boolean isPlainSentinel(Change change) {
     return change.isRow()
         && change.columnVersion() == change.causalLength()
         && change.value() instanceof SqlValue.Null;
   }
 
-  /// Bytes of a change that shares its row's head with no other, without names.
+  /// Returns the size of a change that has its own row header, excluding names.
   static int sizeOf(Change change) {
     int key = change.key().bytes().length;
-    // References at their widest; the position as if 0 was expected, the furthest below it.
+    // Assumes the widest name indexes, and the largest sequence difference (from an expected 0).
     int reference = WireWriter.sizeOf(WireFormat.NAMES_PER_MESSAGE_MAX);
     int head =
         reference
@@ -95,7 +101,7 @@ final class Rows {
     return head
         + reference
         + WireWriter.sizeOf(change.columnVersion())
-        + Values.sizeOf(change.value());
+        + ValueCodec.sizeOf(change.value());
   }
 
   static List<Change> read(WireReader in, String[] names, long seqBase) throws MalformedMessage {
@@ -107,9 +113,9 @@ final class Rows {
       String table = name(in.varint("table"), names);
       var key = new PackedKey(in.lengthAndBytes(WireFormat.KEY_BYTES_MAX, "key bytes"));
       key.requireWellFormed();
-      long seq = seqExpected + in.signed("position");
+      long seq = seqExpected + in.signed("sequence number");
       if (seq < 0 || seq > WireFormat.COUNTER_MAX) {
-        throw new MalformedMessage("position", seq);
+        throw new MalformedMessage("sequence number", seq);
       }
       seqExpected = seq + 1;
       long causalLength = in.counter("causal length");
@@ -123,7 +129,7 @@ final class Rows {
       }
     }
     if (start - in.remaining() > WireFormat.CHANGES_BYTES_MAX) {
-      throw new MalformedMessage("bytes of changes", start - in.remaining());
+      throw new MalformedMessage("size of changes", start - in.remaining());
     }
     return List.of(changes);
   }
@@ -132,17 +138,17 @@ final class Rows {
       WireReader in, String[] names, String table, PackedKey key, long causalLength, Seq seq)
       throws MalformedMessage {
     long column = in.varint("column");
-    if (column == ROW_RECORD) {
+    if (column == PLAIN_SENTINEL) {
       return new Change(table, key, Change.ROW, SqlValue.NULL, causalLength, causalLength, seq);
     }
     String name = name(column - 1, names);
     long columnVersion = in.counter("column version");
-    return new Change(table, key, name, Values.read(in), columnVersion, causalLength, seq);
+    return new Change(table, key, name, ValueCodec.read(in), columnVersion, causalLength, seq);
   }
 
   private static String name(long number, String[] names) throws MalformedMessage {
     if (number < 0 || number >= names.length) {
-      throw new MalformedMessage("name number", number);
+      throw new MalformedMessage("name index", number);
     }
     return names[(int) number];
   }

@@ -24,11 +24,11 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/// One [Swim], what it is told and what it does.
-abstract class SwimScene {
+/// The base class for tests that feed inputs to one [Swim] and inspect its effects.
+abstract class SwimFixture {
   static final long WALL_NANOS = 1_767_225_600_000_000_000L;
 
-  /// Of a clock that is ahead by 400 days.
+  /// The time of a clock that is 400 days ahead.
   static final Timestamp FAR_AHEAD =
       Timestamp.ofUnixNanos(WALL_NANOS + Duration.ofDays(400).toNanos());
 
@@ -40,19 +40,19 @@ abstract class SwimScene {
   Duration clockError = Duration.ZERO;
   final HybridClock clock = new HybridClock(() -> WALL_NANOS + clockError.toNanos());
   final List<Effect> effects = new ArrayList<>();
-  Swim swim = fresh(CONFIG);
+  Swim swim = newSwim(CONFIG);
   final Map<ActorId, Long> pinged = new HashMap<>();
   Moment now = Moment.START;
 
-  static Identity identity(int actor, long birth) {
+  static Identity identity(int actor, long generation) {
     return new Identity(
         SwimCluster.actor(actor),
         SwimCluster.address(actor),
-        new Timestamp(birth),
+        new Timestamp(generation),
         ClusterId.DEFAULT);
   }
 
-  Swim fresh(SwimConfig config) {
+  Swim newSwim(SwimConfig config) {
     return new Swim(config, ANN, clock, new SplittableRandom(1));
   }
 
@@ -88,7 +88,7 @@ abstract class SwimScene {
     }
   }
 
-  void pass(Duration time) {
+  void advance(Duration time) {
     now = now.plus(time);
   }
 
@@ -106,7 +106,7 @@ abstract class SwimScene {
     return matching.getFirst();
   }
 
-  List<Event> announced() {
+  List<Event> events() {
     return effects.stream()
         .filter(Effect.Announce.class::isInstance)
         .map(effect -> ((Effect.Announce) effect).event())
@@ -129,29 +129,27 @@ abstract class SwimScene {
         .orElseThrow();
   }
 
-  /// The number of the last ping that was sent to a member.
+  /// Returns the probe number of the last ping sent to a member.
   long probeOf(Identity member) {
     Long number = pinged.get(member.actor());
     return Objects.requireNonNull(number);
   }
 
   void fireProbeIndirect() {
-    pass(CONFIG.probing().directTimeout());
+    advance(CONFIG.probing().directTimeout());
     fire(new TimerKey.ProbeIndirect());
   }
 
-  /// Pings the only member, and lets the direct and the indirect answer be late.
+  /// Runs one probe period in which neither a direct nor an indirect ack arrives.
   void failProbe() {
     fire(new TimerKey.ProbeNext());
-    pass(CONFIG.probing().directTimeout());
+    advance(CONFIG.probing().directTimeout());
     fire(new TimerKey.ProbeIndirect());
-    passTheRestOfThePeriod();
+    advanceToEndOfPeriod();
     fire(new TimerKey.ProbeNext());
   }
 
-  void passTheRestOfThePeriod() {
-    pass(CONFIG.probing().period().minus(CONFIG.probing().directTimeout()));
+  void advanceToEndOfPeriod() {
+    advance(CONFIG.probing().period().minus(CONFIG.probing().directTimeout()));
   }
-
-  // Joining.
 }

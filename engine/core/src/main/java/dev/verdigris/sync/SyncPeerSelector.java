@@ -14,31 +14,32 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Which peers to sync with next: of a random sample, those under suspicion last, those whose own
-/// versions we lack most first, and of equals those that have waited longest for how far they are.
-/// The nearest are asked most often, which is soon and cheap, and the farthest now and then, which
-/// finds what a region lacks.
-final class Candidates {
-  /// Of a peer never measured, one beyond the farthest.
+/// Chooses the peers for the next sync round from a random sample. Suspected peers come last.
+/// Otherwise, peers from which this node is missing the most versions come first, followed by those
+/// with the longest wait weighted by distance. Near peers, which are fast and cheap, are thus chosen
+/// most often; distant peers are chosen occasionally, which finds data that a whole region is
+/// missing.
+final class SyncPeerSelector {
+  /// The ring assumed for a peer that was never measured: one beyond the farthest.
   private static final int RING_UNKNOWN = 6;
 
   private final RandomGenerator random;
   private final TreeMap<ActorId, Moment> triedAt = new TreeMap<>();
   private final TreeMap<ActorId, Timestamp> completedAt = new TreeMap<>();
 
-  /// When we first chose; those never tried have waited since then.
-  private @Nullable Moment begun;
+  /// The time of the first selection, from which peers that were never tried count as waiting.
+  private @Nullable Moment firstPickAt;
 
-  Candidates(RandomGenerator random) {
+  SyncPeerSelector(RandomGenerator random) {
     this.random = random;
   }
 
-  /// @param busy not to be picked
-  List<Peer> pick(List<Peer> peers, Set<ActorId> busy, int count, Lag lag, Moment now) {
-    forgetStrangers(peers);
-    Moment first = begun == null ? now : begun;
-    begun = first;
-    // Twice as many as wanted: enough to choose from, and different ones each time.
+  /// @param busy peers to exclude because a session with them is open
+  List<Peer> pick(List<Peer> peers, Set<ActorId> busy, int count, LagTracker lag, Moment now) {
+    removeDepartedPeers(peers);
+    Moment first = firstPickAt == null ? now : firstPickAt;
+    firstPickAt = first;
+    // Sampling twice the number needed leaves a choice and varies the peers between rounds.
     int sampled = Math.min(peers.size(), 2 * count + busy.size());
     return random
         .ints(0, peers.size())
@@ -49,20 +50,20 @@ final class Candidates {
         .sorted(
             Comparator.comparing(Peer::suspected)
                 .thenComparingLong(peer -> -lag.missing(peer.actor()))
-                .thenComparingLong(peer -> -patience(peer, first, now)))
+                .thenComparingLong(peer -> -weightedWait(peer, first, now)))
         .limit(count)
         .toList();
   }
 
-  /// How long it has waited, in shares that get smaller with its distance. One that has not
-  /// waited at all is told from others by its distance alone.
-  private long patience(Peer peer, Moment first, Moment now) {
+  /// Returns the time since the last attempt, divided by a factor that grows with distance. Peers
+  /// that have not waited at all are ranked by distance alone.
+  private long weightedWait(Peer peer, Moment first, Moment now) {
     Moment since = triedAt.getOrDefault(peer.actor(), first);
     int ring = peer.ring() == null ? RING_UNKNOWN : peer.ring();
     return (now.since(since).toNanos() + 1_000) / (1 + ring);
   }
 
-  private void forgetStrangers(List<Peer> peers) {
+  private void removeDepartedPeers(List<Peer> peers) {
     if (Math.max(triedAt.size(), completedAt.size()) > peers.size()) {
       var present = new TreeSet<ActorId>();
       peers.forEach(peer -> present.add(peer.actor()));
@@ -71,15 +72,15 @@ final class Candidates {
     }
   }
 
-  void tried(ActorId peer, Moment now) {
+  void recordAttempt(ActorId peer, Moment now) {
     triedAt.put(peer, now);
   }
 
-  void completed(ActorId peer, Timestamp now) {
+  void recordCompletion(ActorId peer, Timestamp now) {
     completedAt.put(peer, now);
   }
 
-  /// When a sync with each peer was last completed; peers that are gone are not in it.
+  /// Returns when a sync with each current peer last completed.
   SortedMap<ActorId, Timestamp> completedAt() {
     return Collections.unmodifiableSortedMap(completedAt);
   }

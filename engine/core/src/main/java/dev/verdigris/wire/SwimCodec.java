@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SWIM packets and what they are made of.
-final class Members {
+/// Encodes and decodes SWIM packets and their fields.
+final class SwimCodec {
   private static final int PING = 1;
   private static final int ACK = 2;
   private static final int PING_REQUEST = 3;
@@ -37,7 +37,7 @@ final class Members {
   private static final int IPV4_BYTES = 4;
   private static final int IPV6_BYTES = 16;
 
-  private Members() {}
+  private SwimCodec() {}
 
   static void writePacket(WireWriter out, SwimPacket packet) {
     writeIdentity(out, packet.sender());
@@ -49,10 +49,13 @@ final class Members {
     for (MemberUpdate update : packet.updates()) {
       writeUpdate(out, update);
     }
-    out.count(packet.residences().size(), WireFormat.RESIDENCES_PER_PACKET_MAX, "residences");
-    for (LocalityUpdate residence : packet.residences()) {
-      writeActor(out, residence.member());
-      out.varint(residence.neighbourhood());
+    out.count(
+        packet.localityUpdates().size(),
+        WireFormat.LOCALITY_UPDATES_PER_PACKET_MAX,
+        "locality updates");
+    for (LocalityUpdate localityUpdate : packet.localityUpdates()) {
+      writeActor(out, localityUpdate.member());
+      out.varint(localityUpdate.zone());
     }
   }
 
@@ -67,26 +70,28 @@ final class Members {
     for (int i = 0; i < count; i++) {
       MemberUpdate update = readUpdate(in);
       if (update == null) {
-        in.noteSkipped();
+        in.countSkipped();
       } else {
         updates.add(update);
       }
     }
-    return new SwimPacket(sender, incarnation, to, toAddress, body, updates, readResidences(in));
+    return new SwimPacket(
+        sender, incarnation, to, toAddress, body, updates, readLocalityUpdates(in));
   }
 
-  private static List<LocalityUpdate> readResidences(WireReader in) throws MalformedMessage {
-    int count = in.count(WireFormat.RESIDENCES_PER_PACKET_MAX, ActorId.BYTES + 1, "residences");
-    var residences = new ArrayList<LocalityUpdate>(count);
+  private static List<LocalityUpdate> readLocalityUpdates(WireReader in) throws MalformedMessage {
+    int count =
+        in.count(WireFormat.LOCALITY_UPDATES_PER_PACKET_MAX, ActorId.BYTES + 1, "locality updates");
+    var localityUpdates = new ArrayList<LocalityUpdate>(count);
     for (int i = 0; i < count; i++) {
       ActorId member = readActor(in);
-      int neighbourhood = readNeighbourhood(in);
-      if (neighbourhood == 0) {
-        throw new MalformedMessage("neighbourhood", neighbourhood);
+      int zone = readZone(in);
+      if (zone == 0) {
+        throw new MalformedMessage("latency zone", zone);
       }
-      residences.add(new LocalityUpdate(member, neighbourhood));
+      localityUpdates.add(new LocalityUpdate(member, zone));
     }
-    return residences;
+    return localityUpdates;
   }
 
   private static void writeBody(WireWriter out, SwimBody body) {
@@ -102,38 +107,39 @@ final class Members {
           writeBody(out, INDIRECT_ACK, origin, probe);
       case SwimBody.ForwardedAck(var target, var probe) ->
           writeBody(out, FORWARDED_ACK, target, probe);
-      case SwimBody.Announce() -> writeBareBody(out, ANNOUNCE);
-      case SwimBody.Feed() -> writeBareBody(out, FEED);
-      case SwimBody.Gossip() -> writeBareBody(out, GOSSIP);
-      case SwimBody.YouAreDown() -> writeBareBody(out, YOU_ARE_DOWN);
+      case SwimBody.Announce() -> writeEmptyBody(out, ANNOUNCE);
+      case SwimBody.Feed() -> writeEmptyBody(out, FEED);
+      case SwimBody.Gossip() -> writeEmptyBody(out, GOSSIP);
+      case SwimBody.YouAreDown() -> writeEmptyBody(out, YOU_ARE_DOWN);
       case SwimBody.TooFarAhead(var clock) -> {
         out.u8(TOO_FAR_AHEAD);
-        int section = out.open();
+        int section = out.beginSection();
         out.fixed64(clock.ntp64());
-        out.close(section);
+        out.endSection(section);
       }
     }
   }
 
   private static void writeBody(WireWriter out, int kind, @Nullable Identity other, long probe) {
     out.u8(kind);
-    int section = out.open();
+    int section = out.beginSection();
     out.varint(probe);
     if (other != null) {
       writeIdentity(out, other);
     }
-    out.close(section);
+    out.endSection(section);
   }
 
-  private static void writeBareBody(WireWriter out, int kind) {
+  private static void writeEmptyBody(WireWriter out, int kind) {
     out.u8(kind);
-    out.close(out.open());
+    out.endSection(out.beginSection());
   }
 
-  /// A body of an unknown kind reads as [SwimBody.Gossip]: the news beside it is still good.
+  /// Decodes a body of unknown kind as [SwimBody.Gossip], so that the packet's updates are still
+  /// applied.
   private static SwimBody readBody(WireReader in) throws MalformedMessage {
     int kind = in.u8("body kind");
-    int outer = in.enter("body");
+    int outer = in.enterSection("body");
     SwimBody body =
         switch (kind) {
           case PING -> new SwimBody.Ping(in.varint("probe"));
@@ -148,11 +154,11 @@ final class Members {
           case YOU_ARE_DOWN -> new SwimBody.YouAreDown();
           case TOO_FAR_AHEAD -> new SwimBody.TooFarAhead(new Timestamp(in.fixed64("clock")));
           default -> {
-            in.noteSkipped();
+            in.countSkipped();
             yield new SwimBody.Gossip();
           }
         };
-    in.leave(outer);
+    in.leaveSection(outer);
     return body;
   }
 
@@ -167,7 +173,7 @@ final class Members {
   }
 
   static void writeUpdate(WireWriter out, MemberUpdate update) {
-    int section = out.open();
+    int section = out.beginSection();
     writeIdentity(out, update.member());
     out.counter(update.incarnation(), "incarnation");
     out.u8(
@@ -180,13 +186,13 @@ final class Members {
       out.count(update.accusers().size(), MemberUpdate.ACCUSERS_MAX, "accusers");
       update.accusers().forEach(accuser -> writeActor(out, accuser));
     }
-    out.varint(update.neighbourhood());
-    out.close(section);
+    out.varint(update.zone());
+    out.endSection(section);
   }
 
-  /// @return null, with the update passed over, if its liveness is not known here
+  /// @return null if the liveness value is unknown, in which case the update is skipped
   private static @Nullable MemberUpdate readUpdate(WireReader in) throws MalformedMessage {
-    int outer = in.enter("update");
+    int outer = in.enterSection("update");
     Identity member = readIdentity(in);
     long incarnation = in.counter("incarnation");
     Liveness liveness =
@@ -197,17 +203,17 @@ final class Members {
           default -> null;
         };
     List<ActorId> accusers = liveness == Liveness.SUSPECT ? readAccusers(in) : List.of();
-    int neighbourhood = liveness == null ? 0 : readNeighbourhood(in);
-    in.leave(outer);
+    int zone = liveness == null ? 0 : readZone(in);
+    in.leaveSection(outer);
     return liveness == null
         ? null
-        : new MemberUpdate(member, incarnation, liveness, accusers, neighbourhood);
+        : new MemberUpdate(member, incarnation, liveness, accusers, zone);
   }
 
-  private static int readNeighbourhood(WireReader in) throws MalformedMessage {
-    long number = in.varint("neighbourhood");
-    if (number < 0 || number > MemberUpdate.NEIGHBOURHOOD_MAX) {
-      throw new MalformedMessage("neighbourhood", number);
+  private static int readZone(WireReader in) throws MalformedMessage {
+    long number = in.varint("latency zone");
+    if (number < 0 || number > MemberUpdate.ZONE_MAX) {
+      throw new MalformedMessage("latency zone", number);
     }
     return (int) number;
   }
@@ -218,14 +224,14 @@ final class Members {
     for (int i = 0; i < count; i++) {
       ActorId accuser = readActor(in);
       if (accusers.contains(accuser)) {
-        throw new MalformedMessage("an accuser twice");
+        throw new MalformedMessage("duplicate accuser in a membership update");
       }
       accusers.add(accuser);
     }
     return accusers;
   }
 
-  /// Bytes that [#writeUpdate] takes.
+  /// Returns the number of bytes that [#writeUpdate] writes.
   static int sizeOf(MemberUpdate update) {
     int accusers =
         update.liveness() == Liveness.SUSPECT ? 1 + ActorId.BYTES * update.accusers().size() : 0;
@@ -234,11 +240,11 @@ final class Members {
             + WireWriter.sizeOf(update.incarnation())
             + 1
             + accusers
-            + WireWriter.sizeOf(update.neighbourhood());
+            + WireWriter.sizeOf(update.zone());
     return WireWriter.sizeOf(section) + section;
   }
 
-  /// Bytes of the message, its kind included.
+  /// Returns the encoded size of the packet, including its kind byte.
   static int sizeOf(SwimPacket packet) {
     int size =
         1
@@ -248,12 +254,12 @@ final class Members {
             + sizeOf(packet.toAddress())
             + sizeOf(packet.body())
             + WireWriter.sizeOf(packet.updates().size())
-            + WireWriter.sizeOf(packet.residences().size());
+            + WireWriter.sizeOf(packet.localityUpdates().size());
     for (MemberUpdate update : packet.updates()) {
       size += sizeOf(update);
     }
-    for (LocalityUpdate residence : packet.residences()) {
-      size += ActorId.BYTES + WireWriter.sizeOf(residence.neighbourhood());
+    for (LocalityUpdate localityUpdate : packet.localityUpdates()) {
+      size += ActorId.BYTES + WireWriter.sizeOf(localityUpdate.zone());
     }
     return size;
   }
@@ -299,8 +305,8 @@ final class Members {
   private static Identity readIdentity(WireReader in) throws MalformedMessage {
     ActorId actor = readActor(in);
     NodeAddress address = readAddress(in);
-    var birth = new Timestamp(in.fixed64("birth"));
-    return new Identity(actor, address, birth, readCluster(in));
+    var generation = new Timestamp(in.fixed64("generation"));
+    return new Identity(actor, address, generation, readCluster(in));
   }
 
   private static void writeAddress(WireWriter out, NodeAddress address) {
@@ -311,14 +317,14 @@ final class Members {
   }
 
   private static NodeAddress readAddress(WireReader in) throws MalformedMessage {
-    int length = in.u8("address bytes");
+    int length = in.u8("address length");
     if (length != IPV4_BYTES && length != IPV6_BYTES) {
-      throw new MalformedMessage("address bytes", length);
+      throw new MalformedMessage("address length", length);
     }
     byte[] ip = in.raw(length, "address");
     var address = NodeAddress.of(ip, in.u16("port"));
     if (address.isIpv4() != (length == IPV4_BYTES)) {
-      throw new MalformedMessage("IPv4 address in its mapped form");
+      throw new MalformedMessage("an IPv4 address must be encoded in 4 bytes, not in mapped form");
     }
     return address;
   }

@@ -19,12 +19,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-class BookPropertyTest {
+class VersionVectorPropertyTest {
   private static final ActorId A = actor(1);
   private static final int VERSIONS = 12;
 
   @Test
-  void anyOrderAnyChunkingAnyRepetitionGivesOneBook() {
+  void resultIsIndependentOfOrderChunkingAndRepetition() {
     for (long seed = 0; seed < 1_000; seed++) {
       var random = new Random(seed);
       List<Changeset> pieces = history(random, seed);
@@ -38,7 +38,7 @@ class BookPropertyTest {
     }
   }
 
-  /// Some versions whole, some cleared, some in chunks of which some may be missing.
+  /// Generates versions that are whole, cleared, or split into chunks of which some may be missing.
   private static List<Changeset> history(Random random, long seed) {
     var pieces = new ArrayList<Changeset>();
     for (int version = 1; version <= VERSIONS; version++) {
@@ -60,44 +60,44 @@ class BookPropertyTest {
     return pieces;
   }
 
-  /// Records in transactions of random size, some rolled back and repeated, and checks that the
-  /// deltas, written to tables as a store would, give what the book says.
+  /// Records the changesets in transactions of random size, some of which are rolled back and
+  /// retried. Checks that applying the deltas to simulated tables reproduces the version vector.
   private static ActorVersions record(List<Changeset> pieces, Random random, long seed) {
-    var book = new VersionVector(new TreeMap<>());
+    var versionVector = new VersionVector(new TreeMap<>());
     var gapRows = new TreeSet<String>();
     var partialRows = new TreeMap<DbVersion, Partial>();
     int at = 0;
     while (at < pieces.size()) {
       int end = Math.min(pieces.size(), at + 1 + random.nextInt(4));
-      var draft = book.draft();
+      var pending = versionVector.draft();
       for (Changeset piece : pieces.subList(at, end)) {
-        if (draft.place(piece) instanceof ApplyDecision.ToStore toStore) {
-          draft.stored(toStore);
+        if (pending.place(piece) instanceof ApplyDecision.ToStore toStore) {
+          pending.stored(toStore);
         }
       }
       if (random.nextInt(4) == 0) {
         continue; // rolled back
       }
-      for (VersionVectorDelta delta : draft.deltas()) {
-        for (RangeSet.Range gone : delta.gapsGone()) {
-          assertThat(gapRows.remove(gone.toString())).as("seed " + seed).isTrue();
+      for (VersionVectorDelta delta : pending.deltas()) {
+        for (RangeSet.Range removed : delta.gapsGone()) {
+          assertThat(gapRows.remove(removed.toString())).as("seed " + seed).isTrue();
         }
         for (RangeSet.Range added : delta.gapsNew()) {
           assertThat(gapRows.add(added.toString())).as("seed " + seed).isTrue();
         }
-        partialRows.putAll(delta.partialsNow());
-        assertThat(partialRows.keySet()).containsAll(delta.partialsGone());
-        partialRows.keySet().removeAll(delta.partialsGone());
+        partialRows.putAll(delta.updatedPartials());
+        assertThat(partialRows.keySet()).containsAll(delta.removedPartials());
+        partialRows.keySet().removeAll(delta.removedPartials());
       }
-      book.publish(draft);
+      versionVector.publish(pending);
       at = end;
       assertThat(gapRows)
           .as("seed " + seed)
           .containsExactlyInAnyOrderElementsOf(
-              book.get(A).gaps().ranges().stream().map(Object::toString).toList());
-      assertThat(partialRows).as("seed " + seed).isEqualTo(book.get(A).partials());
+              versionVector.get(A).gaps().ranges().stream().map(Object::toString).toList());
+      assertThat(partialRows).as("seed " + seed).isEqualTo(versionVector.get(A).partials());
     }
-    return book.get(A);
+    return versionVector.get(A);
   }
 
   private static ActorVersions naive(List<Changeset> pieces) {

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What news changed.
+/// The result of applying a membership update.
 ///
-/// @param before what was held of the member; null if it was unknown
-/// @param displaced a member that was forgotten to make room
-record Change(Member member, @Nullable MemberUpdate before, @Nullable ActorId displaced) {
-  private boolean isNewLife() {
+/// @param before the member's previous state; null if it was unknown
+/// @param evicted the member that was removed from a full member list to admit this one
+record MemberChange(Member member, @Nullable MemberUpdate before, @Nullable ActorId evicted) {
+  private boolean isNewGeneration() {
     return before == null || !before.member().equals(member.identity());
   }
 
@@ -26,13 +26,13 @@ record Change(Member member, @Nullable MemberUpdate before, @Nullable ActorId di
     return before != null && before.liveness().isActive();
   }
 
-  /// Nothing is new but who accuses it.
+  /// Returns whether the update only added accusers to an existing suspicion.
   boolean isConfirmation() {
-    return before != null && Member.isSameSuspicion(before, member.held());
+    return before != null && Member.isSameSuspicion(before, member.state());
   }
 
   boolean isUp() {
-    return member.isActive() && isNewLife();
+    return member.isActive() && isNewGeneration();
   }
 
   boolean isSuspicion() {
@@ -43,22 +43,22 @@ record Change(Member member, @Nullable MemberUpdate before, @Nullable ActorId di
     return !member.isActive() && wasActive();
   }
 
-  /// The timers and events that follow.
+  /// Emits the timers and events that result from this change.
   ///
-  /// @param reason for its being down, if it went down
-  void follow(Duration forgetDownAfter, DownReason reason, Consumer<? super Effect> out) {
+  /// @param reason the reason to report if the member went down
+  void emitEffects(Duration removeDownAfter, DownReason reason, Consumer<? super Effect> out) {
     if (isConfirmation()) {
       return;
     }
     ActorId actor = member.actor();
-    if (displaced != null) {
-      out.accept(new StopTimer(new TimerKey.Forget(displaced)));
+    if (evicted != null) {
+      out.accept(new StopTimer(new TimerKey.RemoveMember(evicted)));
     }
     if (before != null) {
       switch (before.liveness()) {
         case ALIVE -> {}
         case SUSPECT -> out.accept(new StopTimer(new TimerKey.Suspicion(actor)));
-        case DOWN -> out.accept(new StopTimer(new TimerKey.Forget(actor)));
+        case DOWN -> out.accept(new StopTimer(new TimerKey.RemoveMember(actor)));
       }
     }
     if (isUp()) {
@@ -69,9 +69,9 @@ record Change(Member member, @Nullable MemberUpdate before, @Nullable ActorId di
       case SUSPECT ->
           out.accept(
               new Effect.Announce(
-                  new Event.MemberSuspected(member.identity(), member.held().accusers())));
+                  new Event.MemberSuspected(member.identity(), member.state().accusers())));
       case DOWN -> {
-        out.accept(new StartTimer(new TimerKey.Forget(actor), forgetDownAfter));
+        out.accept(new StartTimer(new TimerKey.RemoveMember(actor), removeDownAfter));
         if (isDown()) {
           out.accept(new Effect.Announce(new Event.MemberDown(member.identity(), reason)));
         }

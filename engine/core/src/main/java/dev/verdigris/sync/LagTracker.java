@@ -1,0 +1,179 @@
+package dev.verdigris.sync;
+
+import dev.verdigris.model.ActorId;
+import dev.verdigris.model.ActorVersions;
+import dev.verdigris.model.Changeset;
+import dev.verdigris.model.DbVersion;
+import dev.verdigris.model.Timestamp;
+import dev.verdigris.protocol.SyncState;
+import dev.verdigris.time.HybridClock;
+import dev.verdigris.time.Moment;
+import dev.verdigris.versionvector.VersionVectorView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks this node's replication lag: which versions are known to exist but are not stored, and
+/// since when. Not thread-safe.
+///
+/// A version is known to exist if the version vector has a gap for it, or if a push or a peer's
+/// state mentioned it. Only actors with missing versions use memory, up to [#ACTORS_MAX] of them. A
+/// reported version expires after [#REPORT_TTL] unless it is reported again, so a peer that was
+/// wrong, or that disappeared with the only copy, does not cause permanent lag.
+public final class LagTracker {
+  static final int ACTORS_MAX = 1 << 16;
+  static final Duration REPORT_TTL = Duration.ofMinutes(2);
+
+  private final ActorId self;
+  private final VersionVectorView versionVector;
+  private final HybridClock clock;
+  private final TreeMap<ActorId, ActorLag> behind = new TreeMap<>();
+
+  private static final class ActorLag {
+    final Moment since;
+
+    /// The highest version that any peer reported, and when it was last reported.
+    DbVersion reportedHead = DbVersion.ZERO;
+
+    Moment reportedAt;
+
+    /// The commit time of the version that sync fetched last, which shows how far the repair has
+    /// progressed.
+    @Nullable Timestamp lastFetchedTimestamp;
+
+    ActorLag(Moment now) {
+      since = now;
+      reportedAt = now;
+    }
+  }
+
+  public LagTracker(ActorId self, VersionVectorView versionVector, HybridClock clock) {
+    this.self = self;
+    this.versionVector = versionVector;
+    this.clock = clock;
+  }
+
+  /// Starts tracking the gaps that the version vector already has.
+  public void start(Moment now) {
+    versionVector.snapshot().keySet().forEach(actor -> onVersionsChanged(actor, now));
+  }
+
+  /// Records that a peer reported this version.
+  public void onVersionReported(ActorId actor, DbVersion version, Moment now) {
+    if (actor.equals(self)) {
+      return;
+    }
+    if (version.isAfter(versionVector.get(actor).head())) {
+      ActorLag entry = getOrCreateEntry(actor, now);
+      if (entry != null && !entry.reportedHead.isAfter(version)) {
+        entry.reportedHead = version;
+        entry.reportedAt = now;
+      }
+    }
+  }
+
+  /// Records the versions in a peer's state.
+  public void onPeerState(SyncState remote, Moment now) {
+    remote
+        .books()
+        .forEach((actor, actorVersions) -> onVersionReported(actor, actorVersions.head(), now));
+  }
+
+  /// Records that sync fetched a missing changeset.
+  public void onFetched(Changeset changeset) {
+    ActorLag entry = behind.get(changeset.actor());
+    if (entry != null && changeset instanceof Changeset.Full full) {
+      entry.lastFetchedTimestamp = full.timestamp();
+    }
+  }
+
+  /// Updates the lag after the actor's stored versions have changed.
+  public void onVersionsChanged(ActorId actor, Moment now) {
+    if (actor.equals(self)) {
+      return;
+    }
+    ActorVersions actorVersions = versionVector.get(actor);
+    ActorLag entry = behind.get(actor);
+    if (!actorVersions.isComplete()) {
+      getOrCreateEntry(actor, now);
+    } else if (entry != null && !entry.reportedHead.isAfter(actorVersions.head())) {
+      behind.remove(actor);
+    }
+  }
+
+  private @Nullable ActorLag getOrCreateEntry(ActorId actor, Moment now) {
+    ActorLag entry = behind.get(actor);
+    if (entry == null && behind.size() < ACTORS_MAX) {
+      entry = new ActorLag(now);
+      behind.put(actor, entry);
+    }
+    return entry;
+  }
+
+  /// Returns how many of the actor's versions are known to exist but are not complete.
+  long missing(ActorId actor) {
+    ActorLag entry = behind.get(actor);
+    return entry == null ? 0 : missing(actor, entry);
+  }
+
+  private long missing(ActorId actor, ActorLag entry) {
+    ActorVersions actorVersions = versionVector.get(actor);
+    return actorVersions.gaps().count()
+        + actorVersions.partials().size()
+        + Math.max(0, entry.reportedHead.value() - actorVersions.head().value());
+  }
+
+  /// Returns whether versions are missing but all for less than `grace`, so they may still be in
+  /// transit.
+  boolean isOnlyRecentlyBehind(Duration grace, Moment now) {
+    expireReports(now);
+    for (ActorLag entry : behind.values()) {
+      if (now.since(entry.since).compareTo(grace) >= 0) {
+        return false;
+      }
+    }
+    return !behind.isEmpty();
+  }
+
+  /// Returns the lag at `now`, ordered by actor ID.
+  public LagView view(Moment now) {
+    expireReports(now);
+    var actors = new ArrayList<LagView.OfActor>(behind.size());
+    for (Map.Entry<ActorId, ActorLag> entry : behind.entrySet()) {
+      actors.add(
+          new LagView.OfActor(
+              entry.getKey(),
+              missing(entry.getKey(), entry.getValue()),
+              age(entry.getValue(), now)));
+    }
+    return new LagView(actors);
+  }
+
+  /// Until sync has fetched something, the only measure is the time since the lag was noticed.
+  private Duration age(ActorLag entry, Moment now) {
+    Duration known = now.since(entry.since);
+    if (entry.lastFetchedTimestamp == null) {
+      return known;
+    }
+    Duration dataAge =
+        Duration.ofMillis(
+            Math.max(0, clock.now().unixMillis() - entry.lastFetchedTimestamp.unixMillis()));
+    return dataAge.compareTo(known) > 0 ? dataAge : known;
+  }
+
+  private void expireReports(Moment now) {
+    behind
+        .entrySet()
+        .removeIf(
+            entry -> {
+              ActorLag actorLag = entry.getValue();
+              if (now.since(actorLag.reportedAt).compareTo(REPORT_TTL) <= 0) {
+                return false;
+              }
+              actorLag.reportedHead = DbVersion.ZERO;
+              return versionVector.get(entry.getKey()).isComplete();
+            });
+  }
+}
