@@ -12,7 +12,7 @@ import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.TableShape;
+import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.UniqueKey;
@@ -30,26 +30,27 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// What a schema does to replicated tables, within the transaction under way.
+/// Applies schema changes to replicated tables, within the current transaction.
 ///
-/// Nothing that a peer may still ask for is forgotten. What leaves the schema goes to the attic and
-/// keeps its clocks; there it is merged, served and, if the schema has it again, brought back. So
-/// clocks do not depend on the schema, and replicas of different schemas still agree on them.
+/// Nothing that a peer may still request is discarded. A dropped table or column keeps its clocks,
+/// and its values move to shadow storage, where they are still merged and served, and from where
+/// they are restored if it is added again. Clocks therefore do not depend on the schema, and
+/// replicas with different schemas still agree on them.
 public final class Alterations {
-  /// The name under which a table is made anew, until it takes the place of the old one.
+  /// The temporary name of a rebuilt table until it replaces the old one.
   public static final String REBUILT = Names.TABLE_PREFIX + "rebuilt";
 
-  /// How many columns the key of a table may have.
+  /// Returns the maximum number of key columns of a table.
   ///
-  /// @param columns those beside the key, and those of the key that have a collation
+  /// @param columns the number of non-key columns plus key columns that have a collation
   public static int keyColumnsMax(int columns) {
     return TableSql.keyColumnsMax(columns);
   }
 
   private final EngineSql sql;
   private final Tables tables;
-  private final ReplicationObjects shapes;
-  private final ShadowValueRestorer attic;
+  private final ReplicationObjects objects;
+  private final ShadowValueRestorer shadowValues;
   private final Conflicts conflicts;
   private final Uniqueness uniqueness;
 
@@ -57,120 +58,118 @@ public final class Alterations {
       EngineSql sql,
       Tables tables,
       Sites sites,
-      ReplicationObjects shapes,
+      ReplicationObjects objects,
       Conflicts conflicts,
       Uniqueness uniqueness) {
     this.sql = sql;
     this.tables = tables;
-    this.shapes = shapes;
-    this.attic = new ShadowValueRestorer(sql, sites, conflicts);
+    this.objects = objects;
+    this.shadowValues = new ShadowValueRestorer(sql, sites, conflicts);
     this.conflicts = conflicts;
     this.uniqueness = uniqueness;
   }
 
-  /// To be called after what a schema does to one table, when others follow.
-  public void proceed() {
+  /// Must be called after altering one table and before altering the next.
+  public void reloadTables() {
     tables.refresh();
   }
 
-  /// To be called after all that a schema does: what depends on all tables is made anew once.
+  /// Must be called after the last alteration, to recreate the objects that depend on all tables.
   public void finish() {
-    shapes.views();
+    objects.createViews();
     tables.refresh();
   }
 
-  /// Begins to replicate a table that has been created. Rows that it has are noted as touched by
-  /// the local transaction under way. If the table was absent until now, its rows come out of the
-  /// attic, and then it must have none of its own.
+  /// Starts replicating a table. Its existing rows are recorded as writes of the current local
+  /// transaction. If the table was absent until now, its rows are restored from shadow storage, and
+  /// it must then have no rows of its own.
   public void replicate(String name) {
-    TableShape shape = TableShape.of(sql, name);
-    ReplicatedTable absent = tables.find(name, shape.keys().size());
+    TableColumns tableColumns = TableColumns.of(sql, name);
+    ReplicatedTable absent = tables.find(name, tableColumns.keys().size());
     if (absent == null) {
-      begin(name, shape);
+      startReplicating(name, tableColumns);
     } else {
-      bringBack(absent, shape);
+      restoreTable(absent, tableColumns);
     }
   }
 
-  private void begin(String name, TableShape shape) {
-    int id = shapes.addTable(name, shape.keys().size(), shape.columns().size(), true);
-    addColumns(id, 0, shape.columns());
-    findAltered(id, name);
+  private void startReplicating(String name, TableColumns tableColumns) {
+    int id = objects.addTable(name, tableColumns.keys().size(), tableColumns.columns().size(), true);
+    addColumns(id, 0, tableColumns.columns());
+    updateAlteredColumns(id, name);
     tables.load(id);
     ReplicatedTable table = tables.byId(id);
     var tableSql = new TableSql(table);
     exec(tableSql.createClock());
     exec(tableSql.backfill());
-    shapes.arm(table);
+    objects.createTriggers(table);
   }
 
-  private void bringBack(ReplicatedTable absent, TableShape shape) {
-    for (String key : shape.keys()) {
-      if (absent.columns().contains(key) && !shape.columns().contains(key)) {
-        throw new Unalterable(
+  private void restoreTable(ReplicatedTable absent, TableColumns tableColumns) {
+    for (String key : tableColumns.keys()) {
+      if (absent.columns().contains(key) && !tableColumns.columns().contains(key)) {
+        throw new AlterationException(
             "peers write column '"
                 + key
                 + "' of table '"
                 + absent.name()
-                + "', which is part of its key here: give the table another name, or the "
-                + "key that it has there");
+                + "', which is part of the primary key on this node; use another table name, or the primary key that the peers use");
       }
     }
-    requireForms(absent, shape);
+    requireCompatibleKeys(absent, tableColumns);
     if (hasRow(absent.name()) && hasRow(absent.clock())) {
-      throw new Unalterable(
+      throw new AlterationException(
           "table '"
               + absent.name()
-              + "' exists with rows that are not "
-              + "replicated, while rows of peers wait for a table of that name: rename it, "
-              + "apply the schema, and insert its rows again");
+              + "' has rows that are not replicated, and peers have already sent rows for a table of that name; rename the table, apply the schema, and insert its rows again");
     }
-    var columns = new ArrayList<>(shape.columns());
+    var columns = new ArrayList<>(tableColumns.columns());
     absent.columns().stream()
-        .filter(column -> !shape.columns().contains(column))
+        .filter(column -> !tableColumns.columns().contains(column))
         .forEach(columns::add);
     var stillAbsent = new BitSet();
-    stillAbsent.set(shape.columns().size(), columns.size());
+    stillAbsent.set(tableColumns.columns().size(), columns.size());
     var mayBeAltered = new BitSet();
-    mayBeAltered.set(0, shape.columns().size());
+    mayBeAltered.set(0, tableColumns.columns().size());
     var table =
         new ReplicatedTable(
             absent.id(),
             absent.name(),
-            shape.keys(),
-            shape.forms(),
-            shape.keyAffinities(),
+            tableColumns.keys(),
+            tableColumns.normalizations(),
+            tableColumns.keyAffinities(),
             columns,
-            columns.stream().map(shape::storage).toList(),
-            shape.columns().size(),
+            columns.stream().map(tableColumns::storage).toList(),
+            tableColumns.columns().size(),
             true,
             stillAbsent,
             mayBeAltered,
-            absent.firstLife());
+            absent.initialCausalLength());
     exec(new TableSql(table).createClock());
-    makeListIfUnique(table.name());
-    attic.bringBack(absent, table);
+    prepareUniqueKeys(table.name());
+    shadowValues.restore(absent, table);
     exec("DROP TABLE " + quoted(absent.clock()));
-    shapes.setTable(table.id(), table.originals(), true);
-    shapes.dropColumns(table.id());
+    objects.setTable(table.id(), table.initialColumns(), true);
+    objects.dropColumns(table.id());
     for (int column = 0; column < columns.size(); column++) {
-      shapes.addColumn(table.id(), column, columns.get(column), table.hasColumn(column));
+      objects.addColumn(table.id(), column, columns.get(column), table.hasColumn(column));
     }
-    findAltered(table.id(), table.name());
+    updateAlteredColumns(table.id(), table.name());
     if (hasRow(table.name()) && !hasRow(table.clock())) {
       exec(new TableSql(table).backfill());
     }
     tables.load(table.id());
-    uniqueness.settle(table.name());
-    shapes.arm(tables.byId(table.id()));
+    uniqueness.resolve(table.name());
+    objects.createTriggers(tables.byId(table.id()));
   }
 
-  /// Peers without the collation or the type would have written keys that can name no row here.
-  private void requireForms(ReplicatedTable absent, TableShape shape) {
-    for (int i = 0; i < shape.keys().size(); i++) {
-      KeyNormalization form = shape.forms().get(i);
-      Affinity affinity = shape.keyAffinities().get(i);
-      if (form == KeyNormalization.EXACT && affinity == Affinity.NONE) {
+  /// Rejects keys that cannot identify a row locally because peers wrote them under another
+  /// collation or type.
+  private void requireCompatibleKeys(ReplicatedTable absent, TableColumns tableColumns) {
+    for (int i = 0; i < tableColumns.keys().size(); i++) {
+      KeyNormalization normalization = tableColumns.normalizations().get(i);
+      Affinity affinity = tableColumns.keyAffinities().get(i);
+      if (normalization == KeyNormalization.EXACT && affinity == Affinity.NONE) {
         continue;
       }
       String key = quoted(absent.keys().get(i));
@@ -182,7 +181,7 @@ public final class Alterations {
                       + " FROM "
                       + quoted(absent.clock())
                       + " WHERE "
-                      + form.of(key)
+                      + normalization.normalize(key)
                       + " IS NOT "
                       + key
                       + " OR "
@@ -191,14 +190,12 @@ public final class Alterations {
                       + key
                       + ") LIMIT 1")) {
         if (row.step()) {
-          throw new Unalterable(
+          throw new AlterationException(
               "peers have written the key "
                   + row.columnText(0)
                   + " into table '"
                   + absent.name()
-                  + "', whose key has another "
-                  + "collation or type there: give the table another name, or the key "
-                  + "that it has there");
+                  + "', whose primary key has a different collation or type on those peers; use another table name, or the primary key that the peers use");
         }
       }
     }
@@ -210,15 +207,15 @@ public final class Alterations {
     }
   }
 
-  /// Writes down which columns may have originals in the attic.
+  /// Records which columns may have original values in shadow storage.
   ///
-  /// @return whether any may
-  private boolean findAltered(int table, String name) {
-    return shapes.findAltered(
-        table, makeListIfUnique(name).stream().map(UniqueKey::standIn).toList());
+  /// @return whether there are any
+  private boolean updateAlteredColumns(int table, String name) {
+    return objects.updateAlteredColumns(
+        table, prepareUniqueKeys(name).stream().map(UniqueKey::placeholderColumn).toList());
   }
 
-  private List<UniqueKey> makeListIfUnique(String table) {
+  private List<UniqueKey> prepareUniqueKeys(String table) {
     List<UniqueKey> uniques = UniqueKeys.of(sql, table);
     if (!uniques.isEmpty()) {
       conflicts.create();
@@ -226,9 +223,9 @@ public final class Alterations {
     return uniques;
   }
 
-  /// Makes or drops an index. If a unique one has rows with the same values, one of them has them
-  /// and the others are listed as conflicts.
-  public void index(String table, String statement) {
+  /// Creates or drops an index. If existing rows violate a new unique index, one row keeps each
+  /// value and the others are listed as conflicts.
+  public void changeIndex(String table, String statement) {
     ReplicatedTable indexed = Objects.requireNonNull(tables.find(table));
     List<UniqueKey> before = UniqueKeys.of(sql, table);
     try {
@@ -238,25 +235,25 @@ public final class Alterations {
         throw e;
       }
       conflicts.create();
-      UniqueKey wanted = wanted(table, statement, before);
-      withoutTriggers(indexed, () -> uniqueness.makeRoom(table, wanted));
+      UniqueKey added = uniqueKeyAddedBy(table, statement, before);
+      withoutTriggers(indexed, () -> uniqueness.replaceDuplicates(table, added));
       exec(statement);
     }
     if (!UniqueKeys.of(sql, table).equals(before)) {
       withoutTriggers(
           tables.byId(indexed.id()),
           () -> {
-            findAltered(indexed.id(), table);
+            updateAlteredColumns(indexed.id(), table);
             tables.load(indexed.id());
-            uniqueness.adapt(table, before);
+            uniqueness.onUniqueKeysChanged(table, before);
           });
     }
   }
 
-  /// The unique key that a statement would add.
-  private UniqueKey wanted(String table, String statement, List<UniqueKey> before) {
+  /// Returns the unique key that a statement would add.
+  private UniqueKey uniqueKeyAddedBy(String table, String statement, List<UniqueKey> before) {
     try (Connection scratch = Connection.openMemory();
-        var of = new EngineSql(scratch)) {
+        var scratchSql = new EngineSql(scratch)) {
       Statement rows =
           sql.get(
               "SELECT sql FROM sqlite_schema WHERE tbl_name = ?1 "
@@ -267,7 +264,7 @@ public final class Alterations {
       }
       rows.reset();
       scratch.exec(statement);
-      return UniqueKeys.of(of, table).stream()
+      return UniqueKeys.of(scratchSql, table).stream()
           .filter(
               unique ->
                   before.stream().noneMatch(known -> known.columns().equals(unique.columns())))
@@ -276,98 +273,99 @@ public final class Alterations {
     }
   }
 
-  /// Does something to the rows of a table that no trigger hears of.
+  /// Runs `work` without firing any of the table's triggers.
   private void withoutTriggers(ReplicatedTable table, Runnable work) {
-    Map<String, String> triggers = triggersOfOthers(table);
+    Map<String, String> triggers = userTriggers(table);
     triggers.keySet().forEach(trigger -> exec("DROP TRIGGER " + quoted(trigger)));
-    shapes.disarm(table);
+    objects.dropTriggers(table);
     work.run();
     triggers.values().forEach(this::exec);
-    shapes.arm(tables.byId(table.id())); // last, so that ours fire first
+    objects.createTriggers(tables.byId(table.id())); // last, so that they fire first
   }
 
   private void addColumns(int table, int from, List<String> names) {
     for (int i = 0; i < names.size(); i++) {
-      shapes.addColumn(table, (long) from + i, names.get(i), true);
+      objects.addColumn(table, (long) from + i, names.get(i), true);
     }
   }
 
-  /// Takes in the columns that a table has got since. What is in the attic for them is brought
-  /// back; no other row is touched.
-  public void widened(ReplicatedTable table) {
-    shapes.disarm(table);
-    takeIn(table);
-    uniqueness.settle(table.name());
-    shapes.arm(tables.byId(table.id()));
+  /// Registers the columns that were added to a table and restores their shadow values. No other row
+  /// is modified.
+  public void registerAddedColumns(ReplicatedTable table) {
+    objects.dropTriggers(table);
+    syncColumns(table);
+    uniqueness.resolve(table.name());
+    objects.createTriggers(tables.byId(table.id()));
   }
 
-  /// Writes down which columns there are now, and brings back the values of those that return.
-  private void takeIn(ReplicatedTable table) {
-    List<String> now = TableShape.of(sql, table.name()).columns();
-    var back = new ArrayList<Integer>();
+  /// Records the table's current columns and restores the values of those that were absent.
+  private void syncColumns(ReplicatedTable table) {
+    List<String> current = TableColumns.of(sql, table.name()).columns();
+    var restored = new ArrayList<Integer>();
     for (int column = 0; column < table.columns().size(); column++) {
-      boolean present = now.contains(table.columns().get(column));
+      boolean present = current.contains(table.columns().get(column));
       if (present != table.hasColumn(column)) {
-        shapes.setColumn(table.id(), column, present);
+        objects.setColumn(table.id(), column, present);
         if (present) {
-          back.add(column);
+          restored.add(column);
         }
       }
     }
-    var added = new ArrayList<>(now);
+    var added = new ArrayList<>(current);
     added.removeAll(table.columns());
     addColumns(table.id(), table.columns().size(), added);
     tables.load(table.id());
-    if (!back.isEmpty()) {
-      Map<String, String> triggers = triggersOfOthers(table);
+    if (!restored.isEmpty()) {
+      Map<String, String> triggers = userTriggers(table);
       triggers.keySet().forEach(trigger -> exec("DROP TRIGGER " + quoted(trigger)));
-      back.forEach(column -> attic.bringBack(tables.byId(table.id()), column));
+      restored.forEach(column -> shadowValues.restore(tables.byId(table.id()), column));
       triggers.values().forEach(this::exec);
     }
-    if (findAltered(table.id(), table.name()) || table.hasAltered()) {
+    if (updateAlteredColumns(table.id(), table.name()) || table.hasAltered()) {
       tables.load(table.id());
     }
   }
 
-  /// Makes a table anew with other columns but the same key. Values of columns that stay are
-  /// carried over as the new definitions have them, and so are the clocks; a column that is new
-  /// or was never written is what [ImplicitDefault] says. Its indexes are gone then.
+  /// Rebuilds a table with different columns and the same key. Retained columns keep their clocks,
+  /// and their values are converted to the new definitions. New and never-written cells get their
+  /// [ImplicitDefault]. The table's indexes are dropped.
   ///
-  /// @param create the statement that creates the table under a given name
-  /// @throws Unalterable if rows do not fit
+  /// @param create returns the `CREATE TABLE` statement for a given table name
+  /// @throws AlterationException if existing rows do not fit
   public void rebuild(ReplicatedTable table, Function<String, String> create) {
     exec(create.apply(REBUILT));
-    TableShape shape = TableShape.of(sql, REBUILT);
+    TableColumns tableColumns = TableColumns.of(sql, REBUILT);
     for (int column = 0; column < table.columns().size(); column++) {
-      if (table.hasColumn(column) && !shape.columns().contains(table.columns().get(column))) {
-        exec(new TableSql(table).moveToAttic(column));
+      if (table.hasColumn(column) && !tableColumns.columns().contains(table.columns().get(column))) {
+        exec(new TableSql(table).copyToShadowStorage(column));
       }
     }
-    boolean isUnique = !makeListIfUnique(REBUILT).isEmpty();
-    uniqueness.forget(table.name());
-    exec(new TableSql(table).copyRows(REBUILT, shape, ImplicitDefault.of(sql, REBUILT), isUnique));
+    boolean isUnique = !prepareUniqueKeys(REBUILT).isEmpty();
+    uniqueness.clearConflicts(table.name());
+    exec(new TableSql(table).copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
     if (isUnique) {
-      attic.copyOthers(table, REBUILT, shape);
+      shadowValues.copyConflictingRows(table, REBUILT, tableColumns);
       conflicts.rename(REBUILT, table.name());
     }
     requireSameKeys(table);
     for (int column = 0; column < table.columns().size(); column++) {
-      if (shape.columns().contains(table.columns().get(column)) && table.hasColumn(column)) {
-        attic.retype(table, column, shape.storage(table.columns().get(column)));
+      if (tableColumns.columns().contains(table.columns().get(column)) && table.hasColumn(column)) {
+        shadowValues.retype(table, column, tableColumns.storage(table.columns().get(column)));
       }
     }
-    Collection<String> triggers = triggersOfOthers(table).values();
-    shapes.disarm(table);
-    shapes.dropViews();
+    Collection<String> triggers = userTriggers(table).values();
+    objects.dropTriggers(table);
+    objects.dropViews();
     exec("DROP TABLE " + quoted(table.name()));
     rename(REBUILT, table.name());
-    takeIn(table);
-    uniqueness.settle(table.name());
+    syncColumns(table);
+    uniqueness.resolve(table.name());
     triggers.forEach(this::exec);
-    shapes.arm(tables.byId(table.id())); // last, so that ours fire first
+    objects.createTriggers(tables.byId(table.id())); // last, so that they fire first
   }
 
-  /// A key that turns into another by its column's new type would name another row on peers.
+  /// Rejects a type change that converts a key, because the key would then identify a different row
+  /// on peers.
   private void requireSameKeys(ReplicatedTable table) {
     String keys =
         table.keys().stream()
@@ -385,18 +383,19 @@ public final class Alterations {
                     + " FROM "
                     + REBUILT)) {
       if (row.step()) {
-        throw new Unalterable(
+        throw new AlterationException(
             "the key "
                 + row.columnText(0)
                 + " of table '"
                 + table.name()
-                + "' would turn into another value: create a table of another name");
+                + "' would be converted to a different value; create a table with another name");
       }
     }
   }
 
-  /// What makes them, by their names. They do not fire for what a schema change does.
-  private Map<String, String> triggersOfOthers(ReplicatedTable table) {
+  /// Returns the definitions of the table's user triggers, by name. They must not fire during a
+  /// schema change.
+  private Map<String, String> userTriggers(ReplicatedTable table) {
     var triggers = new LinkedHashMap<String, String>();
     try (Statement rows =
         sql.connection()
@@ -414,21 +413,21 @@ public final class Alterations {
     return triggers;
   }
 
-  /// Gives a column another name. To peers that is another column, which the local transaction
-  /// under way writes; what was written to the former one goes to the attic.
+  /// Renames a column. Peers see a new column, written by the current local transaction. The values
+  /// of the old column move to shadow storage.
   ///
-  /// @param rename the statement that does it to the table
+  /// @param rename the `ALTER TABLE` statement that renames the column
   public void renameColumn(ReplicatedTable table, String from, String to, String rename) {
     int former = table.columns().indexOf(from);
-    int known = table.columns().indexOf(to);
+    int existing = table.columns().indexOf(to);
     if (former >= 0) {
-      exec(new TableSql(table).moveToAttic(former));
+      exec(new TableSql(table).copyToShadowStorage(former));
     }
-    if (known >= 0) { // it is written anew
-      exec("DELETE FROM __vg_attic WHERE tbl = " + table.id() + " AND col = " + known);
+    if (existing >= 0) { // its values are about to be overwritten
+      exec("DELETE FROM __vg_attic WHERE tbl = " + table.id() + " AND col = " + existing);
     }
-    shapes.disarm(table);
-    shapes.dropViews();
+    objects.dropTriggers(table);
+    objects.dropViews();
     exec(rename);
     if (table.keys().contains(from)) {
       exec(
@@ -439,70 +438,70 @@ public final class Alterations {
               + " TO "
               + quoted(to));
     }
-    takeIn(table);
+    syncColumns(table);
     ReplicatedTable renamed = tables.byId(table.id());
     if (former >= 0) {
       exec(new TableSql(renamed).writeColumn(renamed.columns().indexOf(to), former));
     }
-    shapes.arm(renamed);
+    objects.createTriggers(renamed);
   }
 
-  /// Takes a table out of the schema. All its rows go to the attic.
+  /// Drops a table and moves all its rows to shadow storage.
   public void drop(ReplicatedTable table) {
-    uniqueness.forget(table.name());
+    uniqueness.clearConflicts(table.name());
     for (int column = 0; column < table.columns().size(); column++) {
       if (table.hasColumn(column)) {
-        exec(new TableSql(table).moveToAttic(column));
+        exec(new TableSql(table).copyToShadowStorage(column));
       }
     }
-    withdraw(table);
+    markAbsent(table);
     exec("DROP TABLE " + quoted(table.name()));
   }
 
-  /// Leaves a table to this node alone, with all its rows, which the local transaction under way
-  /// deletes for peers.
-  public void leave(ReplicatedTable table) {
-    uniqueness.forget(table.name());
-    exec(new TableSql(table).leaveRows());
+  /// Turns a table into a local table that keeps all its rows. The current local transaction deletes
+  /// them for peers.
+  public void makeLocal(ReplicatedTable table) {
+    uniqueness.clearConflicts(table.name());
+    exec(new TableSql(table).markAllDeleted());
     exec("DELETE FROM __vg_attic WHERE tbl = " + table.id());
-    withdraw(table);
+    markAbsent(table);
   }
 
-  /// From now on only clocks speak of a table.
-  private void withdraw(ReplicatedTable table) {
+  /// Marks a table as absent, leaving only its clocks.
+  private void markAbsent(ReplicatedTable table) {
     for (int column = 0; column < table.columns().size(); column++) {
-      shapes.setColumn(table.id(), column, false);
+      objects.setColumn(table.id(), column, false);
     }
-    shapes.disarm(table);
-    shapes.dropViews();
+    objects.dropTriggers(table);
+    objects.dropViews();
     rename(table.clock(), Names.clockOfAbsent(table.id()));
-    shapes.setTable(table.id(), table.originals(), false);
+    objects.setTable(table.id(), table.initialColumns(), false);
     tables.load(table.id());
   }
 
-  /// Gives a table a key of another length. The rows under their old keys go to the attic, where
-  /// peers with the old key still reach them; under the new keys they are written anew, by the
-  /// local transaction under way.
+  /// Changes the number of key columns of a table. The rows move to shadow storage under their old
+  /// keys, where peers with the old schema can still update them. The current local transaction
+  /// reinserts them under the new keys.
   ///
-  /// @param create the statement that creates the table under a given name
-  /// @throws Unalterable if rows do not fit, or two would have the same key
+  /// @param create returns the `CREATE TABLE` statement for a given table name
+  /// @throws AlterationException if existing rows do not fit, or two would have the same key
   public void rekey(ReplicatedTable table, Function<String, String> create) {
     exec(create.apply(REBUILT));
-    TableShape shape = TableShape.of(sql, REBUILT);
+    TableColumns tableColumns = TableColumns.of(sql, REBUILT);
     var values = new LinkedHashMap<String, String>();
     List<String> before = allColumns(table.name());
-    Map<String, ImplicitDefault> unwritten = ImplicitDefault.of(sql, REBUILT);
-    for (String name : shape.all()) {
-      ImplicitDefault otherwise = Objects.requireNonNull(unwritten.get(name));
+    Map<String, ImplicitDefault> implicitDefaults = ImplicitDefault.of(sql, REBUILT);
+    for (String name : tableColumns.all()) {
+      ImplicitDefault fallback = Objects.requireNonNull(implicitDefaults.get(name));
       if (before.contains(name)) {
-        String written = new TableSql(table).written(name);
+        String written = new TableSql(table).writtenValue(name);
         values.put(
             name,
-            shape.storage(name).isRequired()
+            tableColumns.storage(name).isRequired()
                 ? "ifnull(" + written + ", t." + quoted(name) + ")"
                 : written);
-      } else if (!shape.keys().contains(name) && !otherwise.isDefault()) {
-        values.put(name, otherwise.value());
+      } else if (!tableColumns.keys().contains(name) && !fallback.isDefault()) {
+        values.put(name, fallback.value());
       }
     }
     exec(
@@ -516,19 +515,19 @@ public final class Alterations {
             + " WHERE t."
             + quoted(table.keys().getFirst())
             + " IS NOT NULL");
-    Collection<String> triggers = triggersOfOthers(table).values();
+    Collection<String> triggers = userTriggers(table).values();
     drop(table);
-    if (tables.find(table.name(), shape.keys().size()) == null) {
+    if (tables.find(table.name(), tableColumns.keys().size()) == null) {
       rename(REBUILT, table.name());
       replicate(table.name());
     } else {
       exec(create.apply(table.name()));
       replicate(table.name());
-      makeEqualToRebuilt(table.name(), shape);
+      syncWithRebuilt(table.name(), tableColumns);
       exec("DROP TABLE " + REBUILT);
     }
     triggers.forEach(this::exec);
-    shapes.armLast();
+    objects.ensureTriggersFireFirst();
   }
 
   private List<String> allColumns(String table) {
@@ -542,11 +541,11 @@ public final class Alterations {
     return names;
   }
 
-  /// By local writes, which peers hear of.
-  private void makeEqualToRebuilt(String table, TableShape shape) {
-    String keys = quotedList(shape.keys());
+  /// Makes the table match the rebuilt one through ordinary local writes, which replicate.
+  private void syncWithRebuilt(String table, TableColumns tableColumns) {
+    String keys = quotedList(tableColumns.keys());
     String match =
-        shape.keys().stream()
+        tableColumns.keys().stream()
             .map(key -> "r." + quoted(key) + " = " + quoted(table) + "." + quoted(key))
             .collect(Collectors.joining(" AND "));
     exec(
@@ -557,12 +556,12 @@ public final class Alterations {
             + " r WHERE "
             + match
             + ")");
-    List<String> all = shape.all();
+    List<String> all = tableColumns.all();
     String update =
-        shape.columns().isEmpty()
+        tableColumns.columns().isEmpty()
             ? "NOTHING"
             : "UPDATE SET "
-                + shape.columns().stream()
+                + tableColumns.columns().stream()
                     .map(column -> quoted(column) + " = excluded." + quoted(column))
                     .collect(Collectors.joining(", "));
     exec(
@@ -584,8 +583,8 @@ public final class Alterations {
     return names.stream().map(Names::quoted).collect(Collectors.joining(", "));
   }
 
-  /// Renames a table in the old manner, in which SQLite leaves triggers and views of others
-  /// alone: they name the table that will have this name in the end.
+  /// Renames a table in legacy mode, in which SQLite does not rewrite user triggers and views. They
+  /// must keep referring to whichever table finally has the name.
   public void rename(String from, String to) {
     exec("PRAGMA legacy_alter_table = ON");
     try {

@@ -58,40 +58,42 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of the engine on one write connection, put together.
+/// Assembles the replication engine on one write connection.
 ///
-/// Opens and ends no transaction: its caller does, and calls [#undone] after each rollback. Rows
-/// and book meet here: whatever changes rows for others' versions or ours records that in the
-/// draft.
+/// The caller begins and ends transactions, and must call [#onRollback] after each rollback. The
+/// engine keeps rows and the version vector consistent: whatever applies a version also records it
+/// in the pending version vector.
 public final class Engine implements AutoCloseable {
-  /// Enough to need new pages.
+  /// Large enough to need new pages.
   private static final int PROBE_BYTES = 64 * 1024;
 
   private final EngineSql sql;
   private final Tables tables;
-  private final ReplicationObjects shapes;
+  private final ReplicationObjects objects;
   private final Alterations alterations;
   private final Sites sites;
   private final Capture capture;
   private final KeyGenerator keys;
   private final VersionLog log;
   private final FreshChanges fresh;
-  private final BookTables bookTables;
+  private final BookTables versionVectorTables;
   private final Merger merger;
   private final RemoteWrites remote;
   private final MemberTable members;
-  private final TombstoneGcStateTable standing;
+  private final TombstoneGcStateTable gcStateTable;
   private final LogPruner pruner;
   private final Reaper reaper;
-  private final CausalLengthUpgrade newLives;
+  private final CausalLengthUpgrade causalLengthUpgrade;
   private final Conflicts conflicts;
   private final References references;
   private final Orphans orphans;
   private final Uniqueness uniqueness;
-  private final List<CrossRowConstraint> promises;
+  private final List<CrossRowConstraint> constraints;
   private final List<Savepoint> savepoints = new ArrayList<>();
 
-  /// @param touched how many rows the local transaction had touched
+  /// A client savepoint.
+  ///
+  /// @param touched the number of rows that the transaction had modified when it was set
   private record Savepoint(String name, int touched) {}
 
   private Engine(Connection connection) {
@@ -102,60 +104,60 @@ public final class Engine implements AutoCloseable {
     keys = new KeyGenerator(sql, tables, sites.actor(Sites.OWN));
     log = new VersionLog(sql);
     fresh = new FreshChanges(sql, tables);
-    bookTables = new BookTables(sql, sites);
+    versionVectorTables = new BookTables(sql, sites);
     references = new References(sql, tables);
     merger = new Merger(sql, tables, sites, new Deletions(sql, references));
-    shapes = new ReplicationObjects(sql, tables);
+    objects = new ReplicationObjects(sql, tables);
     conflicts = new Conflicts(sql, tables);
     uniqueness = new Uniqueness(sql, tables, sites, conflicts);
-    alterations = new Alterations(sql, tables, sites, shapes, conflicts, uniqueness);
+    alterations = new Alterations(sql, tables, sites, objects, conflicts, uniqueness);
     remote =
         new RemoteWrites(
-            sql, tables, sites, merger, log, new UnknownSchemaRegistry(tables, shapes));
+            sql, tables, sites, merger, log, new UnknownSchemaRegistry(tables, objects));
     members = new MemberTable(sql);
-    standing = new TombstoneGcStateTable(sql);
+    gcStateTable = new TombstoneGcStateTable(sql);
     pruner = new LogPruner(sql);
     reaper = new Reaper(sql, tables);
-    newLives = new CausalLengthUpgrade(sql, tables);
+    causalLengthUpgrade = new CausalLengthUpgrade(sql, tables);
     orphans = new Orphans(sql, tables, references, conflicts, uniqueness);
-    promises = List.of(uniqueness, orphans);
+    constraints = List.of(uniqueness, orphans);
   }
 
-  /// Makes the database one of ours if it is none, within the transaction under way.
+  /// Opens the engine and initializes the database if necessary, within the current transaction.
   ///
-  /// @param actorIfNew also the identity of one that is [nobody's][Layout#isNobodys]; null if it
-  ///     must be some actor's already
-  /// @throws ForeignDatabase if it is of another program, or a version of ours that is too new
+  /// @param actorIfNew the actor for a new or [unowned][Layout#isUnowned] database, or null if the
+  ///     database must already have an owner
+  /// @throws IncompatibleDatabaseException if the database belongs to another program or has an
+  ///     unsupported format
   public static Engine open(Connection connection, @Nullable ActorId actorIfNew) {
     if (Layout.isPresent(connection)) {
       Layout.check(connection);
       if (Layout.isNobodys(connection)) {
         if (actorIfNew == null) {
           throw new ForeignDatabase(
-              "it is a backup, the database of no node: begin one "
-                  + "from it with `verdigris restore`");
+              "the file is a backup, not a node's database; restore it with `verdigris restore`");
         }
-        Layout.own(connection, actorIfNew);
+        Layout.assignOwner(connection, actorIfNew);
       }
     } else if (actorIfNew == null) {
-      throw new ForeignDatabase("there is no database of a node in the file");
+      throw new ForeignDatabase("the file does not contain a Verdigris database");
     } else {
-      Layout.requireNotOfCorrosion(connection);
+      Layout.rejectCorrosionDatabase(connection);
       Layout.create(connection, actorIfNew);
     }
     var engine = new Engine(connection);
     engine.tables.refresh();
-    if (Layout.hasFormerTriggers(connection)) {
+    if (Layout.hasLegacyTriggers(connection)) {
       engine.makeTriggersAnew();
     }
     engine.settleTriggers();
     return engine;
   }
 
-  /// Makes the triggers by which writes are noted, whatever there is of them.
+  /// Recreates the capture triggers, regardless of their current state.
   public void makeTriggersAnew() {
-    shapes.rearm();
-    Layout.noteTriggers(sql);
+    objects.recreateTriggers();
+    Layout.markTriggersUpgraded(sql);
     settleTriggers();
   }
 
@@ -167,7 +169,7 @@ public final class Engine implements AutoCloseable {
     return tables;
   }
 
-  /// What a schema does to replicated tables; [#refresh] after it.
+  /// Returns the schema operations on replicated tables. Call [#refresh] after using them.
   public Alterations alterations() {
     return alterations;
   }
@@ -176,51 +178,53 @@ public final class Engine implements AutoCloseable {
     return conflicts;
   }
 
-  /// Has clocks kept before triggers of others fire. To be called when some may have been made,
-  /// before anything else is written; does nothing if no client has made any.
+  /// Ensures that the capture triggers fire before user triggers. Must be called before the next
+  /// write whenever a client may have created a trigger. Does nothing if none was created.
   public void fireFirst() {
     if (tables.takeNewTriggers()) {
       settleTriggers();
     }
   }
 
-  /// Makes triggers, those of others and ours, fit the tables that are there.
+  /// Updates both user triggers and capture triggers to match the current tables.
   public void settleTriggers() {
     keys.completeTriggers();
-    shapes.armLast();
+    objects.ensureTriggersFireFirst();
   }
 
-  /// To be called after [#refresh] when tables were made or changed, and have their final shape.
+  /// Rechecks foreign keys. Call it after [#refresh], once new or altered tables have their final
+  /// definitions.
   ///
-  /// @param changed their names
+  /// @param changed the names of those tables
   public void lookAtReferences(Collection<String> changed) {
-    forgetTables();
-    orphans.lookAtAll(changed);
+    clearTableCaches();
+    orphans.recheckAll(changed);
   }
 
-  /// Rows for which the schema says what to do, of those that were found since this was last
-  /// asked and that we have written.
+  /// Returns the conflict resolutions that the schema prescribes for locally written rows found
+  /// since the last call.
   public List<Orphans.Due> takeOurs() {
-    return with(orphans.takeOurs(), uniqueness.takeOurs());
+    return withDeletions(orphans.takeLocalActions(), uniqueness.takeLocalLosers());
   }
 
-  /// All such rows that have waited for whoever wrote them for `patience`; see [Orphans#due].
-  public List<Orphans.Due> due(Duration patience) {
-    return with(orphans.due(patience), uniqueness.due());
+  /// Returns the resolutions for all rows whose writer has not resolved them within `timeout`; see
+  /// [Orphans#overdueActions].
+  public List<Orphans.Due> due(Duration timeout) {
+    return withDeletions(orphans.overdueActions(timeout), uniqueness.losersToDelete());
   }
 
-  /// Whether [#due] may find something. From any thread.
+  /// Returns whether [#overdueResolutions] may find anything. Thread-safe.
   public boolean mayBeDue() {
-    return orphans.mayBeListed() || uniqueness.mayBeDue();
+    return orphans.mayHaveOrphans() || uniqueness.mayHaveLosers();
   }
 
-  private List<Orphans.Due> with(List<Orphans.Due> due, List<RowKey> lost) {
-    if (lost.isEmpty()) {
-      return due;
+  private List<Orphans.Due> withDeletions(List<Orphans.Due> resolutions, List<RowKey> losers) {
+    if (losers.isEmpty()) {
+      return resolutions;
     }
     return Stream.concat(
-            due.stream(),
-            lost.stream()
+            resolutions.stream(),
+            losers.stream()
                 .map(
                     row ->
                         new Orphans.Due(
@@ -230,20 +234,20 @@ public final class Engine implements AutoCloseable {
         .toList();
   }
 
-  /// The rows that refer to one that is not there.
+  /// Returns the tracker of rows whose foreign key parent is missing.
   public Orphans orphans() {
     return orphans;
   }
 
-  /// What picks keys for clients' rows.
+  /// Returns the generator of primary keys for clients' rows.
   public KeyGenerator keys() {
     return keys;
   }
 
-  /// Makes the database another actor's; what the one before has written up to a version stays
-  /// its own. This engine must not be used after it.
-  public void takeIdentity(ActorId fresh, long lastOfFormer) {
-    NewIdentity.take(sql, tables, fresh, lastOfFormer);
+  /// Assigns the database to a new actor. The previous actor keeps its writes up to the given
+  /// version. This engine must not be used afterwards.
+  public void takeIdentity(ActorId newActor, long lastOldActorVersion) {
+    NewIdentity.assign(sql, tables, newActor, lastOldActorVersion);
   }
 
   public ActorId actor() {
@@ -254,13 +258,13 @@ public final class Engine implements AutoCloseable {
     return new VersionVector(storedBooks());
   }
 
-  /// What the database says is held of every actor.
+  /// Returns the stored version vector entry of every actor.
   public SortedMap<ActorId, ActorVersions> storedBooks() {
-    return bookTables.load();
+    return versionVectorTables.load();
   }
 
-  /// Moves the clock past the timestamps that are stored: past our own at any price, past others'
-  /// as far as it follows them. From then on keys are picked by it.
+  /// Advances the clock past the stored timestamps: always past local ones, and past remote ones
+  /// within the clock's drift limit. The clock is then used to generate keys.
   public void catchUp(HybridClock clock) {
     Statement rows =
         sql.get(
@@ -283,24 +287,24 @@ public final class Engine implements AutoCloseable {
 
   // Local writes.
 
-  /// From now on, writes to replicated tables are noted for this version of ours. Clocks are
-  /// written by [#record], which needs each statement to be run by itself, as
-  /// [dev.verdigris.sqlite.Statement] runs them.
+  /// Starts capturing writes to replicated tables under this local version. [#record] writes the
+  /// clocks, and requires that statements run one at a time through
+  /// [dev.verdigris.sqlite.Statement].
   public void beginCapture(DbVersion version) {
     savepoints.clear();
     capture.begin(version.value());
   }
 
-  /// From now on clocks are written with the rows: whoever reads clocks within the transaction,
-  /// or changes the schema, asks for it, between two statements.
+  /// Makes triggers write clocks immediately for the rest of the transaction. Call it between
+  /// statements, before reading clocks or changing the schema.
   public void writeClocksAtOnce() {
-    capture.beginAtOnce();
+    capture.switchToImmediate();
   }
 
-  /// Begins a part of the local transaction that can be undone by itself. The latest of a name
-  /// counts.
+  /// Sets a savepoint in the local transaction. If a name is reused, it refers to the latest
+  /// savepoint.
   public void savepoint(String name) {
-    capture.beginAtOnce();
+    capture.switchToImmediate();
     sql.connection().exec("SAVEPOINT " + savepointName(name));
     savepoints.add(new Savepoint(name, capture.touched().count()));
   }
@@ -308,25 +312,25 @@ public final class Engine implements AutoCloseable {
   public void rollbackTo(String savepoint) {
     sql.connection().exec("ROLLBACK TO " + savepointName(savepoint));
     int at = lastSavepoint(savepoint);
-    capture.undone(savepoints.get(at).touched());
+    capture.rollBackTo(savepoints.get(at).touched());
     savepoints.subList(at + 1, savepoints.size()).clear();
   }
 
   private int lastSavepoint(String name) {
     int at = savepoints.size() - 1;
     while (!savepoints.get(at).name().equals(name)) {
-      at--; // SQLite knows it, so there is one
+      at--; // SQLite accepted the name, so the loop terminates
     }
     return at;
   }
 
-  /// Forgets a savepoint, and those after it.
+  /// Releases a savepoint and all later ones.
   public void release(String savepoint) {
     sql.connection().exec("RELEASE " + savepointName(savepoint));
     savepoints.subList(lastSavepoint(savepoint), savepoints.size()).clear();
   }
 
-  /// Away from those that the node itself uses.
+  /// Prefixes the name so that it cannot collide with the node's own savepoints.
   private static String savepointName(String name) {
     return Names.quoted("client " + name);
   }
@@ -335,33 +339,33 @@ public final class Engine implements AutoCloseable {
     capture.end();
   }
 
-  /// Whether a statement that failed has undone more than its own, so that the transaction must
-  /// be rolled back.
+  /// Returns whether a failed statement may have undone the work of others, so that the transaction
+  /// must be rolled back.
   public boolean isLost() {
-    return capture.isLost();
+    return capture.mustRollBack();
   }
 
-  /// Forgets the rows of a transaction that is over: of a bulk load they are millions.
+  /// Releases the captured rows of a finished transaction. A bulk load can have millions.
   public void forgetTouched() {
     capture.touched().clear();
   }
 
-  /// Whether a replicated row was touched.
+  /// Returns whether any replicated row was modified.
   public boolean hasCaptured() {
     return capture.touched().count() > 0;
   }
 
-  /// Takes rows that were touched. The bytes of the key are good during the call.
+  /// Receives modified rows. The key bytes are valid only during the call.
   @FunctionalInterface
-  public interface TouchedRow {
-    void take(String table, byte[] bytes, int start, int end);
+  public interface CapturedRowVisitor {
+    void visit(String table, byte[] bytes, int start, int end);
   }
 
-  /// Shows what was captured.
-  public void showCaptured(TouchedRow visitor) {
+  /// Passes each captured row to the visitor.
+  public void showCaptured(CapturedRowVisitor visitor) {
     TouchedRows touched = capture.touched();
     for (int row = 0; row < touched.count(); row++) {
-      visitor.take(
+      visitor.visit(
           tables.byId(touched.table(row)).name(),
           touched.keyBytes(),
           touched.keyStart(row),
@@ -369,10 +373,10 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Writes down what was captured: clocks and log. With its log the version is held: there is
-  /// nothing more to write into the book.
+  /// Writes the clocks and the version log for the captured rows. The log entry itself marks a local
+  /// version as applied, so the version vector tables need no update.
   ///
-  /// @return the last position
+  /// @return the last sequence number
   public Seq record(DbVersion version, Timestamp timestamp) {
     capture.writeClocks();
     TouchedRows touched = capture.touched();
@@ -381,66 +385,66 @@ public final class Engine implements AutoCloseable {
     return new Seq(touched.count() - 1L);
   }
 
-  /// What was captured, as it is now. After [#record].
+  /// Reads the captured rows as a changeset. Call it after [#record].
   ///
-  /// @return null if it is more than a few rows or one chunk, or if nothing is left of it
+  /// @return null if there are more than a few rows, more than one chunk, or no remaining changes
   public Changeset.@Nullable Full readFresh(DbVersion version, Timestamp timestamp) {
     return fresh.read(actor(), version, timestamp, capture.touched());
   }
 
-  /// Keeps what the schema promises about several rows, after [#record], where it may promise
-  /// anything. What this throws must undo the client's transaction.
+  /// Maintains the cross-row constraints after [#record], if the schema may have any. If this
+  /// throws, the client's transaction must be rolled back.
   ///
-  /// @return the rows that show something else now, those of the list of conflicts too
+  /// @return the rows whose visible values changed, including rows of the conflicts table
   public List<RowKey> keepPromises(DbVersion version) {
     var changed = new ArrayList<RowKey>();
-    for (CrossRowConstraint promise : promises) {
+    for (CrossRowConstraint constraint : constraints) {
       List<RowKey> before = List.copyOf(changed);
-      changed.addAll(promise.written(version.value(), capture.touched()));
+      changed.addAll(constraint.afterLocalWrite(version.value(), capture.touched()));
       if (!before.isEmpty()) {
-        changed.addAll(promise.merged(before));
+        changed.addAll(constraint.afterMerge(before));
       }
     }
     changed.addAll(conflicts.takeTouched());
     return changed;
   }
 
-  /// See [Uniqueness#unpack].
+  /// See [Uniqueness#restorePendingValues].
   public List<RowKey> unpackConflicts() {
     refresh();
-    return uniqueness.unpack();
+    return uniqueness.restorePendingValues();
   }
 
   // Remote writes.
 
-  /// What a batch has done.
+  /// The result of applying a batch.
   public record Taken(MergedRows touched, List<ParkedVersion> parked) {}
 
-  /// Takes in changesets in their order.
+  /// Applies changesets in order.
   ///
-  /// @throws AttemptFailed if the transaction has to be rolled back and all of it done again
-  public Taken take(PendingVersionVector draft, List<Changeset> batch, MergeRetryPolicy caution)
+  /// @throws MergeAttemptException if the transaction must be rolled back and the batch retried
+  public Taken take(PendingVersionVector pending, List<Changeset> batch, MergeRetryPolicy retryPolicy)
       throws AttemptFailed {
-    RemoteWrites.Effects effects = remote.begin(caution);
-    leaveReferences(caution);
-    for (Changeset changeset : Chunks.joinWholes(batch)) {
-      remote.take(draft, changeset, effects);
+    RemoteWrites.Effects effects = remote.begin(retryPolicy);
+    disableForeignKeysIfNeeded(retryPolicy);
+    for (Changeset changeset : Chunks.joinCompleteVersions(batch)) {
+      remote.apply(pending, changeset, effects);
     }
-    return taken(effects);
+    return finishBatch(effects);
   }
 
-  /// A row may come before its parent.
-  private void leaveReferences(MergeRetryPolicy caution) {
-    if (caution.leavesReferences() && !references.isEmpty()) {
+  /// Disables foreign keys if the policy requires it, since a row may arrive before its parent.
+  private void disableForeignKeysIfNeeded(MergeRetryPolicy retryPolicy) {
+    if (retryPolicy.disablesForeignKeys() && !references.isEmpty()) {
       sql.enforceReferences(false);
     }
   }
 
-  private Taken taken(RemoteWrites.Effects effects) {
+  private Taken finishBatch(RemoteWrites.Effects effects) {
     if (tables.haveConflicts()) {
-      for (CrossRowConstraint promise : promises) {
+      for (CrossRowConstraint constraint : constraints) {
         var changed = new ArrayList<RowKey>();
-        effects.touched().forEachPart(rows -> changed.addAll(promise.merged(rows)));
+        effects.touched().forEachPart(rows -> changed.addAll(constraint.afterMerge(rows)));
         effects.touched().addAll(changed);
       }
       effects.touched().addAll(conflicts.takeTouched());
@@ -448,130 +452,129 @@ public final class Engine implements AutoCloseable {
     return new Taken(effects.touched(), effects.parked());
   }
 
-  /// Tries again what was parked, as the schema has changed.
+  /// Retries the parked versions after a schema change.
   ///
-  /// @throws AttemptFailed if the transaction has to be rolled back and all of it done again
-  public Taken retryParked(MergeRetryPolicy caution) throws AttemptFailed {
-    RemoteWrites.Effects effects = remote.begin(caution);
-    leaveReferences(caution);
-    merger.forget();
+  /// @throws MergeAttemptException if the transaction must be rolled back and the batch retried
+  public Taken retryParked(MergeRetryPolicy retryPolicy) throws AttemptFailed {
+    RemoteWrites.Effects effects = remote.begin(retryPolicy);
+    disableForeignKeysIfNeeded(retryPolicy);
+    merger.clearCaches();
     remote.retryParked(effects);
-    return taken(effects);
+    return finishBatch(effects);
   }
 
-  /// Writes into the book what came from others.
-  public void save(PendingVersionVector draft) {
-    for (VersionVectorDelta delta : draft.deltas()) {
-      bookTables.save(delta);
-      keys.meet(delta.actor());
+  /// Persists the version vector changes caused by remote versions.
+  public void save(PendingVersionVector pending) {
+    for (VersionVectorDelta delta : pending.deltas()) {
+      versionVectorTables.save(delta);
+      keys.addActor(delta.actor());
     }
   }
 
-  // The rest.
+  // Caches and maintenance.
 
-  /// Looks whether the schema has changed, as the transaction under way sees it.
+  /// Reloads the tables if the schema seen by the current transaction has changed.
   public void refresh() {
     if (tables.refresh()) {
-      forgetTables();
+      clearTableCaches();
     }
   }
 
-  /// As [#refresh], as far as only this engine changes the schema.
+  /// A cheaper [#refresh] that assumes only this engine changes the schema.
   public void recall() {
-    if (tables.recall()) {
-      forgetTables();
+    if (tables.reloadIfInvalidated()) {
+      clearTableCaches();
     }
   }
 
-  private void forgetTables() {
-    merger.forget();
-    keys.forgetTables();
-    references.forget();
+  private void clearTableCaches() {
+    merger.clearCaches();
+    keys.clearTableCache();
+    references.invalidate();
   }
 
-  /// Forgets what only the transaction knew that was rolled back.
+  /// Discards the state that belonged to a transaction that was rolled back.
   public void undone() {
     conflicts.takeTouched();
-    orphans.undone();
-    uniqueness.undone();
-    sites.forget();
-    tables.forget();
-    forgetTables();
+    orphans.onRollback();
+    uniqueness.onRollback();
+    sites.clearCache();
+    tables.invalidate();
+    clearTableCaches();
   }
 
-  /// A part of the transaction under way was undone that had changed tables.
+  /// Must be called after rolling back to a savepoint that precedes a schema change.
   public void schemaUndone() {
     undone();
     refresh();
   }
 
-  /// Removes from the version log what is overwritten.
+  /// Removes overwritten entries from the version log.
   public void prune(LogPruner.Found found) {
     pruner.remove(found);
   }
 
-  /// Has rows without a clock begin with this causal length, if it is greater than until now. The
-  /// schema changes with it.
+  /// Raises the causal length for rows that have no clock yet. This also changes the schema version.
   ///
-  /// @return whether it is
+  /// @return false if it is already at least `from`
   public boolean beginLives(long from) {
     refresh();
-    if (from <= tables.firstLife()) {
+    if (from <= tables.initialCausalLength()) {
       return false;
     }
-    Layout.noteFirstLife(sql, from);
+    Layout.saveInitialCausalLength(sql, from);
     tables.load();
-    shapes.rearm();
-    tables.forget();
+    objects.recreateTriggers();
+    tables.invalidate();
     refresh();
     return true;
   }
 
-  /// See [ReplicatedTable#firstLife].
+  /// See [ReplicatedTable#initialCausalLength].
   public long firstLife() {
-    return tables.firstLife();
+    return tables.initialCausalLength();
   }
 
-  /// Writes rows anew that only we have written, from the first life that counts; within a
-  /// transaction of ours that is captured.
+  /// Rewrites a batch of rows that only this node has written, so that they start from the current
+  /// initial causal length. Must run in a local transaction that is being captured.
   ///
-  /// @return where the next step begins; null if this one has seen the end
+  /// @return where the next step starts, or null if the scan is complete
   public Reaper.@Nullable Position claim(Reaper.Position from, int clocksMax) {
-    return newLives.step(from, clocksMax);
+    return causalLengthUpgrade.step(from, clocksMax);
   }
 
   /// Removes tombstones.
   ///
-  /// @return how many
+  /// @return the number removed
   public int reap(Reaper.Found found) {
     refresh();
     return reaper.remove(found);
   }
 
-  /// Whether versions are parked.
+  /// Returns whether any version is parked.
   public boolean hasParked() {
     return sql.number("SELECT EXISTS(SELECT 1 FROM __vg_parked)") != 0;
   }
 
   public TombstoneGcState standing() {
-    return standing.load();
+    return gcStateTable.load();
   }
 
-  public void keep(TombstoneGcState now) {
-    standing.store(now);
+  public void keep(TombstoneGcState state) {
+    gcStateTable.store(state);
   }
 
   /// See [LogPruner#keptBytes].
   public void noteLogKept(long bytes) {
-    pruner.noteKept(bytes);
+    pruner.saveKeptBytes(bytes);
   }
 
-  /// What was written to the version log since it was opened. From any thread.
+  /// Returns how much was written to the version log since the engine was opened. Thread-safe.
   public VersionLog.Growth logGrowth() {
     return log.growth();
   }
 
-  /// Writes some pages that mean nothing, to be dropped by [#dropProbe].
+  /// Writes a few filler pages to test that the disk accepts writes. [#dropWriteProbe] removes them.
   public void writeProbe() {
     sql.run("INSERT OR REPLACE INTO __vg_state VALUES ('probe', zeroblob(" + PROBE_BYTES + "))");
   }
@@ -582,7 +585,7 @@ public final class Engine implements AutoCloseable {
 
   public void remember(List<RememberedMember> list) {
     members.replace(list);
-    list.forEach(member -> keys.meet(member.update().member().actor()));
+    list.forEach(member -> keys.addActor(member.update().member().actor()));
   }
 
   public int clusterId() {

@@ -15,15 +15,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// What a database holds beside what its schema shows.
+/// Statistics on the data that a database stores but its schema does not show.
 ///
-/// @param tables that are replicated
-/// @param absent tables and columns that clocks speak of and the schema does not have
-/// @param altered columns that show some values otherwise than they were written
-/// @param parked how many versions are parked, by reason
+/// @param tables the replicated tables
+/// @param absent the tables and columns that have clocks but are not in the schema
+/// @param altered the columns that show some values differently from how they were written
+/// @param parked the number of parked versions, by reason
 public record HiddenSchemaStats(
     List<String> tables, List<Absent> absent, List<Altered> altered, Map<String, Long> parked) {
-  /// Reasons that are told apart.
+  /// The maximum number of distinct reasons reported.
   private static final int REASONS_MAX = 20;
 
   public HiddenSchemaStats {
@@ -33,12 +33,12 @@ public record HiddenSchemaStats(
     parked = Collections.unmodifiableMap(new TreeMap<>(parked));
   }
 
-  /// A table that the schema does not have, or of which it lacks columns.
+  /// A table that the schema lacks entirely or in part.
   ///
   /// @param isPresent whether the schema has the table
-  /// @param columns those that it does not have
-  /// @param rows without those that are deleted
-  /// @param cells of these columns that are kept
+  /// @param columns the columns that the schema lacks
+  /// @param rows the number of rows, excluding deleted ones
+  /// @param cells the number of shadow values in those columns
   public record Absent(
       String table,
       int keyColumns,
@@ -51,12 +51,12 @@ public record HiddenSchemaStats(
     }
   }
 
-  /// A column whose type alters what peers with another type write, or wrote.
+  /// A column that converts values written by peers with a different column type.
   ///
-  /// @param cells whose values are kept as they were written
+  /// @param cells the number of original values in shadow storage
   public record Altered(String table, String column, long cells) {}
 
-  /// Reads it in one transaction.
+  /// Reads the statistics in one transaction.
   public static HiddenSchemaStats read(EngineSql sql) {
     sql.control("BEGIN");
     try {

@@ -26,43 +26,44 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 
-/// Fills a new database with clocks, logs and a book that are known from elsewhere, within one
-/// transaction of its caller, who writes the rows.
+/// Fills a new database with clocks, version logs and a version vector from another source. It runs
+/// within one transaction of the caller, which writes the rows.
 ///
-/// First the tables, then each row's clock and what its cells' versions list, then the logs, then
-/// the book. What is listed waits in a temporary table, so that memory does not grow with the rows.
+/// The order is: the tables, then each row's clock and log entries, then the logs, then the version
+/// vector. Log entries are staged in a temporary table, so memory use does not grow with the number
+/// of rows.
 public final class MetadataImporter implements AutoCloseable {
   private final Engine engine;
   private final EngineSql sql;
   private final Sites sites;
   private final VersionLog log;
-  private final BookTables books;
+  private final BookTables versionVectorTables;
 
   private MetadataImporter(Engine engine) {
     this.engine = engine;
     this.sql = engine.sql();
     this.sites = new Sites(sql);
     this.log = new VersionLog(sql);
-    this.books = new BookTables(sql, sites);
+    this.versionVectorTables = new BookTables(sql, sites);
     sql.connection()
         .exec(
             "CREATE TEMP TABLE vg_listed(site INTEGER, version INTEGER, "
                 + "seq INTEGER, tbl INTEGER, key BLOB, ts INTEGER)");
   }
 
-  /// Makes an empty database one of ours.
-  public static MetadataImporter begin(Connection empty, ActorId own) {
+  /// Initializes an empty database and starts the import.
+  public static MetadataImporter begin(Connection empty, ActorId actor) {
     ViewFunctions.register(empty);
-    return new MetadataImporter(Engine.open(empty, own));
+    return new MetadataImporter(Engine.open(empty, actor));
   }
 
-  /// Replicates a table that is there and empty. [#writeLogs] comes after all of them.
+  /// Starts replicating an existing empty table. Call [#writeLogs] after the last table.
   public Rows replicate(String table) {
     engine.alterations().replicate(table);
     return new Rows(Objects.requireNonNull(engine.tables().find(table)));
   }
 
-  /// The clocks of one table.
+  /// Imports the clocks of one table.
   public final class Rows {
     private final ReplicatedTable table;
     private final TableRows rows;
@@ -72,23 +73,25 @@ public final class MetadataImporter implements AutoCloseable {
       this.rows = new TableRows(sql, sites, table);
     }
 
-    /// Not of the key, in the order of [RowClock#cells].
+    /// Returns the columns that have cells, in the order of [RowClock#cells].
     public List<String> columns() {
       return table.columns();
     }
 
-    /// The key in the [form][KeyForm] that names its row.
-    public PackedKey nameOf(List<SqlValue> key) {
-      return table.nameOf(key);
+    /// Normalizes and packs a key; see [ReplicatedTable#normalizeKey].
+    public PackedKey normalizeKey(List<SqlValue> key) {
+      return table.normalizeKey(key);
     }
 
-    /// @param key in the form that [#nameOf] gives it
+    /// Writes a row's clock.
+    ///
+    /// @param key a key returned by [#normalizeKey]
     public void writeClock(PackedKey key, RowClock clock) {
-      rows.adopt(key, clock);
+      rows.importClock(key, clock);
     }
 
-    /// Has the log of the version list the row.
-    public void list(PackedKey key, Stamp version, Seq seq, Timestamp timestamp) {
+    /// Stages an entry for the row in the version's log.
+    public void addLogEntry(PackedKey key, Stamp version, Seq seq, Timestamp timestamp) {
       sql.get("INSERT INTO temp.vg_listed VALUES (?1, ?2, ?3, ?4, ?5, ?6)")
           .bindLong(1, sites.ordinal(version.site()))
           .bindLong(2, version.version().value())
@@ -100,10 +103,10 @@ public final class MetadataImporter implements AutoCloseable {
     }
   }
 
-  /// Writes the logs of what was listed.
+  /// Writes the version logs from the staged entries.
   ///
-  /// @param progress is told how many versions are written
-  /// @return how many there are
+  /// @param progress receives the number of versions written so far
+  /// @return the total number of versions
   public long writeLogs(LongConsumer progress) {
     engine.alterations().finish();
     Statement rows =
@@ -115,9 +118,9 @@ public final class MetadataImporter implements AutoCloseable {
     long versions = 0;
     boolean more = rows.step();
     while (more) {
-      var version = new ListedVersion(rows);
+      var version = new StagedVersion(rows);
       log.write(version.site, version.version, version.timestamp, version.last, () -> version);
-      more = version.isFollowed;
+      more = version.hasNextVersion;
       progress.accept(++versions);
     }
     rows.reset();
@@ -125,18 +128,18 @@ public final class MetadataImporter implements AutoCloseable {
     return versions;
   }
 
-  /// The rows of one version, read while they are written; ends before the next version's.
-  private static final class ListedVersion implements Iterator<VersionLog.Entry> {
+  /// Streams the staged entries of one version, and stops at the first entry of the next.
+  private static final class StagedVersion implements Iterator<VersionLog.Entry> {
     private final Statement rows;
     private final long site;
     private final long version;
     private final Timestamp timestamp;
     private final Seq last;
     private boolean isOnRow = true;
-    private boolean isFollowed = true;
+    private boolean hasNextVersion = true;
     private boolean hasEnded;
 
-    ListedVersion(Statement rows) {
+    StagedVersion(Statement rows) {
       this.rows = rows;
       this.site = rows.columnLong(0);
       this.version = rows.columnLong(1);
@@ -147,8 +150,8 @@ public final class MetadataImporter implements AutoCloseable {
     @Override
     public boolean hasNext() {
       if (!isOnRow && !hasEnded) {
-        isFollowed = rows.step();
-        isOnRow = isFollowed && rows.columnLong(0) == site && rows.columnLong(1) == version;
+        hasNextVersion = rows.step();
+        isOnRow = hasNextVersion && rows.columnLong(0) == site && rows.columnLong(1) == version;
         hasEnded = !isOnRow;
       }
       return isOnRow;
@@ -167,9 +170,9 @@ public final class MetadataImporter implements AutoCloseable {
     }
   }
 
-  /// Writes down what is held of an actor: all up to the head but the gaps.
-  public void book(ActorId actor, DbVersion head, RangeSet gaps) {
-    books.save(
+  /// Records that all of an actor's versions up to `head`, except the gaps, have been applied.
+  public void saveActorVersions(ActorId actor, DbVersion head, RangeSet gaps) {
+    versionVectorTables.save(
         new VersionVectorDelta(
             actor,
             head,

@@ -11,7 +11,7 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.crr.tables.Storage;
-import dev.verdigris.crr.tables.TableShape;
+import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
@@ -25,8 +25,9 @@ import java.util.BitSet;
 import java.util.Objects;
 import java.util.Set;
 
-/// Brings values out of the attic into tables whose triggers are not there. Each is merged already:
-/// it is the one that its clock tells of. What a column would alter stays in the attic as well.
+/// Moves values from shadow storage into tables whose triggers have been dropped. The values need no
+/// merging, because each already corresponds to its clock. A value that its column would convert
+/// also stays in shadow storage.
 final class ShadowValueRestorer {
   private final EngineSql sql;
   private final Sites sites;
@@ -46,7 +47,7 @@ final class ShadowValueRestorer {
     }
   }
 
-  /// The argument; a BLOB, which nothing alters, as NULL.
+  /// Returns the argument. A BLOB, which no affinity converts, is returned as NULL.
   private static SqlValue value(Arguments arguments) {
     return switch (arguments.type(0)) {
       case INTEGER -> SqlValue.of(arguments.longAt(0));
@@ -56,8 +57,8 @@ final class ShadowValueRestorer {
     };
   }
 
-  /// Fills a column that is present again, where its cells have clocks.
-  void bringBack(ReplicatedTable table, int column) {
+  /// Restores the cells that have clocks in a column that is present again.
+  void restore(ReplicatedTable table, int column) {
     var rows = new TableRows(sql, sites, table);
     try (Statement values =
         sql.connection().prepare("SELECT key, value FROM __vg_attic WHERE tbl = ?1 AND col = ?2")) {
@@ -65,18 +66,19 @@ final class ShadowValueRestorer {
       while (values.step()) {
         var key = new PackedKey(Objects.requireNonNull(values.columnBlob(0)));
         SqlValue value = SqlValues.read(values, 1);
-        write(table, key, () -> rows.fill(key, column, value));
+        write(table, key, () -> rows.restoreCell(key, column, value));
       }
     }
     dropOriginals(table, column, table.storages().get(column));
   }
 
-  /// Before a column stores values otherwise: keeps what that would alter, and no more.
+  /// Prepares for a change of a column's type: keeps in shadow storage exactly the values that the
+  /// new type would convert.
   void retype(ReplicatedTable table, int column, Storage next) {
     if (table.isAltered(column) || !table.storages().get(column).equals(next)) {
-      sql.connection().exec(new TableSql(table).keepOriginals(column, next));
+      sql.connection().exec(new TableSql(table).saveOriginals(column, next));
       if (next.isRequired() && sql.connection().changes() > 0) {
-        Layout.noteNulls(sql);
+        Layout.flagShadowNulls(sql);
       }
       dropOriginals(table, column, next);
     }
@@ -86,22 +88,22 @@ final class ShadowValueRestorer {
     sql.connection()
         .exec(
             new TableSql(table).dropOriginals(column, next)
-                + conflicts.unlessUnique(table.name(), "key"));
+                + conflicts.excludeUniqueConflictsSql(table.name(), "key"));
   }
 
-  /// Copies the rows that another table lacks since its unique keys did not let it have them.
-  /// What cannot be shown there is in the attic, and they are listed under its name.
+  /// Copies the rows that a rebuilt table lacks because they violate its unique keys. Their
+  /// conflicting values go to shadow storage, and the conflicts are listed under that table's name.
   ///
-  /// @param shape of the other table, which has the same key
-  void copyOthers(ReplicatedTable table, String other, TableShape shape) {
+  /// @param tableColumns the columns of the rebuilt table, which has the same key
+  void copyConflictingRows(ReplicatedTable table, String other, TableColumns tableColumns) {
     var columns = new ArrayList<>(table.columns());
-    shape.columns().stream().filter(column -> !columns.contains(column)).forEach(columns::add);
+    tableColumns.columns().stream().filter(column -> !columns.contains(column)).forEach(columns::add);
     var absent = new BitSet();
     var altered = new BitSet();
     for (int column = 0; column < columns.size(); column++) {
-      boolean isThere = shape.columns().contains(columns.get(column));
-      absent.set(column, !isThere);
-      altered.set(column, isThere);
+      boolean isPresent = tableColumns.columns().contains(columns.get(column));
+      absent.set(column, !isPresent);
+      altered.set(column, isPresent);
     }
     var rows =
         new TableRows(
@@ -110,16 +112,16 @@ final class ShadowValueRestorer {
             new ReplicatedTable(
                 table.id(),
                 other,
-                shape.keys(),
-                shape.forms(),
-                shape.keyAffinities(),
+                tableColumns.keys(),
+                tableColumns.normalizations(),
+                tableColumns.keyAffinities(),
                 columns,
-                columns.stream().map(shape::storage).toList(),
-                table.originals(),
+                columns.stream().map(tableColumns::storage).toList(),
+                table.initialColumns(),
                 true,
                 absent,
                 altered,
-                table.firstLife()));
+                table.initialCausalLength()));
     int keys = table.keys().size();
     var clock = new ClockRow();
     try (Statement all = sql.connection().prepare(new TableSql(table).selectMissing(other))) {
@@ -129,7 +131,7 @@ final class ShadowValueRestorer {
           key.add(SqlValues.read(all, i));
         }
         clock.read(table, all, keys);
-        rows.place(
+        rows.insertWithoutClock(
             PackedKey.pack(key),
             clock.cells(),
             column -> SqlValues.read(all, keys + ClockRow.COLUMNS + column));
@@ -137,10 +139,10 @@ final class ShadowValueRestorer {
     }
   }
 
-  /// Fills a table and its new clock table from its old one.
+  /// Restores the rows of an absent table, and fills its new clock table from the old one.
   ///
-  /// @param to the table as it is now, with the columns in another order
-  void bringBack(ReplicatedTable from, ReplicatedTable to) {
+  /// @param to the present table, whose columns may be in a different order
+  void restore(ReplicatedTable from, ReplicatedTable to) {
     int[] columns = to.columns().stream().mapToInt(from.columns()::indexOf).toArray();
     int keys = from.keys().size();
     var clock = new ClockRow();
@@ -159,7 +161,7 @@ final class ShadowValueRestorer {
             to,
             key,
             () ->
-                after.takeOver(
+                after.copyRow(
                     key,
                     clock,
                     columns,
@@ -175,10 +177,10 @@ final class ShadowValueRestorer {
       if (!e.isConstraint() && e.code() != ResultCode.MISMATCH) {
         throw e;
       }
-      throw new Unalterable(
+      throw new AlterationException(
           "peers have written values that table '"
               + table.name()
-              + "' does not allow, in the row with key "
+              + "' does not accept, in the row with key "
               + Keys.values(key)
               + ": "
               + e.message());

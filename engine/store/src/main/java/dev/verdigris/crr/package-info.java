@@ -1,10 +1,10 @@
-/// The engine that keeps replicated tables in SQLite, put together on one write connection.
+/// The engine that maintains conflict-free replicated relations (CRRs) in SQLite. Conflict
+/// resolution rules are in `dev.verdigris.crdt`, and transactions and threads are in
+/// `dev.verdigris.store`.
 ///
-/// - Not here: which write wins (`verdigris.crdt`); transactions, threads (`verdigris.store`).
-/// - Imports: its rooms but `check`; core. Imported by: schema, store, adopt.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `Engine`; `Alterations` for what a schema does to tables that have rows.
-/// - Sources: cr-sqlite's documents; `docs/adr/0006-row-packed-clocks.md`, `docs/adr/0016`.
+/// Start with `Engine`, then read `Alterations` for schema changes on tables that have rows. Every
+/// object is confined to the thread that owns its connection. See the cr-sqlite documentation,
+/// `docs/adr/0006-row-packed-clocks.md` and ADR 0016.
 @NullMarked
 package dev.verdigris.crr;
 

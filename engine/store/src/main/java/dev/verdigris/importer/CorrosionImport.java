@@ -239,11 +239,11 @@ public final class CorrosionImport {
         head = head.next();
       }
       if (head.value() > 0) {
-        takeover.book(actor, head, book.gaps(actor));
+        takeover.saveActorVersions(actor, head, book.gaps(actor));
       }
     }
     if (hasOwnVersion && !book.actors().contains(own)) {
-      takeover.book(own, new DbVersion(1), book.gaps(own));
+      takeover.saveActorVersions(own, new DbVersion(1), book.gaps(own));
     }
   }
 

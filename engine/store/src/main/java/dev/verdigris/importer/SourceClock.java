@@ -106,12 +106,12 @@ final class SourceClock {
   /// positions mean the same on every node that was taken over.
   void list(PackedKey key, MetadataImporter.Rows target) {
     if (record != null) {
-      target.list(key, record, new Seq(recordSeq), recordTimestamp);
+      target.addLogEntry(key, record, new Seq(recordSeq), recordTimestamp);
     }
     for (int column = 0; isAlive() && column < cells.length; column++) {
       Cell cell = cells[column];
       if (cell != null) {
-        target.list(key, cell.stamp(), new Seq(seqs[column]), timestamps[column]);
+        target.addLogEntry(key, cell.stamp(), new Seq(seqs[column]), timestamps[column]);
       }
     }
   }

@@ -280,7 +280,7 @@ final class TableImport implements AutoCloseable {
   }
 
   private PackedKey nameOf(List<SqlValue> key) {
-    return byRow.isEmpty() ? PackedKey.pack(key) : target.nameOf(key);
+    return byRow.isEmpty() ? PackedKey.pack(key) : target.normalizeKey(key);
   }
 
   private boolean hasPlace(Found found, PackedKey name) {
@@ -356,7 +356,7 @@ final class TableImport implements AutoCloseable {
     boolean recorded = cells.length == 0 || causalLength != 1;
     target.writeClock(
         name, new RowClock(causalLength, recorded ? own : null, Arrays.asList(cells)));
-    target.list(name, own, new Seq(tally.nextOwnPosition()), tally.now());
+    target.addLogEntry(name, own, new Seq(tally.nextOwnPosition()), tally.now());
   }
 
   private static boolean isTooLarge(List<SqlValue> key, List<SqlValue> values, PackedKey packed) {

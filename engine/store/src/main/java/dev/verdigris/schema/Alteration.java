@@ -179,7 +179,7 @@ final class Alteration {
   }
 
   private ColumnDefinition changed(ColumnDefinition before, ColumnDefinition after) {
-    return isReplicated ? ImplicitDefault.keep(before, after) : after;
+    return isReplicated ? ImplicitDefault.preserve(before, after) : after;
   }
 
   static boolean hasKey(CreateTable table) {

@@ -471,7 +471,7 @@ public final class ClusterSchema {
                 said.columns(), Name.inQuotes(name), said.keys(), said.rules(), said.span()));
     write(table, List.of(), parts);
     note(table, rows.parts().of(table), null, null);
-    engine.alterations().leave(Objects.requireNonNull(engine.tables().find(table)));
+    engine.alterations().makeLocal(Objects.requireNonNull(engine.tables().find(table)));
     connection.exec(alone(alter));
     Triggers.pickFor(connection, table, name);
     share(
@@ -529,7 +529,7 @@ public final class ClusterSchema {
             part -> rows.put(part.at(former.part().position()), parts.of(table).get(part.id())));
     write(table, now, rows.parts());
     engine.alterations().renameColumn(here, from, to, alone(alter));
-    engine.alterations().proceed();
+    engine.alterations().reloadTables();
     settle(table, rows.parts());
     changed(table, after);
   }

@@ -67,7 +67,7 @@ final class ClusterTable {
     if (isNew) {
       sql.connection().exec(CREATE);
       engine.alterations().replicate(NAME);
-      engine.alterations().proceed();
+      engine.alterations().reloadTables();
     }
     sql.connection().exec(CREATE_FOLLOWED);
     return isNew;

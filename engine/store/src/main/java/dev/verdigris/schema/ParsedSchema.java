@@ -72,7 +72,7 @@ record ParsedSchema(Map<String, Table> tables) {
               || constraints.stream()
                   .anyMatch(
                       constraint ->
-                          ImplicitDefault.isKept(constraint)
+                          ImplicitDefault.isMarker(constraint)
                               || constraint instanceof Constraint.Unique
                               || constraint instanceof Constraint.Generated generated
                                   && generated.stored()

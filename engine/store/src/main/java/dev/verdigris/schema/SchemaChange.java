@@ -2,7 +2,7 @@ package dev.verdigris.schema;
 
 import dev.verdigris.crr.Alterations;
 import dev.verdigris.crr.Engine;
-import dev.verdigris.crr.Unalterable;
+import dev.verdigris.crr.AlterationException;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.UniqueKeys;
@@ -144,29 +144,29 @@ public final class SchemaChange {
               index ->
                   change.add(
                       table,
-                      () -> change.alterations.index(table, "DROP INDEX " + Names.quoted(index))));
+                      () -> change.alterations.changeIndex(table, "DROP INDEX " + Names.quoted(index))));
       change.carryOut();
     }
   }
 
   private void carryOut() {
-    boolean mayBreak = engine.tables().haveOthersTriggers();
+    boolean mayBreak = engine.tables().haveUserTriggers();
     Map<String, String> broken = mayBreak ? Triggers.broken(connection) : Map.of();
     steps.forEach(this::run);
     if (mayBreak) {
       requireNoMoreBroken(broken);
     }
     if (!steps.isEmpty()) {
-      alterations.proceed();
+      alterations.reloadTables();
     }
   }
 
   private void run(Step step) {
     try {
       step.work().run();
-    } catch (Unalterable e) {
+    } catch (AlterationException e) {
       throw new SchemaRefused(Code.ROWS_DO_NOT_FIT, e.message(), place(step.table()));
-    } catch (UniqueKeys.Unkeepable e) {
+    } catch (UniqueKeys.UnsupportedUniqueKeyException e) {
       throw new SchemaRefused(
           Code.UNIQUE_CONSTRAINT, String.valueOf(e.getMessage()), place(step.table()));
     } catch (SqliteException e) {
@@ -366,7 +366,7 @@ public final class SchemaChange {
             connection.exec(
                 "ALTER TABLE " + Names.quoted(table.name()) + " ADD COLUMN " + definition);
           }
-          alterations.widened(replicated);
+          alterations.registerAddedColumns(replicated);
         });
     return true;
   }
@@ -393,12 +393,12 @@ public final class SchemaChange {
       if (!isSame(index.getValue(), table.indexes().get(index.getKey()))) {
         add(
             table.name(),
-            () -> alterations.index(table.name(), "DROP INDEX " + Names.quoted(index.getKey())));
+            () -> alterations.changeIndex(table.name(), "DROP INDEX " + Names.quoted(index.getKey())));
       }
     }
     for (Map.Entry<String, String> index : table.indexes().entrySet()) {
       if (!isSame(index.getValue(), before.get(index.getKey()))) {
-        add(table.name(), () -> alterations.index(table.name(), index.getValue()));
+        add(table.name(), () -> alterations.changeIndex(table.name(), index.getValue()));
       }
     }
   }

@@ -210,7 +210,7 @@ public final class TableRules {
   static void checkUniqueKeys(Connection connection, String table) {
     try (var sql = new EngineSql(connection)) {
       UniqueKeys.of(sql, table);
-    } catch (UniqueKeys.Unkeepable e) {
+    } catch (UniqueKeys.UnsupportedUniqueKeyException e) {
       throw new SchemaRefused(Code.UNIQUE_CONSTRAINT, String.valueOf(e.getMessage()));
     }
   }

@@ -2,7 +2,7 @@ package dev.verdigris.crr;
 
 import dev.verdigris.crr.merge.Merger;
 import dev.verdigris.crr.merge.UnknownSchemaRegistry;
-import dev.verdigris.crr.merge.Unmergeable;
+import dev.verdigris.crr.merge.UnmergeableException;
 import dev.verdigris.crr.references.Deletions;
 import dev.verdigris.crr.references.References;
 import dev.verdigris.crr.tables.Names;
@@ -10,7 +10,7 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.SqlValues;
-import dev.verdigris.crr.tables.TableShape;
+import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.versions.ViewFunctions;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
@@ -103,8 +103,8 @@ final class VectorNode implements AutoCloseable {
           }
           ReplicatedTable replicated = engine.tables().find(table);
           if (replicated != null
-              && !TableShape.of(engine.sql(), table).columns().equals(replicated.columns())) {
-            engine.alterations().widened(replicated);
+              && !TableColumns.of(engine.sql(), table).columns().equals(replicated.columns())) {
+            engine.alterations().registerAddedColumns(replicated);
             engine.alterations().finish();
           }
         });
@@ -207,7 +207,7 @@ final class VectorNode implements AutoCloseable {
       connection.exec("RELEASE change");
       impact += rows[0];
       return true;
-    } catch (Unmergeable | SqliteException e) {
+    } catch (UnmergeableException | SqliteException e) {
       connection.exec("ROLLBACK TO change; RELEASE change");
       learnAnew();
       return false;
@@ -215,17 +215,17 @@ final class VectorNode implements AutoCloseable {
   }
 
   /// As [dev.verdigris.crr.merge.RemoteWrites] does.
-  private void resolve(List<Change> changes) throws Unmergeable {
+  private void resolve(List<Change> changes) throws UnmergeableException {
     try {
       merger.resolve(changes);
-    } catch (Unmergeable e) {
+    } catch (UnmergeableException e) {
       if (!changes.stream().allMatch(this::isOfKnownColumn)) {
         throw e;
       }
       new UnknownSchemaRegistry(
               engine.tables(), new ReplicationObjects(engine.sql(), engine.tables()))
-          .learn(changes);
-      merger.forget();
+          .register(changes);
+      merger.clearCaches();
       merger.resolve(changes);
     }
   }

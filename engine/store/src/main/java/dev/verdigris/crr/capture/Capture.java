@@ -1,6 +1,6 @@
 package dev.verdigris.crr.capture;
 
-import dev.verdigris.crr.capture.PendingClocks.Deed;
+import dev.verdigris.crr.capture.PendingClocks.Operation;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyPacker;
 import dev.verdigris.crr.tables.Names;
@@ -20,40 +20,41 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What the triggers of replicated tables call while a local transaction writes.
+/// Implements the SQL functions that the triggers of replicated tables call during a local
+/// transaction.
 ///
-/// The functions exist on the write connection of a replica and nowhere else: whoever opens the
-/// file without us and writes a replicated table fails to compile the statement, since the trigger
-/// names a function that is not there. While remote changes are merged nothing is captured.
+/// The functions exist only on a replica's write connection. Another program that opens the file
+/// cannot prepare a write to a replicated table, because the trigger refers to a missing function.
+/// Nothing is captured while remote changes are merged.
 ///
-/// A trigger asks in its `WHEN` whether it has to write the clock. Mostly the answer is no: what
-/// was done is noted in memory, and [#writeClocks] does it all at the end, for a third of what it
-/// costs within triggers. SQLite undoes a statement that fails without asking us, so its notes are
-/// dropped. That it was undone is certain only where no triggers of others take part, since theirs
-/// may fail and leave things done; and who reads clocks wants them written. Then triggers
-/// write them [at once][#beginAtOnce].
+/// A trigger's `WHEN` clause asks whether it must write the clock. Usually it need not: the change
+/// is recorded in memory, and [#writeClocks] writes all clocks at the end for a third of the cost.
+/// SQLite rolls back a failed statement on its own, so that statement's records are dropped. The
+/// rollback is certain only without user triggers, which can fail and leave earlier changes in
+/// place. With user triggers, or if the transaction reads clocks, the triggers write the clocks
+/// [immediately][#switchToImmediate].
 ///
-/// Between two of these calls within one trigger nothing else can run, so what the first finds out
-/// is left here for the second.
+/// Nothing else can run between two calls from the same trigger, so the first call passes its
+/// results to the second through fields.
 public final class Capture {
-  /// Memory for what one transaction has touched: nearly all that the serial collector has for
-  /// old objects. At the limit its statement fails.
-  private static final long NOTES_BYTES_MAX =
+  /// The memory limit for one transaction's captured rows, which is nearly all of the serial
+  /// collector's old generation. A statement that exceeds it fails.
+  private static final long CAPTURE_BYTES_MAX =
       Math.min((Runtime.getRuntime().maxMemory() - (8 << 20)) / 8 * 5, Integer.MAX_VALUE);
 
-  /// Arguments that a call may have: an id and a key, or the change masks of the widest table.
-  private static final int ANY = -1;
+  /// The argument count of a variadic function, which takes a table ID, keys and change masks.
+  private static final int VARIADIC = -1;
 
   private static final long NO_TABLE = -1;
 
-  /// What triggers call, and what picks keys.
+  /// The functions that triggers call, and the key generation function.
   private static final List<String> FUNCTIONS =
       List.of(
           Names.INSERTED,
           Names.CHANGED,
           Names.REKEYED,
           Names.DELETED,
-          Names.KEPT,
+          Names.DELETE_GUARD,
           "vg_touched",
           "vg_version",
           "vg_bump",
@@ -71,94 +72,95 @@ public final class Capture {
   private final KeyPacker key = new KeyPacker();
   private final PackedCells cells = new PackedCells();
   private final ChangedColumns changed = new ChangedColumns();
-  private Bumped bumped = Bumped.NONE;
-  private byte @Nullable [] takenCells;
-  private long takenSite;
-  private long takenVersion;
+  private BumpResult lastBump = BumpResult.NONE;
+  private byte @Nullable [] oldKeyCells;
+  private long oldKeySite;
+  private long oldKeyVersion;
   private long pendingVersion;
-  private long letGoTable = NO_TABLE;
-  private byte[] letGoKey = {};
+  private long allowedDeleteTable = NO_TABLE;
+  private byte[] allowedDeleteKey = {};
   private boolean capturing;
-  private boolean atOnce;
+  private boolean immediate;
 
-  /// The last statement that touched a row, and how many were touched before it.
-  private long run;
+  /// The run ID of the last statement that modified a row.
+  private long lastRun;
 
   private int touchedBefore;
 
-  /// Updates and deletions, also those of statements that failed.
+  /// The number of updates and deletions, including those of failed statements.
   private int overwriting;
 
-  private boolean lost;
+  private boolean mustRollBack;
 
-  /// Whether a statement has ended the transaction.
-  private boolean ended;
+  /// Whether a failed statement has ended the transaction.
+  private boolean transactionEnded;
 
   public Capture(EngineSql sql, Tables tables) {
     this.connection = sql.connection();
     this.tables = tables;
     this.writer = new ClockWriter(sql, tables, touched);
-    create(Names.INSERTED, ANY, this::inserted);
-    create(Names.CHANGED, ANY, this::changed);
-    create(Names.REKEYED, ANY, this::rekeyed);
-    create(Names.DELETED, ANY, this::deleted);
-    create("vg_touched", ANY, this::touched);
+    create(Names.INSERTED, VARIADIC, this::onInsert);
+    create(Names.CHANGED, VARIADIC, this::onUpdate);
+    create(Names.REKEYED, VARIADIC, this::onRekey);
+    create(Names.DELETED, VARIADIC, this::onDelete);
+    create("vg_touched", VARIADIC, this::touched);
     create("vg_version", 0, (_, result) -> result.setLong(pendingVersion));
     create("vg_bump", 4, this::bump);
     create(
         "vg_wrote",
         1,
         (arguments, result) -> result.setLong(changed.contains((int) arguments.longAt(0)) ? 1 : 0));
-    create("vg_take", 3, this::take);
-    create("vg_moved", 1, this::moved);
-    create("vg_let_go", ANY, this::letGo);
-    create(Names.KEPT, ANY, this::kept);
-    connection.onFailure(this::failed);
+    create("vg_take", 3, this::saveOldKeyCells);
+    create("vg_moved", 1, this::movedCells);
+    create("vg_let_go", VARIADIC, this::allowDelete);
+    create(Names.DELETE_GUARD, VARIADIC, this::guardDelete);
+    connection.onFailure(this::onStatementFailure);
   }
 
   private void create(String name, int arguments, ScalarFunction function) {
     create(connection, name, arguments, function);
   }
 
-  /// Innocuous, since triggers of an untrusted schema may call nothing else; that clients do not
-  /// call them is the authorizer's task.
-  private static void create(Connection to, String name, int arguments, ScalarFunction function) {
-    to.createFunction(name, arguments, Set.of(FunctionFlag.INNOCUOUS), function);
+  /// The functions are innocuous because triggers of an untrusted schema can call no others. The
+  /// authorizer stops clients from calling them.
+  private static void create(Connection target, String name, int arguments, ScalarFunction function) {
+    target.createFunction(name, arguments, Set.of(FunctionFlag.INNOCUOUS), function);
   }
 
-  /// Has a connection that only reads compile what writes, to learn what it takes and gives.
+  /// Registers stubs on a read-only connection, so that it can prepare write statements to describe
+  /// their parameters and results.
   public static void createForShow(Connection reader) {
     for (String name : FUNCTIONS) {
-      create(reader, name, ANY, (_, result) -> result.setError("the connection only reads"));
+      create(reader, name, VARIADIC, (_, result) -> result.setError("the connection is read-only"));
     }
   }
 
-  /// Begins to note what a local transaction touches.
+  /// Starts capturing the writes of a local transaction.
   public void begin(long version) {
     touched.clear();
     pending.clear();
     pendingVersion = version;
     capturing = true;
-    atOnce = tables.haveOthersTriggers();
-    run = 0;
+    immediate = tables.haveUserTriggers();
+    lastRun = 0;
     overwriting = 0;
-    lost = false;
-    ended = false;
+    mustRollBack = false;
+    transactionEnded = false;
   }
 
-  /// From now on triggers write the clocks. Not to be called from within a statement.
-  public void beginAtOnce() {
+  /// Makes the triggers write clocks from now on. Must not be called during a statement.
+  public void switchToImmediate() {
     writeClocks();
-    atOnce = true;
+    immediate = true;
   }
 
   public void end() {
     capturing = false;
   }
 
-  /// Writes the clocks that triggers have left for later.
+  /// Writes the clocks that the triggers have deferred.
   public void writeClocks() {
-    if (!pending.stretches().isEmpty()) {
+    if (!pending.runs().isEmpty()) {
       writer.write(pending, pendingVersion, changed);
       pending.clear();
     }
@@ -168,128 +170,129 @@ public final class Capture {
     return touched;
   }
 
-  /// About how many of the rows touched were there before, and no fewer.
+  /// Returns an upper estimate of how many modified rows already existed.
   public int overwriting() {
     return overwriting;
   }
 
-  /// What was done since a savepoint was undone, from before which all clocks are written.
+  /// Handles a rollback to a savepoint. All clocks from before the savepoint have been written.
   ///
-  /// @param before how many rows were touched then
-  public void undone(int before) {
-    touched.cut(before);
+  /// @param before the number of modified rows at the savepoint
+  public void rollBackTo(int before) {
+    touched.truncate(before);
     pending.clear();
-    run = 0;
-    lost = false;
+    lastRun = 0;
+    mustRollBack = false;
   }
 
-  /// Whether more may be undone than was noticed, so that the transaction must be rolled back.
-  public boolean isLost() {
-    return lost;
+  /// Returns whether SQLite may have undone more than is known here, so that the transaction must be
+  /// rolled back.
+  public boolean mustRollBack() {
+    return mustRollBack;
   }
 
-  /// A statement has failed. If all it did was undone, its notes go too; where triggers of others
-  /// take part that is not certain, and a note too many does no harm if the clock is written.
-  private void failed(long failedRun, boolean mayWrite) {
-    ended |= !connection.inTransaction();
-    if (!capturing || !mayWrite || run == 0) {
+  /// Handles a failed statement. If it was rolled back completely, its records are dropped. With
+  /// user triggers that is uncertain, but a surplus record is harmless once the clock is written.
+  private void onStatementFailure(long failedRun, boolean mayWrite) {
+    transactionEnded |= !connection.inTransaction();
+    if (!capturing || !mayWrite || lastRun == 0) {
       return;
     }
     if (failedRun != connection.lastRun()) {
-      // It had returned rows before. What others did meanwhile may be undone with it.
-      lost = true;
-    } else if (failedRun == run && connection.changes() == 0 && !tables.haveOthersTriggers()) {
-      touched.cut(touchedBefore);
+      // The statement had already returned rows, so the work of statements that ran in between may
+      // have been undone with it.
+      mustRollBack = true;
+    } else if (failedRun == lastRun && connection.changes() == 0 && !tables.haveUserTriggers()) {
+      touched.truncate(touchedBefore);
       pending.undoStatement();
     }
   }
 
-  /// (table, key…): a row was inserted; whether its clock is to be written.
-  private void inserted(Arguments arguments, FunctionResult result) {
+  /// Handles an insert. Takes (table, key...) and returns whether the trigger must write the clock.
+  private void onInsert(Arguments arguments, FunctionResult result) {
     if (capturing) {
-      did(Deed.INSERT, arguments, result);
+      onInsertOrDelete(Operation.INSERT, arguments, result);
     }
   }
 
-  /// (table, key…): a row was deleted; whether its clock is to be written.
-  private void deleted(Arguments arguments, FunctionResult result) {
+  /// Handles a delete. Takes (table, key...) and returns whether the trigger must write the clock.
+  private void onDelete(Arguments arguments, FunctionResult result) {
     if (capturing) {
-      did(Deed.DELETE, arguments, result);
+      onInsertOrDelete(Operation.DELETE, arguments, result);
     }
   }
 
-  private void did(Deed deed, Arguments arguments, FunctionResult result) {
+  private void onInsertOrDelete(Operation operation, Arguments arguments, FunctionResult result) {
     int keys = arguments.count() - 1;
-    overwriting += deed == Deed.INSERT ? 0 : 1;
+    overwriting += operation == Operation.INSERT ? 0 : 1;
     int row =
-        deed == Deed.INSERT
-            ? noteBirth(arguments, 1, keys, result)
-            : note(arguments, 1, keys, result);
-    if (row >= 0 && atOnce) {
+        operation == Operation.INSERT
+            ? recordNewRow(arguments, 1, keys, result)
+            : recordRow(arguments, 1, keys, result);
+    if (row >= 0 && immediate) {
       result.setLong(1);
     } else if (row >= 0) {
-      pending.add(deed, touched.table(row), row);
+      pending.add(operation, touched.table(row), row);
     }
   }
 
-  /// (table, key…): notes the row and returns the version that the transaction will have.
+  /// Takes (table, key...), records the row, and returns the transaction's version.
   private void touched(Arguments arguments, FunctionResult result) {
-    if (noteBirth(arguments, 1, arguments.count() - 1, result) >= 0) {
+    if (recordNewRow(arguments, 1, arguments.count() - 1, result) >= 0) {
       result.setLong(pendingVersion);
     }
   }
 
-  /// Notes the row of the table in the first argument.
+  /// Records a row of the table given by the first argument.
   ///
-  /// @return which of [TouchedRows] it is; negative if that cannot be, and `result` says why
-  private int note(Arguments arguments, int firstKey, int keys, FunctionResult result) {
-    if (run != connection.run()) {
-      run = connection.run();
+  /// @return the row's index in [TouchedRows], or a negative number after setting an error on
+  ///     `result`
+  private int recordRow(Arguments arguments, int firstKey, int keys, FunctionResult result) {
+    if (lastRun != connection.run()) {
+      lastRun = connection.run();
       touchedBefore = touched.count();
       pending.beginStatement();
     }
-    if (ended) {
-      // A statement before has ended the transaction; this one would commit by itself,
-      // unseen.
-      result.setError("the transaction was rolled back by one of its statements");
+    if (transactionEnded) {
+      // An earlier statement ended the transaction, so this one would autocommit without being
+      // captured.
+      result.setError("the transaction was rolled back by an earlier statement");
       return -1;
     }
     key.pack(arguments, firstKey, keys);
     if (key.length() > WireFormat.KEY_BYTES_MAX) {
-      result.setError("a primary key has at most " + WireFormat.KEY_BYTES_MAX + " bytes");
+      result.setError("a primary key must have at most " + WireFormat.KEY_BYTES_MAX + " bytes");
       return -1;
     }
-    if (touched.bytesToAdd(key.length()) + pending.sizeBytes() > NOTES_BYTES_MAX) {
+    if (touched.bytesToAdd(key.length()) + pending.sizeBytes() > CAPTURE_BYTES_MAX) {
       result.setError(
           "the transaction changes more rows than this node's heap allows ("
               + touched.count()
-              + "): make several of it");
+              + "); split it into smaller transactions");
       return -1;
     }
     return touched.add((int) arguments.longAt(0), key.bytes(), key.length());
   }
 
-  /// [#note] of a row that is new. SQLite holds 1 and 1.0 for one key and keeps what was written,
-  /// where the column has no type that makes one of them the other. Nodes would hold on to
-  /// different ones, so there is only the integer.
-  private int noteBirth(Arguments arguments, int firstKey, int keys, FunctionResult result) {
-    int row = note(arguments, firstKey, keys, result);
+  /// Like [#recordRow], for a new row. In a column without affinity, SQLite treats 1 and 1.0 as the
+  /// same key and keeps whichever was written. Nodes could keep different ones, so only the integer
+  /// is allowed.
+  private int recordNewRow(Arguments arguments, int firstKey, int keys, FunctionResult result) {
+    int row = recordRow(arguments, firstKey, keys, result);
     int table = (int) arguments.longAt(0);
-    if (row < 0 || (key.wholeReals() & tables.untypedKeys(table)) == 0) {
+    if (row < 0 || (key.integralReals() & tables.untypedKeys(table)) == 0) {
       return row;
     }
     result.setError(
-        "a key of table "
+        "a primary key value of table "
             + tables.byId(table).name()
-            + " is a whole number written"
-            + " as a REAL, such as 1.0, in a column without a type, where SQLite takes it for"
-            + " the same key as 1: write the integer, or give the column the type REAL");
+            + " is an integer written as a REAL, such as 1.0, in an untyped column, where SQLite treats it as the same key as 1; write the integer, or declare the column as REAL");
     return -1;
   }
 
-  /// (table, key changed, key…, masks…): an update to the same key; whether the clock is to be
-  /// written. One that changed nothing is none.
-  private void changed(Arguments arguments, FunctionResult result) {
+  /// Handles an update that keeps the key. Takes (table, key changed, key..., masks...) and returns
+  /// whether the trigger must write the clock. An update that changes nothing is ignored.
+  private void onUpdate(Arguments arguments, FunctionResult result) {
     if (!capturing || arguments.longAt(1) != 0) {
       return;
     }
@@ -299,17 +302,17 @@ public final class Capture {
       return;
     }
     overwriting++;
-    int row = note(arguments, 2, keys, result);
-    if (row >= 0 && atOnce) {
+    int row = recordRow(arguments, 2, keys, result);
+    if (row >= 0 && immediate) {
       result.setLong(1);
     } else if (row >= 0) {
       pending.addUpdate(table.id(), row, changed);
     }
   }
 
-  /// (table, key changed, old key…, new key…, masks…): an update that may have changed the key;
-  /// whether clocks are to be written.
-  private void rekeyed(Arguments arguments, FunctionResult result) {
+  /// Handles an update that may change the key. Takes (table, key changed, old key..., new key...,
+  /// masks...) and returns whether the trigger must write the clocks.
+  private void onRekey(Arguments arguments, FunctionResult result) {
     if (!capturing || arguments.longAt(1) == 0) {
       return;
     }
@@ -317,30 +320,31 @@ public final class Capture {
     int keys = table.keys().size();
     changed.read(arguments, 2 + 2 * keys);
     overwriting++;
-    int old = note(arguments, 2, keys, result);
-    int row = old < 0 ? old : noteBirth(arguments, 2 + keys, keys, result);
-    if (row >= 0 && atOnce) {
+    int old = recordRow(arguments, 2, keys, result);
+    int row = old < 0 ? old : recordNewRow(arguments, 2 + keys, keys, result);
+    if (row >= 0 && immediate) {
       result.setLong(1);
     } else if (row >= 0) {
       pending.addRekey(table.id(), old, row, changed);
     }
   }
 
-  /// (table, site, version, cells): the cells after an update. Neighbours are often alike.
+  /// Takes (table, site, version, cells) and returns the cells after an update. The last result is
+  /// cached because consecutive rows often have the same clocks.
   private void bump(Arguments arguments, FunctionResult result) {
     int table = (int) arguments.longAt(0);
     long site = arguments.longAt(1);
     long version = arguments.longAt(2);
     byte[] before = arguments.blobAt(3);
-    if (!bumped.is(table, site, version, before, pendingVersion, changed)) {
+    if (!lastBump.matches(table, site, version, before, pendingVersion, changed)) {
       cells.unpack(tables.byId(table), site, version, before);
       for (int column = 0; column < cells.columns(); column++) {
         if (changed.contains(column)) {
           cells.write(column, Sites.OWN, pendingVersion);
         }
       }
-      bumped =
-          new Bumped(
+      lastBump =
+          new BumpResult(
               table,
               site,
               version,
@@ -349,70 +353,71 @@ public final class Capture {
               changed.copy(),
               cells.pack(site, version));
     }
-    result.setBlob(bumped.after);
+    result.setBlob(lastBump.after);
   }
 
-  /// The cells of a row that was updated.
-  private record Bumped(
+  /// The inputs and result of the last [#bump] call.
+  private record BumpResult(
       int table,
       long site,
       long version,
       byte @Nullable [] before,
       long pendingVersion,
-      long[] changed,
+      long[] onUpdate,
       byte @Nullable [] after) {
-    private static final Bumped NONE = new Bumped(-1, 0, 0, null, 0, new long[0], null);
+    private static final BumpResult NONE = new BumpResult(-1, 0, 0, null, 0, new long[0], null);
 
-    boolean is(
-        int ofTable,
-        long ofSite,
-        long ofVersion,
+    boolean matches(
+        int otherTable,
+        long otherSite,
+        long otherVersion,
         byte @Nullable [] cells,
         long pending,
         ChangedColumns columns) {
-      return version == ofVersion
-          && site == ofSite
-          && table == ofTable
+      return version == otherVersion
+          && site == otherSite
+          && table == otherTable
           && pendingVersion == pending
           && Arrays.equals(before, cells)
-          && columns.is(changed);
+          && columns.matches(onUpdate);
     }
   }
 
-  /// (table, key…): true; the row is about to be deleted, as a peer has deleted it.
-  private void letGo(Arguments arguments, FunctionResult result) {
-    letGoTable = arguments.longAt(0);
+  /// Takes (table, key...) and returns true. Allows the merge to delete a row that a peer deleted.
+  private void allowDelete(Arguments arguments, FunctionResult result) {
+    allowedDeleteTable = arguments.longAt(0);
     key.pack(arguments, 1, arguments.count() - 1);
-    letGoKey = Arrays.copyOf(key.bytes(), key.length());
+    allowedDeleteKey = Arrays.copyOf(key.bytes(), key.length());
     result.setLong(1);
   }
 
-  /// (table, key…): whether the row must stay, as it is a trigger that deletes it while a peer's
-  /// writes are merged. What that trigger did at the peer has come with them; what it does here
-  /// would be in nobody's clocks.
-  private void kept(Arguments arguments, FunctionResult result) {
+  /// Takes (table, key...) and returns whether to block the deletion because a user trigger attempts
+  /// it during a merge. The trigger's effects on the peer arrive as ordinary changes, and its local
+  /// effects would be recorded in no clock.
+  private void guardDelete(Arguments arguments, FunctionResult result) {
     if (capturing) {
       return;
     }
     key.pack(arguments, 1, arguments.count() - 1);
-    boolean goes =
-        letGoTable == arguments.longAt(0)
-            && Arrays.equals(letGoKey, 0, letGoKey.length, key.bytes(), 0, key.length());
-    letGoTable = goes ? NO_TABLE : letGoTable;
-    result.setLong(goes ? 0 : 1);
+    boolean isAllowed =
+        allowedDeleteTable == arguments.longAt(0)
+            && Arrays.equals(allowedDeleteKey, 0, allowedDeleteKey.length, key.bytes(), 0, key.length());
+    allowedDeleteTable = isAllowed ? NO_TABLE : allowedDeleteTable;
+    result.setLong(isAllowed ? 0 : 1);
   }
 
-  /// (site, version, cells): NULL, the cells of a key that is given up; they wait for [#moved].
-  private void take(Arguments arguments, FunctionResult result) {
-    takenSite = arguments.longAt(0);
-    takenVersion = arguments.longAt(1);
-    takenCells = arguments.blobAt(2);
+  /// Takes the (site, version, cells) of an old key, saves them for [#movedCells], and returns NULL.
+  private void saveOldKeyCells(Arguments arguments, FunctionResult result) {
+    oldKeySite = arguments.longAt(0);
+    oldKeyVersion = arguments.longAt(1);
+    oldKeyCells = arguments.blobAt(2);
     result.setNull();
   }
 
-  /// (table): the cells of the new key. The move is a write to each, the update one more to some.
-  private void moved(Arguments arguments, FunctionResult result) {
-    cells.unpack(tables.byId((int) arguments.longAt(0)), takenSite, takenVersion, takenCells);
+  /// Takes (table) and returns the cells of the new key. The move counts as one write to each cell,
+  /// and the update as another to the changed ones.
+  private void movedCells(Arguments arguments, FunctionResult result) {
+    cells.unpack(tables.byId((int) arguments.longAt(0)), oldKeySite, oldKeyVersion, oldKeyCells);
     for (int column = 0; column < cells.columns(); column++) {
       if (cells.isPresent(column)) {
         cells.write(column, Sites.OWN, pendingVersion);

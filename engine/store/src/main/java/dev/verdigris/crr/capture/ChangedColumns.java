@@ -4,13 +4,14 @@ import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.sqlite.Arguments;
 import java.util.Arrays;
 
-/// Which columns an update changed: words of [TableSql#MASK_BITS] bits, as triggers tell it.
+/// The set of columns that an update changed, as triggers pass it: words of [TriggerSql#MASK_BITS]
+/// bits.
 final class ChangedColumns {
   private long[] words = new long[1];
 
-  /// Takes in the arguments from `from` on.
+  /// Reads the masks from the arguments starting at `from`.
   ///
-  /// @return whether any column is among them
+  /// @return whether any column changed
   boolean read(Arguments arguments, int from) {
     int count = arguments.count() - from;
     if (words.length != count) {
@@ -34,12 +35,12 @@ final class ChangedColumns {
   }
 
   void set(long[] copied) {
-    if (!is(copied)) {
+    if (!matches(copied)) {
       words = copied.clone();
     }
   }
 
-  boolean is(long[] copied) {
+  boolean matches(long[] copied) {
     return Arrays.equals(words, copied);
   }
 }

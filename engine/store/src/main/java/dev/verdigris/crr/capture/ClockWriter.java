@@ -1,6 +1,6 @@
 package dev.verdigris.crr.capture;
 
-import dev.verdigris.crr.capture.PendingClocks.Stretch;
+import dev.verdigris.crr.capture.PendingClocks.Run;
 import dev.verdigris.crr.tables.ClockBatchSize;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.KeyBinder;
@@ -12,16 +12,16 @@ import dev.verdigris.sqlite.Statement;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Writes the clocks of local writes after those, by the statements that triggers would have run;
-/// where many rows stand together, by one statement for all.
+/// Writes the deferred clocks of local writes with the statements that the triggers would have run.
+/// Runs of similar rows use one statement.
 final class ClockWriter {
-  /// From so many rows on, one statement for all is worth its beginning.
-  private static final int TOGETHER_MIN = 16;
+  /// The shortest key range that is worth the fixed cost of a range statement.
+  private static final int RANGE_ROWS_MIN = 16;
 
   private final EngineSql sql;
   private final Tables tables;
   private final TouchedRows touched;
-  private final Map<Integer, Texts> textsByTable = new HashMap<>();
+  private final Map<Integer, TableStatements> statementsByTable = new HashMap<>();
 
   ClockWriter(EngineSql sql, Tables tables, TouchedRows touched) {
     this.sql = sql;
@@ -29,35 +29,35 @@ final class ClockWriter {
     this.touched = touched;
   }
 
-  private record Texts(
+  private record TableStatements(
       ReplicatedTable table,
       String inserted,
       String fewInserted,
       String manyInserted,
       String updated,
-      String allUpdated,
+      String rangeUpdated,
       String deleted,
-      String allDeleted,
+      String rangeDeleted,
       String oldKey,
       String newKey,
-      String outOfAttic,
-      String moveInAttic,
-      String writtenOutOfAttic) {
-    Texts(ReplicatedTable table, TableSql text) {
+      String deleteShadowValues,
+      String moveShadowValues,
+      String deleteOverwrittenShadowValues) {
+    TableStatements(ReplicatedTable table, TableSql triggerSql) {
       this(
           table,
-          text.clockOfInserted(),
-          text.clocksOfInserted(ClockBatchSize.FEW),
-          text.clocksOfInserted(ClockBatchSize.MANY),
-          text.clockOfUpdated(),
-          text.clocksOfUpdated(),
-          text.clockOfDeleted(),
-          text.clocksOfDeleted(),
-          text.clockOfOldKey(),
-          text.clockOfNewKey(),
-          text.deleteFromAttic(),
-          text.moveInAttic(),
-          text.writtenOutOfAttic());
+          triggerSql.clockOfInserted(),
+          triggerSql.clocksOfInserted(ClockBatchSize.FEW),
+          triggerSql.clocksOfInserted(ClockBatchSize.MANY),
+          triggerSql.clockOfUpdated(),
+          triggerSql.clocksOfUpdated(),
+          triggerSql.clockOfDeleted(),
+          triggerSql.clocksOfDeleted(),
+          triggerSql.clockOfOldKey(),
+          triggerSql.clockOfNewKey(),
+          triggerSql.deleteShadowValues(),
+          triggerSql.moveShadowValues(),
+          triggerSql.deleteOverwrittenShadowValues());
     }
 
     int keys() {
@@ -65,57 +65,59 @@ final class ClockWriter {
     }
   }
 
-  /// @param changed what the functions look at that the statements call
+  /// Writes all pending clocks.
+  ///
+  /// @param changed the column set read by the SQL functions that the statements call
   void write(PendingClocks pending, long version, ChangedColumns changed) {
-    for (Stretch stretch : pending.stretches()) {
-      Texts texts = texts(stretch.table);
-      changed.set(stretch.changed);
-      switch (stretch.deed) {
-        case INSERT -> insert(texts, stretch, version);
+    for (Run run : pending.runs()) {
+      TableStatements statements = statements(run.table);
+      changed.set(run.changed);
+      switch (run.operation) {
+        case INSERT -> insert(statements, run, version);
         case UPDATE -> {
-          runInRanges(stretch, sql.get(texts.updated), sql.get(texts.allUpdated));
-          dropOriginals(texts, stretch, changed);
+          runInRanges(run, sql.get(statements.updated), sql.get(statements.rangeUpdated));
+          dropOriginals(statements, run, changed);
         }
         case DELETE -> {
           runInRanges(
-              stretch,
-              sql.get(texts.deleted).bindLong(texts.keys() + 1, version),
-              sql.get(texts.allDeleted).bindLong(3, version));
-          if (texts.table.usesAttic()) {
-            runEach(sql.get(texts.outOfAttic), stretch.first, stretch.end());
+              run,
+              sql.get(statements.deleted).bindLong(statements.keys() + 1, version),
+              sql.get(statements.rangeDeleted).bindLong(3, version));
+          if (statements.table.usesShadowStorage()) {
+            runEach(sql.get(statements.deleteShadowValues), run.first, run.end());
           }
         }
         case REKEY -> {
-          rekey(texts, stretch, version);
-          dropOriginals(texts, stretch, changed);
+          rekey(statements, run, version);
+          dropOriginals(statements, run, changed);
         }
       }
     }
   }
 
-  private Texts texts(int id) {
+  private TableStatements statements(int id) {
     ReplicatedTable table = tables.byId(id);
-    Texts known = textsByTable.get(id);
-    if (known == null || known.table != table) {
-      known = new Texts(table, new TableSql(table));
-      textsByTable.put(id, known);
+    TableStatements cached = statementsByTable.get(id);
+    if (cached == null || cached.table != table) {
+      cached = new TableStatements(table, new TableSql(table));
+      statementsByTable.put(id, cached);
     }
-    return known;
+    return cached;
   }
 
-  private void insert(Texts texts, Stretch stretch, long version) {
-    int row = stretch.first;
-    while (stretch.end() - row >= ClockBatchSize.FEW) {
-      int rows = ClockBatchSize.of(stretch.end() - row);
+  private void insert(TableStatements statements, Run run, long version) {
+    int row = run.first;
+    while (run.end() - row >= ClockBatchSize.FEW) {
+      int rows = ClockBatchSize.of(run.end() - row);
       Statement insert =
-          sql.get(rows == ClockBatchSize.MANY ? texts.manyInserted : texts.fewInserted);
+          sql.get(rows == ClockBatchSize.MANY ? statements.manyInserted : statements.fewInserted);
       for (int i = 0; i < rows; i++) {
-        KeyBinder.of(insert, 2 + i * texts.keys()).bind(touched, row++);
+        KeyBinder.of(insert, 2 + i * statements.keys()).bind(touched, row++);
       }
       insert.bindLong(1, version).run();
     }
-    if (row < stretch.end()) {
-      runEach(sql.get(texts.inserted).bindLong(texts.keys() + 1, version), row, stretch.end());
+    if (row < run.end()) {
+      runEach(sql.get(statements.inserted).bindLong(statements.keys() + 1, version), row, run.end());
     }
   }
 
@@ -126,16 +128,16 @@ final class ClockWriter {
     }
   }
 
-  /// Runs `inRange` for keys that are whole numbers without holes, `each` for others.
-  private void runInRanges(Stretch stretch, Statement each, Statement inRange) {
-    int row = stretch.first;
-    while (row < stretch.end()) {
-      long first = touched.number(row);
+  /// Runs `inRange` for consecutive integer keys, and `each` for all other keys.
+  private void runInRanges(Run run, Statement each, Statement inRange) {
+    int row = run.first;
+    while (row < run.end()) {
+      long first = touched.integerKey(row);
       int end = row + 1;
-      while (first >= 0 && end < stretch.end() && touched.number(end) == first + end - row) {
+      while (first >= 0 && end < run.end() && touched.integerKey(end) == first + end - row) {
         end++;
       }
-      if (end - row < TOGETHER_MIN) {
+      if (end - row < RANGE_ROWS_MIN) {
         runEach(each, row, end);
       } else {
         inRange.bindLong(1, first).bindLong(2, first + end - 1 - row).run();
@@ -144,25 +146,25 @@ final class ClockWriter {
     }
   }
 
-  private void rekey(Texts texts, Stretch stretch, long version) {
-    int next = texts.keys() + 1;
-    KeyBinder.of(sql.get(texts.oldKey), 1).bind(touched, stretch.old).bindLong(next, version).run();
-    KeyBinder.of(sql.get(texts.newKey), 1)
-        .bind(touched, stretch.first)
+  private void rekey(TableStatements statements, Run run, long version) {
+    int next = statements.keys() + 1;
+    KeyBinder.of(sql.get(statements.oldKey), 1).bind(touched, run.old).bindLong(next, version).run();
+    KeyBinder.of(sql.get(statements.newKey), 1)
+        .bind(touched, run.first)
         .bindLong(next, version)
         .run();
-    if (texts.table.usesAttic()) {
-      KeyBinder.of(sql.get(texts.outOfAttic), 1).bind(touched, stretch.first).run();
-      Statement move = sql.get(texts.moveInAttic);
-      KeyBinder.of(move, 1).bind(touched, stretch.old);
-      KeyBinder.of(move, next).bind(touched, stretch.first).run();
+    if (statements.table.usesShadowStorage()) {
+      KeyBinder.of(sql.get(statements.deleteShadowValues), 1).bind(touched, run.first).run();
+      Statement move = sql.get(statements.moveShadowValues);
+      KeyBinder.of(move, 1).bind(touched, run.old);
+      KeyBinder.of(move, next).bind(touched, run.first).run();
     }
   }
 
-  /// What was written anew is what the table shows.
-  private void dropOriginals(Texts texts, Stretch stretch, ChangedColumns changed) {
-    if (texts.table.hasAltered() && texts.table.altered().stream().anyMatch(changed::contains)) {
-      runEach(sql.get(texts.writtenOutOfAttic), stretch.first, stretch.end());
+  /// Removes the shadow values of the updated columns, since the table now has their current values.
+  private void dropOriginals(TableStatements statements, Run run, ChangedColumns changed) {
+    if (statements.table.hasAltered() && statements.table.altered().stream().anyMatch(changed::contains)) {
+      runEach(sql.get(statements.deleteOverwrittenShadowValues), run.first, run.end());
     }
   }
 }

@@ -3,40 +3,40 @@ package dev.verdigris.crr.capture;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a local transaction did to rows and has not yet written into their clocks.
+/// The row operations of a local transaction whose clocks have not been written yet.
 ///
-/// In the order in which it was done, since a clock depends on that. Neighbours to which the same
-/// was done are one [Stretch]: a bulk load needs no memory here.
+/// They are kept in execution order, because the resulting clocks depend on it. Consecutive rows
+/// with the same operation form one [Run], so a bulk load needs almost no memory here.
 final class PendingClocks {
-  enum Deed {
+  enum Operation {
     INSERT,
     UPDATE,
     DELETE,
-    /// An update that changed the key, and perhaps more.
+    /// An update that changed the key, and possibly other columns.
     REKEY
   }
 
   private static final long[] NONE = {};
-  private static final int STRETCH_BYTES = 48;
+  private static final int RUN_BYTES = 48;
 
-  /// The same deed done to rows that were touched for the first time one after the other.
-  static final class Stretch {
-    final Deed deed;
+  /// One operation applied to rows with consecutive indexes.
+  static final class Run {
+    final Operation operation;
     final int table;
 
-    /// As [dev.verdigris.crr.tables.TouchedRows] counts them.
+    /// The index of the first row in [dev.verdigris.crr.tables.TouchedRows].
     final int first;
 
-    /// The row that a new key was given to.
+    /// For a key change, the index of the old key.
     final int old;
 
-    /// Of an update: see [ChangedColumns].
+    /// For an update, the changed columns; see [ChangedColumns].
     final long[] changed;
 
     private int count = 1;
 
-    private Stretch(Deed deed, int table, int first, int old, long[] changed) {
-      this.deed = deed;
+    private Run(Operation operation, int table, int first, int old, long[] changed) {
+      this.operation = operation;
       this.table = table;
       this.first = first;
       this.old = old;
@@ -48,63 +48,63 @@ final class PendingClocks {
     }
   }
 
-  private final List<Stretch> stretches = new ArrayList<>();
-  // Where the statement under way began.
-  private int stretchesBefore;
+  private final List<Run> runs = new ArrayList<>();
+  // The number of runs when the current statement began.
+  private int runsBefore;
   private int countBefore;
 
-  List<Stretch> stretches() {
-    return stretches;
+  List<Run> runs() {
+    return runs;
   }
 
-  /// What it takes of memory, about.
+  /// Returns the approximate memory use.
   long sizeBytes() {
-    return (long) STRETCH_BYTES * stretches.size();
+    return (long) RUN_BYTES * runs.size();
   }
 
   void clear() {
-    stretches.clear();
+    runs.clear();
     beginStatement();
   }
 
-  void add(Deed deed, int table, int row) {
-    Stretch last = stretches.isEmpty() ? null : stretches.getLast();
-    if (last != null && last.deed == deed && last.table == table && last.end() == row) {
+  void add(Operation operation, int table, int row) {
+    Run last = runs.isEmpty() ? null : runs.getLast();
+    if (last != null && last.operation == operation && last.table == table && last.end() == row) {
       last.count++;
     } else {
-      stretches.add(new Stretch(deed, table, row, row, NONE));
+      runs.add(new Run(operation, table, row, row, NONE));
     }
   }
 
   void addUpdate(int table, int row, ChangedColumns changed) {
-    Stretch last = stretches.isEmpty() ? null : stretches.getLast();
+    Run last = runs.isEmpty() ? null : runs.getLast();
     if (last == null
-        || last.deed != Deed.UPDATE
+        || last.operation != Operation.UPDATE
         || last.table != table
-        || !changed.is(last.changed)) {
-      stretches.add(new Stretch(Deed.UPDATE, table, row, row, changed.copy()));
+        || !changed.matches(last.changed)) {
+      runs.add(new Run(Operation.UPDATE, table, row, row, changed.copy()));
     } else if (last.end() == row) {
       last.count++;
     } else {
-      stretches.add(new Stretch(Deed.UPDATE, table, row, row, last.changed));
+      runs.add(new Run(Operation.UPDATE, table, row, row, last.changed));
     }
   }
 
   void addRekey(int table, int oldRow, int row, ChangedColumns changed) {
-    stretches.add(new Stretch(Deed.REKEY, table, row, oldRow, changed.copy()));
+    runs.add(new Run(Operation.REKEY, table, row, oldRow, changed.copy()));
   }
 
-  /// What is added from now on is of another statement.
+  /// Marks the start of a statement, for [#undoStatement].
   void beginStatement() {
-    stretchesBefore = stretches.size();
-    countBefore = stretches.isEmpty() ? 0 : stretches.getLast().count;
+    runsBefore = runs.size();
+    countBefore = runs.isEmpty() ? 0 : runs.getLast().count;
   }
 
-  /// Forgets what the last statement did.
+  /// Discards the operations of the last statement.
   void undoStatement() {
-    stretches.subList(stretchesBefore, stretches.size()).clear();
-    if (!stretches.isEmpty()) {
-      stretches.getLast().count = countBefore;
+    runs.subList(runsBefore, runs.size()).clear();
+    if (!runs.isEmpty()) {
+      runs.getLast().count = countBefore;
     }
   }
 }

@@ -1,10 +1,8 @@
-/// Local writes: what triggers note while a transaction runs, and the clocks that follow its rows.
+/// Captures local writes: records the rows that triggers report during a transaction and writes
+/// their clocks. The trigger SQL is in `dev.verdigris.crr.tables`.
 ///
-/// - Not here: the triggers' SQL (`verdigris.crr.tables`); writes of peers (`verdigris.crr.merge`).
-/// - Imports: crr.tables, model, sqlite. Imported by: crr.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `Capture`, then `ClockWriter`.
-/// - Sources: `docs/adr/0013-what-a-local-write-costs.md`, `docs/adr/0027`.
+/// Start with `Capture`, then read `ClockWriter`. Every object is confined to the thread that owns
+/// its connection. See `docs/adr/0013-what-a-local-write-costs.md` and ADR 0027.
 @NullMarked
 package dev.verdigris.crr.capture;
 

@@ -1,14 +1,16 @@
 package dev.verdigris.crr.check;
 
-/// Is told how far a check has come.
+/// Receives progress reports from a database check.
 @FunctionalInterface
 public interface CheckProgress {
   CheckProgress NONE = (stage, done) -> {};
 
-  /// Rows between two calls.
+  /// The number of rows between two reports.
   long STEP_ROWS = 50_000;
 
-  /// @param stage what is looked at, in words
-  /// @param done how many rows of it have been
-  void at(String stage, long done);
+  /// Reports progress.
+  ///
+  /// @param stage the name of the stage being checked
+  /// @param done the number of rows checked so far in that stage
+  void report(String stage, long done);
 }

@@ -2,15 +2,15 @@ package dev.verdigris.crr.check;
 
 import java.util.List;
 
-/// What a check of a database has found.
+/// The result of a database check.
 ///
-/// @param findings what is wrong, at most [Findings#SHOWN_MAX]
-/// @param notShown how much more is wrong
-/// @param tables replicated tables
-/// @param clocks clock rows, tombstones included
-/// @param rows rows of replicated tables
-/// @param logged rows of the version logs
-/// @param sites actors
+/// @param findings the problems found, at most [Findings#SHOWN_MAX]
+/// @param notShown the number of further problems
+/// @param tables the number of replicated tables
+/// @param clocks the number of clock rows, including tombstones
+/// @param rows the number of rows in replicated tables
+/// @param logged the number of version log entries
+/// @param sites the number of actors
 public record CheckReport(
     List<Finding> findings,
     long notShown,

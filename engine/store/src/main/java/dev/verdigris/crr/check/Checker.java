@@ -12,21 +12,20 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import java.util.Objects;
 
-/// Verifies rows, clocks, logs and book of a database against each other. Only reads, in one
-/// snapshot, also while a node writes.
+/// Verifies that a database's rows, clocks, version logs and version vector are consistent. It only
+/// reads, in one transaction, and can run while a node writes.
 ///
-/// What is verified:
+/// It verifies that:
 ///
-/// 1. SQLite's own `integrity_check`.
+/// 1. SQLite's `integrity_check` passes.
 /// 2. Each replicated table has its columns, clock table and triggers.
-/// 3. Heads, gaps, buffered pieces and parked versions agree with each other.
-/// 4. A version with a log is held; its chunks are whole, and name known tables, with keys that
-///    can be unpacked. Rows of others' versions have clocks.
-/// 5. Each clock is well formed; what it names as the writer of the row or a cell is a version of a
-///    known actor that the book holds, and that lists the row in its log: by that the write is
-///    found when a peer asks for it.
-/// 6. A row is there exactly if its clock says that it is alive.
-/// 7. The attic has values of cells that were written, and of no others.
+/// 3. Heads, gaps, buffered chunks and parked versions are consistent.
+/// 4. Every version with a log has been applied, and its log chunks are intact and refer to known
+/// tables and valid keys. Rows listed by remote versions have clocks.
+/// 5. Each clock is well-formed. Every writer that it records is an applied version of a known actor
+/// whose log lists the row, since that is how sync finds the write.
+/// 6. A row exists if and only if its clock marks it as live.
+/// 7. Shadow storage has values only for cells that were written.
 public final class Checker {
   private static final int INTEGRITY_MESSAGES_MAX = 20;
 
@@ -41,8 +40,8 @@ public final class Checker {
 
   /// Checks a database.
   ///
-  /// @param connection may be read-only; no transaction may be under way
-  /// @throws IllegalStateException if the database is none of ours, or of a newer program
+  /// @param connection a connection with no open transaction; it may be read-only
+  /// @throws IllegalStateException if this is not a Verdigris database, or its format is too new
   public static CheckReport check(Connection connection, CheckProgress progress) {
     try (var sql = new EngineSql(connection)) {
       connection.exec("BEGIN");
@@ -50,7 +49,7 @@ public final class Checker {
         return new Checker(sql, progress).check();
       } finally {
         if (connection.inTransaction()) {
-          connection.exec("ROLLBACK"); // a COMMIT may fail where a page is broken
+          connection.exec("ROLLBACK"); // COMMIT may fail if a page is corrupt
         }
       }
     }
@@ -62,30 +61,30 @@ public final class Checker {
     var log = new LogCheck(sql, findings, progress);
     try {
       if (!Layout.isPresent(sql.connection())) {
-        throw new IllegalStateException("the database is none of Verdigris");
+        throw new IllegalStateException("the file is not a Verdigris database");
       }
-      file();
+      checkFile();
       Layout.check(sql.connection());
-      sites(sites);
+      checkSites(sites);
       var tables = new Tables(sql);
       tables.refresh();
-      var shape = new ShapeCheck(sql, findings);
-      shape.check(tables);
-      var book = new VersionVectorCheck(sql, sites, findings);
-      book.check();
+      var schema = new SchemaCheck(sql, findings);
+      schema.check(tables);
+      var versionVector = new VersionVectorCheck(sql, sites, findings);
+      versionVector.check();
       int passes = log.passes();
       for (int pass = 0; pass < passes; pass++) {
-        LoggedWrites logged = log.read(shape, book, pass, passes);
-        clocks.check(shape.sound(), book, logged, pass, passes);
+        LoggedWrites logged = log.read(schema, versionVector, pass, passes);
+        clocks.check(schema.readable(), versionVector, logged, pass, passes);
       }
-      new ShadowValueCheck(sql, findings, tables.haveConflicts()).check(shape.sound());
-      new UniqueCheck(sql, findings).check(tables, shape.sound());
+      new ShadowValueCheck(sql, findings, tables.haveConflicts()).check(schema.readable());
+      new UniqueCheck(sql, findings).check(tables, schema.readable());
       new ReferenceCheck(sql, findings).check(tables);
     } catch (SqliteException e) {
       if (e.code() != ResultCode.CORRUPT) {
         throw e;
       }
-      findings.add(Finding.Part.FILE, "reading stopped here: " + e.message());
+      findings.add(Finding.Part.FILE, "the check stopped at corrupt data: " + e.message());
     }
     return new CheckReport(
         findings.shown(),
@@ -97,22 +96,22 @@ public final class Checker {
         sites.count());
   }
 
-  private void file() {
-    progress.at("file", 0);
+  private void checkFile() {
+    progress.report("file", 0);
     Statement rows = sql.get("PRAGMA integrity_check(" + INTEGRITY_MESSAGES_MAX + ")");
     while (rows.step()) {
       String message = Objects.requireNonNull(rows.columnText(0));
-      if (!message.equals("ok") && !isOfStandIn(message)) {
+      if (!message.equals("ok") && !isCausedByPlaceholder(message)) {
         findings.add(Finding.Part.FILE, message.strip());
       }
     }
     rows.reset();
   }
 
-  /// A row that waits for a unique value shows something else, which need not pass a `CHECK`.
-  private boolean isOfStandIn(String message) {
-    String failed = "CHECK constraint failed in ";
-    if (!message.startsWith(failed)
+  /// Returns whether a `CHECK` failure may be due to a placeholder value, which is exempt from it.
+  private boolean isCausedByPlaceholder(String message) {
+    String prefix = "CHECK constraint failed in ";
+    if (!message.startsWith(prefix)
         || sql.number(
                 "SELECT EXISTS(SELECT 1 FROM sqlite_schema "
                     + "WHERE name = '"
@@ -126,12 +125,12 @@ public final class Checker {
             "SELECT 1 FROM "
                 + Names.CONFLICTS
                 + " WHERE kind = 'unique' AND table_name = ?1 LIMIT 1");
-    boolean waits = row.bindText(1, message.substring(failed.length()).strip()).step();
+    boolean hasConflict = row.bindText(1, message.substring(prefix.length()).strip()).step();
     row.reset();
-    return waits;
+    return hasConflict;
   }
 
-  private void sites(SiteNames sites) {
+  private void checkSites(SiteNames sites) {
     Statement rows = sql.get("SELECT ordinal, site_id FROM __vg_site ORDER BY ordinal");
     while (rows.step()) {
       long ordinal = rows.columnLong(0);
@@ -141,9 +140,8 @@ public final class Checker {
       } else {
         findings.add(
             Finding.Part.SITE,
-            "number "
-                + ordinal
-                + " has an identity of "
+            "site ordinal " + ordinal
+                + " has an actor ID of "
                 + (id == null ? 0 : id.length)
                 + " bytes instead of "
                 + ActorId.BYTES);
@@ -153,7 +151,7 @@ public final class Checker {
     if (!sites.isKnown(Sites.OWN) && !Layout.isNobodys(sql.connection())) {
       findings.add(
           Finding.Part.SITE,
-          "the database has no identity of its own: number " + Sites.OWN + " is missing");
+          "the database has no local actor ID: site ordinal " + Sites.OWN + " is missing");
     }
   }
 }

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Whether each clock is well formed, names writes that are held and logged, and agrees with its
+/// Checks that each clock is well-formed, refers to applied and logged versions, and matches its
 /// row.
 final class ClockCheck {
   private static final long NO_SITE = -1;
@@ -48,26 +48,26 @@ final class ClockCheck {
 
   void check(
       List<ReplicatedTable> all,
-      VersionVectorCheck book,
+      VersionVectorCheck versionVector,
       LoggedWrites logged,
       int pass,
       int passes) {
     for (ReplicatedTable table : all) {
-      new OfTable(table, book, logged, pass, passes).check();
+      new TablePass(table, versionVector, logged, pass, passes).check();
       if (pass == 0) {
         tables++;
         if (table.isPresent()) {
-          rowsWithoutClock(table);
+          checkRowsWithoutClock(table);
         }
       }
     }
   }
 
-  private void rowsWithoutClock(ReplicatedTable table) {
+  private void checkRowsWithoutClock(ReplicatedTable table) {
     Statement row = sql.get(new TableSql(table).selectRowsWithoutClock());
     while (row.step()) {
       rows++;
-      findings.ofRow(Finding.Part.ROW, table.name(), key(table, row), "the row has no clock");
+      findings.addForRow(Finding.Part.ROW, table.name(), key(table, row), "the row has no clock");
     }
     row.reset();
   }
@@ -80,11 +80,11 @@ final class ClockCheck {
     return key;
   }
 
-  /// One table in one pass. In the first all is checked; in each, whether the logs of this pass
-  /// list what the clocks name.
-  private final class OfTable {
+  /// Checks one table in one pass. The first pass runs all checks. Every pass also compares the
+  /// clocks with its share of the log entries.
+  private final class TablePass {
     private final ReplicatedTable table;
-    private final VersionVectorCheck book;
+    private final VersionVectorCheck versionVector;
     private final LoggedWrites logged;
     private final int pass;
     private final int passes;
@@ -93,10 +93,10 @@ final class ClockCheck {
     private long seenSite = NO_SITE;
     private long seenVersion;
 
-    OfTable(
-        ReplicatedTable table, VersionVectorCheck book, LoggedWrites logged, int pass, int passes) {
+    TablePass(
+        ReplicatedTable table, VersionVectorCheck versionVector, LoggedWrites logged, int pass, int passes) {
       this.table = table;
-      this.book = book;
+      this.versionVector = versionVector;
       this.logged = logged;
       this.pass = pass;
       this.passes = passes;
@@ -110,137 +110,135 @@ final class ClockCheck {
         packedKey = PackedKey.pack(key).bytes();
         seenSite = NO_SITE;
         long cl = row.columnIsNull(keys) ? -1 : row.columnLong(keys);
-        boolean isThere = row.columnLong(keys + 4) != 0;
+        boolean exists = row.columnLong(keys + 4) != 0;
         if (pass == 0) {
-          count(isThere);
+          count(exists);
         }
         if (cl == 0 || cl < 0 && cl % 2 == 0) {
-          foundOnce("its causal length is stored as " + cl);
+          reportOnce("the stored causal length is invalid: " + cl);
           continue;
         }
         if (pass == 0 && table.isPresent()) {
-          existence(cl, isThere);
+          checkExistence(cl, exists);
         }
-        stamps(cl, row.columnLong(keys + 1), row.columnLong(keys + 2), row.columnBlob(keys + 3));
+        checkStamps(cl, row.columnLong(keys + 1), row.columnLong(keys + 2), row.columnBlob(keys + 3));
       }
       row.reset();
     }
 
-    private void count(boolean isThere) {
-      rows += isThere ? 1 : 0;
+    private void count(boolean exists) {
+      rows += exists ? 1 : 0;
       if (++clocks % CheckProgress.STEP_ROWS == 0) {
-        progress.at("clocks", clocks);
+        progress.report("clocks", clocks);
       }
     }
 
-    private void existence(long cl, boolean isThere) {
-      if (cl % 2 != 0 && !isThere) {
-        findings.ofRow(
+    private void checkExistence(long cl, boolean exists) {
+      if (cl % 2 != 0 && !exists) {
+        findings.addForRow(
             Finding.Part.ROW,
             table.name(),
             key,
-            "the clock says that the row "
-                + "is alive (causal length "
+            "the clock marks the row as live (causal length "
                 + Math.abs(cl)
-                + "), and it is not there");
-      } else if (cl % 2 == 0 && isThere) {
-        findings.ofRow(
+                + "), but the row is missing");
+      } else if (cl % 2 == 0 && exists) {
+        findings.addForRow(
             Finding.Part.ROW,
             table.name(),
             key,
-            "the clock says that the row "
-                + "is deleted (causal length "
+            "the clock marks the row as deleted (causal length "
                 + cl
-                + "), and it is there");
+                + "), but the row exists");
       }
     }
 
-    private void stamps(long cl, long site, long version, byte @Nullable [] packed) {
+    private void checkStamps(long cl, long site, long version, byte @Nullable [] packed) {
       boolean isAlive = cl % 2 != 0;
       if (!isAlive && packed != null) {
-        foundOnce("it is deleted, and has clocks of cells");
+        reportOnce("the row is deleted but still has cell clocks");
       }
       if (!unpack(site, version, isAlive ? packed : null)) {
         return;
       }
-      if (!book.isKnown(site)) {
-        foundOnce("it names site number " + site + ", which is not known");
+      if (!versionVector.isKnown(site)) {
+        reportOnce("the clock refers to unknown site ordinal " + site);
         return;
       }
       if (cl > 0) {
-        written("the row's own record", site, version);
+        checkWriter("the row record", site, version);
       }
       boolean hasCells = false;
       for (int column = 0; isAlive && column < cells.columns(); column++) {
         if (cells.isPresent(column)) {
           hasCells = true;
-          cell(column);
+          checkCell(column);
         }
       }
       if (cl < 0 && !hasCells) {
-        foundOnce("nothing in it says who wrote the row");
+        reportOnce("the clock records no writer");
       }
     }
 
     private boolean unpack(long site, long version, byte @Nullable [] packed) {
       try {
         cells.unpack(table, site, version, packed);
-      } catch (InvariantViolation | RuntimeException e) { // of any damage to the bytes
-        foundOnce("the clocks of its cells cannot be read: " + e.getMessage());
+      } catch (InvariantViolation | RuntimeException e) { // corrupt bytes can cause any of these
+        reportOnce("the cell clocks cannot be decoded: " + e.getMessage());
         return false;
       }
       if (packed != null && !Arrays.equals(packed, cells.pack(site, version))) {
-        foundOnce("the clocks of its cells are not packed as the engine packs them");
+        reportOnce("the cell clocks are not in canonical encoding");
       }
       return true;
     }
 
-    private void cell(int column) {
+    private void checkCell(int column) {
       String name = "column " + Names.quoted(table.columns().get(column));
       if (cells.columnVersion(column) < 1) {
-        foundOnce(name + " was written " + cells.columnVersion(column) + " times");
+        reportOnce(name + " has invalid column version " + cells.columnVersion(column));
       }
-      if (!book.isKnown(cells.site(column))) {
-        foundOnce(name + " names site number " + cells.site(column) + ", which is not known");
+      if (!versionVector.isKnown(cells.site(column))) {
+        reportOnce(name + " refers to unknown site ordinal " + cells.site(column));
       } else {
-        written(name, cells.site(column), cells.version(column));
+        checkWriter(name, cells.site(column), cells.version(column));
       }
     }
 
-    private void written(String what, long site, long version) {
+    private void checkWriter(String subject, long site, long version) {
       if (site == seenSite && version == seenVersion) {
-        return; // as the cell before
+        return; // already checked for the previous cell
       }
       seenSite = site;
       seenVersion = version;
-      String why = book.whyNotMerged(site, version);
-      if (why != null) {
+      String reason = versionVector.whyNotMerged(site, version);
+      if (reason != null) {
         if (pass == 0) {
-          findings.ofWrite(
+          findings.addForWrite(
               Finding.Part.CLOCK,
               table.name(),
               key,
-              book.name(site),
+              versionVector.name(site),
               version,
-              what + " names the version, which the book does not hold: " + why);
+              subject + " refers to a version that has not been applied: " + reason);
         }
         return;
       }
       long hash = LoggedWrites.hash(site, version, table.id(), packedKey);
       if (LoggedWrites.pass(hash, passes) == pass && !logged.contains(hash)) {
-        findings.ofWrite(
+        findings.addForWrite(
             Finding.Part.CLOCK,
             table.name(),
             key,
-            book.name(site),
+            versionVector.name(site),
             version,
-            what + " names the version, whose log does not list the row");
+            subject + " refers to a version whose log does not list the row");
       }
     }
 
-    private void foundOnce(String message) {
+    private void reportOnce(String message) {
       if (pass == 0) {
-        findings.ofRow(Finding.Part.CLOCK, table.name(), key, message);
+        findings.addForRow(Finding.Part.CLOCK, table.name(), key, message);
       }
     }
   }

@@ -16,20 +16,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Numbers by which replicas see whether they agree: sums of a hash per row, so that no order
-/// matters.
+/// Computes checksums with which replicas can verify that they have converged. Each is a sum of row
+/// hashes, so it does not depend on order.
 ///
-/// Rows are those of the schema, with their values as they were written. Clocks are all of live
-/// rows, so that they agree also between replicas of different schemas.
+/// The row checksum covers the local schema and uses the values as originally written. The clock
+/// checksum covers all live rows, including absent tables and columns, so it also matches between
+/// replicas with different schemas.
 public final class Digests {
   private final EngineSql sql;
   private final Tables tables;
   private final Sites sites;
 
-  /// @param rowCount rows that are alive
-  /// @param rows over the rows
-  /// @param clocks over what is known of who wrote the rows that are alive
-  /// @param tombstones over what is known of who deleted others. Nodes forget that at different
+  /// The checksums of a database.
+  ///
+  /// @param rowCount the number of live rows
+  /// @param rows the checksum of the rows
+  /// @param clocks the checksum of the clocks of live rows
+  /// @param tombstones the checksum of the tombstones, which nodes garbage-collect at different
   ///     times
   public record Sums(long rowCount, long rows, long clocks, long tombstones) {}
 
@@ -39,7 +42,7 @@ public final class Digests {
     this.sites = new Sites(sql);
   }
 
-  /// Reads all replicated tables, in one transaction.
+  /// Reads all replicated tables in one transaction.
   public Sums read() {
     sql.control("BEGIN");
     try {
@@ -114,7 +117,7 @@ public final class Digests {
     hash.number(actor.high()).number(actor.low()).number(version);
   }
 
-  /// FNV-1a over words, with the finaliser of SplitMix64.
+  /// FNV-1a over 64-bit words, with the SplitMix64 finalizer.
   private static final class Hash {
     private static final long PRIME = 0x100000001b3L;
     private long state = 0xcbf29ce484222325L;
@@ -138,7 +141,7 @@ public final class Digests {
       return switch (value) {
         case SqlValue.Null _ -> number(0);
         case SqlValue.Int(var n) -> number(1).number(n);
-        // An update from 0.0 to -0.0 is none to SQLite; the sum makes both 0.0.
+        // SQLite does not treat 0.0 to -0.0 as a change, so adding 0.0 normalizes both to 0.0.
         case SqlValue.Real(var d) -> number(2).number(Double.doubleToLongBits(d + 0.0));
         case SqlValue.Text(var utf8) -> number(3).bytes(utf8);
         case SqlValue.Blob(var blob) -> number(4).bytes(blob);

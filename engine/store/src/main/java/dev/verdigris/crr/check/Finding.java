@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Something that is wrong with a database.
+/// A problem found by a database check.
 ///
-/// @param part where it was found
-/// @param table the replicated table it is about, unquoted; null if it is about none
-/// @param key the row's key as SQL would write it, cut after [Findings#KEY_CHARS_MAX] characters;
-///     null if it is about no row
-/// @param site the actor it is about, in hexadecimal, or what stands in its place; null if none
-/// @param version the actor's version it is about; null if none
-/// @param message what is wrong, in words
+/// @param part the area in which it was found
+/// @param table the unquoted name of the affected replicated table, or null
+/// @param key the affected row's key as SQL literals, truncated to [Findings#KEY_CHARS_MAX]
+///     characters, or null
+/// @param site the affected actor's ID in hexadecimal (its ordinal if the ID is unknown), or null
+/// @param version the affected version of that actor, or null
+/// @param message a description of the problem
 public record Finding(
     Part part,
     @Nullable String table,
@@ -21,27 +21,28 @@ public record Finding(
     @Nullable String site,
     @Nullable Long version,
     String message) {
-  /// What belongs together in a database, in the order in which it is looked at.
+  /// The areas of a database, in the order in which they are checked. The names appear in the
+  /// output.
   public enum Part {
-    /// Pages, indexes and constraints, as SQLite itself checks them.
+    /// Pages, indexes and constraints, as checked by SQLite.
     FILE,
-    /// Tables, columns and triggers.
+    /// Table definitions, columns and triggers.
     SCHEMA,
-    /// The numbers that stand for actors.
+    /// The mapping from site ordinals to actor IDs.
     SITE,
-    /// Heads and gaps.
+    /// The version vector: heads and gaps.
     BOOK,
-    /// Pieces of versions that have come in part, or that are parked.
+    /// The buffered chunks of partial and parked versions.
     BUFFER,
-    /// Which rows each version touched.
+    /// The version logs.
     LOG,
-    /// Who wrote each row.
+    /// The clock tables.
     CLOCK,
-    /// The rows themselves.
+    /// The rows of replicated tables, and their shadow values.
     ROW
   }
 
-  /// One line.
+  /// Formats the finding as one line.
   @Override
   public String toString() {
     var about = new ArrayList<String>();

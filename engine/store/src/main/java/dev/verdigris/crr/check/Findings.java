@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers what a check finds; beyond a limit it only counts.
+/// Collects the findings of a check. Beyond a limit, it only counts them.
 final class Findings {
-  /// What is kept to be shown. One broken page can break a million rows.
+  /// The maximum number of findings retained. One corrupt page can affect a million rows.
   static final int SHOWN_MAX = 100;
 
-  /// Characters of a key that is shown.
+  /// The maximum length of a formatted key.
   static final int KEY_CHARS_MAX = 200;
 
   private final List<Finding> shown = new ArrayList<>();
@@ -25,31 +25,31 @@ final class Findings {
     return notShown;
   }
 
-  /// About the database as a whole.
+  /// Adds a finding about the database as a whole.
   void add(Finding.Part part, String message) {
     add(new Finding(part, null, null, null, null, message));
   }
 
-  void ofTable(Finding.Part part, String table, String message) {
+  void addForTable(Finding.Part part, String table, String message) {
     add(new Finding(part, table, null, null, null, message));
   }
 
-  void ofSite(Finding.Part part, String site, @Nullable Long version, String message) {
+  void addForSite(Finding.Part part, String site, @Nullable Long version, String message) {
     add(new Finding(part, null, null, site, version, message));
   }
 
-  void ofRow(Finding.Part part, String table, List<SqlValue> key, String message) {
-    add(new Finding(part, table, shown(key), null, null, message));
+  void addForRow(Finding.Part part, String table, List<SqlValue> key, String message) {
+    add(new Finding(part, table, formatKey(key), null, null, message));
   }
 
-  void ofWrite(
+  void addForWrite(
       Finding.Part part,
       String table,
       List<SqlValue> key,
       String site,
       long version,
       String message) {
-    add(new Finding(part, table, shown(key), site, version, message));
+    add(new Finding(part, table, formatKey(key), site, version, message));
   }
 
   private void add(Finding finding) {
@@ -60,7 +60,7 @@ final class Findings {
     }
   }
 
-  static String shown(List<SqlValue> key) {
+  static String formatKey(List<SqlValue> key) {
     String text = key.stream().map(SqlValue::toString).collect(Collectors.joining(", ", "(", ")"));
     return text.length() <= KEY_CHARS_MAX ? text : text.substring(0, KEY_CHARS_MAX) + "…";
   }

@@ -17,12 +17,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the logs can be read and speak of versions that are held and of rows that are known.
+/// Checks that the version logs can be decoded and refer to applied versions and known rows.
 final class LogCheck {
-  /// Logged rows that one pass remembers, some 16 bytes each.
+  /// The number of log entries that one pass keeps in memory, at about 16 bytes each.
   private static final long ENTRIES_PER_PASS = 4_000_000;
 
-  /// The shortest entry of a log.
+  /// The size of the smallest log entry.
   private static final int ENTRY_BYTES_MIN = 2;
 
   private final EngineSql sql;
@@ -37,18 +37,18 @@ final class LogCheck {
     this.progress = progress;
   }
 
-  /// How many rows the logs list.
+  /// Returns the number of log entries read.
   long entries() {
     return entries;
   }
 
-  /// In how many passes the logs are compared with the clocks, so that memory is bounded.
+  /// Returns the number of passes needed to compare logs and clocks in bounded memory.
   int passes() {
     long bytes = sql.number("SELECT ifnull(sum(length(entries)), 0) FROM __vg_log");
     return (int) (bytes / ENTRY_BYTES_MIN / ENTRIES_PER_PASS) + 1;
   }
 
-  /// One chunk of a log.
+  /// The header of a log chunk.
   private record Chunk(long site, long version, long first, long last, long timestamp) {
     static Chunk of(Statement row) {
       return new Chunk(
@@ -59,32 +59,32 @@ final class LogCheck {
           row.columnLong(4));
     }
 
-    boolean isOfVersionOf(@Nullable Chunk other) {
+    boolean hasSameVersionAs(@Nullable Chunk other) {
       return other != null && site == other.site && version == other.version;
     }
   }
 
-  /// Reads all logs, and checks them in the first pass.
+  /// Reads all logs, and validates them in the first pass.
   ///
-  /// @return the rows listed, as far as they are looked at in this pass
-  LoggedWrites read(ShapeCheck tables, VersionVectorCheck book, int pass, int passes) {
+  /// @return the entries that belong to this pass
+  LoggedWrites read(SchemaCheck tables, VersionVectorCheck versionVector, int pass, int passes) {
     owners = NewIdentity.owners(sql);
     var logged = new LoggedWrites();
     Statement rows =
         sql.get(
             "SELECT site, version, first_seq, last_seq, ts, entries "
                 + "FROM __vg_log ORDER BY site, version, first_seq");
-    Chunk before = null;
+    Chunk previous = null;
     long next = 0;
     while (rows.step()) {
       Chunk chunk = Chunk.of(rows);
       if (pass == 0) {
-        chunk(chunk, before, next, book);
+        checkChunk(chunk, previous, next, versionVector);
       }
-      List<VersionLog.Entry> listed = entries(chunk, rows, pass, book);
+      List<VersionLog.Entry> listed = entries(chunk, rows, pass, versionVector);
       for (VersionLog.Entry entry : listed) {
         if (pass == 0) {
-          entry(chunk, entry, tables, book);
+          checkEntry(chunk, entry, tables, versionVector);
         }
         long hash = LoggedWrites.hash(chunk.site(), chunk.version(), entry.table(), entry.key());
         if (LoggedWrites.pass(hash, passes) == pass) {
@@ -92,106 +92,104 @@ final class LogCheck {
         }
       }
       next = listed.isEmpty() ? 0 : listed.getLast().seq().value() + 1;
-      before = chunk;
+      previous = chunk;
     }
     rows.reset();
     return logged;
   }
 
-  private void chunk(Chunk chunk, @Nullable Chunk before, long next, VersionVectorCheck book) {
-    boolean goesOn = chunk.isOfVersionOf(before);
-    if (goesOn && before != null) {
-      if (chunk.last() != before.last() || chunk.timestamp() != before.timestamp()) {
-        found(chunk, book, "the chunks of its log differ in last position or timestamp");
+  private void checkChunk(Chunk chunk, @Nullable Chunk previous, long next, VersionVectorCheck versionVector) {
+    boolean isContinuation = chunk.hasSameVersionAs(previous);
+    if (isContinuation && previous != null) {
+      if (chunk.last() != previous.last() || chunk.timestamp() != previous.timestamp()) {
+        report(chunk, versionVector, "the log chunks differ in their last sequence number or timestamp");
       }
       if (chunk.first() < next) {
-        found(
+        report(
             chunk,
-            book,
-            "the chunk of its log from position " + chunk.first() + " overlaps the one before");
+            versionVector,
+            "the log chunk starting at seq " + chunk.first() + " overlaps the previous chunk");
       }
       return;
     }
-    if (!book.isKnown(chunk.site())) {
+    if (!versionVector.isKnown(chunk.site())) {
       findings.add(
           Finding.Part.LOG,
           "the log of version "
               + chunk.version()
-              + " is of site number "
-              + chunk.site()
-              + ", which is not known");
+              + " refers to unknown site ordinal " + chunk.site());
     }
-    String why = book.whyNotMerged(chunk.site(), chunk.version());
-    if (why != null) {
-      found(chunk, book, "it has a log, and the book does not hold it: " + why);
+    String reason = versionVector.whyNotMerged(chunk.site(), chunk.version());
+    if (reason != null) {
+      report(chunk, versionVector, "the version has a log but has not been applied: " + reason);
     }
   }
 
   private List<VersionLog.Entry> entries(
-      Chunk chunk, Statement row, int pass, VersionVectorCheck book) {
+      Chunk chunk, Statement row, int pass, VersionVectorCheck versionVector) {
     try {
       return VersionLog.entries(chunk.first(), Objects.requireNonNull(row.columnBlob(5)));
-    } catch (InvariantViolation | RuntimeException e) { // of any damage to the packed bytes
+    } catch (InvariantViolation | RuntimeException e) { // corrupt bytes can cause any of these
       if (pass == 0) {
-        found(
+        report(
             chunk,
-            book,
-            "the chunk of its log from position "
+            versionVector,
+            "the log chunk starting at seq "
                 + chunk.first()
-                + " cannot be read: "
+                + " cannot be decoded: "
                 + e.getMessage());
       }
       return List.of();
     }
   }
 
-  private void entry(
-      Chunk chunk, VersionLog.Entry entry, ShapeCheck tables, VersionVectorCheck book) {
+  private void checkEntry(
+      Chunk chunk, VersionLog.Entry entry, SchemaCheck tables, VersionVectorCheck versionVector) {
     if (++entries % CheckProgress.STEP_ROWS == 0) {
-      progress.at("log", entries);
+      progress.report("log", entries);
     }
     if (entry.seq().value() > chunk.last()) {
-      found(
+      report(
           chunk,
-          book,
-          "its log lists position " + entry.seq() + ", and the last is " + chunk.last());
+          versionVector,
+          "the log lists seq " + entry.seq() + ", but the version ends at seq " + chunk.last());
     }
     ReplicatedTable table = tables.find(entry.table());
     if (table == null) {
-      found(chunk, book, "its log names table number " + entry.table() + ", which is not known");
+      report(chunk, versionVector, "the log refers to unknown table ID " + entry.table());
       return;
     }
-    if (!tables.isSound(table)) {
+    if (!tables.isReadable(table)) {
       return;
     }
     List<SqlValue> key;
     try {
       key = new PackedKey(entry.key()).unpack();
     } catch (MalformedMessage e) {
-      found(chunk, book, "its log holds a key that cannot be unpacked: " + e.getMessage());
+      report(chunk, versionVector, "the log contains a malformed key: " + e.getMessage());
       return;
     }
     if (key.size() != table.keys().size()) {
-      found(
+      report(
           chunk,
-          book,
-          "its log holds the key "
-              + Findings.shown(key)
+          versionVector,
+          "the log contains the key "
+              + Findings.formatKey(key)
               + " for table "
               + Names.quoted(table.name())
               + ", whose key has "
               + table.keys().size()
               + " columns");
-    } else if (!owners.contains(chunk.site()) && table.firstLife() == 1 && !hasClock(table, key)) {
-      // Of our own versions it may be missing: a statement that was undone touched it. And
-      // where tombstones are forgotten, their logs go later.
-      findings.ofWrite(
+    } else if (!owners.contains(chunk.site()) && table.initialCausalLength() == 1 && !hasClock(table, key)) {
+      // A local version may list a row without a clock if the statement that wrote it was rolled
+      // back. With tombstone GC, log entries also outlive their clocks.
+      findings.addForWrite(
           Finding.Part.LOG,
           table.name(),
           key,
-          book.name(chunk.site()),
+          versionVector.name(chunk.site()),
           chunk.version(),
-          "its log lists the row, which has no clock");
+          "the log lists a row that has no clock");
     }
   }
 
@@ -200,12 +198,12 @@ final class LogCheck {
     for (int i = 0; i < key.size(); i++) {
       SqlValues.bind(row, i + 1, key.get(i));
     }
-    boolean has = row.step();
+    boolean exists = row.step();
     row.reset();
-    return has;
+    return exists;
   }
 
-  private void found(Chunk chunk, VersionVectorCheck book, String message) {
-    findings.ofSite(Finding.Part.LOG, book.name(chunk.site()), chunk.version(), message);
+  private void report(Chunk chunk, VersionVectorCheck versionVector, String message) {
+    findings.addForSite(Finding.Part.LOG, versionVector.name(chunk.site()), chunk.version(), message);
   }
 }

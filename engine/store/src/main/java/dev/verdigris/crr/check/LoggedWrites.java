@@ -1,7 +1,7 @@
 package dev.verdigris.crr.check;
 
-/// Hashes of (site, version, table, key): which rows the logs list, as far as one pass looks. With
-/// four million of them a row that is not listed passes for one with a chance of 2⁻⁴².
+/// A set of hashes of the (site, version, table, key) log entries in one pass. With four million
+/// entries, the probability of a false positive is 2⁻⁴².
 final class LoggedWrites {
   private long[] slots = new long[1 << 12];
   private int count;
@@ -13,7 +13,7 @@ final class LoggedWrites {
       return;
     }
     if (2 * count >= slots.length) {
-      spread();
+      grow();
     }
     if (put(slots, hash)) {
       count++;
@@ -34,14 +34,14 @@ final class LoggedWrites {
     return false;
   }
 
-  private void spread() {
-    var wider = new long[slots.length * 2];
+  private void grow() {
+    var larger = new long[slots.length * 2];
     for (long hash : slots) {
       if (hash != 0) {
-        put(wider, hash);
+        put(larger, hash);
       }
     }
-    slots = wider;
+    slots = larger;
   }
 
   private static boolean put(long[] slots, long hash) {
@@ -60,7 +60,7 @@ final class LoggedWrites {
     return (int) hash & slots.length - 1;
   }
 
-  /// The pass in which a hash is looked at. Not by its low bits, which choose the slot.
+  /// Returns the pass that handles a hash. It avoids the low bits, which select the slot.
   static int pass(long hash, int passes) {
     return (int) ((hash >>> 33) % passes);
   }
@@ -74,7 +74,7 @@ final class LoggedWrites {
     return mix(hash);
   }
 
-  /// The finaliser of SplitMix64.
+  /// The SplitMix64 finalizer.
   private static long mix(long z) {
     z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;
     z = (z ^ z >>> 27) * 0x94d049bb133111ebL;

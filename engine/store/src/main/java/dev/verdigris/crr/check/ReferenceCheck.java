@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Whether the rows that refer to none are those that the list of conflicts has: nobody would do
-/// with another what the schema says.
+/// Checks that every row with a missing parent is listed as a conflict. Otherwise its `ON DELETE`
+/// action would never run.
 final class ReferenceCheck {
   private final EngineSql sql;
   private final Findings findings;
@@ -38,14 +38,14 @@ final class ReferenceCheck {
                 unlisted.add(row);
               }
             });
-    read("unique", unlisted::remove); // it may show what stands in for its reference
+    read("unique", unlisted::remove); // its foreign key may hold a placeholder
     unlisted.forEach(
         row ->
-            findings.ofRow(
+            findings.addForRow(
                 Finding.Part.ROW,
                 row.table(),
                 Keys.values(row.key()),
-                "the row refers to one that is not there, and is not " + "listed"));
+                "the row references a missing parent but is not listed as a conflict"));
   }
 
   private void read(String kind, Consumer<RowKey> rows) {

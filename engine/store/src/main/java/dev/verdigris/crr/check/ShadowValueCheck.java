@@ -14,14 +14,14 @@ import dev.verdigris.sqlite.Statement;
 import java.util.List;
 import java.util.Objects;
 
-/// Whether the attic keeps values of cells that have clocks, and of no others: what is left there
-/// would be taken for what was written.
+/// Checks that shadow storage has values only for cells with clocks. A leftover value would be
+/// mistaken for the written one.
 final class ShadowValueCheck {
   private final EngineSql sql;
   private final Findings findings;
   private final ClockRow clock = new ClockRow();
   private final boolean haveConflicts;
-  private boolean isRead;
+  private boolean hasClock;
 
   ShadowValueCheck(EngineSql sql, Findings findings, boolean haveConflicts) {
     this.sql = sql;
@@ -34,14 +34,14 @@ final class ShadowValueCheck {
       String selectClock = new TableSql(table).selectClock();
       Statement row = sql.get("SELECT key, col FROM __vg_attic WHERE tbl = ?1 ORDER BY key, col");
       row.bindLong(1, table.id());
-      PackedKey before = null;
+      PackedKey previous = null;
       while (row.step()) {
         var key = new PackedKey(Objects.requireNonNull(row.columnBlob(0)));
-        if (!key.equals(before)) {
-          read(table, selectClock, key);
-          before = key;
+        if (!key.equals(previous)) {
+          readClock(table, selectClock, key);
+          previous = key;
         }
-        if (isRead) {
+        if (hasClock) {
           check(table, key, row.columnLong(1));
         }
       }
@@ -51,28 +51,27 @@ final class ShadowValueCheck {
 
   private void check(ReplicatedTable table, PackedKey key, long column) {
     boolean isKnown = column >= 0 && column < table.columns().size();
-    if (isKnown && !clock.cells().isPresent((int) column) && waits(table, key)) {
-      return; // for a value that is a default
+    if (isKnown && !clock.cells().isPresent((int) column) && hasUniqueConflict(table, key)) {
+      return; // the conflicting value is the column's default
     }
     if (!isKnown || !clock.cells().isPresent((int) column)) {
-      findings.ofRow(
+      findings.addForRow(
           Finding.Part.ROW,
           table.name(),
           Keys.values(key),
-          "the attic has a " + "value of column number " + column + ", which nobody has written");
+          "shadow storage has a value for column ID " + column + ", which was never written");
     } else if (table.hasColumn((int) column) && !table.isAltered((int) column)) {
-      findings.ofRow(
+      findings.addForRow(
           Finding.Part.ROW,
           table.name(),
           Keys.values(key),
-          "the attic has a "
-              + "value of column "
+          "shadow storage has a value for column "
               + Names.quoted(table.columns().get((int) column))
-              + ", which is not looked for there");
+              + ", which does not use shadow storage");
     }
   }
 
-  private boolean waits(ReplicatedTable table, PackedKey key) {
+  private boolean hasUniqueConflict(ReplicatedTable table, PackedKey key) {
     if (!haveConflicts) {
       return false;
     }
@@ -82,41 +81,41 @@ final class ShadowValueCheck {
                 + Names.CONFLICTS
                 + " WHERE kind = 'unique' "
                 + "AND table_name = ?1 AND pk = ?2");
-    boolean waits = row.bindText(1, table.name()).bindBlob(2, key.bytes()).step();
+    boolean hasUniqueConflict = row.bindText(1, table.name()).bindBlob(2, key.bytes()).step();
     row.reset();
-    return waits;
+    return hasUniqueConflict;
   }
 
-  /// Reads the clock of a row, unless it is damaged, which [ClockCheck] has found.
-  private void read(ReplicatedTable table, String selectClock, PackedKey key) {
-    isRead = false;
-    if (!isKey(table, key)) {
-      findings.ofTable(
+  /// Reads a row's clock. A corrupt clock is skipped, because [ClockCheck] reports it.
+  private void readClock(ReplicatedTable table, String selectClock, PackedKey key) {
+    hasClock = false;
+    if (!isValidKey(table, key)) {
+      findings.addForTable(
           Finding.Part.ROW,
           table.name(),
-          "the attic has values of a row whose key is none: " + key);
+          "shadow storage has values for a malformed key: " + key);
       return;
     }
     Statement row = KeyBinder.bind(sql.get(selectClock), key);
     try {
       if (row.step()) {
         clock.read(table, row, 0);
-        isRead = true;
+        hasClock = true;
       } else {
-        findings.ofRow(
+        findings.addForRow(
             Finding.Part.ROW,
             table.name(),
             Keys.values(key),
-            "the attic has values of the row, which has no clock");
+            "shadow storage has values for a row that has no clock");
       }
     } catch (InvariantViolation | IllegalArgumentException | IndexOutOfBoundsException e) {
-      isRead = false;
+      hasClock = false;
     } finally {
       row.reset();
     }
   }
 
-  private static boolean isKey(ReplicatedTable table, PackedKey key) {
+  private static boolean isValidKey(ReplicatedTable table, PackedKey key) {
     try {
       key.requireWellFormed();
       return key.valueCount() == table.keys().size();

@@ -3,7 +3,7 @@ package dev.verdigris.crr.check;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The actors of a database as a check shows them.
+/// Maps site ordinals to the actor names that appear in findings.
 final class SiteNames {
   private final Map<Long, String> byOrdinal = new HashMap<>();
 

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// Whether the rows that show stand-ins are those that the list of conflicts has: a row that is not
-/// in it would never get its value back.
+/// Checks that exactly the rows with placeholder values are listed as conflicts. An unlisted row
+/// would never get its value back.
 final class UniqueCheck {
   private final EngineSql sql;
   private final Findings findings;
@@ -27,10 +27,12 @@ final class UniqueCheck {
     this.findings = findings;
   }
 
-  /// @param sound those whose shape is as it should be
-  void check(Tables tables, List<ReplicatedTable> sound) {
+  /// Checks the unique keys of all present tables.
+  ///
+  /// @param readable the tables that passed the schema check
+  void check(Tables tables, List<ReplicatedTable> readable) {
     if (tables.haveConflicts()) {
-      for (ReplicatedTable table : sound) {
+      for (ReplicatedTable table : readable) {
         if (table.isPresent()) {
           UniqueKeys.of(sql, table.name()).forEach(unique -> check(table, unique));
         }
@@ -39,16 +41,16 @@ final class UniqueCheck {
   }
 
   private void check(ReplicatedTable table, UniqueKey unique) {
-    int column = table.columns().indexOf(unique.standIn());
-    Set<PackedKey> kept = new HashSet<>();
-    Set<PackedKey> hidden = new HashSet<>();
+    int column = table.columns().indexOf(unique.placeholderColumn());
+    Set<PackedKey> withShadowValue = new HashSet<>();
+    Set<PackedKey> withPlaceholder = new HashSet<>();
     Statement cells = sql.get("SELECT key, value FROM __vg_attic WHERE tbl = ?1 AND col = ?2");
     cells.bindLong(1, table.id()).bindLong(2, column);
     while (cells.step()) {
       var key = new PackedKey(Objects.requireNonNull(cells.columnBlob(0)));
-      kept.add(key);
-      if (!table.isForAttic(column, SqlValues.read(cells, 1))) {
-        hidden.add(key);
+      withShadowValue.add(key);
+      if (!table.needsShadowStorage(column, SqlValues.read(cells, 1))) {
+        withPlaceholder.add(key);
       }
     }
     cells.reset();
@@ -62,26 +64,26 @@ final class UniqueCheck {
     listed.bindText(1, table.name()).bindText(2, columns);
     while (listed.step()) {
       var key = new PackedKey(Objects.requireNonNull(listed.columnBlob(0)));
-      hidden.remove(key);
-      if (!kept.contains(key)) {
-        findings.ofRow(
+      withPlaceholder.remove(key);
+      if (!withShadowValue.contains(key)) {
+        findings.addForRow(
             Finding.Part.ROW,
             table.name(),
             Keys.values(key),
-            "the row is listed" + " as waiting for " + columns + ", and shows what was written");
+            "the row is listed as a conflict on " + columns + " but has no placeholder");
       }
     }
     listed.reset();
-    hidden.stream()
+    withPlaceholder.stream()
         .sorted()
         .forEach(
             key ->
-                findings.ofRow(
+                findings.addForRow(
                     Finding.Part.ROW,
                     table.name(),
                     Keys.values(key),
-                    "the row does not show its "
+                    "the row has a placeholder in "
                         + columns
-                        + ", and is not listed as waiting for it"));
+                        + " but is not listed as a conflict"));
   }
 }

@@ -16,29 +16,29 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Whether heads, gaps, buffered pieces and parked versions agree; and afterwards, which versions
-/// they say are held.
+/// Checks that heads, gaps, buffered chunks and parked versions are consistent, and then answers
+/// which versions have been applied.
 final class VersionVectorCheck {
   private final EngineSql sql;
   private final SiteNames sites;
   private final Findings findings;
-  private final Map<Long, Holding> bySite = new HashMap<>();
+  private final Map<Long, SiteVersions> bySite = new HashMap<>();
 
-  /// What is held of one actor.
-  private static final class Holding {
+  /// The stored versions of one actor.
+  private static final class SiteVersions {
     long head;
     RangeSet gaps = RangeSet.EMPTY;
-    final Map<Long, Pieces> buffered = new TreeMap<>();
+    final Map<Long, BufferedChunks> buffered = new TreeMap<>();
     final Set<Long> parked = new HashSet<>();
   }
 
-  /// What is in the buffer of one version.
-  private static final class Pieces {
-    RangeSet held = RangeSet.EMPTY;
+  /// The buffered chunks of one version.
+  private static final class BufferedChunks {
+    RangeSet received = RangeSet.EMPTY;
     long last = Long.MAX_VALUE;
 
-    boolean areAll() {
-      return held.containsAll(0, last);
+    boolean isComplete() {
+      return received.containsAll(0, last);
     }
   }
 
@@ -49,33 +49,34 @@ final class VersionVectorCheck {
   }
 
   void check() {
-    heads();
-    gaps();
-    parked();
-    pieces();
-    bySite.forEach(this::settle);
+    checkHeads();
+    checkGaps();
+    checkParked();
+    checkChunks();
+    bySite.forEach(this::crossCheck);
   }
 
-  private void heads() {
+  private void checkHeads() {
     Statement rows = sql.get("SELECT site, head FROM __vg_book ORDER BY site");
     while (rows.step()) {
       long site = rows.columnLong(0);
-      requireKnown(Finding.Part.BOOK, site, "the book");
+      requireKnown(Finding.Part.BOOK, site, "the version vector");
       long head = rows.columnLong(1);
       if (head < 0 || head == Long.MAX_VALUE) {
-        findings.ofSite(Finding.Part.BOOK, name(site), null, "its head is " + head);
+        findings.addForSite(Finding.Part.BOOK, name(site), null, "the head is invalid: " + head);
       }
-      of(site).head = head;
+      versionsOf(site).head = head;
     }
     rows.reset();
-    // Ours is at least the last version in our log: nothing else is written of it.
-    long lastOwn =
+    // The local head is at least the last version in the local log, the only place where local
+    // versions are recorded.
+    long lastLocal =
         sql.number("SELECT ifnull(max(version), 0) FROM __vg_log WHERE site = " + Sites.OWN);
-    of(Sites.OWN).head = Math.max(of(Sites.OWN).head, lastOwn);
+    versionsOf(Sites.OWN).head = Math.max(versionsOf(Sites.OWN).head, lastLocal);
   }
 
-  /// Our own versions may have gaps too: whoever goes on from a backup gets the rest from peers.
-  private void gaps() {
+  /// Local versions can have gaps too: a node restored from a backup syncs the rest from its peers.
+  private void checkGaps() {
     Statement rows = sql.get("SELECT site, first, last FROM __vg_gap ORDER BY site, first");
     while (rows.step()) {
       long site = rows.columnLong(0);
@@ -83,38 +84,38 @@ final class VersionVectorCheck {
       long last = rows.columnLong(2);
       requireKnown(Finding.Part.BOOK, site, "a gap");
       String gap = "the gap " + first + ".." + last;
-      Holding holding = of(site);
+      SiteVersions versions = versionsOf(site);
       if (first < 1 || last < first || last == Long.MAX_VALUE) {
-        findings.ofSite(Finding.Part.BOOK, name(site), null, gap + " is no range");
+        findings.addForSite(Finding.Part.BOOK, name(site), null, gap + " is not a valid range");
         continue;
       }
-      if (last >= holding.head) {
-        findings.ofSite(
+      if (last >= versions.head) {
+        findings.addForSite(
             Finding.Part.BOOK,
             name(site),
             null,
-            gap + " does not end below the head " + holding.head);
+            gap + " does not end below the head " + versions.head);
       }
-      if (holding.gaps.intersects(first - 1, last)) {
-        findings.ofSite(Finding.Part.BOOK, name(site), null, gap + " touches the gap before it");
+      if (versions.gaps.intersects(first - 1, last)) {
+        findings.addForSite(Finding.Part.BOOK, name(site), null, gap + " overlaps or adjoins the previous gap");
       }
-      holding.gaps = holding.gaps.plus(first, last);
+      versions.gaps = versions.gaps.plus(first, last);
     }
     rows.reset();
   }
 
-  private void parked() {
+  private void checkParked() {
     Statement rows = sql.get("SELECT site, version FROM __vg_parked ORDER BY site, version");
     while (rows.step()) {
       long site = rows.columnLong(0);
       long version = rows.columnLong(1);
       requireKnown(Finding.Part.BUFFER, site, "a parked version");
-      of(site).parked.add(version);
+      versionsOf(site).parked.add(version);
     }
     rows.reset();
   }
 
-  private void pieces() {
+  private void checkChunks() {
     Statement rows =
         sql.get(
             "SELECT site, version, first_seq, last_seq, last_of_version, "
@@ -125,24 +126,24 @@ final class VersionVectorCheck {
       long first = rows.columnLong(2);
       long last = rows.columnLong(3);
       long lastOfVersion = rows.columnLong(4);
-      requireKnown(Finding.Part.BUFFER, site, "a buffered piece");
-      String piece = "the buffered piece " + first + ".." + last;
+      requireKnown(Finding.Part.BUFFER, site, "a buffered chunk");
+      String chunk = "the buffered chunk " + first + ".." + last;
       if (first < 0 || last < first || lastOfVersion < last || lastOfVersion == Long.MAX_VALUE) {
-        found(site, version, piece + " of positions up to " + lastOfVersion + " is no range");
+        report(site, version, chunk + " is not a valid range in 0.." + lastOfVersion);
         continue;
       }
-      String wrong = wrong(Objects.requireNonNull(rows.columnBlob(5)), first, last);
-      if (wrong != null) {
-        found(site, version, piece + " cannot be read: " + wrong);
+      String error = decodingError(Objects.requireNonNull(rows.columnBlob(5)), first, last);
+      if (error != null) {
+        report(site, version, chunk + " cannot be decoded: " + error);
       }
-      Pieces pieces = of(site).buffered.computeIfAbsent(version, _ -> new Pieces());
-      pieces.held = pieces.held.plus(first, last);
-      pieces.last = Math.min(pieces.last, lastOfVersion);
+      BufferedChunks chunks = versionsOf(site).buffered.computeIfAbsent(version, _ -> new BufferedChunks());
+      chunks.received = chunks.received.plus(first, last);
+      chunks.last = Math.min(chunks.last, lastOfVersion);
     }
     rows.reset();
   }
 
-  private static @Nullable String wrong(byte[] stored, long first, long last) {
+  private static @Nullable String decodingError(byte[] stored, long first, long last) {
     List<Change> changes;
     try {
       changes = ChangesetCodec.decode(stored);
@@ -152,55 +153,55 @@ final class VersionVectorCheck {
     for (Change change : changes) {
       long seq = change.seq().value();
       if (seq < first || seq > last) {
-        return "it holds position " + seq;
+        return "it contains seq " + seq;
       }
     }
     return null;
   }
 
-  /// What only shows when all four tables are read.
-  private void settle(long site, Holding holding) {
-    holding.buffered.forEach(
-        (version, pieces) -> {
-          if (version < 1 || version > holding.head) {
-            found(site, version, "pieces of it are buffered, and the head is " + holding.head);
+  /// Runs the checks that need all four tables.
+  private void crossCheck(long site, SiteVersions versions) {
+    versions.buffered.forEach(
+        (version, chunks) -> {
+          if (version < 1 || version > versions.head) {
+            report(site, version, "the version has buffered chunks, but the head is " + versions.head);
           }
-          if (holding.gaps.contains(Math.max(version, 0))) {
-            found(site, version, "pieces of it are buffered, and it lies in a gap");
+          if (versions.gaps.contains(Math.max(version, 0))) {
+            report(site, version, "the version has buffered chunks but is in a gap");
           }
-          if (holding.parked.contains(version) && !pieces.areAll()) {
-            found(
+          if (versions.parked.contains(version) && !chunks.isComplete()) {
+            report(
                 site,
                 version,
-                "it is parked, and only the positions "
-                    + pieces.held
+                "the version is parked, but only the sequence numbers "
+                    + chunks.received
                     + " of 0.."
-                    + pieces.last
-                    + " are here");
+                    + chunks.last
+                    + " are buffered");
           }
-          if (!holding.parked.contains(version) && pieces.areAll()) {
-            found(site, version, "all of it is buffered, and it is neither merged nor parked");
+          if (!versions.parked.contains(version) && chunks.isComplete()) {
+            report(site, version, "the version is fully buffered but neither merged nor parked");
           }
         });
-    for (long version : holding.parked) {
-      if (!holding.buffered.containsKey(version)) {
-        found(site, version, "it is parked, and nothing of it is here");
+    for (long version : versions.parked) {
+      if (!versions.buffered.containsKey(version)) {
+        report(site, version, "the version is parked but has no buffered chunks");
       }
     }
   }
 
-  private void found(long site, long version, String message) {
-    findings.ofSite(Finding.Part.BUFFER, name(site), version, message);
+  private void report(long site, long version, String message) {
+    findings.addForSite(Finding.Part.BUFFER, name(site), version, message);
   }
 
-  private void requireKnown(Finding.Part part, long site, String what) {
+  private void requireKnown(Finding.Part part, long site, String subject) {
     if (!sites.isKnown(site)) {
-      findings.add(part, what + " is of site number " + site + ", which is not known");
+      findings.add(part, subject + " refers to unknown site ordinal " + site);
     }
   }
 
-  private Holding of(long site) {
-    return bySite.computeIfAbsent(site, _ -> new Holding());
+  private SiteVersions versionsOf(long site) {
+    return bySite.computeIfAbsent(site, _ -> new SiteVersions());
   }
 
   String name(long site) {
@@ -211,21 +212,21 @@ final class VersionVectorCheck {
     return sites.isKnown(site);
   }
 
-  /// Why the version cannot have written anything that stands in rows; null if it can have.
+  /// Returns why the version cannot have written to any row, or null if it has been applied.
   @Nullable String whyNotMerged(long site, long version) {
-    Holding holding = bySite.get(site);
-    if (holding == null) {
-      return "of that site the book holds nothing";
+    SiteVersions versions = bySite.get(site);
+    if (versions == null) {
+      return "the version vector has no entry for that site";
     }
-    if (version < 1 || version > holding.head) {
-      return "the head of that site is " + holding.head;
+    if (version < 1 || version > versions.head) {
+      return "the head of that site is " + versions.head;
     }
-    if (holding.gaps.contains(version)) {
-      return "it lies in a gap";
+    if (versions.gaps.contains(version)) {
+      return "it is in a gap";
     }
-    if (holding.parked.contains(version)) {
+    if (versions.parked.contains(version)) {
       return "it is parked";
     }
-    return holding.buffered.containsKey(version) ? "it has come in part" : null;
+    return versions.buffered.containsKey(version) ? "it is only partially received" : null;
   }
 }

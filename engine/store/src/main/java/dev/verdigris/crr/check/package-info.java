@@ -1,11 +1,9 @@
-/// Whether rows, clocks, logs and book of a database agree with each other, and digests by which
-/// replicas see whether they agree.
+/// Verifies that a database's rows, clocks, version logs and version vector are consistent, and
+/// computes the digests with which replicas compare their contents. The checks only read and never
+/// repair.
 ///
-/// - Not here: mending; a check only reads.
-/// - Imports: crr.tables, crr.versions, model, sqlite. Imported by: store, cli, bench.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `Checker`.
-/// - Sources: `docs/adr/0006-row-packed-clocks.md`.
+/// Start with `Checker`. Every object is confined to the thread that owns its connection. See
+/// `docs/adr/0006-row-packed-clocks.md`.
 @NullMarked
 package dev.verdigris.crr.check;
 

@@ -2,18 +2,18 @@ package dev.verdigris.crr.conflicts;
 
 import dev.verdigris.crr.tables.RowKey;
 
-/// A row of which a promise of the schema does not hold, since nodes that did not know of each
-/// other have written. It stays readable and waits until somebody settles that.
+/// A row that violates a constraint because of concurrent writes on different nodes. The row stays
+/// readable until the conflict is resolved.
 ///
-/// @param columns that the promise is about, as [Conflicts#columns] writes them
-/// @param other what it waits for: if it is [Kind#UNIQUE], the row that has its values; if
-///     [Kind#REFERENCE], the one that is missing, with the values by which it is referred to
+/// @param columns the constraint's columns, formatted by [Conflicts#columns]
+/// @param other for [Kind#UNIQUE], the row that owns the values; for [Kind#REFERENCE], the missing
+///     parent, identified by the foreign key values
 public record Conflict(Kind kind, RowKey row, String columns, RowKey other) {
-  /// What was promised.
+  /// The kind of constraint that is violated.
   public enum Kind {
-    /// No other row has these values.
+    /// A `UNIQUE` constraint or index.
     UNIQUE("unique"),
-    /// There is a row with these values.
+    /// A foreign key.
     REFERENCE("reference");
 
     private final String text;
@@ -22,7 +22,7 @@ public record Conflict(Kind kind, RowKey row, String columns, RowKey other) {
       this.text = text;
     }
 
-    /// As it stands in the list.
+    /// Returns the value of the `kind` column in the conflicts table.
     String text() {
       return text;
     }

@@ -19,11 +19,11 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The list of conflicts that nobody has settled yet: a table that clients read and follow, and
-/// only this writes.
+/// Maintains the table of unresolved conflicts. Clients can query it and subscribe to it, but only
+/// the engine writes it.
 ///
-/// It is the node's own and follows from what is merged: nodes that hold the same have the same
-/// list. Rows are in it as people read them and, in `pk` and `other_pk`, as keys are packed.
+/// The table is local and derived from the merged data, so nodes with the same data list the same
+/// conflicts. It identifies rows both in readable form and, in `pk` and `other_pk`, by packed key.
 public final class Conflicts {
   private static final String FROM = " FROM " + Names.CONFLICTS;
 
@@ -36,8 +36,8 @@ public final class Conflicts {
     this.tables = tables;
   }
 
-  /// Makes the list if there is none, and the schema changes. To be called when a table gets a
-  /// promise that several nodes can break together.
+  /// Creates the table if it is missing, which changes the schema. Must be called when a table gains
+  /// a constraint that concurrent writes can violate.
   public void create() {
     if (tables.haveConflicts()) {
       return;
@@ -56,26 +56,26 @@ public final class Conflicts {
             "CREATE INDEX __vg_conflicts_other ON "
                 + Names.CONFLICTS
                 + "(kind, other_table, other_pk)");
-    Layout.notePromises(sql);
+    Layout.flagCrossRowConstraints(sql);
     tables.load();
   }
 
-  /// Whether there is none of any kind. SQLite is asked only if there is a list.
+  /// Returns whether there are no conflicts. It runs a query only if the table exists.
   public boolean isEmpty() {
     return !tables.haveConflicts() || sql.number("SELECT EXISTS(SELECT 1" + FROM + ")") == 0;
   }
 
-  /// The columns of a promise as the list names them.
+  /// Formats a constraint's columns for the `columns` column.
   public static String columns(List<String> names) {
     return names.stream()
         .map(name -> name.contains(",") ? Names.quoted(name) : name)
         .collect(Collectors.joining(", "));
   }
 
-  /// Puts a conflict into the list, in the place of one that the row has over the same columns.
+  /// Stores a conflict, replacing any that the row has on the same columns.
   ///
-  /// @param values what was written to the columns
-  /// @param since the time of a write, so that it can be the same on all nodes
+  /// @param values the values written to the columns
+  /// @param since the timestamp of a write, so that it can be the same on all nodes
   public void put(Conflict conflict, List<SqlValue> values, Timestamp since) {
     Statement put =
         bind(
@@ -91,16 +91,16 @@ public final class Conflicts {
     put.bindText(4, conflict.columns())
         .bindText(5, conflict.other().table())
         .bindBlob(6, conflict.other().key().bytes());
-    SqlValues.bind(put, 7, shown(Keys.values(conflict.row().key())));
-    SqlValues.bind(put, 8, shown(values));
-    SqlValues.bind(put, 9, shown(Keys.values(conflict.other().key())));
+    SqlValues.bind(put, 7, displayValue(Keys.values(conflict.row().key())));
+    SqlValues.bind(put, 8, displayValue(values));
+    SqlValues.bind(put, 9, displayValue(Keys.values(conflict.other().key())));
     put.bindDouble(10, since.unixMillis() / 1_000.0).run();
     touch(conflict);
   }
 
-  /// Notes that a row of peers had to be written without its values of a unique key, since
-  /// another row has them: it waits for itself until [Uniqueness] looks at it.
-  public static void expect(EngineSql sql, RowKey row, UniqueKey unique) {
+  /// Records that a remote row was written with a placeholder because another row has its unique
+  /// values. The row is listed as conflicting with itself until [Uniqueness] resolves it.
+  public static void addProvisional(EngineSql sql, RowKey row, UniqueKey unique) {
     bind(
             sql.get(
                 "INSERT OR REPLACE INTO "
@@ -113,14 +113,15 @@ public final class Conflicts {
         .run();
   }
 
-  /// One value as it is, so that it can be compared with a column; several as a text.
-  private static SqlValue shown(List<SqlValue> values) {
+  /// Returns a single value unchanged, so that it can be compared with a column, and several values
+  /// as one string.
+  private static SqlValue displayValue(List<SqlValue> values) {
     return values.size() == 1
         ? values.getFirst()
         : SqlValue.of(values.stream().map(SqlValue::toString).collect(Collectors.joining(", ")));
   }
 
-  /// Has the list know a table by another name.
+  /// Updates the conflicts of a table that was renamed.
   public void rename(String from, String to) {
     sql.get(
             "UPDATE "
@@ -132,11 +133,11 @@ public final class Conflicts {
         .run();
   }
 
-  /// In SQL: a condition that follows others, and leaves out rows of a table that may not show
-  /// what was written.
+  /// Returns an SQL fragment, starting with `AND`, that excludes the rows of a table that have a
+  /// unique conflict.
   ///
-  /// @param pk the packed key of the row
-  public String unlessUnique(String table, String pk) {
+  /// @param pk an expression for the row's packed key
+  public String excludeUniqueConflictsSql(String table, String pk) {
     return tables.haveConflicts()
         ? " AND "
             + pk
@@ -149,7 +150,7 @@ public final class Conflicts {
         : "";
   }
 
-  /// Has a row wait for another one.
+  /// Changes the row that a conflict is with.
   void redirect(Conflict conflict, RowKey other) {
     Statement update =
         bind(
@@ -164,11 +165,11 @@ public final class Conflicts {
         .bindText(4, conflict.columns())
         .bindText(5, other.table())
         .bindBlob(6, other.key().bytes());
-    SqlValues.bind(update, 7, shown(Keys.values(other.key()))).run();
+    SqlValues.bind(update, 7, displayValue(Keys.values(other.key()))).run();
     touch(conflict);
   }
 
-  /// Takes a conflict off the list.
+  /// Removes a conflict from the table.
   public void remove(Conflict conflict) {
     bind(
             sql.get(
@@ -183,7 +184,7 @@ public final class Conflicts {
     touch(conflict);
   }
 
-  /// How many there are, as far as that is no more than `max`.
+  /// Counts the conflicts of a kind, up to `max`.
   public long count(Kind kind, long max) {
     Statement row = sql.get("SELECT count(*) FROM (SELECT 1" + FROM + " WHERE kind = ?1 LIMIT ?2)");
     row.bindText(1, kind.text()).bindLong(2, max).step();
@@ -192,17 +193,17 @@ public final class Conflicts {
     return count;
   }
 
-  /// Those that a row has.
+  /// Returns the conflicts of a row.
   public List<Conflict> of(Kind kind, RowKey row) {
     return read(kind, bind(sql.get(select("table_name = ?2 AND pk = ?3")), kind, row));
   }
 
-  /// Those that wait for a row.
-  public List<Conflict> waitingFor(Kind kind, RowKey other) {
+  /// Returns the conflicts that other rows have with this row.
+  public List<Conflict> conflictingWith(Kind kind, RowKey other) {
     return read(kind, bind(sql.get(select("other_table = ?2 AND other_pk = ?3")), kind, other));
   }
 
-  /// Those that the rows of a table have.
+  /// Returns the conflicts of all rows of a table.
   public List<Conflict> ofTable(Kind kind, String table) {
     return !tables.haveConflicts()
         ? List.of()
@@ -210,15 +211,15 @@ public final class Conflicts {
             kind, sql.get(select("table_name = ?2")).bindText(1, kind.text()).bindText(2, table));
   }
 
-  /// All of a kind.
+  /// Returns all conflicts of a kind.
   public List<Conflict> all(Kind kind) {
     return read(kind, sql.get(select("true")).bindText(1, kind.text()));
   }
 
-  /// Some of a kind, in an order that stays the same.
+  /// Returns the next page of conflicts in a stable order.
   ///
-  /// @param after null to begin
-  /// @param until since when they must be there, in milliseconds since 1970
+  /// @param after the last conflict of the previous page, or null to start
+  /// @param until the latest `since` to include, in milliseconds since the Unix epoch
   public List<Conflict> next(Kind kind, @Nullable Conflict after, long until, int max) {
     Statement rows =
         sql.get(
@@ -279,7 +280,7 @@ public final class Conflicts {
                     SqlValue.of(conflict.columns())))));
   }
 
-  /// The rows of the list that were written since this was last asked.
+  /// Returns the rows of the conflicts table that changed since the last call.
   public List<RowKey> takeTouched() {
     List<RowKey> taken = List.copyOf(touched);
     touched.clear();

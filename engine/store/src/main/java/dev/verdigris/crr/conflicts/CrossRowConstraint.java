@@ -4,25 +4,25 @@ import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.TouchedRows;
 import java.util.List;
 
-/// What a schema says about several rows at once. SQLite holds the clients of a node to it. What
-/// nodes that were apart have broken together is put right here, in the same way on each of them,
-/// and stands in the [list][Conflicts] as long as it cannot be.
+/// A constraint that spans several rows. SQLite enforces it for each node's own clients. Violations
+/// caused by concurrent writes on different nodes are resolved here, identically on every node, and
+/// are [listed][Conflicts] while they remain unresolved.
 ///
-/// Both methods are called at the end of every transaction that has touched replicated rows, and
-/// must cost nothing where there is nothing to do.
+/// The methods run at the end of every transaction that modifies replicated rows, so they must be
+/// nearly free when there is nothing to do.
 public interface CrossRowConstraint {
-  /// Versions of others were merged, within the transaction under way, or the promise before this
-  /// one has changed what rows show. What is written here fires no triggers of ours.
+  /// Called within the transaction after remote versions were merged, or after the preceding
+  /// constraint changed visible values. Writes made here are not captured.
   ///
-  /// @param touched the rows of which something changed; one may be there several times
-  /// @return the rows that show something else now
-  List<RowKey> merged(List<RowKey> touched);
+  /// @param touched the changed rows, possibly with duplicates
+  /// @return the rows whose visible values changed
+  List<RowKey> afterMerge(List<RowKey> touched);
 
-  /// A client's transaction has done its work, and its clocks and log are written. What this
-  /// throws undoes it. What is written here is in no version, and fires no triggers of ours.
+  /// Called after a client transaction's clocks and log are written. An exception rolls the
+  /// transaction back. Writes made here are not captured and belong to no version.
   ///
-  /// @param version the number of the transaction
-  /// @param touched by the client
-  /// @return the rows that show something else now
-  List<RowKey> written(long version, TouchedRows touched);
+  /// @param version the transaction's version
+  /// @param touched the rows that the client modified
+  /// @return the rows whose visible values changed
+  List<RowKey> afterLocalWrite(long version, TouchedRows touched);
 }

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// A [Conflict] as the list shows it to people. Several values of a key or of columns are one text.
+/// A [Conflict] in the form shown to users. Multi-column keys and values are joined into one string.
 ///
 /// @param kind `unique` or `reference`
-/// @param key of the row that waits
-/// @param value that was written to the columns
-/// @param otherKey of the row that has the value, or that is missing
-/// @param since when the value was written: date and time in UTC
+/// @param key the key of the conflicting row
+/// @param value the value written to the columns
+/// @param otherKey the key of the row that owns the value, or of the missing parent
+/// @param since when the value was written, as a date and time in UTC
 public record ListedConflict(
     String kind,
     String table,
@@ -25,12 +25,10 @@ public record ListedConflict(
     String otherTable,
     SqlValue otherKey,
     String since) {
-  /// Reads them, on any connection.
-  ///
-  /// @param max how many at most
+  /// Reads up to `max` conflicts, on any connection.
   public static List<ListedConflict> read(EngineSql sql, int max) {
     var listed = new ArrayList<ListedConflict>();
-    if (isThere(sql)) {
+    if (tableExists(sql)) {
       Statement row =
           sql.get(
               "SELECT kind, table_name, \"key\", columns, value, "
@@ -59,12 +57,12 @@ public record ListedConflict(
     return Objects.requireNonNull(row.columnText(column));
   }
 
-  /// How many there are, on any connection.
+  /// Counts the conflicts, on any connection.
   public static long count(EngineSql sql) {
-    return isThere(sql) ? sql.number("SELECT count(*) FROM " + Names.CONFLICTS) : 0;
+    return tableExists(sql) ? sql.number("SELECT count(*) FROM " + Names.CONFLICTS) : 0;
   }
 
-  static boolean isThere(EngineSql sql) {
+  static boolean tableExists(EngineSql sql) {
     return sql.number(
             "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + Names.CONFLICTS + "')")
         != 0;

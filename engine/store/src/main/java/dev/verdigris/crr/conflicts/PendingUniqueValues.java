@@ -4,21 +4,21 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicationObjects;
 
-/// Unique values that rows wait for, on their way into a database whose clocks begin anew. What the
-/// rows show in their place would else be all that is left.
+/// Preserves the original values of rows that lost a `UNIQUE` conflict while they move to a database
+/// whose CRDT metadata is reset. Otherwise only their placeholder values would survive.
 public final class PendingUniqueValues {
   private static final String NAME = Names.TABLE_PREFIX + "luggage";
 
   private PendingUniqueValues() {}
 
-  /// Whether a table of the database is this one.
+  /// Returns whether this is the name of the table that holds the saved values.
   public static boolean is(String table) {
     return table.equals(NAME);
   }
 
-  /// Packs, before anything of the engine is taken away.
+  /// Saves the values. Must be called before the engine's tables are dropped.
   public static void pack(EngineSql sql) {
-    if (ListedConflict.isThere(sql)) {
+    if (ListedConflict.tableExists(sql)) {
       sql.connection()
           .exec(
               "CREATE TABLE "
@@ -34,10 +34,11 @@ public final class PendingUniqueValues {
     }
   }
 
-  /// Unpacks, when the tables are replicated again. Who has a value is found out after it.
+  /// Restores the values once the tables are replicated again. The caller then resolves the
+  /// conflicts.
   ///
-  /// @return whether there was anything
-  static boolean unpack(EngineSql sql) {
+  /// @return whether any values had been saved
+  static boolean restore(EngineSql sql) {
     if (sql.number("SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + NAME + "')") == 0) {
       return false;
     }

@@ -14,7 +14,7 @@ import dev.verdigris.crr.tables.SqlValues;
 import dev.verdigris.crr.tables.Storage;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.UniqueKey;
-import dev.verdigris.crr.tables.UniqueKey.Choice;
+import dev.verdigris.crr.tables.UniqueKey.Resolution;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
@@ -29,66 +29,66 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of one table as far as its [unique keys][UniqueKey] go.
+/// Reads and writes the [unique key][UniqueKey] values of one table's rows.
 final class UniqueRows {
-  private static final ActorId NOBODY = new ActorId(0, 0);
+  private static final ActorId NO_ACTOR = new ActorId(0, 0);
 
   private final EngineSql sql;
   private final Sites sites;
   private final ReplicatedTable table;
-  private final TableSql text;
+  private final TableSql mergeSql;
   private final Map<String, UniqueKey> uniques = new TreeMap<>();
   private final ClockRow clock = new ClockRow();
 
-  /// Else the table itself would say what happens.
+  /// Whether to use `OR FAIL`, which overrides the table's own `ON CONFLICT` clauses.
   private final boolean orFail;
 
   UniqueRows(EngineSql sql, Sites sites, ReplicatedTable table, List<UniqueKey> keys) {
     this.sql = sql;
     this.sites = sites;
     this.table = table;
-    this.text = new TableSql(table);
-    this.orFail = keys.stream().anyMatch(unique -> unique.choice() != Choice.LIST);
+    this.mergeSql = new TableSql(table);
+    this.orFail = keys.stream().anyMatch(unique -> unique.resolution() != Resolution.LIST);
     keys.forEach(unique -> uniques.put(Conflicts.columns(unique.columns()), unique));
   }
 
-  boolean areOf(ReplicatedTable which) {
-    return table == which;
+  boolean isFor(ReplicatedTable other) {
+    return table == other;
   }
 
-  /// By their columns as the list of conflicts names them.
+  /// Returns the unique keys, by their column list as formatted in the conflicts table.
   Map<String, UniqueKey> uniques() {
     return uniques;
   }
 
-  /// What a living row has of a unique key, as it was written, and who wrote it when.
+  /// A live row's claim to the values of a unique key, with their writer and timestamp.
   ///
-  /// @param values of all its columns
-  /// @param at when the last of them was written; zero if nobody has written any
-  record Claim(PackedKey row, List<SqlValue> values, Timestamp at, ActorId by)
+  /// @param values the original values of all columns of the unique key
+  /// @param writtenAt when the last of them was written, or zero if none was
+  record Claim(PackedKey row, List<SqlValue> values, Timestamp writtenAt, ActorId writer)
       implements Comparable<Claim> {
-    /// Whether SQLite holds it for no duplicate of any.
-    boolean isNone() {
+    /// Returns whether a value is NULL, in which case SQLite never treats the row as a duplicate.
+    boolean hasNull() {
       return values.contains(SqlValue.NULL);
     }
 
-    /// Whether it comes before another with the same values.
-    boolean precedes(Claim other, UniqueKey unique) {
+    /// Returns whether this claim wins over another claim to the same values.
+    boolean winsOver(Claim other, UniqueKey unique) {
       int order = compareTo(other);
-      return unique.choice() == Choice.LATEST ? order > 0 : order < 0;
+      return unique.resolution() == Resolution.LATEST ? order > 0 : order < 0;
     }
 
     @Override
     public int compareTo(Claim other) {
-      int order = at.compareTo(other.at);
-      order = order != 0 ? order : by.compareTo(other.by);
+      int order = writtenAt.compareTo(other.writtenAt);
+      order = order != 0 ? order : writer.compareTo(other.writer);
       return order != 0 ? order : row.compareTo(other.row);
     }
   }
 
-  /// Null if there is no such row.
+  /// Returns a row's claim, or null if the row does not exist.
   @Nullable Claim claim(UniqueKey unique, PackedKey key) {
-    Statement row = KeyBinder.bind(sql.get(text.selectRowAndClock()), key);
+    Statement row = KeyBinder.bind(sql.get(mergeSql.selectRowAndClock()), key);
     List<SqlValue> keyValues = Keys.values(key);
     try {
       if (!row.step()) {
@@ -100,32 +100,33 @@ final class UniqueRows {
       }
       PackedCells cells = clock.cells();
       var values = new ArrayList<SqlValue>();
-      Timestamp at = Timestamp.ZERO;
-      ActorId by = NOBODY;
+      Timestamp latestTime = Timestamp.ZERO;
+      ActorId latestWriter = NO_ACTOR;
       for (String name : unique.columns()) {
         int column = table.columns().indexOf(name);
         values.add(
             column < 0
                 ? keyValues.get(table.keys().indexOf(name))
-                : counted(column, SqlValues.read(row, ClockRow.COLUMNS + column)));
+                : effectiveValue(column, SqlValues.read(row, ClockRow.COLUMNS + column)));
         if (column >= 0 && cells.isPresent(column)) {
           Timestamp written = timestamp(cells.site(column), cells.version(column));
           ActorId writer = sites.actor(cells.site(column));
-          int order = written.compareTo(at);
-          if (order > 0 || order == 0 && writer.compareTo(by) > 0) {
-            at = written;
-            by = writer;
+          int order = written.compareTo(latestTime);
+          if (order > 0 || order == 0 && writer.compareTo(latestWriter) > 0) {
+            latestTime = written;
+            latestWriter = writer;
           }
         }
       }
-      return new Claim(key, values, at, by);
+      return new Claim(key, values, latestTime, latestWriter);
     } finally {
       row.reset();
     }
   }
 
-  /// A NULL that is forbidden here counts as what is shown in its place.
-  private SqlValue counted(int column, SqlValue value) {
+  /// Returns the value that counts for uniqueness: a NULL in a `NOT NULL` column counts as the
+  /// implicit default.
+  private SqlValue effectiveValue(int column, SqlValue value) {
     Storage storage = table.storages().get(column);
     return value instanceof SqlValue.Null && storage.isRequired()
         ? Objects.requireNonNull(
@@ -134,7 +135,7 @@ final class UniqueRows {
         : value;
   }
 
-  /// Of a version that something in a row is left of, so that its log is there.
+  /// Returns the timestamp of a version. Its log exists because a row still carries its stamp.
   private Timestamp timestamp(long site, long version) {
     Statement row = sql.get("SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1");
     try {
@@ -146,8 +147,8 @@ final class UniqueRows {
     }
   }
 
-  /// The row that shows these values; null if none does. SQLite itself says what is equal.
-  @Nullable PackedKey holder(UniqueKey unique, List<SqlValue> values) {
+  /// Returns the row that currently shows these values under SQLite's comparison rules, or null.
+  @Nullable PackedKey findOwner(UniqueKey unique, List<SqlValue> values) {
     var query = new StringBuilder("SELECT ");
     query
         .append(String.join(", ", table.keys().stream().map(Names::quoted).toList()))
@@ -173,15 +174,15 @@ final class UniqueRows {
     }
   }
 
-  /// All rows but one of each that have the same values.
+  /// Returns all but one row of each group with equal values.
   List<PackedKey> duplicates(UniqueKey unique) {
     String keys = String.join(", ", table.keys().stream().map(Names::quoted).toList());
-    var same = new ArrayList<String>();
-    var given = new ArrayList<String>();
+    var partitionBy = new ArrayList<String>();
+    var notNull = new ArrayList<String>();
     for (int i = 0; i < unique.columns().size(); i++) {
       String column = Names.quoted(unique.columns().get(i));
-      same.add(column + " COLLATE " + unique.collations().get(i));
-      given.add(column + " IS NOT NULL");
+      partitionBy.add(column + " COLLATE " + unique.collations().get(i));
+      notNull.add(column + " IS NOT NULL");
     }
     var found = new ArrayList<PackedKey>();
     try (Statement row =
@@ -190,13 +191,13 @@ final class UniqueRows {
                 "SELECT * FROM (SELECT "
                     + keys
                     + ", row_number() OVER (PARTITION BY "
-                    + String.join(", ", same)
+                    + String.join(", ", partitionBy)
                     + " ORDER BY "
                     + keys
                     + ") AS n FROM "
                     + Names.quoted(table.name())
                     + " WHERE "
-                    + String.join(" AND ", given)
+                    + String.join(" AND ", notNull)
                     + ") WHERE n > 1")) {
       while (row.step()) {
         found.add(key(row));
@@ -210,27 +211,27 @@ final class UniqueRows {
     for (int i = 0; i < table.keys().size(); i++) {
       key.add(SqlValues.read(row, i));
     }
-    return table.nameOf(key);
+    return table.normalizeKey(key);
   }
 
-  /// Whether a row surely shows a stand-in: what was written is in the attic, though the column
-  /// could hold it.
-  boolean isHidden(UniqueKey unique, PackedKey key) {
-    int column = table.columns().indexOf(unique.standIn());
-    Statement kept =
+  /// Returns whether a row certainly shows a placeholder: its value is in shadow storage although
+  /// the column could hold it.
+  boolean hasPlaceholder(UniqueKey unique, PackedKey key) {
+    int column = table.columns().indexOf(unique.placeholderColumn());
+    Statement shadow =
         sql.get("SELECT value FROM __vg_attic WHERE tbl = ?1 AND key = ?2 " + "AND col = ?3");
     try {
-      return kept.bindLong(1, table.id()).bindBlob(2, key.bytes()).bindLong(3, column).step()
-          && !table.isForAttic(column, SqlValues.read(kept, 0));
+      return shadow.bindLong(1, table.id()).bindBlob(2, key.bytes()).bindLong(3, column).step()
+          && !table.needsShadowStorage(column, SqlValues.read(shadow, 0));
     } finally {
-      kept.reset();
+      shadow.reset();
     }
   }
 
-  /// Takes out of the attic what a row shows by default, if nobody has written that.
-  void forgetUnwritten(UniqueKey unique, PackedKey key) {
-    int column = table.columns().indexOf(unique.standIn());
-    Statement row = KeyBinder.bind(sql.get(text.selectClock()), key);
+  /// Removes a row's shadow value if it is only the default of a cell that was never written.
+  void dropShadowDefault(UniqueKey unique, PackedKey key) {
+    int column = table.columns().indexOf(unique.placeholderColumn());
+    Statement row = KeyBinder.bind(sql.get(mergeSql.selectClock()), key);
     boolean isWritten = false;
     if (row.step()) {
       clock.read(table, row, 0);
@@ -238,16 +239,16 @@ final class UniqueRows {
     }
     row.reset();
     if (!isWritten) {
-      bindAfterKey(text.deleteCellFromAttic(), key, SqlValue.of(column)).run();
+      bindAfterKey(mergeSql.deleteShadowValue(), key, SqlValue.of(column)).run();
     }
   }
 
-  /// Has a row show what was written.
+  /// Restores a row's original value.
   ///
-  /// @return false if a trigger or a `CHECK` of this node does not let it
-  boolean show(UniqueKey unique, Claim claim) {
-    int column = table.columns().indexOf(unique.standIn());
-    SqlValue value = written(unique, claim);
+  /// @return false if a local trigger or `CHECK` constraint rejects it
+  boolean restoreValue(UniqueKey unique, Claim claim) {
+    int column = table.columns().indexOf(unique.placeholderColumn());
+    SqlValue value = originalValue(unique, claim);
     try {
       update(column, claim.row(), value).run();
     } catch (SqliteException e) {
@@ -256,35 +257,35 @@ final class UniqueRows {
       }
       throw e;
     }
-    if (isHidden(unique, claim.row())) {
-      bindAfterKey(text.deleteCellFromAttic(), claim.row(), SqlValue.of(column)).run();
+    if (hasPlaceholder(unique, claim.row())) {
+      bindAfterKey(mergeSql.deleteShadowValue(), claim.row(), SqlValue.of(column)).run();
     }
     return true;
   }
 
-  /// Has a row show a stand-in.
+  /// Replaces a row's value with a placeholder.
   ///
-  /// @param attempt see [UniqueKey#standIn]
-  void hide(UniqueKey unique, Claim claim, int attempt) {
-    int column = table.columns().indexOf(unique.standIn());
-    SqlValue value = written(unique, claim);
-    Statement put = bindAfterKey(text.keepInAttic(), claim.row(), SqlValue.of(column));
+  /// @param attempt see [UniqueKey#placeholder]
+  void setPlaceholder(UniqueKey unique, Claim claim, int attempt) {
+    int column = table.columns().indexOf(unique.placeholderColumn());
+    SqlValue value = originalValue(unique, claim);
+    Statement put = bindAfterKey(mergeSql.putShadowValueIfAbsent(), claim.row(), SqlValue.of(column));
     SqlValues.bind(put, table.keys().size() + 2, value).run();
     int[] next = {attempt};
     PlaceholderRowWriter.run(
         sql,
-        () -> update(column, claim.row(), unique.standIn(claim.row(), value, next[0])),
+        () -> update(column, claim.row(), unique.placeholder(claim.row(), value, next[0])),
         () -> next[0]++);
   }
 
-  private static SqlValue written(UniqueKey unique, Claim claim) {
-    return claim.values().get(unique.columns().indexOf(unique.standIn()));
+  private static SqlValue originalValue(UniqueKey unique, Claim claim) {
+    return claim.values().get(unique.columns().indexOf(unique.placeholderColumn()));
   }
 
   private Statement update(int column, PackedKey key, SqlValue value) {
     var columns = new BitSet();
     columns.set(column);
-    return bindAfterKey(text.updateRow(columns, orFail), key, value);
+    return bindAfterKey(mergeSql.updateRow(columns, orFail), key, value);
   }
 
   private Statement bindAfterKey(String statement, PackedKey key, SqlValue value) {

@@ -9,7 +9,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
 import dev.verdigris.crr.tables.UniqueKey;
-import dev.verdigris.crr.tables.UniqueKey.Choice;
+import dev.verdigris.crr.tables.UniqueKey.Resolution;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.model.PackedKey;
 import java.util.ArrayList;
@@ -24,15 +24,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Of living rows with the same unique values, one has them: that to which they were written first.
+/// Resolves `UNIQUE` conflicts. Among live rows with the same values, the one written first owns
+/// them, unless the schema specifies `ON CONFLICT REPLACE`.
 ///
-/// Who that is follows from what was written, and so is the same on all nodes, whatever they have
-/// heard in which order. SQLite's index holds the values that are shown: so a row that is in
-/// nobody's way costs nothing, and the others are in the list, each waiting for the row that has
-/// its values. Looked at are those of which one of the two was touched.
+/// The winner depends only on the writes, so it is the same on all nodes regardless of delivery
+/// order. SQLite's index contains the visible values, so a row without a conflict costs nothing.
+/// Each losing row is listed with the row that owns its values, and is reexamined when either row
+/// changes.
 public final class Uniqueness implements CrossRowConstraint {
-  /// Rows that one transaction deletes.
-  private static final int DUE_MAX = 1_000;
+  /// The maximum number of losing rows that one transaction deletes.
+  private static final int DELETIONS_MAX = 1_000;
 
   private final EngineSql sql;
   private final Tables tables;
@@ -40,8 +41,8 @@ public final class Uniqueness implements CrossRowConstraint {
   private final Conflicts conflicts;
   private final Map<String, UniqueRows> rowsByTable = new HashMap<>();
   private final List<RowKey> changed = new ArrayList<>();
-  private final List<RowKey> ours = new ArrayList<>();
-  private volatile boolean areDue = true; // not known
+  private final List<RowKey> localLosers = new ArrayList<>();
+  private volatile boolean mayHaveLosers = true; // unknown at startup
 
   public Uniqueness(EngineSql sql, Tables tables, Sites sites, Conflicts conflicts) {
     this.sql = sql;
@@ -51,22 +52,20 @@ public final class Uniqueness implements CrossRowConstraint {
   }
 
   @Override
-  public List<RowKey> merged(List<RowKey> touched) {
+  public List<RowKey> afterMerge(List<RowKey> touched) {
     if (conflicts.isEmpty()) {
       return List.of();
     }
     var rows = new HashSet<>(touched);
-    return settle(due(rows.size(), rows::contains, () -> touched), List::of);
+    return resolve(affectedConflicts(rows.size(), rows::contains, () -> touched), List::of);
   }
 
   @Override
-  public List<RowKey> written(long version, TouchedRows touched) {
+  public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
     if (conflicts.isEmpty()) {
       return List.of();
     }
-    return settle(
-        due(
-            touched.count(),
+    return resolve(affectedConflicts(touched.count(),
             row -> {
               ReplicatedTable table = tables.find(row.table());
               return table != null && touched.contains(table.id(), row.key().bytes());
@@ -75,136 +74,138 @@ public final class Uniqueness implements CrossRowConstraint {
         () -> touched.asRowKeys(tables));
   }
 
-  /// Looks at all conflicts of a table, after its rows were written anew.
-  public void settle(String table) {
-    settle(conflicts.ofTable(Kind.UNIQUE, table), List::of);
+  /// Reexamines all conflicts of a table after its rows were rewritten.
+  public void resolve(String table) {
+    resolve(conflicts.ofTable(Kind.UNIQUE, table), List::of);
   }
 
-  /// Takes the rows of a table off the list, as they are looked for anew or nobody sees them any
-  /// more. Of what they wait for there stays in the attic what somebody has written.
-  public void forget(String table) {
+  /// Removes a table's conflicts, because the table is being rebuilt or dropped. Original values
+  /// that were actually written stay in shadow storage.
+  public void clearConflicts(String table) {
     for (Conflict conflict : conflicts.ofTable(Kind.UNIQUE, table)) {
       UniqueRows rows = rows(table);
       UniqueKey unique = rows == null ? null : rows.uniques().get(conflict.columns());
       if (rows != null && unique != null) {
-        rows.forgetUnwritten(unique, conflict.row().key());
+        rows.dropShadowDefault(unique, conflict.row().key());
       }
       conflicts.remove(conflict);
     }
   }
 
-  /// Has rows wait again that waited in a database whose clocks were others.
+  /// Restores the conflicts saved by [PendingUniqueValues] before the CRDT metadata was reset.
   ///
-  /// @return those that show something else now
-  public List<RowKey> unpack() {
-    return PendingUniqueValues.unpack(sql)
-        ? settle(conflicts.all(Kind.UNIQUE), List::of)
+  /// @return the rows whose visible values changed
+  public List<RowKey> restorePendingValues() {
+    return PendingUniqueValues.restore(sql)
+        ? resolve(conflicts.all(Kind.UNIQUE), List::of)
         : List.of();
   }
 
-  /// Has rows with the same values show stand-ins, all but one, so that a table can get a unique
-  /// index. They are listed, and [#adapt] decides.
-  public void makeRoom(String table, UniqueKey wanted) {
+  /// Gives placeholders to all but one row of each group of duplicates, so that a unique index can
+  /// be created. The rows are listed, and [#onUniqueKeysChanged] picks the winners.
+  public void replaceDuplicates(String table, UniqueKey unique) {
     var rows =
-        new UniqueRows(sql, sites, Objects.requireNonNull(tables.find(table)), List.of(wanted));
-    for (PackedKey key : rows.duplicates(wanted)) {
-      rows.hide(wanted, Objects.requireNonNull(rows.claim(wanted, key)), 0);
-      Conflicts.expect(sql, new RowKey(table, key), wanted);
+        new UniqueRows(sql, sites, Objects.requireNonNull(tables.find(table)), List.of(unique));
+    for (PackedKey key : rows.duplicates(unique)) {
+      rows.setPlaceholder(unique, Objects.requireNonNull(rows.claim(unique, key)), 0);
+      Conflicts.addProvisional(sql, new RowKey(table, key), unique);
     }
   }
 
-  /// Settles the conflicts of a table whose unique keys have changed.
+  /// Resolves the conflicts of a table whose unique keys have changed.
   ///
-  /// @param before those that it had
-  public void adapt(String table, List<UniqueKey> before) {
-    UniqueRows now = Objects.requireNonNull(rows(table));
+  /// @param before the previous unique keys
+  public void onUniqueKeysChanged(String table, List<UniqueKey> before) {
+    UniqueRows current = Objects.requireNonNull(rows(table));
     var former = new UniqueRows(sql, sites, Objects.requireNonNull(tables.find(table)), before);
     for (Conflict conflict : conflicts.ofTable(Kind.UNIQUE, table)) {
-      UniqueKey was = former.uniques().get(conflict.columns());
-      UniqueKey is = now.uniques().get(conflict.columns());
-      if (was == null || is != null && was.standIn().equals(is.standIn())) {
+      UniqueKey oldKey = former.uniques().get(conflict.columns());
+      UniqueKey newKey = current.uniques().get(conflict.columns());
+      if (oldKey == null || newKey != null && oldKey.placeholderColumn().equals(newKey.placeholderColumn())) {
         continue;
       }
-      Claim claim = Objects.requireNonNull(former.claim(was, conflict.row().key()));
-      if (is == null) {
+      Claim claim = Objects.requireNonNull(former.claim(oldKey, conflict.row().key()));
+      if (newKey == null) {
         conflicts.remove(conflict);
       } else {
-        now.hide(is, claim, 0);
+        current.setPlaceholder(newKey, claim, 0);
       }
-      if (!former.show(was, claim)) {
-        throw new UniqueKeys.Unkeepable(
+      if (!former.restoreValue(oldKey, claim)) {
+        throw new UniqueKeys.UnsupportedUniqueKeyException(
             "table '"
                 + table
-                + "' has rows with the same "
+                + "' has rows with duplicate values in "
                 + conflict.columns()
-                + ": settle these conflicts first");
+                + "; resolve these conflicts first");
       }
     }
-    settle(table);
+    resolve(table);
   }
 
-  /// The conflicts that touched rows have, or that wait for one. Found from the shorter side.
-  private Collection<Conflict> due(
-      int touched, Predicate<RowKey> isTouched, Supplier<List<RowKey>> rows) {
+  /// Returns the conflicts that involve a modified row. It scans whichever is smaller, the conflicts
+  /// or the rows.
+  private Collection<Conflict> affectedConflicts(int touched, Predicate<RowKey> isTouched, Supplier<List<RowKey>> rows) {
     if (conflicts.count(Kind.UNIQUE, touched + 1L) <= touched) {
       return conflicts.all(Kind.UNIQUE).stream()
           .filter(conflict -> isTouched.test(conflict.row()) || isTouched.test(conflict.other()))
           .toList();
     }
-    var due = new LinkedHashSet<Conflict>();
+    var affected = new LinkedHashSet<Conflict>();
     for (RowKey row : rows.get()) {
-      due.addAll(conflicts.of(Kind.UNIQUE, row));
-      due.addAll(conflicts.waitingFor(Kind.UNIQUE, row));
+      affected.addAll(conflicts.of(Kind.UNIQUE, row));
+      affected.addAll(conflicts.conflictingWith(Kind.UNIQUE, row));
     }
-    return due;
+    return affected;
   }
 
-  /// @param moved the rows of which one may be another that got a new key
-  private List<RowKey> settle(Collection<Conflict> due, Supplier<List<RowKey>> moved) {
+  /// Resolves conflicts and returns the rows whose visible values changed.
+  ///
+  /// @param moved the rows to search if a listed row has vanished, since its key may have changed
+  private List<RowKey> resolve(Collection<Conflict> affected, Supplier<List<RowKey>> moved) {
     changed.clear();
-    if (!due.isEmpty()) {
-      sql.withoutReferences(
+    if (!affected.isEmpty()) {
+      sql.withoutForeignKeys(
           () -> {
-            boolean isGone = false;
-            for (Conflict conflict : due) {
-              isGone |= !settle(conflict);
+            boolean anyRowMissing = false;
+            for (Conflict conflict : affected) {
+              anyRowMissing |= !resolve(conflict);
             }
-            if (isGone) {
-              moved.get().forEach(this::settleMoved);
+            if (anyRowMissing) {
+              moved.get().forEach(this::resolveRekeyed);
             }
           });
     }
     return List.copyOf(changed);
   }
 
-  /// Whether a row shows a stand-in in one of these columns.
-  public boolean isHidden(RowKey row, List<String> columns) {
+  /// Returns whether a row shows a placeholder in any of these columns.
+  public boolean hasPlaceholder(RowKey row, List<String> columns) {
     UniqueRows rows = rows(row.table());
     return rows != null
         && rows.uniques().values().stream()
             .anyMatch(
-                unique -> columns.contains(unique.standIn()) && rows.isHidden(unique, row.key()));
+                unique -> columns.contains(unique.placeholderColumn()) && rows.hasPlaceholder(unique, row.key()));
   }
 
-  /// A row that shows a stand-in, and was listed under another key.
-  private void settleMoved(RowKey row) {
+  /// Handles a row that shows a placeholder but was listed under its previous key.
+  private void resolveRekeyed(RowKey row) {
     UniqueRows rows = rows(row.table());
     if (rows != null) {
       rows.uniques()
           .forEach(
               (columns, unique) -> {
-                if (rows.isHidden(unique, row.key())) {
-                  rows.hide(unique, Objects.requireNonNull(rows.claim(unique, row.key())), 0);
-                  settle(new Conflict(Kind.UNIQUE, row, columns, row));
+                if (rows.hasPlaceholder(unique, row.key())) {
+                  rows.setPlaceholder(unique, Objects.requireNonNull(rows.claim(unique, row.key())), 0);
+                  resolve(new Conflict(Kind.UNIQUE, row, columns, row));
                 }
               });
     }
   }
 
-  /// Looks who has the values for which a row waits.
+  /// Determines which row owns the values of a conflict.
   ///
-  /// @return false if there is no such row any more
-  private boolean settle(Conflict conflict) {
+  /// @return false if the conflicting row no longer exists
+  private boolean resolve(Conflict conflict) {
     UniqueRows rows = rows(conflict.row().table());
     UniqueKey unique = rows == null ? null : rows.uniques().get(conflict.columns());
     Claim claim = rows == null || unique == null ? null : rows.claim(unique, conflict.row().key());
@@ -212,88 +213,88 @@ public final class Uniqueness implements CrossRowConstraint {
       conflicts.remove(conflict);
       return false;
     }
-    PackedKey found = claim.isNone() ? null : rows.holder(unique, claim.values());
+    PackedKey found = claim.hasNull() ? null : rows.findOwner(unique, claim.values());
     if (found == null) {
-      show(rows, unique, claim, conflict);
+      restoreValue(rows, unique, claim, conflict);
     } else if (found.equals(claim.row())) {
       conflicts.remove(conflict);
     } else {
-      settle(rows, unique, claim, Objects.requireNonNull(rows.claim(unique, found)), conflict);
+      resolve(rows, unique, claim, Objects.requireNonNull(rows.claim(unique, found)), conflict);
     }
     return true;
   }
 
-  private void settle(
-      UniqueRows rows, UniqueKey unique, Claim claim, Claim holder, Conflict conflict) {
-    RowKey other = new RowKey(conflict.row().table(), holder.row());
-    if (rows.isHidden(unique, holder.row())) { // somebody has written what is its stand-in
-      rows.hide(unique, holder, 1);
+  private void resolve(
+      UniqueRows rows, UniqueKey unique, Claim claim, Claim owner, Conflict conflict) {
+    RowKey other = new RowKey(conflict.row().table(), owner.row());
+    // this row's real value equals the other's placeholder
+    if (rows.hasPlaceholder(unique, owner.row())) {
+      rows.setPlaceholder(unique, owner, 1);
       changed.add(other);
-      show(rows, unique, claim, conflict);
-    } else if (claim.precedes(holder, unique)) {
-      rows.hide(unique, holder, 0);
+      restoreValue(rows, unique, claim, conflict);
+    } else if (claim.winsOver(owner, unique)) {
+      rows.setPlaceholder(unique, owner, 0);
       changed.add(other);
-      for (Conflict waiting : conflicts.waitingFor(Kind.UNIQUE, other)) {
+      for (Conflict waiting : conflicts.conflictingWith(Kind.UNIQUE, other)) {
         if (waiting.columns().equals(conflict.columns())) {
           conflicts.redirect(waiting, conflict.row());
         }
       }
-      put(other, conflict.columns(), conflict.row(), holder);
-      note(other, unique, holder);
-      show(rows, unique, claim, conflict);
+      put(other, conflict.columns(), conflict.row(), owner);
+      scheduleDeletion(other, unique, owner);
+      restoreValue(rows, unique, claim, conflict);
     } else {
       put(conflict.row(), conflict.columns(), other, claim);
-      note(conflict.row(), unique, claim);
+      scheduleDeletion(conflict.row(), unique, claim);
     }
   }
 
-  /// Notes a row that has lost, if the schema says that it is to go.
-  private void note(RowKey row, UniqueKey unique, Claim claim) {
-    if (unique.choice() != Choice.LIST) {
-      areDue = true;
-      if (claim.by().equals(sites.actor(Sites.OWN))) {
-        ours.add(row);
+  /// Schedules a losing row for deletion if the schema requires it.
+  private void scheduleDeletion(RowKey row, UniqueKey unique, Claim claim) {
+    if (unique.resolution() != Resolution.LIST) {
+      mayHaveLosers = true;
+      if (claim.writer().equals(sites.actor(Sites.OWN))) {
+        localLosers.add(row);
       }
     }
   }
 
-  /// The rows that are to go as others have their values, and that we have written, of those that
-  /// were found since this was last asked.
-  public List<RowKey> takeOurs() {
-    if (ours.isEmpty()) {
+  /// Returns the locally written losing rows to delete that were found since the last call.
+  public List<RowKey> takeLocalLosers() {
+    if (localLosers.isEmpty()) {
       return List.of();
     }
-    List<RowKey> found = ours.stream().filter(this::isDue).distinct().toList();
-    ours.clear();
+    List<RowKey> found = localLosers.stream().filter(this::mustDelete).distinct().toList();
+    localLosers.clear();
     return found;
   }
 
-  /// All rows that are to go as others have their values, up to a limit.
-  public List<RowKey> due() {
+  /// Returns all losing rows to delete, up to a limit.
+  public List<RowKey> losersToDelete() {
     List<RowKey> found =
-        !areDue || conflicts.isEmpty()
+        !mayHaveLosers || conflicts.isEmpty()
             ? List.of()
             : conflicts.all(Kind.UNIQUE).stream()
                 .map(Conflict::row)
                 .distinct()
-                .filter(this::isDue)
-                .limit(DUE_MAX)
+                .filter(this::mustDelete)
+                .limit(DELETIONS_MAX)
                 .toList();
-    areDue = !found.isEmpty();
+    mayHaveLosers = !found.isEmpty();
     return found;
   }
 
-  /// Whether [#due] may find something. From any thread.
-  public boolean mayBeDue() {
-    return areDue;
+  /// Returns whether [#losersToDelete] may find anything. Thread-safe.
+  public boolean mayHaveLosers() {
+    return mayHaveLosers;
   }
 
-  /// Forgets what was found in a transaction that is undone.
-  public void undone() {
-    ours.clear();
+  /// Discards the findings of a transaction that was rolled back.
+  public void onRollback() {
+    localLosers.clear();
   }
 
-  private boolean isDue(RowKey row) {
+  private boolean mustDelete(RowKey row) {
     UniqueRows rows = rows(row.table());
     return rows != null
         && conflicts.of(Kind.UNIQUE, row).stream()
@@ -301,13 +302,13 @@ public final class Uniqueness implements CrossRowConstraint {
                 conflict -> {
                   UniqueKey unique = rows.uniques().get(conflict.columns());
                   return unique != null
-                      && unique.choice() != Choice.LIST
+                      && unique.resolution() != Resolution.LIST
                       && !conflict.other().equals(row);
                 });
   }
 
-  private void show(UniqueRows rows, UniqueKey unique, Claim claim, Conflict conflict) {
-    if (rows.show(unique, claim)) {
+  private void restoreValue(UniqueRows rows, UniqueKey unique, Claim claim, Conflict conflict) {
+    if (rows.restoreValue(unique, claim)) {
       conflicts.remove(conflict);
     } else {
       put(conflict.row(), conflict.columns(), conflict.row(), claim);
@@ -316,20 +317,20 @@ public final class Uniqueness implements CrossRowConstraint {
   }
 
   private void put(RowKey row, String columns, RowKey other, Claim claim) {
-    conflicts.put(new Conflict(Kind.UNIQUE, row, columns, other), claim.values(), claim.at());
+    conflicts.put(new Conflict(Kind.UNIQUE, row, columns, other), claim.values(), claim.writtenAt());
   }
 
-  /// Null if the schema does not have the table.
+  /// Returns null if the schema does not have the table.
   private @Nullable UniqueRows rows(String name) {
     ReplicatedTable table = tables.find(name);
     if (table == null) {
       return null;
     }
-    UniqueRows known = rowsByTable.get(name);
-    if (known == null || !known.areOf(table)) {
-      known = new UniqueRows(sql, sites, table, UniqueKeys.of(sql, name));
-      rowsByTable.put(name, known);
+    UniqueRows cached = rowsByTable.get(name);
+    if (cached == null || !cached.isFor(table)) {
+      cached = new UniqueRows(sql, sites, table, UniqueKeys.of(sql, name));
+      rowsByTable.put(name, cached);
     }
-    return known;
+    return cached;
   }
 }

@@ -1,11 +1,9 @@
-/// What a schema promises about several rows, and nodes that were apart have broken together: the
-/// list of such conflicts.
+/// Lists the constraint violations caused by concurrent writes on different nodes, and resolves
+/// those of `UNIQUE` constraints. Conflicts between writes to the same cell are resolved in
+/// `dev.verdigris.crdt`.
 ///
-/// - Not here: which of two writes of one cell stands (`verdigris.crdt`).
-/// - Imports: crr.tables, model, sqlite. Imported by: crr, store.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `Conflict`, then `Conflicts` for the list and `CrossRowConstraint` for who writes it.
-/// - Sources: `docs/adr/0048-who-has-a-unique-value.md`.
+/// Start with `Conflict`, then read `Conflicts` and `CrossRowConstraint`. Every object is confined
+/// to the thread that owns its connection. See `docs/adr/0048-who-has-a-unique-value.md`.
 @NullMarked
 package dev.verdigris.crr.conflicts;
 

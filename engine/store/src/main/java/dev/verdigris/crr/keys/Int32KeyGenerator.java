@@ -15,115 +15,117 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 
-/// Keys that fit into 32 bits, for tables whose clients have no room for more: those with a
-/// `SERIAL` or an `integer … IDENTITY` of PostgreSQL.
+/// Generates keys that fit in 32 bits, for tables declared with PostgreSQL's `SERIAL` or `integer
+/// ... IDENTITY`, whose clients cannot handle larger ones.
 ///
-/// There a node counts, in [#ROOM] numbers that are its own in each such table. Once they are used
-/// up, or if there are more nodes than can have some, its keys are as long as all others.
+/// Each node counts through its own slot of [#SLOT_SIZE] numbers per table. If the slot is
+/// exhausted, or there are more nodes than slots, the node falls back to ordinary 64-bit keys.
 final class Int32KeyGenerator {
-  static final int ROOM = 1 << 20;
+  static final int SLOT_SIZE = 1 << 20;
   static final long NONE = -1;
 
   private static final int BITS = 31;
-  private static final String STATE = "small_key_";
+  private static final String STATE_KEY_PREFIX = "small_key_";
 
   private final EngineSql sql;
 
-  /// By the table's id.
-  private final Map<Integer, Boolean> wanted = new HashMap<>();
+  /// Caches by table ID whether a table uses 32-bit keys.
+  private final Map<Integer, Boolean> appliesByTable = new HashMap<>();
 
   private final Map<Integer, Long> last = new HashMap<>();
-  private final Set<Integer> unstored = new HashSet<>();
+  private final Set<Integer> dirtyTables = new HashSet<>();
   private long slot = NONE;
-  private boolean knowsSlot;
+  private boolean isSlotValid;
 
   Int32KeyGenerator(EngineSql sql) {
     this.sql = sql;
   }
 
-  /// Another actor was heard of.
-  void forgetSlot() {
-    knowsSlot = false;
+  /// Must be called when a new actor becomes known.
+  void invalidateSlot() {
+    isSlotValid = false;
   }
 
-  void forgetTables() {
-    wanted.clear();
+  void clearTableCache() {
+    appliesByTable.clear();
   }
 
-  /// Whether rows of a table are to have such keys.
-  boolean areWanted(ReplicatedTable table) {
-    return wanted.computeIfAbsent(
+  /// Returns whether a table uses 32-bit keys.
+  boolean appliesTo(ReplicatedTable table) {
+    return appliesByTable.computeIfAbsent(
         table.id(),
         _ -> {
           var row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
-          boolean isThere = row.bindText(1, table.name()).step();
-          String create = isThere ? Objects.requireNonNull(row.columnText(0)) : "";
+          boolean exists = row.bindText(1, table.name()).step();
+          String create = exists ? Objects.requireNonNull(row.columnText(0)) : "";
           row.reset();
-          return isThere
+          return exists
               && Sql.parse(create) instanceof CreateTable parsed
               && parsed.columns().stream().anyMatch(GeneratedDefault::isSmall);
         });
   }
 
-  /// The next key of a table, which a row may have that was given it; [#NONE] if there is none.
-  long next(ReplicatedTable table, ActorId own, SortedSet<ActorId> known) {
-    if (!knowsSlot) {
-      slot = KeySlots.slotOf(own, known, BITS, ROOM);
-      knowsSlot = true;
+  /// Returns the table's next key, or [#NONE] if there is none. A client may already have inserted
+  /// that key explicitly.
+  long next(ReplicatedTable table, ActorId self, SortedSet<ActorId> knownActors) {
+    if (!isSlotValid) {
+      slot = KeySlots.slotOf(self, knownActors, BITS, SLOT_SIZE);
+      isSlotValid = true;
     }
     if (slot < 0) {
       return NONE;
     }
-    long before = last.computeIfAbsent(table.id(), this::stored);
-    if (before < slot || before >= slot + ROOM) {
-      before = lastUsed(table);
+    long previous = last.computeIfAbsent(table.id(), this::stored);
+    if (previous < slot || previous >= slot + SLOT_SIZE) {
+      previous = lastUsed(table);
     }
-    if (before + 1 >= slot + ROOM) {
+    if (previous + 1 >= slot + SLOT_SIZE) {
       return NONE;
     }
-    last.put(table.id(), before + 1);
-    unstored.add(table.id());
-    return before + 1;
+    last.put(table.id(), previous + 1);
+    dirtyTables.add(table.id());
+    return previous + 1;
   }
 
   private long stored(int table) {
     var row = sql.get("SELECT value FROM __vg_state WHERE key = ?1");
-    long value = row.bindText(1, STATE + table).step() ? row.columnLong(0) : NONE;
+    long value = row.bindText(1, STATE_KEY_PREFIX + table).step() ? row.columnLong(0) : NONE;
     row.reset();
     return value;
   }
 
-  /// The greatest of our numbers that a row has or had, by whoever it was given.
+  /// Returns the greatest key in this node's slot that any live or deleted row has, however it was
+  /// assigned.
   private long lastUsed(ReplicatedTable table) {
     String key = quoted(table.keys().getFirst());
-    String ours = " WHERE " + key + " >= ?1 AND " + key + " < ?2";
+    String inSlot = " WHERE " + key + " >= ?1 AND " + key + " < ?2";
     var row =
         sql.get(
             "SELECT max(used) FROM (SELECT max("
                 + key
                 + ") AS used FROM "
                 + quoted(table.name())
-                + ours
+                + inSlot
                 + " UNION ALL SELECT max("
                 + key
                 + ") FROM "
                 + quoted(table.clock())
-                + ours
+                + inSlot
                 + ")");
-    row.bindLong(1, slot).bindLong(2, slot + ROOM).step();
+    row.bindLong(1, slot).bindLong(2, slot + SLOT_SIZE).step();
     long used = Math.max(slot, row.columnLong(0));
     row.reset();
     return used;
   }
 
-  /// Writes down what was picked last, within the transaction that did.
+  /// Persists the last generated keys, within the transaction that generated them.
   void store() {
-    unstored.forEach(
+    dirtyTables.forEach(
         table ->
             sql.get("INSERT OR REPLACE INTO __vg_state VALUES (?1, ?2)")
-                .bindText(1, STATE + table)
+                .bindText(1, STATE_KEY_PREFIX + table)
                 .bindLong(2, Objects.requireNonNull(last.get(table)))
                 .run());
-    unstored.clear();
+    dirtyTables.clear();
   }
 }

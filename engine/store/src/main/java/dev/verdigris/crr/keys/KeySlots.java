@@ -5,60 +5,60 @@ import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Gives each actor the numbers it may pick within a second, its slot: [#ROOM] of them, apart from
-/// those of all actors it knows.
+/// Assigns each actor a slot: the [#SLOT_SIZE] numbers that it may use within a second, disjoint
+/// from the slots of all actors that it knows.
 ///
-/// A slot follows from the actors' ids alone. In the order of these, each takes the first of its
-/// own random numbers from which on there is room. So actors who know of each other agree on whose
-/// is what, and need not speak of it.
+/// Slots depend only on actor IDs. In ID order, each actor takes the first free position from its
+/// own pseudorandom sequence. Actors that know each other therefore agree on the slots without
+/// coordination.
 final class KeySlots {
-  /// Bits of a key that say which number of the second it is.
+  /// The number of low key bits that distinguish keys within one second.
   static final int BITS = 22;
 
-  /// Keys that an actor has within a second.
-  static final int ROOM = 256;
+  /// The number of keys available to an actor per second.
+  static final int SLOT_SIZE = 256;
 
-  /// With 8,000 actors, who take half of what there is, one try in five finds room.
+  /// With 8,000 actors, which fill half of the space, one try in five finds a free slot.
   private static final int TRIES_MAX = 64;
 
   private KeySlots() {}
 
-  /// The first number of an actor.
+  /// Returns the first number of an actor's slot.
   ///
-  /// @param known actors; whether this one is among them makes no difference
+  /// @param known the known actors, which may or may not include this one
   static int slotOf(ActorId actor, SortedSet<ActorId> known) {
-    return (int) place(slotOf(actor, known, BITS, ROOM));
+    return (int) slotStart(slotOf(actor, known, BITS, SLOT_SIZE));
   }
 
-  /// As the other, among numbers of so many bits.
+  /// Returns the first number of an actor's slot in a space of `bits` bits.
   ///
-  /// @return below zero if there is none: then it is the complement of a place that others have
-  static long slotOf(ActorId actor, SortedSet<ActorId> known, int bits, int room) {
+  /// @return a negative number if no slot is free: the complement of a slot that overlaps others
+  static long slotOf(ActorId actor, SortedSet<ActorId> known, int bits, int slotSize) {
     var taken = new TreeSet<Long>();
-    for (ActorId before : known.headSet(actor)) {
-      taken.add(place(free(before, taken, bits, room)));
+    for (ActorId earlier : known.headSet(actor)) {
+      taken.add(slotStart(findFreeSlot(earlier, taken, bits, slotSize)));
     }
-    return free(actor, taken, bits, room);
+    return findFreeSlot(actor, taken, bits, slotSize);
   }
 
-  private static long place(long slot) {
+  private static long slotStart(long slot) {
     return slot < 0 ? ~slot : slot;
   }
 
-  private static long free(ActorId actor, NavigableSet<Long> taken, int bits, int room) {
+  private static long findFreeSlot(ActorId actor, NavigableSet<Long> taken, int bits, int slotSize) {
     long random = actor.high() ^ mix(actor.low());
     long slot = 0;
     for (int tries = 0; tries < TRIES_MAX; tries++) {
       random = mix(random);
-      slot = Long.remainderUnsigned(random, (1L << bits) - room + 1);
-      if (taken.subSet(slot - room + 1, slot + room).isEmpty()) {
+      slot = Long.remainderUnsigned(random, (1L << bits) - slotSize + 1);
+      if (taken.subSet(slot - slotSize + 1, slot + slotSize).isEmpty()) {
         return slot;
       }
     }
     return ~slot;
   }
 
-  /// A step of SplitMix64.
+  /// One step of SplitMix64.
   private static long mix(long seed) {
     long z = seed + 0x9e3779b97f4a7c15L;
     z = (z ^ z >>> 30) * 0xbf58476d1ce4e5b9L;

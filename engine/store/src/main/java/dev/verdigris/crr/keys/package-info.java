@@ -1,10 +1,9 @@
-/// Keys that a node picks for rows that clients insert without one.
+/// Generates primary keys for rows that clients insert without one.
+/// `dev.verdigris.sql.KeylessInserts` finds the inserts that need a key.
 ///
-/// - Not here: keys as bytes, and what names a row (`verdigris.crr.tables`).
-/// - Imports: crr.tables, model, sql, sqlite, time. Imported by: crr, store.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `KeyGenerator`, then `KeySlots`; `sql.KeylessInserts` for which rows need one.
-/// - Sources: `docs/adr/0034-keys-that-never-meet.md`, `docs/adr/0054-keys-that-come-later.md`.
+/// Start with `KeyGenerator`, then read `KeySlots`. Every object is confined to the thread that owns
+/// its connection. See `docs/adr/0034-keys-that-never-meet.md` and
+/// `docs/adr/0054-keys-that-come-later.md`.
 @NullMarked
 package dev.verdigris.crr.keys;
 

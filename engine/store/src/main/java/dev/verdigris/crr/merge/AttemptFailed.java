@@ -3,8 +3,8 @@ package dev.verdigris.crr.merge;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.DbVersion;
 
-/// A version could not be merged, and what it has written cannot be told from the rest of the
-/// batch: the transaction has to be rolled back and the batch begun anew with more [MergeRetryPolicy].
+/// Thrown when a version fails to merge and its writes cannot be separated from the rest of the
+/// batch. The caller must roll back, update the [MergeRetryPolicy], and retry the batch.
 public final class AttemptFailed extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -31,7 +31,7 @@ public final class AttemptFailed extends Exception {
     return String.valueOf(getMessage());
   }
 
-  /// Whether the version made SQLite roll the transaction back.
+  /// Returns whether the version made SQLite roll back the transaction.
   boolean endedTransaction() {
     return endedTransaction;
   }

@@ -8,45 +8,44 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import java.util.Arrays;
 
-/// Whether keys of peers can name rows of a table: each value must be in the [form][KeyNormalization] that
-/// its column has here, and be stored as it is. Else peers and this node would mean different rows.
+/// Checks that a remote key can identify a local row. Each value must already be
+/// [normalized][KeyNormalization] for its column and must be stored without conversion. Otherwise
+/// the peer and this node would refer to different rows.
 final class KeyCheck implements PackedKey.Visitor {
   private final ReplicatedTable table;
-  private final KeyNormalization[] forms;
+  private final KeyNormalization[] normalizations;
   private final Affinity[] affinities;
-  private boolean isInForm;
-  private boolean isKept;
+  private boolean isNormalized;
+  private boolean isStoredUnchanged;
 
   KeyCheck(ReplicatedTable table) {
     this.table = table;
-    this.forms = table.forms().toArray(KeyNormalization[]::new);
+    this.normalizations = table.normalizations().toArray(KeyNormalization[]::new);
     this.affinities = table.keyAffinities().toArray(Affinity[]::new);
   }
 
-  /// @param key of as many values as the table's
-  /// @throws Unmergeable if it is malformed, or can name no row here
-  void require(PackedKey key) throws Unmergeable {
-    isInForm = true;
-    isKept = true;
+  /// Validates a key that has one value per key column.
+  ///
+  /// @throws UnmergeableException if the key is malformed or cannot identify a local row
+  void require(PackedKey key) throws UnmergeableException {
+    isNormalized = true;
+    isStoredUnchanged = true;
     try {
       key.visit(this);
     } catch (MalformedMessage e) {
-      throw new Unmergeable(String.valueOf(e.getMessage()));
+      throw new UnmergeableException(String.valueOf(e.getMessage()));
     }
-    if (!isInForm) {
-      throw new Unmergeable(
+    if (!isNormalized) {
+      throw new UnmergeableException(
           "a key of table "
               + table.name()
-              + " is not in the form "
-              + "that the collation of the key has here: the table's key has another "
-              + "collation where the change was made");
+              + " is not normalized for the local collation; the primary key has a different collation on the node that wrote the change");
     }
-    if (!isKept) {
-      throw new Unmergeable(
+    if (!isStoredUnchanged) {
+      throw new UnmergeableException(
           "a key of table "
               + table.name()
-              + " would be another value here:"
-              + " the table's key has another type where the change was made");
+              + " would be converted to a different value; the primary key has a different type on the node that wrote the change");
     }
   }
 
@@ -55,20 +54,20 @@ final class KeyCheck implements PackedKey.Visitor {
 
   @Override
   public void integer(int value, long number) {
-    isKept &= !affinities[value].altersIntegers();
+    isStoredUnchanged &= !affinities[value].altersIntegers();
   }
 
   @Override
   public void real(int value, double number) {
-    isKept &= !affinities[value].alters(SqlValue.of(number));
+    isStoredUnchanged &= !affinities[value].alters(SqlValue.of(number));
   }
 
   @Override
   public void text(int value, byte[] bytes, int from, int length) {
-    if (forms[value] != KeyNormalization.EXACT || affinities[value].altersTexts()) {
+    if (normalizations[value] != KeyNormalization.EXACT || affinities[value].altersTexts()) {
       byte[] text = Arrays.copyOfRange(bytes, from, from + length);
-      isInForm &= Arrays.equals(text, forms[value].of(text));
-      isKept &= !affinities[value].alters(new SqlValue.Text(text));
+      isNormalized &= Arrays.equals(text, normalizations[value].normalize(text));
+      isStoredUnchanged &= !affinities[value].alters(new SqlValue.Text(text));
     }
   }
 

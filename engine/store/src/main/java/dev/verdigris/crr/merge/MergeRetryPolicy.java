@@ -7,34 +7,34 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How carefully a batch of versions is merged. One per batch; it grows with every failed attempt,
-/// so that there is a last one.
+/// Decides how defensively one batch of versions is merged. Each failed attempt makes the policy
+/// stricter, so the retries terminate.
 ///
-/// Nearly every version can be merged, and a savepoint around each would make SQLite copy every
-/// page that the batch touches once more. So the first attempt has none. When a version fails, the
-/// transaction is rolled back and the batch begun anew with savepoints, which undo what cannot be
-/// merged and leave the rest alone. A version that ends the whole transaction, as `RAISE(ROLLBACK)`
-/// in a user's trigger does, is set aside: the next attempt parks it without trying.
+/// Nearly every version merges successfully, and a savepoint per version would make SQLite copy
+/// every modified page once more, so the first attempt uses none. If a version fails, the
+/// transaction is rolled back and the batch is retried with savepoints, which undo only the failing
+/// versions. If a version aborts the whole transaction, as `RAISE(ROLLBACK)` in a user trigger does,
+/// the next attempt parks it without trying it.
 ///
-/// In the first attempt SQLite may also check the references between replicated rows: to have it
-/// leave them means to have all statements compiled anew, and mostly a row comes after its parent.
+/// The first attempt also leaves foreign key checks enabled, because disabling them recompiles all
+/// statements and a row usually arrives after its parent.
 public final class MergeRetryPolicy {
-  /// Names a version.
+  /// Identifies a version.
   private record Version(ActorId actor, DbVersion number) {}
 
-  private final Map<Version, String> setAside = new HashMap<>();
+  private final Map<Version, String> reasonsToPark = new HashMap<>();
   private boolean savepoints;
 
-  /// Without savepoints.
+  /// Returns a policy that starts without savepoints.
   public static MergeRetryPolicy none() {
     return new MergeRetryPolicy();
   }
 
-  /// With savepoints from the start, as failures are to be expected.
+  /// Returns a policy that uses savepoints from the start, for batches that are likely to fail.
   public static MergeRetryPolicy savepoints() {
-    var caution = new MergeRetryPolicy();
-    caution.savepoints = true;
-    return caution;
+    var policy = new MergeRetryPolicy();
+    policy.savepoints = true;
+    return policy;
   }
 
   private MergeRetryPolicy() {}
@@ -43,32 +43,32 @@ public final class MergeRetryPolicy {
     return savepoints;
   }
 
-  /// Whether references between replicated rows must not be checked.
-  public boolean leavesReferences() {
+  /// Returns whether foreign keys between replicated rows must not be checked.
+  public boolean disablesForeignKeys() {
     return savepoints;
   }
 
-  /// Why a version is to be parked untried; null if it is to be tried.
+  /// Returns the reason to park a version without trying it, or null to try it.
   @Nullable String reasonToPark(ActorId actor, DbVersion version) {
-    return setAside.isEmpty() ? null : setAside.get(new Version(actor, version));
+    return reasonsToPark.isEmpty() ? null : reasonsToPark.get(new Version(actor, version));
   }
 
-  /// Makes the next attempt come further than one that could not be committed.
+  /// Adjusts the policy after a failed commit.
   ///
-  /// A plain table may refer to replicated rows in a way that SQLite looks at only then. Which
-  /// version took such a row away shows with savepoints.
+  /// A local table may have a deferred foreign key to replicated rows, which SQLite checks only at
+  /// commit. Savepoints reveal which version removed the parent row.
   ///
-  /// @return false if it would end in the same way
-  public boolean learn(SqliteException failed) {
-    boolean further = failed.isConstraint() && !savepoints;
-    savepoints |= further;
-    return further;
+  /// @return false if a retry would fail in the same way
+  public boolean learn(SqliteException failure) {
+    boolean canRetry = failure.isConstraint() && !savepoints;
+    savepoints |= canRetry;
+    return canRetry;
   }
 
-  /// Makes the next attempt come further than the one that ended so.
-  public void learn(AttemptFailed failed) {
-    if (failed.endedTransaction()) {
-      setAside.put(new Version(failed.actor(), failed.version()), failed.reason());
+  /// Adjusts the policy so that the next attempt gets past this failure.
+  public void learn(AttemptFailed failure) {
+    if (failure.endedTransaction()) {
+      reasonsToPark.put(new Version(failure.actor(), failure.version()), failure.reason());
     } else {
       savepoints = true;
     }

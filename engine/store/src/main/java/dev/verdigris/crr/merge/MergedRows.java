@@ -13,28 +13,29 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of which a batch of versions has changed something, once for each version that did.
+/// The rows that a batch of versions has changed. A row appears once for each version that changed
+/// it.
 ///
-/// Memory is kept for a limited number. Those of a version that has more are read again from the
-/// version log, which lists the same rows.
+/// Only a limited number are kept in memory. The rows of a version that exceeds the limit are read
+/// back from the version log.
 public final class MergedRows {
-  /// For the rows that are in memory, and as much for those that are read again at a time.
+  /// The memory limit for buffered rows, and separately for each page read back from the log.
   static final int BYTES_MAX = 4 << 20;
 
-  private static final int BYTES_BESIDE_KEY = 64;
+  private static final int ROW_OVERHEAD_BYTES = 64;
 
-  private record Logged(long site, long version) {}
+  private record LoggedVersion(long site, long version) {}
 
   private final VersionLog log;
   private final Tables tables;
-  private final List<RowKey> listed = new ArrayList<>();
-  private final List<Logged> logged = new ArrayList<>();
+  private final List<RowKey> buffered = new ArrayList<>();
+  private final List<LoggedVersion> logged = new ArrayList<>();
   private final Set<String> tableNames = new HashSet<>();
-  private long listedBytes;
+  private long bufferedBytes;
   private long count;
 
-  // Of the version under way.
-  private int listedBefore;
+  // The state of the current version.
+  private int bufferedBefore;
   private long versionBytes;
   private long versionCount;
 
@@ -43,48 +44,48 @@ public final class MergedRows {
     this.tables = tables;
   }
 
-  /// Notes a row of the version under way.
+  /// Adds a row of the current version.
   void add(ReplicatedTable table, PackedKey key) {
     tableNames.add(table.name());
     versionCount++;
     versionBytes += bytesOf(key.bytes());
-    if (isListed()) {
-      listed.add(new RowKey(table.name(), key));
+    if (fitsInMemory()) {
+      buffered.add(new RowKey(table.name(), key));
     }
   }
 
-  /// The version under way is merged, and in the log.
+  /// Accepts the current version, which has been merged and written to the log.
   void keepVersion(long site, long version) {
     count += versionCount;
-    if (isListed()) {
-      listedBytes += versionBytes;
-      listedBefore = listed.size();
+    if (fitsInMemory()) {
+      bufferedBytes += versionBytes;
+      bufferedBefore = buffered.size();
     } else {
-      logged.add(new Logged(site, version));
+      logged.add(new LoggedVersion(site, version));
     }
     dropVersion();
   }
 
-  /// Forgets the rows of the version under way.
+  /// Discards the rows of the current version.
   void dropVersion() {
-    listed.subList(listedBefore, listed.size()).clear();
+    buffered.subList(bufferedBefore, buffered.size()).clear();
     versionBytes = 0;
     versionCount = 0;
   }
 
-  private boolean isListed() {
-    return listedBytes + versionBytes <= BYTES_MAX;
+  private boolean fitsInMemory() {
+    return bufferedBytes + versionBytes <= BYTES_MAX;
   }
 
   private static int bytesOf(byte[] key) {
-    return BYTES_BESIDE_KEY + key.length;
+    return ROW_OVERHEAD_BYTES + key.length;
   }
 
-  /// Notes rows that have changed in consequence, between two versions.
+  /// Adds rows that changed as a side effect. Call it only between versions.
   public void addAll(List<RowKey> rows) {
     rows.forEach(row -> tableNames.add(row.table()));
-    listed.addAll(rows);
-    listedBefore = listed.size();
+    buffered.addAll(rows);
+    bufferedBefore = buffered.size();
     count += rows.size();
   }
 
@@ -92,32 +93,33 @@ public final class MergedRows {
     return count;
   }
 
-  /// The names of the rows' tables, and perhaps of others that a version undone had written to.
+  /// Returns the names of the rows' tables. It may include tables written only by a version that was
+  /// rolled back.
   public Set<String> tables() {
     return tableNames;
   }
 
-  /// Shows all, some at a time, within the transaction that has merged them. No statement is open
-  /// meanwhile.
+  /// Passes all rows to the visitor in pages. Must run in the transaction that merged them. No
+  /// statement is open while the visitor runs.
   public void forEachPart(Consumer<List<RowKey>> visitor) {
-    visitor.accept(listed);
-    for (Logged version : logged) {
+    visitor.accept(buffered);
+    for (LoggedVersion version : logged) {
       Seq from = Seq.ZERO;
       while (from != null) {
-        var part = new Part();
-        log.visit(version.site(), version.version(), from, part);
-        visitor.accept(part.rows);
-        from = part.next;
+        var page = new Page();
+        log.visit(version.site(), version.version(), from, page);
+        visitor.accept(page.rows);
+        from = page.next;
       }
     }
   }
 
-  private final class Part implements VersionLog.EntryVisitor {
+  private final class Page implements VersionLog.EntryVisitor {
     private final List<RowKey> rows = new ArrayList<>();
     private long bytes;
     private Seq last = Seq.ZERO;
 
-    /// Where the next part begins, if there is one.
+    /// The start of the next page, or null if this is the last.
     private @Nullable Seq next;
 
     @Override

@@ -12,22 +12,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Merges what one remote transaction wrote, or a slice of it, row by row.
+/// Merges the changes of one remote transaction, or a slice of them, row by row.
 ///
-/// First every name and key is looked up, so that a version this schema does not fit is refused
+/// All names and keys are resolved first, so that a version that does not fit the schema is rejected
 /// before anything is written.
 public final class Merger {
-  /// Changes of one version for which memory is kept; that of a larger one is let go.
-  private static final int CHANGES_KEPT = 4_096;
+  /// The number of changes for which arrays are retained between versions. Larger arrays are
+  /// released.
+  private static final int RETAINED_CAPACITY = 4_096;
 
   private final EngineSql sql;
   private final Tables tables;
   private final Sites sites;
   private final Deletions deletions;
   private final Map<String, TableRows> rowsByTable = new HashMap<>();
-  // Per change of the version under way; kept from one to the next.
-  private TableRows[] tableOf = new TableRows[CHANGES_KEPT];
-  private int[] columnOf = new int[CHANGES_KEPT];
+  // The table and column of each change in the current version. The arrays are reused.
+  private TableRows[] tableOf = new TableRows[RETAINED_CAPACITY];
+  private int[] columnOf = new int[RETAINED_CAPACITY];
 
   public Merger(EngineSql sql, Tables tables, Sites sites, Deletions deletions) {
     this.sql = sql;
@@ -36,75 +37,77 @@ public final class Merger {
     this.deletions = deletions;
   }
 
-  /// Must be called when the schema has changed.
-  public void forget() {
+  /// Clears the per-table caches. Must be called after a schema change.
+  public void clearCaches() {
     rowsByTable.clear();
     Arrays.fill(tableOf, null);
   }
 
-  /// Looks up tables and columns; writes nothing.
+  /// Resolves the tables and columns of the changes without writing anything.
   ///
-  /// @throws Unmergeable if one was never heard of here, or a key can name no row
-  public void resolve(List<Change> changes) throws Unmergeable {
-    int room = Math.max(changes.size(), CHANGES_KEPT);
-    if (tableOf.length < room || tableOf.length > CHANGES_KEPT) {
-      tableOf = new TableRows[room];
-      columnOf = new int[room];
+  /// @throws UnmergeableException if one is unknown or a key cannot identify a local row
+  public void resolve(List<Change> changes) throws UnmergeableException {
+    int capacity = Math.max(changes.size(), RETAINED_CAPACITY);
+    if (tableOf.length < capacity || tableOf.length > RETAINED_CAPACITY) {
+      tableOf = new TableRows[capacity];
+      columnOf = new int[capacity];
     }
-    Change before = null;
+    Change previous = null;
     for (int i = 0; i < changes.size(); i++) {
       Change change = changes.get(i);
       boolean sameRow =
-          before != null && change.key() == before.key() && change.table().equals(before.table());
+          previous != null && change.key() == previous.key() && change.table().equals(previous.table());
       tableOf[i] = sameRow ? tableOf[i - 1] : rows(change.table(), change.key().valueCount());
       if (!sameRow) {
         tableOf[i].requireKey(change.key());
       }
       columnOf[i] = tableOf[i].column(change);
-      before = change;
+      previous = change;
     }
   }
 
-  /// How many values the key has, and that it is one.
-  static int keyColumns(Change change) throws Unmergeable {
+  /// Validates the key of a change and returns its number of values.
+  static int keyColumns(Change change) throws UnmergeableException {
     try {
       change.key().requireWellFormed();
       return change.key().valueCount();
     } catch (MalformedMessage e) {
-      throw new Unmergeable(String.valueOf(e.getMessage()));
+      throw new UnmergeableException(String.valueOf(e.getMessage()));
     }
   }
 
-  private TableRows rows(String table, int keyColumns) throws Unmergeable {
-    TableRows known = rowsByTable.get(table);
-    if (known != null && known.table().keys().size() == keyColumns) {
-      return known;
+  private TableRows rows(String table, int keyColumns) throws UnmergeableException {
+    TableRows cached = rowsByTable.get(table);
+    if (cached != null && cached.table().keys().size() == keyColumns) {
+      return cached;
     }
     ReplicatedTable found = tables.find(table, keyColumns);
     if (found == null) {
-      throw Unmergeable.stranger("no table " + table + " with a key of " + keyColumns + " columns");
+      throw UnmergeableException.unknownName("no table " + table + " with a key of " + keyColumns + " columns");
     }
-    var rows = new TableRows(sql, sites, found, deletions.concern(found) ? deletions : null);
+    var rows = new TableRows(sql, sites, found, deletions.appliesTo(found) ? deletions : null);
     rowsByTable.put(table, rows);
     return rows;
   }
 
-  /// Takes the rows of which something changed, in the order in which they stand in the version.
+  /// Receives the rows that changed, in their order within the version.
   @FunctionalInterface
   public interface ChangedRows {
-    /// @param row all changes of the row; good during the call
+    /// Receives one row.
+    ///
+    /// @param row all changes to the row, valid only during the call
     void add(ReplicatedTable table, List<Change> row);
   }
 
-  /// Merges what was [resolved][#resolve], in its order; changes of one row that stand together
-  /// are settled together. Throws what SQLite throws; some of it may be written then.
+  /// Merges [resolved][#resolve] changes in order. Adjacent changes to the same row are merged
+  /// together. If SQLite throws, some changes may already have been written.
   ///
-  /// @param site the ordinal of who wrote them
-  /// @param version in which of its versions
+  /// @param site the ordinal of the actor that wrote the changes
+  /// @param version that actor's version
   public void merge(long site, long version, List<Change> changes, ChangedRows changed) {
     int tableUntil = 0;
     int newUntil = 0;
-    boolean written = false; // what stands before `newUntil`
+    boolean written = false; // applies to the changes before `newUntil`
     for (int from = 0; from < changes.size(); ) {
       TableRows rows = tableOf[from];
       if (from >= tableUntil) {

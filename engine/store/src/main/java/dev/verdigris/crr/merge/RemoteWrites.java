@@ -7,7 +7,7 @@ import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.ChunkBuffer;
 import dev.verdigris.crr.versions.Chunks;
 import dev.verdigris.crr.versions.VersionLog;
-import dev.verdigris.crr.versions.WholeVersion;
+import dev.verdigris.crr.versions.CompleteVersion;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -20,11 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Takes in changesets within the transaction under way, and records in the draft of the book only
-/// what stands in that transaction.
+/// Applies changesets within the current transaction. The pending version vector records only what
+/// that transaction has stored.
 public final class RemoteWrites {
-  /// Versions that are parked at once. One more is not taken in: it stays a gap, which its
-  /// holders are asked to fill again and again, while all that can be merged is.
+  /// The maximum number of parked versions. Any further unmergeable version remains a gap and is
+  /// requested from peers repeatedly, while other versions continue to merge.
   static final int PARKED_MAX = 10_000;
 
   private final EngineSql sql;
@@ -33,7 +33,7 @@ public final class RemoteWrites {
   private final Merger merger;
   private final VersionLog log;
   private final ChunkBuffer buffer;
-  private final UnknownSchemaRegistry absence;
+  private final UnknownSchemaRegistry unknownSchema;
 
   public RemoteWrites(
       EngineSql sql,
@@ -41,42 +41,42 @@ public final class RemoteWrites {
       Sites sites,
       Merger merger,
       VersionLog log,
-      UnknownSchemaRegistry absence) {
+      UnknownSchemaRegistry unknownSchema) {
     this.sql = sql;
     this.tables = tables;
     this.sites = sites;
     this.merger = merger;
     this.log = log;
     this.buffer = new ChunkBuffer(sql);
-    this.absence = absence;
+    this.unknownSchema = unknownSchema;
   }
 
-  /// What an attempt at a batch has done so far.
+  /// The results of a merge attempt so far.
   ///
   /// @param parked the versions that could not be merged
-  public record Effects(MergeRetryPolicy caution, MergedRows touched, List<ParkedVersion> parked) {}
+  public record Effects(MergeRetryPolicy retryPolicy, MergedRows touched, List<ParkedVersion> parked) {}
 
-  /// Begins an attempt.
-  public Effects begin(MergeRetryPolicy caution) {
-    return new Effects(caution, new MergedRows(log, tables), new ArrayList<>());
+  /// Starts a merge attempt.
+  public Effects begin(MergeRetryPolicy retryPolicy) {
+    return new Effects(retryPolicy, new MergedRows(log, tables), new ArrayList<>());
   }
 
-  public void take(PendingVersionVector draft, Changeset changeset, Effects effects)
+  public void apply(PendingVersionVector pending, Changeset changeset, Effects effects)
       throws AttemptFailed {
-    switch (draft.place(changeset)) {
+    switch (pending.place(changeset)) {
       case ApplyDecision.AlreadyHeld() -> {}
       case ApplyDecision.Merge merge -> {
-        if (whole(merge.whole(), merge.supersedesBuffered(), effects)) {
-          draft.stored(merge);
+        if (applyWhole(merge.whole(), merge.supersedesBuffered(), effects)) {
+          pending.stored(merge);
         }
       }
       case ApplyDecision.Buffer part -> {
         buffer.add(sites.ordinal(part.actor()), part.chunk());
-        draft.stored(part);
+        pending.stored(part);
       }
       case ApplyDecision.Complete complete -> {
-        if (complete(complete.lastPiece(), effects)) {
-          draft.stored(complete);
+        if (applyLastChunk(complete.lastPiece(), effects)) {
+          pending.stored(complete);
         }
       }
       case ApplyDecision.Clear clear -> {
@@ -84,181 +84,187 @@ public final class RemoteWrites {
         for (DbVersion version : clear.buffered()) {
           buffer.drop(site, version);
         }
-        draft.stored(clear);
+        pending.stored(clear);
       }
     }
   }
 
-  /// @param buffered whether pieces of it wait, which it makes superfluous
-  /// @return false if the version is not taken in; nothing has changed then
-  private boolean whole(Changeset.Full whole, boolean buffered, Effects effects)
+  /// Merges or parks a version that arrived in one piece.
+  ///
+  /// @param buffered whether the buffer has chunks of it, which are now redundant
+  /// @return false if the version was rejected, in which case nothing has changed
+  private boolean applyWhole(Changeset.Full version, boolean buffered, Effects effects)
       throws AttemptFailed {
-    long site = sites.ordinal(whole.actor());
-    Outcome outcome = settle(site, WholeVersion.of(whole), effects);
-    if (buffered && outcome != Outcome.LEFT) {
-      buffer.drop(site, whole.version());
+    long site = sites.ordinal(version.actor());
+    Outcome outcome = mergeOrPark(site, CompleteVersion.of(version), effects);
+    if (buffered && outcome != Outcome.REJECTED) {
+      buffer.drop(site, version.version());
     }
     if (outcome == Outcome.PARKED) {
-      Chunks.split(whole).forEach(chunk -> buffer.add(site, chunk));
+      Chunks.split(version).forEach(chunk -> buffer.add(site, chunk));
     }
-    return outcome != Outcome.LEFT;
+    return outcome != Outcome.REJECTED;
   }
 
-  /// @return false if the version is not taken in; then its other pieces go on waiting
-  private boolean complete(Changeset.Full lastPiece, Effects effects) throws AttemptFailed {
-    ActorId actor = lastPiece.actor();
+  /// Merges or parks a version whose last missing chunk has arrived.
+  ///
+  /// @return false if the version was rejected, in which case its other chunks stay buffered
+  private boolean applyLastChunk(Changeset.Full lastChunk, Effects effects) throws AttemptFailed {
+    ActorId actor = lastChunk.actor();
     long site = sites.ordinal(actor);
     Outcome outcome =
-        settle(
+        mergeOrPark(
             site,
-            WholeVersion.of(buffer, site, actor, lastPiece.version(), List.of(lastPiece)),
+            CompleteVersion.of(buffer, site, actor, lastChunk.version(), List.of(lastChunk)),
             effects);
     switch (outcome) {
-      case MERGED -> buffer.drop(site, lastPiece.version());
-      case PARKED -> buffer.add(site, lastPiece);
-      case LEFT -> {}
+      case MERGED -> buffer.drop(site, lastChunk.version());
+      case PARKED -> buffer.add(site, lastChunk);
+      case REJECTED -> {}
     }
-    return outcome != Outcome.LEFT;
+    return outcome != Outcome.REJECTED;
   }
 
   private enum Outcome {
     MERGED,
-    /// The caller sees to it that the buffer has all of it.
+    /// The caller must ensure that all chunks are in the buffer.
     PARKED,
-    /// Nothing has changed: it cannot be merged, and too many are parked.
-    LEFT
+    /// Nothing has changed: the version cannot be merged, and too many are parked.
+    REJECTED
   }
 
-  private Outcome settle(long site, WholeVersion whole, Effects effects) throws AttemptFailed {
-    String reason = effects.caution().reasonToPark(whole.actor(), whole.number());
+  private Outcome mergeOrPark(long site, CompleteVersion version, Effects effects) throws AttemptFailed {
+    String reason = effects.retryPolicy().reasonToPark(version.actor(), version.number());
     if (reason == null) {
-      reason = merge(site, whole, effects);
+      reason = merge(site, version, effects);
     }
     if (reason == null) {
       return Outcome.MERGED;
     }
-    boolean hasRoom = buffer.parkedCount() < PARKED_MAX;
-    effects.parked().add(new ParkedVersion(whole.actor(), whole.number(), reason, hasRoom));
-    if (!hasRoom) {
-      return Outcome.LEFT;
+    boolean canPark = buffer.parkedCount() < PARKED_MAX;
+    effects.parked().add(new ParkedVersion(version.actor(), version.number(), reason, canPark));
+    if (!canPark) {
+      return Outcome.REJECTED;
     }
-    buffer.park(site, whole.number(), reason);
+    buffer.park(site, version.number(), reason);
     return Outcome.PARKED;
   }
 
-  /// @return why it could not be merged, with nothing of it written; null if it was
-  private @Nullable String merge(long site, WholeVersion whole, Effects effects)
+  /// Merges a version.
+  ///
+  /// @return null on success; otherwise the reason for the failure, with nothing written
+  private @Nullable String merge(long site, CompleteVersion version, Effects effects)
       throws AttemptFailed {
-    boolean savepoint = effects.caution().hasSavepoints();
+    boolean savepoint = effects.retryPolicy().hasSavepoints();
     try {
-      resolve(whole.slices());
-    } catch (Unmergeable e) {
+      resolve(version.slices());
+    } catch (UnmergeableException e) {
       return e.reason();
     }
     if (savepoint) {
       sql.control("SAVEPOINT vg_version");
     }
     try {
-      write(site, whole, effects.touched());
+      write(site, version, effects.touched());
       if (savepoint) {
         sql.connection().requireReferences();
       }
     } catch (RuntimeException e) {
-      undo(whole, e, savepoint);
+      undo(version, e, savepoint);
       effects.touched().dropVersion();
       return reason(e);
     }
     if (savepoint) {
       sql.control("RELEASE vg_version");
     }
-    effects.touched().keepVersion(site, whole.number().value());
+    effects.touched().keepVersion(site, version.number().value());
     return null;
   }
 
-  private void write(long site, WholeVersion whole, MergedRows touched) {
-    VersionLog.RemoteVersion entries = log.remote(site, whole);
-    for (List<Change> slice : whole.slices()) {
-      if (!whole.isOneSlice()) {
+  private void write(long site, CompleteVersion version, MergedRows touched) {
+    VersionLog.RemoteVersion entries = log.beginRemote(site, version);
+    for (List<Change> slice : version.slices()) {
+      if (!version.isOneSlice()) {
         resolveAgain(slice);
       }
       merger.merge(
           site,
-          whole.number().value(),
+          version.number().value(),
           slice,
           (table, row) -> {
-            list(table, row, entries);
+            logRow(table, row, entries);
             if (table.isPresent()) {
               touched.add(table, row.getFirst().key());
             }
           });
     }
-    entries.end();
+    entries.flush();
   }
 
-  /// The merger knows only the slice that it has resolved last.
+  /// Resolves a slice again, because the merger retains only the last one.
   private void resolveAgain(List<Change> slice) {
     try {
       merger.resolve(slice);
-    } catch (Unmergeable e) {
-      throw new IllegalStateException("resolved before: " + e.reason(), e);
+    } catch (UnmergeableException e) {
+      throw new IllegalStateException("a resolved slice failed to resolve again: " + e.reason(), e);
     }
   }
 
-  /// Lists a row at its position; at each of them if it has several, as in a version taken over
-  /// from Corrosion, where cells are counted.
-  private static void list(
+  /// Adds a row to the version log, once for each of its sequence numbers. A version imported from
+  /// Corrosion has several per row, because Corrosion numbers cells.
+  private static void logRow(
       ReplicatedTable table, List<Change> row, VersionLog.RemoteVersion entries) {
-    Seq listed = null;
+    Seq lastLogged = null;
     boolean overwrites = false;
     for (Change change : row) {
       overwrites |= change.columnVersion() > 1 || change.causalLength() > 1;
     }
     for (Change change : row) {
-      if (!change.seq().equals(listed)) {
-        listed = change.seq();
-        entries.add(listed, table.id(), change.key(), overwrites);
+      if (!change.seq().equals(lastLogged)) {
+        lastLogged = change.seq();
+        entries.add(lastLogged, table.id(), change.key(), overwrites);
       }
     }
   }
 
-  /// Looks up the names that changes use, and learns those never heard of.
+  /// Resolves the tables and columns of the changes, and registers unknown ones.
   ///
-  /// @throws Unmergeable with nothing written
-  private void resolve(Iterable<List<Change>> slices) throws Unmergeable {
+  /// @throws UnmergeableException with nothing written
+  private void resolve(Iterable<List<Change>> slices) throws UnmergeableException {
     try {
       for (List<Change> slice : slices) {
         merger.resolve(slice);
       }
       return;
-    } catch (Unmergeable e) {
-      if (!e.namesStranger()) {
+    } catch (UnmergeableException e) {
+      if (!e.isUnknownName()) {
         throw e;
       }
     }
     sql.control("SAVEPOINT vg_names");
     try {
       for (List<Change> slice : slices) {
-        learn(slice);
+        resolveOrRegister(slice);
       }
-    } catch (Unmergeable e) {
+    } catch (UnmergeableException e) {
       sql.control("ROLLBACK TO vg_names");
       tables.refresh();
-      merger.forget();
+      merger.clearCaches();
       throw e;
     } finally {
       sql.control("RELEASE vg_names");
     }
   }
 
-  private void learn(List<Change> slice) throws Unmergeable {
+  private void resolveOrRegister(List<Change> slice) throws UnmergeableException {
     try {
       merger.resolve(slice);
-    } catch (Unmergeable e) {
-      if (!e.namesStranger()) {
+    } catch (UnmergeableException e) {
+      if (!e.isUnknownName()) {
         throw e;
       }
-      absence.learn(slice);
-      merger.forget();
+      unknownSchema.register(slice);
+      merger.clearCaches();
       merger.resolve(slice);
     }
   }
@@ -266,16 +272,16 @@ public final class RemoteWrites {
   private static String reason(RuntimeException thrown) {
     return switch (thrown) {
       case SqliteException failure -> failure.message();
-      case RowLeftOut left -> String.valueOf(left.getMessage());
+      case RowIgnoredException ignored -> String.valueOf(ignored.getMessage());
       default -> thrown.toString();
     };
   }
 
-  /// Undoes what a version has written that cannot be merged.
+  /// Rolls back the writes of a version that failed to merge.
   ///
-  /// What is wrong with the database or the moment is the batch's to bear and is thrown on. What
-  /// nobody foresaw is the version's: it would do so each time it came, to all that came with it.
-  private void undo(WholeVersion whole, RuntimeException thrown, boolean savepoint)
+  /// Database failures and transient errors affect the whole batch and are rethrown. Any other error
+  /// is attributed to the version, since it would otherwise fail every batch that contains it.
+  private void undo(CompleteVersion version, RuntimeException thrown, boolean savepoint)
       throws AttemptFailed {
     if (thrown instanceof SqliteException failure
         && (failure.isFatal() || failure.isBusy() || failure.isInterrupted())) {
@@ -283,20 +289,20 @@ public final class RemoteWrites {
     }
     boolean ended = !sql.connection().inTransaction();
     if (ended || !savepoint) {
-      throw new AttemptFailed(whole.actor(), whole.number(), reason(thrown), ended);
+      throw new AttemptFailed(version.actor(), version.number(), reason(thrown), ended);
     }
     sql.control("ROLLBACK TO vg_version");
     sql.control("RELEASE vg_version");
-    sites.forget();
+    sites.clearCache();
   }
 
-  /// Tries the parked versions again, as the schema has changed.
+  /// Retries the parked versions after a schema change.
   public void retryParked(Effects effects) throws AttemptFailed {
     for (ChunkBuffer.Parked parked : buffer.parked()) {
       long site = parked.site();
-      var whole = WholeVersion.of(buffer, site, sites.actor(site), parked.version(), List.of());
-      buffer.unpark(site, parked.version()); // so that there is room for it
-      if (settle(site, whole, effects) == Outcome.MERGED) {
+      var version = CompleteVersion.of(buffer, site, sites.actor(site), parked.version(), List.of());
+      buffer.unpark(site, parked.version()); // frees a slot in case it is parked again
+      if (mergeOrPark(site, version, effects) == Outcome.MERGED) {
         buffer.drop(site, parked.version());
       }
     }

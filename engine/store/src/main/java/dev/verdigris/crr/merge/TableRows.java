@@ -37,37 +37,37 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The rows and clocks of one table, where changes of others are merged in.
+/// Merges remote changes into the rows and clocks of one table.
 ///
-/// A row costs one look at its clock, at most one write to the row and one to the clock. What looks
-/// like a row nobody has is written to the clock at once, unless the clock is there; what loses
-/// writes nothing, and the row itself is read only where its value settles a tie.
+/// A row costs one clock lookup, at most one row write and at most one clock write. For a row that
+/// appears to be new, the clock is inserted without a lookup unless it exists. A losing change
+/// writes nothing, and the row itself is read only to break a tie by value.
 ///
-/// Rows are written with `OR FAIL` where no trigger but ours can fire: a statement that fails need
-/// not undo what it did, since all of the version is undone then, and SQLite need not copy the
-/// pages it touches for that. It also overrules conflict clauses of the table that would leave a
-/// row out in silence or end the transaction. Triggers of the user's would have their own conflict
-/// clauses overruled, so beside those the statement stands as it is, unless a `UNIQUE` of the table
-/// would then delete other rows.
+/// If the table has no user triggers, rows are written with `OR FAIL`. SQLite then need not journal
+/// pages to undo a failed statement, which is safe because the whole version is rolled back. `OR
+/// FAIL` also overrides table conflict clauses that would silently skip a row or end the
+/// transaction. It would override the conflict clauses in user triggers too, so with those it is
+/// used only if a `UNIQUE` constraint would otherwise delete other rows.
 public final class TableRows implements RowMerge.TieBreak {
-  /// Different sets of columns whose statements' texts are remembered.
+  /// The maximum number of column sets whose SQL is cached.
   private static final int COLUMN_SETS_MAX = 256;
 
-  /// Stamps that are tried as the one that most cells of a row share.
+  /// The maximum number of stamps (site and version) tried when looking for a row's most common one.
   private static final int SHARED_CANDIDATES_MAX = 8;
 
   private final @Nullable Deletions deletions;
   private final EngineSql sql;
   private final Sites sites;
   private final ReplicatedTable table;
-  private final TableSql text;
-  private final Map<String, ImplicitDefault> unwritten;
-  private final UniquePlaceholders standIns;
+  private final TableSql mergeSql;
+  private final Map<String, ImplicitDefault> implicitDefaults;
+  private final UniquePlaceholders placeholders;
   private final boolean orFail;
   private final KeyCheck keyCheck;
 
-  /// Whether a row that is written whole has a clock like any other such row.
-  private final boolean canBeTogether;
+  /// Whether all fully written new rows have identical clocks, so that they can be inserted in
+  /// batches.
+  private final boolean canBatchClocks;
 
   private final String selectClock;
   private final String insertClock;
@@ -77,49 +77,51 @@ public final class TableRows implements RowMerge.TieBreak {
   private final String deleteRow;
   private final Map<String, Integer> columnIds = new HashMap<>();
   private final Storage[] storages;
-  private final Map<BitSet, String> inserts = remembered();
-  private final Map<BitSet, String> updates = remembered();
+  private final Map<BitSet, String> inserts = newSqlCache();
+  private final Map<BitSet, String> updates = newSqlCache();
   private final RowMerge row = new RowMerge(this);
   private final ClockRow clock = new ClockRow();
   private final PackedCells cells = new PackedCells();
   private final BitSet written = new BitSet();
   private PackedKey key = NO_KEY;
 
-  /// Who writes now: the stamp of a clock that has no other.
+  /// The current writer, used as the stamp of a clock that has no other.
   private long writerSite;
 
   private long writerVersion;
 
   private static final PackedKey NO_KEY = PackedKey.pack(List.of());
 
-  /// Where nothing is deleted to which others refer.
+  /// Creates an instance for callers that never delete a row referenced by a foreign key.
   public TableRows(EngineSql sql, Sites sites, ReplicatedTable table) {
     this(sql, sites, table, null);
   }
 
-  /// @param deletions what deletes rows; null if nothing refers to them
+  /// Creates an instance for merging.
+  ///
+  /// @param deletions performs deletions, or null if no foreign key references the table
   TableRows(EngineSql sql, Sites sites, ReplicatedTable table, @Nullable Deletions deletions) {
     this.deletions = deletions;
     this.sql = sql;
     this.sites = sites;
     this.table = table;
-    this.text = new TableSql(table);
-    this.unwritten = ImplicitDefault.of(sql, table.name());
-    this.standIns = new UniquePlaceholders(sql, table);
+    this.mergeSql = new TableSql(table);
+    this.implicitDefaults = ImplicitDefault.of(sql, table.name());
+    this.placeholders = new UniquePlaceholders(sql, table);
     Set<String> triggers = triggers();
-    this.orFail = triggers.stream().allMatch(Names::keepsClocks) || standIns.haveChoice();
+    this.orFail = triggers.stream().allMatch(Names::keepsClocks) || placeholders.haveResolution();
     this.keyCheck = new KeyCheck(table);
-    this.canBeTogether =
+    this.canBatchClocks =
         table.isPresent()
             && table.hasAllColumns()
-            && table.originals() == table.columns().size()
-            && table.originals() > 0;
-    this.selectClock = text.selectClock();
-    this.insertClock = text.insertClock();
-    this.insertFewClocks = text.insertClocks(ClockBatchSize.FEW);
-    this.insertManyClocks = text.insertClocks(ClockBatchSize.MANY);
-    this.updateClock = text.updateClock();
-    this.deleteRow = text.deleteRow(triggers.contains(Names.keeperOf(table.name())));
+            && table.initialColumns() == table.columns().size()
+            && table.initialColumns() > 0;
+    this.selectClock = mergeSql.selectClock();
+    this.insertClock = mergeSql.insertClock();
+    this.insertFewClocks = mergeSql.insertClocks(ClockBatchSize.FEW);
+    this.insertManyClocks = mergeSql.insertClocks(ClockBatchSize.MANY);
+    this.updateClock = mergeSql.updateClock();
+    this.deleteRow = mergeSql.deleteRow(triggers.contains(Names.deleteGuardOf(table.name())));
     this.storages = table.storages().toArray(Storage[]::new);
     for (int column = 0; column < table.columns().size(); column++) {
       columnIds.put(table.columns().get(column), column);
@@ -140,7 +142,7 @@ public final class TableRows implements RowMerge.TieBreak {
     return triggers;
   }
 
-  private static Map<BitSet, String> remembered() {
+  private static Map<BitSet, String> newSqlCache() {
     return new LinkedHashMap<>() {
       private static final long serialVersionUID = 1;
 
@@ -155,91 +157,92 @@ public final class TableRows implements RowMerge.TieBreak {
     return table;
   }
 
-  /// @param named of as many values as the table's keys
-  /// @throws Unmergeable if it is malformed, or can name no row here
-  void requireKey(PackedKey named) throws Unmergeable {
-    keyCheck.require(named);
+  /// Validates a key that has one value per key column.
+  ///
+  /// @throws UnmergeableException if the key is malformed or cannot identify a local row
+  void requireKey(PackedKey rowKey) throws UnmergeableException {
+    keyCheck.require(rowKey);
   }
 
-  /// The column's id, or [RowMerge#ROW].
+  /// Returns the column ID of a change, or [RowMerge#ROW].
   ///
-  /// @throws Unmergeable if there is no such column, or it would alter the value and is not noted
-  ///     as one that does
-  int column(Change change) throws Unmergeable {
+  /// @throws UnmergeableException if the column is unknown, or would convert the value and is not
+  ///     marked as altered
+  int column(Change change) throws UnmergeableException {
     if (change.isRow()) {
       return RowMerge.ROW;
     }
     Integer column = columnIds.get(change.column());
     if (column == null) {
-      throw Unmergeable.stranger("no column " + change.column() + " in table " + table.name());
+      throw UnmergeableException.unknownName("no column " + change.column() + " in table " + table.name());
     }
     if (storages[column].alters(change.value()) && !table.isAltered(column)) {
-      throw Unmergeable.stranger(
-          "column " + change.column() + " in table " + table.name() + " would alter a value");
+      throw UnmergeableException.unknownName(
+          "column " + change.column() + " in table " + table.name() + " would convert a value");
     }
     return column;
   }
 
-  /// Merges what one version did to one row: the changes from `from` to before `to`.
+  /// Merges one version's changes to one row, from `from` (inclusive) to `to` (exclusive).
   ///
-  /// @param columns per change the column's id
+  /// @param columns the column ID of each change
   /// @return whether anything changed
   boolean merge(long site, long version, List<Change> changes, int[] columns, int from, int to) {
-    turnTo(changes.get(from).key(), site, version);
-    if (isFirstWrite(changes, table.firstLife(), from, to)) {
+    selectRow(changes.get(from).key(), site, version);
+    if (isFirstWrite(changes, table.initialCausalLength(), from, to)) {
       row.begin(table.columns().size());
-      settle(site, version, changes, columns, from, to);
+      mergeChanges(site, version, changes, columns, from, to);
       if (insertClock()) {
         writeRow();
         return true;
       }
     }
-    boolean known = readClock();
-    settle(site, version, changes, columns, from, to);
+    boolean hasClock = readClock();
+    mergeChanges(site, version, changes, columns, from, to);
     if (!row.isChanged()) {
       return false;
     }
-    if (known) {
+    if (hasClock) {
       bindClock(updateClock).run();
     } else {
-      InvariantViolation.check(insertClock(), "a row without a clock gets one");
+      InvariantViolation.check(insertClock(), "inserting a missing clock must succeed");
     }
     writeRow();
     return true;
   }
 
-  /// Where a stretch of rows ends that are written whole and for the first time, as far as their
-  /// changes tell; no more than [one statement takes][ClockBatchSize].
+  /// Finds the end of a run of rows that, judging by their changes, are new and fully written. The
+  /// run is limited to [one batch][ClockBatchSize].
   ///
-  /// @param columns per change the column's id
-  /// @param to where the stretch ends at the latest
-  /// @return `from` if the first is none
+  /// @param columns the column ID of each change
+  /// @param to the upper bound for the end
+  /// @return `from` if the first row does not qualify
   int endOfNew(List<Change> changes, int[] columns, int from, int to) {
     int width = table.columns().size();
-    if (!canBeTogether) {
+    if (!canBatchClocks) {
       return from;
     }
     int row = from;
-    long life = changes.get(from).causalLength();
+    long causalLength = changes.get(from).causalLength();
     int end = Math.min(to, from + ClockBatchSize.MANY * width);
-    while ((life == 1 || life == table.firstLife())
+    while ((causalLength == 1 || causalLength == table.initialCausalLength())
         && row + width <= end
-        && isNew(changes, columns, life, row, width)) {
+        && isNew(changes, columns, causalLength, row, width)) {
       row += width;
     }
-    boolean goesOn =
+    boolean lastRowContinues =
         row > from && row < to && changes.get(row).key().equals(changes.get(row - 1).key());
-    int rows = (row - from) / width - (goesOn ? 1 : 0);
+    int rows = (row - from) / width - (lastRowContinues ? 1 : 0);
     return from + (rows < ClockBatchSize.FEW ? rows : ClockBatchSize.of(rows)) * width;
   }
 
   private static boolean isNew(
-      List<Change> changes, int[] columns, long life, int from, int width) {
+      List<Change> changes, int[] columns, long causalLength, int from, int width) {
     PackedKey key = changes.get(from).key();
     for (int i = 0; i < width; i++) {
       Change change = changes.get(from + i);
       if (columns[from + i] != i
-          || change.causalLength() != life
+          || change.causalLength() != causalLength
           || change.columnVersion() != 1
           || !change.key().equals(key)) {
         return false;
@@ -248,12 +251,13 @@ public final class TableRows implements RowMerge.TieBreak {
     return true;
   }
 
-  /// Writes the clocks of a [stretch][#endOfNew], if that pays and nobody has any of the rows.
+  /// Inserts the clocks of a [run of new rows][#endOfNew] if it is long enough and none of the rows
+  /// has a clock.
   ///
-  /// @return whether they are written; nothing is if not
+  /// @return whether they were inserted. If not, nothing was written
   boolean insertClocks(long site, long version, List<Change> changes, int from, int to) {
     int width = table.columns().size();
-    if (!canBeTogether || to - from < ClockBatchSize.FEW * width) {
+    if (!canBatchClocks || to - from < ClockBatchSize.FEW * width) {
       return false;
     }
     int rows = (to - from) / width;
@@ -265,8 +269,8 @@ public final class TableRows implements RowMerge.TieBreak {
       KeyBinder.of(insert, 4 + i * table.keys().size()).bind(changes.get(from + i * width).key());
     }
     try {
-      long life = changes.get(from).causalLength();
-      (life == 1 ? insert.bindNull(3) : insert.bindLong(3, -life)).run();
+      long causalLength = changes.get(from).causalLength();
+      (causalLength == 1 ? insert.bindNull(3) : insert.bindLong(3, -causalLength)).run();
       return true;
     } catch (SqliteException e) {
       if (e.isConstraint()) {
@@ -276,35 +280,35 @@ public final class TableRows implements RowMerge.TieBreak {
     }
   }
 
-  /// Writes the rows whose [clocks are written][#insertClocks].
+  /// Inserts the rows whose clocks [#insertClocks] has written.
   void insertNew(List<Change> changes, int from, int to) {
     int width = table.columns().size();
     written.clear();
     written.set(0, width);
-    Statement insert = sql.get(insertOfWritten());
+    Statement insert = sql.get(insertSql());
     for (int i = from; i < to; i += width) {
-      PackedKey of = changes.get(i).key();
-      KeyBinder.bind(insert, of);
+      PackedKey rowKey = changes.get(i).key();
+      KeyBinder.bind(insert, rowKey);
       for (int column = 0; column < width; column++) {
         SqlValues.bind(
-            insert, of.valueCount() + 1 + column, shown(column, changes.get(i + column).value()));
+            insert, rowKey.valueCount() + 1 + column, visibleValue(column, changes.get(i + column).value()));
       }
-      if (!standIns.runOrClash(insert)) {
-        insertAlone(changes, i);
+      if (!placeholders.tryRun(insert)) {
+        insertConflicting(changes, i);
         continue;
       }
       requireInserted();
       if (table.hasAltered()) {
-        key = of;
+        key = rowKey;
         for (int column = 0; column < width; column++) {
-          putIntoAttic(column, changes.get(i + column).value(), true);
+          saveShadowValues(column, changes.get(i + column).value(), true);
         }
       }
     }
   }
 
-  /// A row of [#insertNew] that cannot be written as it is.
-  private void insertAlone(List<Change> changes, int at) {
+  /// Inserts a row for [#insertNew] that conflicts with another row's unique value.
+  private void insertConflicting(List<Change> changes, int at) {
     key = changes.get(at).key();
     row.begin(table.columns().size());
     for (int column = 0; column < table.columns().size(); column++) {
@@ -314,17 +318,17 @@ public final class TableRows implements RowMerge.TieBreak {
     insertRow();
   }
 
-  private void turnTo(PackedKey rowKey, long site, long version) {
+  private void selectRow(PackedKey rowKey, long site, long version) {
     key = rowKey;
     writerSite = site;
     writerVersion = version;
   }
 
-  /// Whether it looks as if nobody had the row.
-  private static boolean isFirstWrite(List<Change> changes, long firstLife, int from, int to) {
+  /// Returns whether the changes look like the first write to the row.
+  private static boolean isFirstWrite(List<Change> changes, long initialCausalLength, int from, int to) {
     for (int i = from; i < to; i++) {
       Change change = changes.get(i);
-      if (change.causalLength() != 1 && change.causalLength() != firstLife
+      if (change.causalLength() != 1 && change.causalLength() != initialCausalLength
           || change.columnVersion() != 1) {
         return false;
       }
@@ -332,7 +336,7 @@ public final class TableRows implements RowMerge.TieBreak {
     return true;
   }
 
-  private void settle(
+  private void mergeChanges(
       long site, long version, List<Change> changes, int[] columns, int from, int to) {
     for (int i = from; i < to; i++) {
       Change change = changes.get(i);
@@ -341,9 +345,9 @@ public final class TableRows implements RowMerge.TieBreak {
     }
   }
 
-  // The clock.
+  // Clock access.
 
-  /// @return whether there is one
+  /// Reads the current row's clock and returns whether it exists.
   private boolean readClock() {
     Statement found = withKey(selectClock);
     int columns = table.columns().size();
@@ -370,7 +374,7 @@ public final class TableRows implements RowMerge.TieBreak {
     return true;
   }
 
-  /// @return false, with nothing written, if there is one
+  /// Inserts the current row's clock. Returns false without writing if it already exists.
   private boolean insertClock() {
     if (!row.isChanged()) {
       return false;
@@ -403,7 +407,7 @@ public final class TableRows implements RowMerge.TieBreak {
       site = row.recordActor();
       version = row.recordVersion();
     } else if (shared >= 0) {
-      shared = sharedByMost(shared);
+      shared = mostCommonStampColumn(shared);
       site = row.actor(shared);
       version = row.version(shared);
     }
@@ -413,8 +417,8 @@ public final class TableRows implements RowMerge.TieBreak {
         .bindBlob(next + 3, row.isAlive() ? cells.pack(site, version) : null);
   }
 
-  /// A column whose stamp most cells have, so that they need not repeat it.
-  private int sharedByMost(int first) {
+  /// Returns a column that has the most common stamp, which the encoding then stores only once.
+  private int mostCommonStampColumn(int first) {
     int best = first;
     int most = 0;
     int candidates = 0;
@@ -440,19 +444,19 @@ public final class TableRows implements RowMerge.TieBreak {
     return row.actor(column) == row.actor(other) && row.version(column) == row.version(other);
   }
 
-  // The row.
+  // Row access.
 
   private void writeRow() {
     switch (row.write()) {
       case KEEP -> {}
       case INSERT -> insertRow();
       case UPDATE -> {
-        chooseWritten();
+        collectWrittenColumns();
         if (!written.isEmpty()) {
-          runWithValues(this::updateOfWritten, false);
+          runWithValues(this::updateSql, false);
           requireNotIgnored();
         }
-        putIntoAttic(false);
+        saveShadowValues(false);
       }
       case REPLACE -> {
         deleteRow();
@@ -464,11 +468,11 @@ public final class TableRows implements RowMerge.TieBreak {
 
   private void insertRow() {
     if (table.isPresent()) {
-      chooseWritten();
-      runWithValues(this::insertOfWritten, true);
+      collectWrittenColumns();
+      runWithValues(this::insertSql, true);
       requireInserted();
     }
-    putIntoAttic(true);
+    saveShadowValues(true);
   }
 
   private void deleteRow() {
@@ -480,30 +484,30 @@ public final class TableRows implements RowMerge.TieBreak {
       }
       requireNotIgnored();
     }
-    if (table.usesAttic()) {
-      withKey(text.deleteFromAttic()).run();
+    if (table.usesShadowStorage()) {
+      withKey(mergeSql.deleteShadowValues()).run();
     }
   }
 
   private void requireInserted() {
     if (!orFail && sql.connection().changes() == 0) {
-      throw new RowLeftOut(table.name());
+      throw new RowIgnoredException(table.name());
     }
   }
 
-  /// Of a row that was updated or deleted, if it was there.
+  /// Throws if an update or deletion was ignored although the row exists.
   private void requireNotIgnored() {
     if (!orFail && sql.connection().changes() == 0) {
-      Statement found = withKey(text.selectPresence());
-      boolean isThere = found.step();
+      Statement found = withKey(mergeSql.selectPresence());
+      boolean exists = found.step();
       found.reset();
-      if (isThere) {
-        throw new RowLeftOut(table.name());
+      if (exists) {
+        throw new RowIgnoredException(table.name());
       }
     }
   }
 
-  private void chooseWritten() {
+  private void collectWrittenColumns() {
     written.clear();
     for (int column = 0; column < row.columns(); column++) {
       if (row.written(column) != null && table.hasColumn(column)) {
@@ -512,44 +516,44 @@ public final class TableRows implements RowMerge.TieBreak {
     }
   }
 
-  private String insertOfWritten() {
-    return remembered(inserts, chosen -> text.insertRow(chosen, unwritten, orFail));
+  private String insertSql() {
+    return cachedSql(inserts, chosen -> mergeSql.insertRow(chosen, implicitDefaults, orFail));
   }
 
-  private String updateOfWritten() {
-    return remembered(updates, columns -> text.updateRow(columns, orFail));
+  private String updateSql() {
+    return cachedSql(updates, columns -> mergeSql.updateRow(columns, orFail));
   }
 
-  /// The statement for the columns chosen.
-  private String remembered(Map<BitSet, String> texts, Function<BitSet, String> make) {
-    String statement = texts.get(written);
+  /// Returns the SQL for the columns in `written`, building it on a cache miss.
+  private String cachedSql(Map<BitSet, String> cache, Function<BitSet, String> build) {
+    String statement = cache.get(written);
     if (statement == null) {
       var columns = (BitSet) written.clone();
-      statement = make.apply(columns);
-      texts.put(columns, statement);
+      statement = build.apply(columns);
+      cache.put(columns, statement);
     }
     return statement;
   }
 
-  /// Runs the statement for the columns chosen. If another row has a value that no two may have,
-  /// this one shows stand-ins, and more columns are chosen.
+  /// Runs the statement for the columns in `written`. On a `UNIQUE` conflict, it retries with
+  /// placeholder values, which may add columns.
   ///
-  /// @param isNew whether nothing of the row is there yet
+  /// @param isNew whether the row is being inserted
   private void runWithValues(Supplier<String> statement, boolean isNew) {
-    standIns.begin();
-    if (standIns.runOrClash(withValues(statement.get()))) {
+    placeholders.begin();
+    if (placeholders.tryRun(withValues(statement.get()))) {
       return;
     }
-    standIns.hide(
+    placeholders.substitute(
         key,
         written,
         column -> {
           SqlValue value = row.written(column);
           return value != null
-              ? shown(column, value)
-              : isNew ? unwritten(column) : shown(column, valueOf(column));
+              ? visibleValue(column, value)
+              : isNew ? implicitDefault(column) : visibleValue(column, valueOf(column));
         });
-    standIns.run(() -> withValues(statement.get()));
+    placeholders.run(() -> withValues(statement.get()));
   }
 
   private Statement withValues(String statement) {
@@ -559,48 +563,48 @@ public final class TableRows implements RowMerge.TieBreak {
       SqlValues.bind(
           bound,
           ++parameter,
-          standIns.isHidden(column)
-              ? standIns.shown(column)
-              : shown(column, Objects.requireNonNull(row.written(column))));
+          placeholders.isSubstituted(column)
+              ? placeholders.placeholder(column)
+              : visibleValue(column, Objects.requireNonNull(row.written(column))));
     }
     return bound;
   }
 
-  /// What SQLite is given of a value: where there must be one, NULL shows as if it were not
-  /// written.
-  private SqlValue shown(int column, SqlValue value) {
+  /// Returns the value to store in the table. A NULL in a `NOT NULL` column becomes the implicit
+  /// default.
+  private SqlValue visibleValue(int column, SqlValue value) {
     if (value instanceof SqlValue.Null && storages[column].isRequired()) {
-      Layout.noteNulls(sql);
-      return unwritten(column);
+      Layout.flagShadowNulls(sql);
+      return implicitDefault(column);
     }
     return value;
   }
 
-  /// What a column shows where nobody has written it.
-  private SqlValue unwritten(int column) {
-    return Objects.requireNonNull(unwritten.get(table.columns().get(column)))
+  /// Returns the column's [ImplicitDefault].
+  private SqlValue implicitDefault(int column) {
+    return Objects.requireNonNull(implicitDefaults.get(table.columns().get(column)))
         .read(sql, storages[column].affinity());
   }
 
-  /// Keeps what the row itself cannot hold as it was written.
+  /// Puts the values that the table cannot hold unchanged in shadow storage.
   ///
-  /// @param isNew whether nothing of the row is there yet
-  private void putIntoAttic(boolean isNew) {
-    for (int column = 0; table.usesAttic() && column < row.columns(); column++) {
+  /// @param isNew whether the row is being inserted
+  private void saveShadowValues(boolean isNew) {
+    for (int column = 0; table.usesShadowStorage() && column < row.columns(); column++) {
       SqlValue value = row.written(column);
       if (value != null) {
-        putIntoAttic(column, value, isNew);
-      } else if (standIns.isHidden(column)) {
-        bindCell(text.keepInAttic(), column, standIns.written(column)).run();
+        saveShadowValues(column, value, isNew);
+      } else if (placeholders.isSubstituted(column)) {
+        bindCell(mergeSql.putShadowValueIfAbsent(), column, placeholders.original(column)).run();
       }
     }
   }
 
-  private void putIntoAttic(int column, SqlValue value, boolean isNew) {
-    if (table.isForAttic(column, value) || standIns.isHidden(column)) {
-      bindCell(text.putIntoAttic(), column, value).run();
+  private void saveShadowValues(int column, SqlValue value, boolean isNew) {
+    if (table.needsShadowStorage(column, value) || placeholders.isSubstituted(column)) {
+      bindCell(mergeSql.putShadowValue(), column, value).run();
     } else if (!isNew && table.isAltered(column)) {
-      withKey(text.deleteCellFromAttic()).bindLong(key.valueCount() + 1, column).run();
+      withKey(mergeSql.deleteShadowValue()).bindLong(key.valueCount() + 1, column).run();
     }
   }
 
@@ -609,28 +613,29 @@ public final class TableRows implements RowMerge.TieBreak {
     return SqlValues.bind(bound, key.valueCount() + 2, value);
   }
 
-  // What is merged already, and is only moved.
+  // Moving data that has already been merged.
 
-  /// Puts a value into a row where the clock tells of it; the clock stays.
-  public void fill(PackedKey of, int column, SqlValue value) {
-    key = of;
+  /// Writes a value to a row if the cell has a clock. The clock is unchanged.
+  public void restoreCell(PackedKey rowKey, int column, SqlValue value) {
+    key = rowKey;
     if (readClock() && row.columnVersion(column) != 0) {
       row.begin(table.columns().size());
       row.merge(0, 0, column, value, 1, 1);
-      chooseWritten();
-      runWithValues(this::updateOfWritten, false);
-      if (standIns.areShown()) {
-        putIntoAttic(false);
+      collectWrittenColumns();
+      runWithValues(this::updateSql, false);
+      if (placeholders.areInUse()) {
+        saveShadowValues(false);
       }
     }
   }
 
-  /// Takes over a row with its clock from another table.
+  /// Copies a row and its clock from another table.
   ///
-  /// @param columns per column of this table the other's, negative if it has none
-  /// @param values the values of the other's columns
-  public void takeOver(PackedKey of, ClockRow from, int[] columns, IntFunction<SqlValue> values) {
-    turnTo(of, from.site(), from.version());
+  /// @param columns the source column of each column of this table, or a negative number if there is
+  ///     none
+  /// @param values the values, by source column
+  public void copyRow(PackedKey rowKey, ClockRow from, int[] columns, IntFunction<SqlValue> values) {
+    selectRow(rowKey, from.site(), from.version());
     long length = from.causalLength();
     row.begin(table.columns().size());
     if (from.hasRecord()) {
@@ -638,27 +643,27 @@ public final class TableRows implements RowMerge.TieBreak {
     }
     PackedCells known = from.cells();
     for (int column = 0; column < columns.length; column++) {
-      int there = columns[column];
-      if (there >= 0 && known.isPresent(there)) {
+      int source = columns[column];
+      if (source >= 0 && known.isPresent(source)) {
         row.merge(
-            known.site(there),
-            known.version(there),
+            known.site(source),
+            known.version(source),
             column,
-            values.apply(there),
-            known.columnVersion(there),
+            values.apply(source),
+            known.columnVersion(source),
             length);
       }
     }
-    InvariantViolation.check(insertClock(), "a table that is filled was empty");
+    InvariantViolation.check(insertClock(), "a table that is being restored must be empty");
     writeRow();
   }
 
-  /// Writes a row that has its clock elsewhere.
+  /// Inserts a row without writing its clock.
   ///
-  /// @param known the cells that were written
-  /// @param values by column
-  public void place(PackedKey of, PackedCells known, IntFunction<SqlValue> values) {
-    key = of;
+  /// @param hasClock the cells that were written
+  /// @param values the values, by column
+  public void insertWithoutClock(PackedKey rowKey, PackedCells known, IntFunction<SqlValue> values) {
+    key = rowKey;
     row.begin(table.columns().size());
     for (int column = 0; column < known.columns(); column++) {
       if (known.isPresent(column)) {
@@ -670,9 +675,9 @@ public final class TableRows implements RowMerge.TieBreak {
 
   /// Writes the clock of a row that has none.
   ///
-  /// @param from with cells in the order of [ReplicatedTable#columns]
-  public void adopt(PackedKey of, RowClock from) {
-    turnTo(of, Sites.OWN, 0);
+  /// @param from a clock with cells in the order of [ReplicatedTable#columns]
+  public void importClock(PackedKey rowKey, RowClock from) {
+    selectRow(rowKey, Sites.OWN, 0);
     row.beginKnown(table.columns().size(), from.causalLength());
     Stamp record = from.record();
     if (record != null) {
@@ -691,15 +696,15 @@ public final class TableRows implements RowMerge.TieBreak {
     bindClock(insertClock).run();
   }
 
-  /// Takes away what is here of a row, but not its clock.
-  public void remove(PackedKey of) {
-    key = of;
+  /// Deletes a row and its shadow values, but not its clock.
+  public void remove(PackedKey rowKey) {
+    key = rowKey;
     deleteRow();
   }
 
   @Override
   public SqlValue valueOf(int column) {
-    Statement found = withKey(text.selectValue(column));
+    Statement found = withKey(mergeSql.selectValue(column));
     try {
       return found.step() ? SqlValues.read(found, 0) : SqlValue.NULL;
     } finally {

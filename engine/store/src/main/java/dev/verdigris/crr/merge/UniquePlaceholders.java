@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// Has a row of peers written that SQLite refuses since another has one of its unique values.
+/// Writes a remote row that SQLite rejects because another row has one of its unique values.
 ///
-/// It may be that other one which has to give way, or it does so with the next row of the same
-/// version. So nothing is decided here: the row shows a stand-in for each such value, and stands in
-/// the list of conflicts as one that waits for itself, until the batch is over.
+/// The other row may be the loser, or a later change in the same version may resolve the conflict,
+/// so nothing is decided here. The row gets a placeholder for each unique value, and is listed as
+/// conflicting with itself until the end of the batch.
 final class UniquePlaceholders {
   private final EngineSql sql;
   private final ReplicatedTable table;
   private final List<UniqueKey> uniques;
-  private final BitSet hidden = new BitSet();
-  private final SqlValue[] written;
+  private final BitSet substituted = new BitSet();
+  private final SqlValue[] original;
   private PackedKey key = PackedKey.pack(List.of());
   private int attempt;
 
@@ -34,23 +34,23 @@ final class UniquePlaceholders {
     this.sql = sql;
     this.table = table;
     this.uniques = table.isPresent() ? UniqueKeys.of(sql, table.name()) : List.of();
-    this.written = new SqlValue[uniques.isEmpty() ? 0 : table.columns().size()];
+    this.original = new SqlValue[uniques.isEmpty() ? 0 : table.columns().size()];
   }
 
-  /// Whether the schema says what to do with rows that have the same values.
-  boolean haveChoice() {
-    return uniques.stream().anyMatch(unique -> unique.choice() != UniqueKey.Choice.LIST);
+  /// Returns whether any unique key has an `ON CONFLICT` resolution.
+  boolean haveResolution() {
+    return uniques.stream().anyMatch(unique -> unique.resolution() != UniqueKey.Resolution.LIST);
   }
 
-  /// Turns to another row.
+  /// Resets the state for the next row.
   void begin() {
-    hidden.clear();
+    substituted.clear();
   }
 
   /// Runs a statement that writes the row.
   ///
-  /// @return false if another row has one of its unique values; nothing was written then
-  boolean runOrClash(Statement statement) {
+  /// @return false if another row has one of its unique values, in which case nothing was written
+  boolean tryRun(Statement statement) {
     try {
       statement.run();
       return true;
@@ -62,51 +62,51 @@ final class UniquePlaceholders {
     }
   }
 
-  /// Has all unique values of the row hidden.
+  /// Replaces all unique values of the row with placeholders.
   ///
-  /// @param columns gets the columns that show stand-ins
-  /// @param values by column
-  void hide(PackedKey row, BitSet columns, IntFunction<SqlValue> values) {
+  /// @param columns receives the columns that get placeholders
+  /// @param values the values, by column
+  void substitute(PackedKey row, BitSet columns, IntFunction<SqlValue> values) {
     key = row;
     for (UniqueKey unique : uniques) {
-      int column = table.columns().indexOf(unique.standIn());
+      int column = table.columns().indexOf(unique.placeholderColumn());
       SqlValue value = values.apply(column);
       if (!value.equals(SqlValue.NULL)) {
-        hidden.set(column);
-        written[column] = value;
+        substituted.set(column);
+        original[column] = value;
         columns.set(column);
-        Conflicts.expect(sql, new RowKey(table.name(), row), unique);
+        Conflicts.addProvisional(sql, new RowKey(table.name(), row), unique);
       }
     }
   }
 
-  /// Runs a statement that writes the row with what is [#shown].
+  /// Runs a statement that writes the row with its [placeholders][#placeholder].
   void run(Supplier<Statement> statement) {
     attempt = 0;
     PlaceholderRowWriter.run(sql, statement, () -> attempt++);
   }
 
-  /// Whether any column of the row shows a stand-in.
-  boolean areShown() {
-    return !hidden.isEmpty();
+  /// Returns whether any column of the row has a placeholder.
+  boolean areInUse() {
+    return !substituted.isEmpty();
   }
 
-  /// Whether a column of the row shows a stand-in.
-  boolean isHidden(int column) {
-    return hidden.get(column);
+  /// Returns whether this column of the row has a placeholder.
+  boolean isSubstituted(int column) {
+    return substituted.get(column);
   }
 
-  /// What is shown in the place of what was written.
-  SqlValue shown(int column) {
+  /// Returns the placeholder for a column.
+  SqlValue placeholder(int column) {
     for (UniqueKey unique : uniques) {
-      if (table.columns().get(column).equals(unique.standIn())) {
-        return unique.standIn(key, written[column], attempt);
+      if (table.columns().get(column).equals(unique.placeholderColumn())) {
+        return unique.placeholder(key, original[column], attempt);
       }
     }
-    throw new IllegalArgumentException("column " + column + " shows what was written");
+    throw new IllegalArgumentException("column " + column + " has no placeholder");
   }
 
-  SqlValue written(int column) {
-    return written[column];
+  SqlValue original(int column) {
+    return original[column];
   }
 }

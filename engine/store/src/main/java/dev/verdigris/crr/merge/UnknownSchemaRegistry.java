@@ -7,35 +7,35 @@ import dev.verdigris.model.Change;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// Learns the names of tables and columns that peers have and the schema does not, so that their
-/// changes are merged like all others: into clocks, with the values in the attic. Learns too which
-/// columns have another type at peers, so that they write what the type here would alter.
+/// Registers the tables and columns that peers have and the local schema lacks, so that their
+/// changes can be merged into clocks and shadow storage. It also marks columns whose local type
+/// would convert the values that peers write.
 ///
-/// A peer that names more than the limits allow has its versions parked.
+/// Versions that would exceed the limits are parked.
 public final class UnknownSchemaRegistry {
-  /// Tables that are absent at once.
+  /// The maximum number of absent tables.
   static final int TABLES_MAX = 1_000;
 
-  /// Columns of one table, absent ones too.
+  /// The maximum number of columns per table, including absent ones.
   static final int COLUMNS_MAX = 4_000;
 
   private final Tables tables;
-  private final ReplicationObjects shapes;
+  private final ReplicationObjects objects;
 
-  public UnknownSchemaRegistry(Tables tables, ReplicationObjects shapes) {
+  public UnknownSchemaRegistry(Tables tables, ReplicationObjects objects) {
     this.tables = tables;
-    this.shapes = shapes;
+    this.objects = objects;
   }
 
-  /// Makes all known that these changes need, within the transaction under way.
+  /// Registers everything that these changes need, within the current transaction.
   ///
-  /// @throws Unmergeable if they are beyond a limit or cannot be told from what is here; some of
-  /// them may be known then
-  public void learn(List<Change> changes) throws Unmergeable {
+  /// @throws UnmergeableException if they exceed a limit or conflict with the local schema. Some
+  ///     names may have been registered by then
+  public void register(List<Change> changes) throws UnmergeableException {
     for (Change change : changes) {
-      learnTable(change.table(), Merger.keyColumns(change));
+      registerTable(change.table(), Merger.keyColumns(change));
     }
-    var widened = new LinkedHashSet<Integer>();
+    var changedTables = new LinkedHashSet<Integer>();
     var seen = new LinkedHashSet<ColumnName>();
     for (Change change : changes) {
       ReplicatedTable table = tables.find(change.table(), Merger.keyColumns(change));
@@ -46,72 +46,71 @@ public final class UnknownSchemaRegistry {
       boolean isAltered =
           column >= 0
               && table.hasColumn(column)
-              && table.isForAttic(column, change.value())
+              && table.needsShadowStorage(column, change.value())
               && !table.isAltered(column);
       if ((column < 0 || isAltered) && seen.add(new ColumnName(table.id(), change.column()))) {
         if (isAltered) {
-          shapes.setAltered(table.id(), column);
+          objects.setAltered(table.id(), column);
         } else {
-          learnColumn(table, change.column());
+          registerColumn(table, change.column());
         }
-        widened.add(table.id());
+        changedTables.add(table.id());
       }
     }
     tables.load();
-    // The triggers of a table must know whether it has anything in the attic. The views are
-    // made again in any case: a change of the schema tells other connections to look.
-    for (int id : widened) {
+    // A table's triggers depend on whether it uses shadow storage. The views are always recreated,
+    // because the schema change makes other connections reload.
+    for (int id : changedTables) {
       if (tables.byId(id).isPresent()) {
-        shapes.disarm(tables.byId(id));
-        shapes.arm(tables.byId(id));
+        objects.dropTriggers(tables.byId(id));
+        objects.createTriggers(tables.byId(id));
       }
     }
-    shapes.views();
+    objects.createViews();
     tables.refresh();
   }
 
-  /// A column of a table.
   private record ColumnName(int table, String column) {}
 
-  private void learnTable(String name, int keyColumns) throws Unmergeable {
+  private void registerTable(String name, int keyColumns) throws UnmergeableException {
     if (tables.find(name, keyColumns) != null) {
       return;
     }
     if (keyColumns == 0) {
-      throw new Unmergeable("a key without values for table " + name);
+      throw new UnmergeableException("empty primary key for table " + name);
     }
     if (tables.all().size() - tables.present().size() >= TABLES_MAX) {
-      throw new Unmergeable(
+      throw new UnmergeableException(
           "table "
               + name
-              + " is unknown, as are "
+              + " is unknown, and the limit of "
               + TABLES_MAX
-              + " others of which peers have told");
+              + " unknown tables has been reached");
     }
-    shapes.addAbsent(name, keyColumns);
+    objects.addAbsent(name, keyColumns);
     tables.refresh();
   }
 
-  private void learnColumn(ReplicatedTable table, String column) throws Unmergeable {
+  private void registerColumn(ReplicatedTable table, String column) throws UnmergeableException {
     if (table.isPresent() && table.keys().contains(column)) {
-      throw new Unmergeable(
+      throw new UnmergeableException(
           "column "
               + column
               + " is part of the key of table "
               + table.name()
-              + " here, and is not where the change was made");
+              + " on this node, but not on the node that wrote the change");
     }
-    long count = shapes.columnCount(table.id());
+    long count = objects.columnCount(table.id());
     if (count >= COLUMNS_MAX) {
-      throw new Unmergeable(
+      throw new UnmergeableException(
           "column "
               + column
               + " of table "
               + table.name()
-              + " is unknown, and the table has "
+              + " is unknown, and the table already has "
               + count
-              + " columns already");
+              + " columns");
     }
-    shapes.addColumn(table.id(), count, column, false);
+    objects.addColumn(table.id(), count, column, false);
   }
 }

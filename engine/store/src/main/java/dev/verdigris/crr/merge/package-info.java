@@ -1,10 +1,8 @@
-/// Writes of peers: merged into rows and clocks, or kept until they can be.
+/// Merges remote changes into rows and clocks, and buffers or parks the versions that cannot be
+/// merged yet. The conflict resolution rules are in `dev.verdigris.crdt`.
 ///
-/// - Not here: which write wins (`verdigris.crdt`); the book (`verdigris.book`).
-/// - Imports: the rooms of crr but capture and keys, crdt, model, sqlite. Imported by: crr, store.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `RemoteWrites`, then `Merger` and `TableRows`.
-/// - Sources: `docs/adr/0014-merging-in-flat-arrays.md`, `docs/adr/0033`.
+/// Start with `RemoteWrites`, then read `Merger` and `TableRows`. Every object is confined to the
+/// thread that owns its connection. See `docs/adr/0014-merging-in-flat-arrays.md` and ADR 0033.
 @NullMarked
 package dev.verdigris.crr.merge;
 

@@ -1,6 +1,6 @@
 package dev.verdigris.crr.reap;
 
-/// A condition on tombstones that SQLite does not take. Nothing was changed.
+/// Thrown when SQLite rejects a configured tombstone filter. Nothing was changed.
 public final class BadFilter extends RuntimeException {
   private static final long serialVersionUID = 1;
 

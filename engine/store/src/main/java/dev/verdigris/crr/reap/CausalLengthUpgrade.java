@@ -13,51 +13,53 @@ import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Gives rows that nobody else has heard of a life that no forgotten tombstone can end.
+/// Raises the causal length of rows that only this node has written above that of every
+/// garbage-collected tombstone.
 ///
-/// A node that joins may have written such rows before it knew of the cluster. Where somebody has a
-/// tombstone of the key still and others have forgotten it, they would lose here and win there.
+/// A joining node may have written such rows before it discovered the cluster. Without the upgrade,
+/// a row would lose on nodes that still have a tombstone for its key and win on nodes that have
+/// removed it.
 public final class CausalLengthUpgrade {
   private final EngineSql sql;
-  private final ClockWalk walk;
+  private final ClockScanner scanner;
   private final PackedCells cells = new PackedCells();
 
   public CausalLengthUpgrade(EngineSql sql, Tables tables) {
     this.sql = sql;
-    this.walk = new ClockWalk(sql, tables);
+    this.scanner = new ClockScanner(sql, tables);
   }
 
   private record Row(
       ReplicatedTable table, PackedKey key, byte @Nullable [] cells, boolean hasCells) {}
 
-  /// One step, within a transaction of ours whose writes are captured.
+  /// Runs one step, within a local transaction that is being captured.
   ///
-  /// @return where the next step begins; null if this one has seen the end
+  /// @return where the next step starts, or null if the scan is complete
   public Reaper.@Nullable Position step(Reaper.Position from, int clocksMax) {
     var rows = new ArrayList<Row>();
     Reaper.Position next =
-        walk.step(
+        scanner.step(
             from,
             clocksMax,
             (table, clock, key) -> {
-              if (clock.isAlive() && clock.causalLength() < table.firstLife() && isOwn(clock)) {
+              if (clock.isAlive() && clock.causalLength() < table.initialCausalLength() && isWrittenOnlyLocally(clock)) {
                 rows.add(row(table, clock, key.get()));
               }
             });
-    rows.forEach(this::claim);
+    rows.forEach(this::upgrade);
     return next;
   }
 
-  private static boolean isOwn(ClockRow clock) {
+  private static boolean isWrittenOnlyLocally(ClockRow clock) {
     PackedCells cells = clock.cells();
-    boolean all = !clock.hasRecord() || clock.site() == Sites.OWN;
-    for (int column = 0; column < cells.columns() && all; column++) {
-      all = !cells.isPresent(column) || cells.site(column) == Sites.OWN;
+    boolean isLocal = !clock.hasRecord() || clock.site() == Sites.OWN;
+    for (int column = 0; column < cells.columns() && isLocal; column++) {
+      isLocal = !cells.isPresent(column) || cells.site(column) == Sites.OWN;
     }
-    return all;
+    return isLocal;
   }
 
-  /// The cells as if they had been written once, together with the row.
+  /// Builds cell clocks as if each cell had been written once, together with the row.
   private Row row(ReplicatedTable table, ClockRow clock, PackedKey key) {
     cells.reset(table);
     boolean hasCells = false;
@@ -70,10 +72,10 @@ public final class CausalLengthUpgrade {
     return new Row(table, key, cells.pack(0, 0), hasCells);
   }
 
-  private void claim(Row row) {
-    long life = row.table().firstLife();
+  private void upgrade(Row row) {
+    long causalLength = row.table().initialCausalLength();
     int next = row.key().valueCount() + 1;
-    Statement claim = KeyBinder.bind(sql.get(new TableSql(row.table()).claimClock()), row.key());
-    claim.bindLong(next, row.hasCells() ? -life : life).bindBlob(next + 1, row.cells()).run();
+    Statement update = KeyBinder.bind(sql.get(new TableSql(row.table()).rewriteClockAsLocal()), row.key());
+    update.bindLong(next, row.hasCells() ? -causalLength : causalLength).bindBlob(next + 1, row.cells()).run();
   }
 }

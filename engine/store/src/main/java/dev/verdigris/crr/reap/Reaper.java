@@ -12,58 +12,61 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds tombstones that nobody needs any more. On any connection, also a read-only one; [#remove]
-/// on the writer's.
+/// Garbage-collects tombstones. Scanning works on any connection, including a read-only one, while
+/// [#remove] needs the write connection.
 ///
-/// A row whose key comes again after that must not lose to a tombstone that somebody still has. So
-/// it begins in a life that is beyond those of all tombstones that were ever removed: see
-/// [ReplicatedTable#firstLife], which must be raised before.
+/// A key that is reinserted later must not lose to a tombstone that another node still has. It
+/// therefore starts with a causal length above that of every removed tombstone. See
+/// [ReplicatedTable#initialCausalLength], which must be raised first.
 public final class Reaper {
   private final EngineSql sql;
   private final Tables tables;
-  private final ClockWalk walk;
-  private long datedSite = -1;
-  private long datedVersion;
-  private long date;
+  private final ClockScanner scanner;
+  private long cachedSite = -1;
+  private long cachedVersion;
+  private long cachedSeconds;
 
   public Reaper(EngineSql sql) {
     this(sql, new Tables(sql));
   }
 
-  /// @param tables of the same connection; its owner reads them again
+  /// Creates a reaper that shares a table cache.
+  ///
+  /// @param tables the tables of the same connection, which its owner keeps up to date
   public Reaper(EngineSql sql, Tables tables) {
     this.sql = sql;
     this.tables = tables;
-    this.walk = new ClockWalk(sql, tables);
+    this.scanner = new ClockScanner(sql, tables);
   }
 
-  /// A place between two clocks.
+  /// A scan position between two clocks.
   ///
-  /// @param after null before the first of the table
+  /// @param after the last key scanned, or null at the start of the table
   public record Position(int table, @Nullable PackedKey after) {
     public static final Position START = new Position(0, null);
   }
 
-  /// Which tombstones of a table may go.
+  /// Selects the tombstones of a table that may be removed.
   ///
-  /// @param before those of deletions from before this, in seconds since 1970
-  /// @param filter a condition on the key's columns in SQL; null for none
+  /// @param before only deletions before this time qualify, in seconds since the Unix epoch
+  /// @param filter an SQL condition on the key columns, or null for none
   public record Rule(long before, @Nullable String filter) {}
 
-  /// Gives the rule of a table; null if all its tombstones stay.
+  /// Returns a table's rule, or null to keep all its tombstones.
   @FunctionalInterface
   public interface Rules {
     @Nullable Rule of(String table);
   }
 
-  /// As it was found: it is removed only if nothing has changed it.
-  record Tombstone(int table, PackedKey key, long life, long site, long version) {}
+  /// A tombstone as the scan saw it. It is removed only if it is still unchanged.
+  record Tombstone(int table, PackedKey key, long causalLength, long site, long version) {}
 
-  /// What one step has found.
+  /// The result of one scan step.
   ///
-  /// @param seen how many tombstones it has seen, those that stay included
-  /// @param lastLife the greatest causal length among those that may go; 0 if there are none
-  /// @param next where the next step begins; null if this one has seen the end
+  /// @param seen the number of tombstones scanned, including those that are kept
+  /// @param maxCausalLength the greatest causal length among the removable tombstones, or 0 if there
+  ///     are none
+  /// @param next where the next step starts, or null if the scan is complete
   public record Found(
       List<Tombstone> tombstones, long seen, long lastLife, @Nullable Position next) {
     public boolean isEmpty() {
@@ -75,17 +78,17 @@ public final class Reaper {
     }
   }
 
-  /// Looks at the clocks after a position, in a transaction of its own.
+  /// Scans the clocks after a position, in its own transaction.
   ///
-  /// @param clocksMax how many clocks it looks at
+  /// @param clocksMax the maximum number of clocks to scan
   public Found look(Position from, int clocksMax, Rules rules) {
     sql.control("BEGIN");
     try {
       tables.refresh();
-      var found = new ArrayList<Tombstone>();
+      var removable = new ArrayList<Tombstone>();
       long[] seen = {0};
       Position next =
-          walk.step(
+          scanner.step(
               from,
               clocksMax,
               (table, clock, key) -> {
@@ -97,36 +100,36 @@ public final class Reaper {
                 if (rule != null
                     && clock.hasRecord()
                     && isBefore(clock.site(), clock.version(), rule.before())) {
-                  PackedKey of = key.get();
-                  if (rule.filter() == null || holds(table, of, rule.filter())) {
-                    found.add(
+                  PackedKey rowKey = key.get();
+                  if (rule.filter() == null || matchesFilter(table, rowKey, rule.filter())) {
+                    removable.add(
                         new Tombstone(
-                            table.id(), of, clock.causalLength(), clock.site(), clock.version()));
+                            table.id(), rowKey, clock.causalLength(), clock.site(), clock.version()));
                   }
                 }
               });
       return new Found(
-          found, seen[0], found.stream().mapToLong(Tombstone::life).max().orElse(0), next);
+          removable, seen[0], removable.stream().mapToLong(Tombstone::causalLength).max().orElse(0), next);
     } finally {
       sql.control("COMMIT");
     }
   }
 
-  /// Whether a version was written before a time. One without a log is of unknown age, and so are
-  /// its deletions.
+  /// Returns whether a version was written before a time. A version without a log has an unknown age
+  /// and never qualifies.
   private boolean isBefore(long site, long version, long seconds) {
-    if (site != datedSite || version != datedVersion) {
+    if (site != cachedSite || version != cachedVersion) {
       Statement row = sql.get("SELECT ts FROM __vg_log WHERE site = ?1 AND version = ?2 LIMIT 1");
       row.bindLong(1, site).bindLong(2, version);
-      date = row.step() ? row.columnLong(0) >>> Integer.SIZE : Long.MAX_VALUE;
+      cachedSeconds = row.step() ? row.columnLong(0) >>> Integer.SIZE : Long.MAX_VALUE;
       row.reset();
-      datedSite = site;
-      datedVersion = version;
+      cachedSite = site;
+      cachedVersion = version;
     }
-    return date < seconds;
+    return cachedSeconds < seconds;
   }
 
-  private boolean holds(ReplicatedTable table, PackedKey key, String filter) {
+  private boolean matchesFilter(ReplicatedTable table, PackedKey key, String filter) {
     try {
       Statement row = KeyBinder.bind(sql.get(new TableSql(table).selectIf(filter)), key);
       try {
@@ -142,17 +145,17 @@ public final class Reaper {
     }
   }
 
-  /// Removes what was found and has not changed, within the transaction under way.
+  /// Removes the scanned tombstones that are unchanged, within the current transaction.
   ///
-  /// @return how many tombstones are gone
-  public int remove(Found found) {
+  /// @return the number removed
+  public int remove(Found result) {
     int removed = 0;
-    for (Tombstone tombstone : found.tombstones()) {
+    for (Tombstone tombstone : result.tombstones()) {
       ReplicatedTable table = tables.findById(tombstone.table());
-      if (table != null && tombstone.life() < table.firstLife()) {
+      if (table != null && tombstone.causalLength() < table.initialCausalLength()) {
         int next = tombstone.key().valueCount() + 1;
         KeyBinder.bind(sql.get(new TableSql(table).deleteClock()), tombstone.key())
-            .bindLong(next, tombstone.life())
+            .bindLong(next, tombstone.causalLength())
             .bindLong(next + 1, tombstone.site())
             .bindLong(next + 2, tombstone.version())
             .run();

@@ -1,11 +1,9 @@
-/// Finds tombstones that are old enough, and removes them; and gives rows a life that no forgotten
-/// tombstone can end.
+/// Garbage-collects old tombstones, and raises the causal length of local rows above that of removed
+/// tombstones. `dev.verdigris.stability` decides when a tombstone may be removed, and
+/// `dev.verdigris.store` schedules the work.
 ///
-/// - Not here: from when on a deletion may be forgotten (`verdigris.stability`); the pace (store).
-/// - Imports: model, protocol, sqlite, crr.tables. Imported by: crr and the store.
-/// - Thread: looking on any connection, changing on the writer's.
-/// - Start at: `Reaper.look`.
-/// - Sources: `docs/adr/0039`.
+/// Start with `Reaper`. Scans can run on any connection, and changes run on the write connection.
+/// See ADR 0039.
 @NullMarked
 package dev.verdigris.crr.reap;
 

@@ -7,11 +7,11 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
 import java.util.List;
 
-/// Deletes rows that others have deleted, where something may refer to them.
+/// Applies remote deletions to rows that foreign keys may reference.
 ///
-/// What others did to the replicated rows that referred to one has come with its deletion. If there
-/// are more, SQLite must not act on them: see [Orphans]. Plain tables have nobody else who would
-/// do to their rows what they say.
+/// The peer's actions on replicated child rows arrive together with the deletion. SQLite must not
+/// act on any remaining replicated children; see [Orphans]. The actions of local tables must run
+/// here, because no other node can run them.
 public final class Deletions {
   private final EngineSql sql;
   private final References references;
@@ -21,21 +21,22 @@ public final class Deletions {
     this.references = references;
   }
 
-  /// Whether a deletion has to be run here: replicated rows refer to each other, and something to
-  /// this table.
-  public boolean concern(ReplicatedTable table) {
+  /// Returns whether deletions from the table need this class: there are foreign keys between
+  /// replicated tables, and some foreign key references this table.
+  public boolean appliesTo(ReplicatedTable table) {
     return !references.isEmpty() && !references.referrers(table).isEmpty();
   }
 
   /// Runs the statement that deletes a row.
   ///
-  /// @throws dev.verdigris.sqlite.SqliteException if a plain table does not let go of the row
+  /// @throws dev.verdigris.sqlite.SqliteException if a foreign key of a local table forbids the
+  ///     deletion
   public void run(ReplicatedTable table, PackedKey key, Runnable deletion) {
-    List<Referrer> left =
-        references.referrers(table).stream().filter(referrer -> refers(referrer, key)).toList();
-    List<Referrer> plain = left.stream().filter(Referrer::isPlain).toList();
-    if (plain.isEmpty()) {
-      if (!left.isEmpty()) {
+    List<Referrer> withChildren =
+        references.referrers(table).stream().filter(referrer -> hasChildren(referrer, key)).toList();
+    List<Referrer> local = withChildren.stream().filter(Referrer::isLocal).toList();
+    if (local.isEmpty()) {
+      if (!withChildren.isEmpty()) {
         sql.enforceReferences(false);
       }
       deletion.run();
@@ -44,9 +45,9 @@ public final class Deletions {
     boolean enforced = sql.enforcesReferences();
     sql.enforceReferences(true);
     try {
-      if (plain.size() < left.size()
-          && plain.stream().noneMatch(referrer -> referrer.onDelete() == Reference.Action.KEEP)) {
-        plain.forEach(referrer -> act(referrer, key));
+      if (local.size() < withChildren.size()
+          && local.stream().noneMatch(referrer -> referrer.onDelete() == Reference.Action.KEEP)) {
+        local.forEach(referrer -> runAction(referrer, key));
         enforced = false;
         sql.enforceReferences(false);
       }
@@ -57,16 +58,16 @@ public final class Deletions {
     }
   }
 
-  private boolean refers(Referrer referrer, PackedKey key) {
-    Statement row = KeyBinder.bind(sql.get(referrer.exists()), key);
-    boolean refers = row.step() && row.columnLong(0) != 0;
+  private boolean hasChildren(Referrer referrer, PackedKey key) {
+    Statement row = KeyBinder.bind(sql.get(referrer.childExistsSql()), key);
+    boolean hasChildren = row.step() && row.columnLong(0) != 0;
     row.reset();
-    return refers;
+    return hasChildren;
   }
 
-  private void act(Referrer referrer, PackedKey key) {
+  private void runAction(Referrer referrer, PackedKey key) {
     KeyBinder.bind(
-            sql.get(referrer.act(references.defaults(referrer.child(), referrer.columns()))), key)
+            sql.get(referrer.actionSql(references.defaults(referrer.child(), referrer.columns()))), key)
         .run();
   }
 }

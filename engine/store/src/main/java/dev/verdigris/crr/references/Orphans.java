@@ -29,24 +29,24 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that refer to one that is not there. SQLite lets no client write such a row, so they
-/// come about only while others' writes are merged:
+/// Tracks rows whose foreign key parent is missing. SQLite prevents clients from writing such rows,
+/// so they arise only from merges, in two ways:
 ///
-/// 1. a parent is deleted by a node that does not know of the child yet, or
-/// 2. a child comes before its parent, which is on its way.
+/// 1. A node deletes the parent before it knows of the child.
+/// 2. The child arrives before its parent.
 ///
-/// Each is in the list of conflicts from the moment in which it is one until it is none, whoever
-/// has changed that: so the list follows from the rows alone, and nodes that hold the same have the
-/// same. In the first case the schema may say what becomes of the child ([Reference.Action]). That
-/// is done by a transaction like any client's, which all hear of: at once by the node that wrote
-/// the reference, and if it is away by [any other][#due]. So it matters neither who does it nor how
-/// often.
+/// A row is listed as a conflict exactly while it is an orphan, so the list depends only on the data
+/// and is the same on converged nodes. In the first case the schema may specify a
+/// [Reference.Action]. It runs as an ordinary replicated transaction: immediately on the node that
+/// wrote the foreign key or, if that node is offline, later on [any other][#overdueActions]. The
+/// action is idempotent, so it does not matter which node runs it or how often.
 public final class Orphans implements CrossRowConstraint {
-  /// Of a local transaction, for whose keys memory is kept while their children are looked for.
-  private static final int ROWS_AT_ONCE = 50_000;
+  /// The number of keys of a local transaction that are held in memory while searching for their
+  /// children.
+  private static final int BATCH_ROWS = 50_000;
 
-  /// Of those that wait for somebody else, how many are looked at together.
-  private static final int LOOKS_MAX = 1_000;
+  /// The number of listed orphans examined per call of [#overdueActions].
+  private static final int PAGE_SIZE = 1_000;
 
   private final EngineSql sql;
   private final Tables tables;
@@ -55,10 +55,10 @@ public final class Orphans implements CrossRowConstraint {
   private final Uniqueness uniqueness;
   private @Nullable HybridClock clock;
   private final List<Conflict> found = new ArrayList<>();
-  private @Nullable Conflict lookedAt;
+  private @Nullable Conflict cursor;
 
-  /// False if there is certainly none.
-  private volatile boolean areListed = true;
+  /// False only if there are certainly no orphans.
+  private volatile boolean mayHaveOrphans = true;
 
   public Orphans(
       EngineSql sql,
@@ -73,33 +73,34 @@ public final class Orphans implements CrossRowConstraint {
     this.uniqueness = uniqueness;
   }
 
-  /// A row for which the schema says what to do.
+  /// An action that the schema prescribes for a conflicting row.
   ///
-  /// @param act a statement that does it, whose parameters are the key; it does nothing if the
-  ///     row refers to one that is there by now
+  /// @param statement the SQL that performs it, with the key as parameters. For an orphan, it does
+  ///     nothing if the parent exists by then
   public record Due(String act, PackedKey key) {}
 
-  /// From now on the list says when by this clock.
-  public void begin(HybridClock by) {
-    clock = by;
+  /// Sets the clock that timestamps new conflicts.
+  public void begin(HybridClock hybridClock) {
+    clock = hybridClock;
   }
 
   @Override
-  public List<RowKey> merged(List<RowKey> touched) {
+  public List<RowKey> afterMerge(List<RowKey> touched) {
     if (!references.isEmpty()) {
-      look(new LinkedHashSet<>(touched));
+      check(new LinkedHashSet<>(touched));
     }
     return List.of();
   }
 
-  /// While there is no orphan, SQLite has found all that a client did wrong, if it was to. It
-  /// only counts, and so takes the end of an old one for that of a new one.
+  /// If foreign keys are enforced and there are no orphans, SQLite has caught every violation by the
+  /// client. Otherwise the rows must be checked: SQLite only counts violations, so fixing an old one
+  /// can hide a new one.
   @Override
-  public List<RowKey> written(long version, TouchedRows touched) {
+  public List<RowKey> afterLocalWrite(long version, TouchedRows touched) {
     if (!references.isEmpty() && (!sql.enforcesReferences() || isAnyListed())) {
       List<RowKey> rows = touched.asRowKeys(tables);
-      for (int from = 0; from < rows.size(); from += ROWS_AT_ONCE) {
-        look(rows.subList(from, Math.min(rows.size(), from + ROWS_AT_ONCE)));
+      for (int from = 0; from < rows.size(); from += BATCH_ROWS) {
+        check(rows.subList(from, Math.min(rows.size(), from + BATCH_ROWS)));
       }
     }
     return List.of();
@@ -109,35 +110,35 @@ public final class Orphans implements CrossRowConstraint {
     return conflicts.count(Kind.REFERENCE, 1) > 0;
   }
 
-  private void look(Collection<RowKey> touched) {
-    var gone = new TreeMap<String, List<PackedKey>>();
-    areListed = isAnyListed();
+  private void check(Collection<RowKey> touched) {
+    var missingParents = new TreeMap<String, List<PackedKey>>();
+    mayHaveOrphans = isAnyListed();
     for (RowKey row : touched) {
-      references.ofChild(row.table()).forEach(reference -> look(reference, row.key()));
-      List<Reference> toRow = references.ofParent(row.table());
-      if (toRow.isEmpty()) {
+      references.ofChild(row.table()).forEach(reference -> check(reference, row.key()));
+      List<Reference> incoming = references.ofParent(row.table());
+      if (incoming.isEmpty()) {
         continue;
       }
-      if (areListed) {
-        conflicts.waitingFor(Kind.REFERENCE, row).forEach(this::lookAgain);
+      if (mayHaveOrphans) {
+        conflicts.conflictingWith(Kind.REFERENCE, row).forEach(this::recheck);
       }
-      if (!isThere(toRow.getFirst(), row.key())) {
-        gone.computeIfAbsent(row.table(), _ -> new ArrayList<>()).add(row.key());
+      if (!parentExists(incoming.getFirst(), row.key())) {
+        missingParents.computeIfAbsent(row.table(), _ -> new ArrayList<>()).add(row.key());
       }
     }
-    gone.forEach(
+    missingParents.forEach(
         (parent, keys) ->
             references
                 .ofParent(parent)
                 .forEach(
                     reference ->
-                        children(reference, keys).forEach(child -> look(reference, child))));
+                        children(reference, keys).forEach(child -> check(reference, child))));
   }
 
-  private void lookAgain(Conflict conflict) {
+  private void recheck(Conflict conflict) {
     Reference reference = reference(conflict);
     if (reference != null) {
-      look(reference, conflict.row().key());
+      check(reference, conflict.row().key());
     }
   }
 
@@ -152,15 +153,15 @@ public final class Orphans implements CrossRowConstraint {
     return Conflicts.columns(reference.columns());
   }
 
-  private boolean isThere(Reference reference, PackedKey parent) {
+  private boolean parentExists(Reference reference, PackedKey parent) {
     Statement row = KeyBinder.bind(sql.get(reference.sql().selectParent()), parent);
-    boolean there = row.step();
+    boolean exists = row.step();
     row.reset();
-    return there;
+    return exists;
   }
 
   private List<PackedKey> children(Reference reference, List<PackedKey> parents) {
-    sql.keyTable().show((row, visitor) -> parents.get(row).visit(visitor), 0, parents.size());
+    sql.keyTable().setRows((row, visitor) -> parents.get(row).visit(visitor), 0, parents.size());
     Statement rows = sql.get(reference.sql().selectChildren());
     var children = new ArrayList<PackedKey>();
     while (rows.step()) {
@@ -171,7 +172,7 @@ public final class Orphans implements CrossRowConstraint {
   }
 
   private static PackedKey key(ReplicatedTable table, Statement row, int first) {
-    return table.nameOf(values(row, first, table.keys().size()));
+    return table.normalizeKey(values(row, first, table.keys().size()));
   }
 
   private static List<SqlValue> values(Statement row, int first, int count) {
@@ -182,77 +183,79 @@ public final class Orphans implements CrossRowConstraint {
     return values;
   }
 
-  /// Has the list say whether a row refers to one that is not there.
-  private void look(Reference reference, PackedKey child) {
+  /// Updates the conflicts table for one child row.
+  private void check(Reference reference, PackedKey child) {
     Statement row = KeyBinder.bind(sql.get(reference.sql().selectMissing()), child);
     List<SqlValue> missing = row.step() ? values(row, 0, reference.columns().size()) : List.of();
     row.reset();
-    if (areListed || !missing.isEmpty()) {
-      list(reference, child, missing);
+    if (mayHaveOrphans || !missing.isEmpty()) {
+      updateConflict(reference, child, missing);
     }
   }
 
-  /// A row that shows a stand-in where it refers to something waits for that already.
+  /// Adds or removes a row's conflict. A row with a placeholder in the foreign key is already listed
+  /// as a unique conflict.
   ///
-  /// @param missing what the row refers to; empty if it refers to nothing, or that is there
-  private void list(Reference reference, PackedKey child, List<SqlValue> missing) {
+  /// @param missing the key of the missing parent, or an empty list if the foreign key is NULL or
+  ///     satisfied
+  private void updateConflict(Reference reference, PackedKey child, List<SqlValue> missing) {
     var row = new RowKey(reference.child().name(), child);
     Conflict before =
         conflicts.of(Kind.REFERENCE, row).stream()
             .filter(conflict -> conflict.columns().equals(columns(reference)))
             .findFirst()
             .orElse(null);
-    if (missing.isEmpty() || uniqueness.isHidden(row, reference.columns())) {
+    if (missing.isEmpty() || uniqueness.hasPlaceholder(row, reference.columns())) {
       if (before != null) {
         conflicts.remove(before);
       }
       return;
     }
-    var now =
+    var current =
         new Conflict(
             Kind.REFERENCE,
             row,
             columns(reference),
-            new RowKey(reference.parent().name(), reference.parent().nameOf(missing)));
-    if (!now.equals(before)) {
-      areListed = true;
-      conflicts.put(now, missing, Objects.requireNonNull(clock).wallTime());
+            new RowKey(reference.parent().name(), reference.parent().normalizeKey(missing)));
+    if (!current.equals(before)) {
+      mayHaveOrphans = true;
+      conflicts.put(current, missing, Objects.requireNonNull(clock).wallTime());
     }
-    found.add(now);
+    found.add(current);
   }
 
-  /// Whether [#due] may find something. From any thread.
-  public boolean mayBeListed() {
-    return areListed;
+  /// Returns whether [#overdueActions] may find anything. Thread-safe.
+  public boolean mayHaveOrphans() {
+    return mayHaveOrphans;
   }
 
-  /// Looks at all rows anew, as the schema has changed.
+  /// Rechecks the rows after a schema change.
   ///
-  /// @param changed the tables that are new or other than before
-  public void lookAtAll(Collection<String> changed) {
+  /// @param changed the new or altered tables
+  public void recheckAll(Collection<String> changed) {
     if (!references.isEmpty()) {
       conflicts.create();
     }
     if (!tables.haveConflicts()) {
       return;
     }
-    areListed = true;
+    mayHaveOrphans = true;
     for (Conflict conflict : conflicts.all(Kind.REFERENCE)) {
       if (reference(conflict) == null) {
         conflicts.remove(conflict);
       } else {
-        lookAgain(conflict);
+        recheck(conflict);
       }
     }
     for (Reference reference : references.all()) {
       if (changed.contains(reference.child().name())
           || changed.contains(reference.parent().name())) {
-        lookAtAll(reference);
+        recheckAll(reference);
       }
     }
   }
 
-  private void lookAtAll(Reference reference) {
+  private void recheckAll(Reference reference) {
     int keys = reference.child().keys().size();
     var orphans = new LinkedHashMap<PackedKey, List<SqlValue>>();
     Statement rows = sql.get(reference.sql().selectAllMissing());
@@ -260,63 +263,63 @@ public final class Orphans implements CrossRowConstraint {
       orphans.put(key(reference.child(), rows, 0), values(rows, keys, reference.columns().size()));
     }
     rows.reset();
-    orphans.forEach((child, missing) -> list(reference, child, missing));
+    orphans.forEach((child, missing) -> updateConflict(reference, child, missing));
   }
 
-  /// What is to be done at once: with the rows that were found since this was last asked, if the
-  /// schema says so and we have written the reference.
-  public List<Due> takeOurs() {
+  /// Returns the actions to run immediately: those for orphans found since the last call whose
+  /// foreign key this node wrote.
+  public List<Due> takeLocalActions() {
     if (found.isEmpty()) {
       return List.of();
     }
     List<Conflict> latest = List.copyOf(found);
     found.clear();
-    return due(latest, true);
+    return actionsFor(latest, true);
   }
 
-  /// What is still to be done for rows that are in the list for `patience` already. Each call
-  /// goes on where the last one has ended.
-  public List<Due> due(Duration patience) {
-    areListed = !references.isEmpty() && isAnyListed();
-    if (!areListed) {
+  /// Returns the actions for orphans that have been listed for at least `timeout`. Each call
+  /// continues where the previous one stopped.
+  public List<Due> overdueActions(Duration timeout) {
+    mayHaveOrphans = !references.isEmpty() && isAnyListed();
+    if (!mayHaveOrphans) {
       return List.of();
     }
-    long until = Objects.requireNonNull(clock).wallTime().unixMillis() - patience.toMillis();
-    List<Conflict> next = conflicts.next(Kind.REFERENCE, lookedAt, until, LOOKS_MAX);
-    lookedAt = next.size() < LOOKS_MAX ? null : next.getLast();
-    return due(next, false);
+    long until = Objects.requireNonNull(clock).wallTime().unixMillis() - timeout.toMillis();
+    List<Conflict> next = conflicts.next(Kind.REFERENCE, cursor, until, PAGE_SIZE);
+    cursor = next.size() < PAGE_SIZE ? null : next.getLast();
+    return actionsFor(next, false);
   }
 
-  /// Forgets what was found in a transaction that is undone.
-  public void undone() {
+  /// Discards the findings of a transaction that was rolled back.
+  public void onRollback() {
     found.clear();
-    areListed = true;
+    mayHaveOrphans = true;
   }
 
-  private List<Due> due(List<Conflict> orphans, boolean oursAlone) {
-    var due = new ArrayList<Due>();
+  private List<Due> actionsFor(List<Conflict> orphans, boolean localOnly) {
+    var actions = new ArrayList<Due>();
     for (Conflict orphan : orphans) {
       Reference reference = reference(orphan);
       if (reference != null
           && reference.onDelete() != Reference.Action.KEEP
           && isDeleted(reference.parent(), orphan.other().key())
-          && (!oursAlone || isOurs(reference, orphan.row().key()))) {
-        due.add(
+          && (!localOnly || isWrittenLocally(reference, orphan.row().key()))) {
+        actions.add(
             new Due(
-                reference.act(references.defaults(reference.child().name(), reference.columns())),
+                reference.actionSql(references.defaults(reference.child().name(), reference.columns())),
                 orphan.row().key()));
       }
     }
-    return due;
+    return actions;
   }
 
-  /// Whether there was such a row; else it may be on its way.
+  /// Returns whether the row has a tombstone. Otherwise it may not have arrived yet.
   private boolean isDeleted(ReplicatedTable table, PackedKey key) {
     ClockRow clockRow = clockOf(table, key);
     return clockRow != null && !clockRow.isAlive();
   }
 
-  private boolean isOurs(Reference reference, PackedKey key) {
+  private boolean isWrittenLocally(Reference reference, PackedKey key) {
     ClockRow row = clockOf(reference.child(), key);
     return row != null
         && reference.columns().stream()

@@ -5,11 +5,11 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// A foreign key of a replicated table, which refers to the primary key of another or of the same.
+/// A foreign key from a replicated table to the primary key of a replicated table, possibly itself.
 ///
-/// @param columns of the child, in the order of the parent's keys
-/// @param onDelete what the schema says of a row whose parent is deleted
-/// @param sql what is asked about it
+/// @param columns the child's columns, in the order of the parent's key
+/// @param onDelete the action for a row whose parent is deleted
+/// @param sql the queries for this foreign key
 record Reference(
     ReplicatedTable child,
     List<String> columns,
@@ -20,39 +20,39 @@ record Reference(
     this(child, List.copyOf(columns), parent, onDelete, ReferenceSql.of(child, columns, parent));
   }
 
-  /// A statement that does what the schema says with a child whose key is bound, if its parent is
-  /// not there.
+  /// Returns a statement that applies the action to the child with the bound key if its parent is
+  /// missing.
   ///
-  /// @param defaults of the columns, as SQL
-  String act(List<String> defaults) {
+  /// @param defaults the default values of the columns, as SQL
+  String actionSql(List<String> defaults) {
     String table = Names.quoted(child.name());
     return switch (onDelete) {
       case DELETE -> "DELETE FROM " + table + " WHERE " + sql.isOrphan();
-      case SET_NULL -> "UPDATE " + table + " SET " + set(_ -> "NULL");
-      case SET_DEFAULT -> "UPDATE " + table + " SET " + set(defaults::get);
-      case KEEP -> throw new IllegalStateException("there is nothing to do");
+      case SET_NULL -> "UPDATE " + table + " SET " + setClause(_ -> "NULL");
+      case SET_DEFAULT -> "UPDATE " + table + " SET " + setClause(defaults::get);
+      case KEEP -> throw new IllegalStateException("the foreign key has no ON DELETE action");
     };
   }
 
-  private String set(IntFunction<String> value) {
-    return ReferenceSql.each(
+  private String setClause(IntFunction<String> value) {
+    return ReferenceSql.join(
             i -> Names.quoted(columns.get(i)) + " = " + value.apply(i), columns.size(), ", ")
         + " WHERE "
         + sql.isOrphan();
   }
 
-  /// What becomes of a child.
+  /// An `ON DELETE` action.
   enum Action {
-    /// `RESTRICT` and `NO ACTION`: nothing. A parent that has children cannot be deleted, as
-    /// far as a node knows of them.
+    /// `RESTRICT` or `NO ACTION`: the child is unchanged. A node cannot delete a parent while it
+    /// knows of children.
     KEEP,
     DELETE,
     SET_NULL,
     SET_DEFAULT;
 
-    /// @param said as `pragma foreign_key_list` does
-    static Action of(String said) {
-      return switch (said) {
+    /// Parses an action as reported by `pragma foreign_key_list`.
+    static Action of(String action) {
+      return switch (action) {
         case "CASCADE" -> DELETE;
         case "SET NULL" -> SET_NULL;
         case "SET DEFAULT" -> SET_DEFAULT;

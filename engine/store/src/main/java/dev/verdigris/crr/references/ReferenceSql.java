@@ -11,16 +11,16 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// What is asked about a reference. Parameters: the key of the child.
+/// The queries for one foreign key. Unless noted, their parameters are the child's key.
 ///
-/// The unary `+` takes the affinity of the child's column away, so that its value is compared as
-/// the parent's key is, and by its collation: as SQLite does when it checks a reference.
+/// The unary `+` removes the affinity of the child's column, so that values are compared with the
+/// affinity and collation of the parent's key, as in SQLite's own check.
 ///
-/// @param selectMissing what a row refers to, if that is not there
-/// @param selectAllMissing the keys of all rows that refer to one that is not there, and to what
-/// @param selectChildren the keys of those that refer to what [KeyTable] shows
-/// @param selectParent whether a parent is there, whose key is bound
-/// @param isOrphan a condition for the row whose key is bound
+/// @param selectMissing selects a row's foreign key values if its parent is missing
+/// @param selectAllMissing selects the key and foreign key values of every orphan
+/// @param selectChildren selects the keys of the children of the parents in [KeyTable]
+/// @param selectParent returns a row if the parent with the bound key exists
+/// @param isOrphan the condition that the row with the bound key is an orphan
 record ReferenceSql(
     String selectMissing,
     String selectAllMissing,
@@ -31,26 +31,26 @@ record ReferenceSql(
     IntFunction<String> column = i -> "c." + quoted(columns.get(i));
     int count = columns.size();
     String isOrphan =
-        each(i -> column.apply(i) + " IS NOT NULL", count, " AND ")
+        join(i -> column.apply(i) + " IS NOT NULL", count, " AND ")
             + " AND NOT EXISTS(SELECT 1 FROM "
             + quoted(parent.name())
             + " p WHERE "
-            + each(
+            + join(
                 i -> "p." + quoted(parent.keys().get(i)) + " = +" + column.apply(i), count, " AND ")
             + ")";
     String from = " FROM " + quoted(child.name()) + " c WHERE ";
-    String keys = each(i -> "c." + quoted(child.keys().get(i)), child.keys().size(), ", ");
-    String refersTo = each(column, count, ", ");
+    String keys = join(i -> "c." + quoted(child.keys().get(i)), child.keys().size(), ", ");
+    String foreignKey = join(column, count, ", ");
     return new ReferenceSql(
-        "SELECT " + refersTo + from + keyIsBound(child) + " AND " + isOrphan,
-        "SELECT " + keys + ", " + refersTo + from + isOrphan,
+        "SELECT " + foreignKey + from + keyIsBound(child) + " AND " + isOrphan,
+        "SELECT " + keys + ", " + foreignKey + from + isOrphan,
         "SELECT "
             + keys
             + from
             + "("
-            + each(i -> column.apply(i) + collation(parent.forms().get(i)), count, ", ")
+            + join(i -> column.apply(i) + collation(parent.normalizations().get(i)), count, ", ")
             + ") IN (SELECT "
-            + each(KeyTable::column, count, ", ")
+            + join(KeyTable::column, count, ", ")
             + " FROM "
             + KeyTable.NAME
             + ")",
@@ -64,15 +64,15 @@ record ReferenceSql(
             + ")");
   }
 
-  private static String collation(KeyNormalization form) {
-    return form == KeyNormalization.EXACT ? "" : " COLLATE " + form.name();
+  private static String collation(KeyNormalization normalization) {
+    return normalization == KeyNormalization.EXACT ? "" : " COLLATE " + normalization.name();
   }
 
   private static String keyIsBound(ReplicatedTable table) {
-    return each(i -> quoted(table.keys().get(i)) + " = ?" + (i + 1), table.keys().size(), " AND ");
+    return join(i -> quoted(table.keys().get(i)) + " = ?" + (i + 1), table.keys().size(), " AND ");
   }
 
-  static String each(IntFunction<String> text, int count, String between) {
-    return IntStream.range(0, count).mapToObj(text).collect(Collectors.joining(between));
+  static String join(IntFunction<String> text, int count, String separator) {
+    return IntStream.range(0, count).mapToObj(text).collect(Collectors.joining(separator));
   }
 }

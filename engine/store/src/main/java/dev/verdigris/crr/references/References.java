@@ -17,21 +17,23 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The references between replicated tables, as the schema has them now.
+/// Caches the foreign keys that reference replicated tables in the current schema.
 public final class References {
-  /// Columns of the key that is referred to.
+  /// The maximum number of columns in a referenced key.
   public static final int COLUMNS_MAX = KeyTable.KEY_COLUMNS_MAX;
 
   private final EngineSql sql;
   private final Tables tables;
-  private @Nullable Known known;
+  private @Nullable Cache cache;
 
-  /// @param between those of replicated tables
-  /// @param byChild the same
-  /// @param byParent the same
-  /// @param referrers those of all tables to replicated ones
-  private record Known(
-      List<Reference> between,
+  /// The cached foreign keys.
+  ///
+  /// @param replicated the foreign keys between replicated tables
+  /// @param byChild those foreign keys, by child table
+  /// @param byParent those foreign keys, by parent table
+  /// @param referrers the foreign keys from any table to a replicated table
+  private record Cache(
+      List<Reference> replicated,
       Map<String, List<Reference>> byChild,
       Map<String, List<Reference>> byParent,
       List<Referrer> referrers) {}
@@ -41,29 +43,29 @@ public final class References {
     this.tables = tables;
   }
 
-  /// Has them read again, as the schema has changed.
-  public void forget() {
-    known = null;
+  /// Clears the cache after a schema change.
+  public void invalidate() {
+    cache = null;
   }
 
-  /// Whether no replicated table refers to any.
+  /// Returns whether there are no foreign keys between replicated tables.
   public boolean isEmpty() {
     return all().isEmpty();
   }
 
   List<Reference> all() {
-    return known().between();
+    return cache().replicated();
   }
 
   List<Reference> ofChild(String table) {
-    return known().byChild().getOrDefault(table, List.of());
+    return cache().byChild().getOrDefault(table, List.of());
   }
 
   List<Reference> ofParent(String table) {
-    return known().byParent().getOrDefault(table, List.of());
+    return cache().byParent().getOrDefault(table, List.of());
   }
 
-  /// Shows all rows that refer to one that is not there; one that does so twice comes twice.
+  /// Visits every row whose parent is missing, once per violated foreign key.
   public void forEachOrphan(Consumer<RowKey> action) {
     for (Reference reference : all()) {
       ReplicatedTable child = reference.child();
@@ -73,20 +75,20 @@ public final class References {
         for (int i = 0; i < child.keys().size(); i++) {
           key.add(SqlValues.read(rows, i));
         }
-        action.accept(new RowKey(child.name(), child.nameOf(key)));
+        action.accept(new RowKey(child.name(), child.normalizeKey(key)));
       }
       rows.reset();
     }
   }
 
-  /// What refers to a table, plain ones too.
+  /// Returns the foreign keys that reference a table, including those of local tables.
   List<Referrer> referrers(ReplicatedTable parent) {
-    return known().referrers().stream()
+    return cache().referrers().stream()
         .filter(referrer -> referrer.parent().name().equals(parent.name()))
         .toList();
   }
 
-  /// The defaults of columns, as SQL.
+  /// Returns the default values of the columns, as SQL.
   List<String> defaults(String table, List<String> columns) {
     return columns.stream()
         .map(
@@ -103,16 +105,16 @@ public final class References {
         .toList();
   }
 
-  private Known known() {
-    Known found = known;
+  private Cache cache() {
+    Cache found = cache;
     if (found == null) {
       found = read();
-      known = found;
+      cache = found;
     }
     return found;
   }
 
-  private Known read() {
+  private Cache read() {
     var referrers = new ArrayList<Referrer>();
     Statement rows =
         sql.get(
@@ -127,8 +129,8 @@ public final class References {
       keys.addFirst(rows.columnText(4));
       if (rows.columnLong(2) == 0) {
         String child = Objects.requireNonNull(rows.columnText(0));
-        ReplicatedTable parent = named(Objects.requireNonNull(rows.columnText(1)));
-        List<String> named = keys.stream().filter(Objects::nonNull).toList();
+        ReplicatedTable parent = findTable(Objects.requireNonNull(rows.columnText(1)));
+        List<String> explicitKeys = keys.stream().filter(Objects::nonNull).toList();
         if (parent != null) {
           referrers.add(
               new Referrer(
@@ -136,7 +138,7 @@ public final class References {
                   tables.find(child) == null,
                   columns,
                   parent,
-                  named.isEmpty() ? parent.keys() : named,
+                  explicitKeys.isEmpty() ? parent.keys() : explicitKeys,
                   Reference.Action.of(Objects.requireNonNull(rows.columnText(5)))));
         }
         columns.clear();
@@ -144,28 +146,28 @@ public final class References {
       }
     }
     rows.reset();
-    List<Reference> between =
-        referrers.stream().filter(referrer -> !referrer.isPlain()).map(this::inOrder).toList();
-    return new Known(
-        between,
-        between.stream().collect(Collectors.groupingBy(known -> known.child().name())),
-        between.stream().collect(Collectors.groupingBy(known -> known.parent().name())),
+    List<Reference> replicated =
+        referrers.stream().filter(referrer -> !referrer.isLocal()).map(this::inParentKeyOrder).toList();
+    return new Cache(
+        replicated,
+        replicated.stream().collect(Collectors.groupingBy(reference -> reference.child().name())),
+        replicated.stream().collect(Collectors.groupingBy(reference -> reference.parent().name())),
         List.copyOf(referrers));
   }
 
-  private @Nullable ReplicatedTable named(String name) {
+  private @Nullable ReplicatedTable findTable(String name) {
     return tables.present().stream()
         .filter(table -> Names.lowerAscii(table.name()).equals(Names.lowerAscii(name)))
         .findFirst()
         .orElse(null);
   }
 
-  private Reference inOrder(Referrer referrer) {
-    List<String> said = referrer.keys().stream().map(Names::lowerAscii).toList();
+  private Reference inParentKeyOrder(Referrer referrer) {
+    List<String> declared = referrer.keys().stream().map(Names::lowerAscii).toList();
     return new Reference(
         Objects.requireNonNull(tables.find(referrer.child())),
         referrer.parent().keys().stream()
-            .map(key -> referrer.columns().get(said.indexOf(Names.lowerAscii(key))))
+            .map(key -> referrer.columns().get(declared.indexOf(Names.lowerAscii(key))))
             .toList(),
         referrer.parent(),
         referrer.onDelete());

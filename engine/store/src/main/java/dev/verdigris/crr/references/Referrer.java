@@ -1,19 +1,19 @@
 package dev.verdigris.crr.references;
 
-import static dev.verdigris.crr.references.ReferenceSql.each;
+import static dev.verdigris.crr.references.ReferenceSql.join;
 import static dev.verdigris.crr.tables.Names.quoted;
 
 import dev.verdigris.crr.tables.ReplicatedTable;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/// A foreign key of any table, which refers to a replicated one.
+/// A foreign key from any table to a replicated table.
 ///
-/// @param isPlain whether the child is not replicated
-/// @param keys the columns of the parent to which `columns` refer
+/// @param isLocal whether the child table is not replicated
+/// @param keys the parent columns that `columns` reference
 record Referrer(
     String child,
-    boolean isPlain,
+    boolean isLocal,
     List<String> columns,
     ReplicatedTable parent,
     List<String> keys,
@@ -23,26 +23,27 @@ record Referrer(
     keys = List.copyOf(keys);
   }
 
-  /// Whether a row refers to the parent whose key is bound.
-  String exists() {
+  /// Returns a query for whether any row references the parent with the bound key.
+  String childExistsSql() {
     return "SELECT EXISTS(SELECT 1 FROM "
         + quoted(parent.name())
         + " p CROSS JOIN "
         + quoted(child)
         + " c WHERE "
-        + refers("c.")
+        + joinCondition("c.")
         + ")";
   }
 
-  /// Does to the rows that refer to the parent whose key is bound what is said for its deletion.
+  /// Returns a statement that applies the `ON DELETE` action to the children of the parent with the
+  /// bound key.
   ///
-  /// @param defaults of the columns, as SQL
-  String act(List<String> defaults) {
+  /// @param defaults the default values of the columns, as SQL
+  String actionSql(List<String> defaults) {
     String where =
         " WHERE EXISTS(SELECT 1 FROM "
             + quoted(parent.name())
             + " p WHERE "
-            + refers(quoted(child) + ".")
+            + joinCondition(quoted(child) + ".")
             + ")";
     IntFunction<String> value =
         onDelete == Reference.Action.SET_DEFAULT ? defaults::get : _ -> "NULL";
@@ -51,17 +52,17 @@ record Referrer(
         : "UPDATE "
             + quoted(child)
             + " SET "
-            + each(i -> quoted(columns.get(i)) + " = " + value.apply(i), columns.size(), ", ")
+            + join(i -> quoted(columns.get(i)) + " = " + value.apply(i), columns.size(), ", ")
             + where;
   }
 
-  private String refers(String row) {
-    return each(
+  private String joinCondition(String row) {
+    return join(
             i -> "p." + quoted(parent.keys().get(i)) + " = ?" + (i + 1),
             parent.keys().size(),
             " AND ")
         + " AND "
-        + each(
+        + join(
             i -> "p." + quoted(keys.get(i)) + " = " + row + quoted(columns.get(i)),
             columns.size(),
             " AND ");

@@ -4,9 +4,9 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.Locale;
 
-/// What SQLite makes of a value when it stores it in a column: it follows from the column's type.
+/// A column's type affinity: the conversion that SQLite applies to a value stored in the column.
 public enum Affinity {
-  /// Keeps everything as it is.
+  /// Stores every value unchanged.
   NONE {
     @Override
     public boolean alters(SqlValue value) {
@@ -14,7 +14,7 @@ public enum Affinity {
     }
   },
 
-  /// Makes texts of numbers.
+  /// Converts numbers to text.
   TEXT {
     @Override
     public boolean alters(SqlValue value) {
@@ -22,7 +22,8 @@ public enum Affinity {
     }
   },
 
-  /// Makes numbers of texts that are one, and integers of whole numbers. INTEGER is the same.
+  /// Converts numeric text to a number, and a REAL without a fraction to an integer. INTEGER
+  /// affinity behaves the same way.
   NUMERIC {
     @Override
     public boolean alters(SqlValue value) {
@@ -34,29 +35,29 @@ public enum Affinity {
     }
   },
 
-  /// Makes floating-point numbers of integers, and of texts that are numbers.
+  /// Converts integers and numeric text to floating-point numbers.
   REAL {
     @Override
     public boolean alters(SqlValue value) {
       return switch (value) {
         case SqlValue.Int _ -> true;
-        case SqlValue.Real(var real) -> real == 0 && 1 / real < 0; // the sign of zero goes
+        case SqlValue.Real(var real) -> real == 0 && 1 / real < 0; // -0.0 loses its sign
         case SqlValue.Text(var utf8) -> isNumber(utf8);
         case SqlValue.Null _, SqlValue.Blob _ -> false;
       };
     }
   };
 
-  /// Whether a column of this kind holds something else after the value was stored in it.
+  /// Returns whether a column with this affinity converts the value when storing it.
   public abstract boolean alters(SqlValue value);
 
-  /// What a column of this kind holds after the value was stored in it.
+  /// Returns the value as a column with this affinity would store it.
   public SqlValue stored(EngineSql sql, SqlValue value) {
     if (!alters(value)) {
       return value;
     }
-    boolean isWhole = this == NUMERIC && value instanceof SqlValue.Real;
-    Statement cast = sql.get("SELECT CAST(?1 AS " + (isWhole ? "INTEGER" : name()) + ")");
+    boolean isIntegral = this == NUMERIC && value instanceof SqlValue.Real;
+    Statement cast = sql.get("SELECT CAST(?1 AS " + (isIntegral ? "INTEGER" : name()) + ")");
     try {
       SqlValues.bind(cast, 1, value).step();
       SqlValue stored = SqlValues.read(cast, 0);
@@ -66,25 +67,26 @@ public enum Affinity {
     }
   }
 
-  /// Whether it alters every integer; else it alters none.
+  /// Returns whether this affinity converts every integer. Otherwise it converts none.
   public boolean altersIntegers() {
     return this == TEXT || this == REAL;
   }
 
-  /// Whether it alters some texts.
+  /// Returns whether this affinity converts some text values.
   public boolean altersTexts() {
     return this == NUMERIC || this == REAL;
   }
 
-  /// What tells it of a value in SQL; see [dev.verdigris.crr.ShadowValueRestorer].
+  /// Returns the name of the SQL function that evaluates [#alters]; see
+  /// [dev.verdigris.crr.ShadowValueRestorer].
   public String function() {
     return Names.FUNCTION_PREFIX + "altered_by_" + name().toLowerCase(Locale.ROOT);
   }
 
-  /// By the rules of SQLite (datatype3.html, 3.1).
+  /// Derives the affinity of a declared type by SQLite's rules (datatype3.html, section 3.1).
   ///
-  /// @param type as declared; empty if there is none
-  /// @param strict whether the table is STRICT, where ANY means what it says
+  /// @param type the declared type, or an empty string if there is none
+  /// @param strict whether the table is STRICT, in which case ANY has no affinity
   public static Affinity of(String type, boolean strict) {
     String upper = type.toUpperCase(Locale.ROOT);
     if (upper.contains("INT")) {
@@ -99,8 +101,8 @@ public enum Affinity {
         : NUMERIC;
   }
 
-  /// Whether there is nothing in a text but the parts of a number, in their order, and spaces
-  /// around it. To SQLite a NUL ends it.
+  /// Returns whether the text is a numeric literal, optionally surrounded by whitespace. As in
+  /// SQLite, a NUL ends the text.
   private static boolean isNumber(byte[] text) {
     int at = skipSpaces(text, 0);
     at += isOneOf(text, at, "+-") ? 1 : 0;

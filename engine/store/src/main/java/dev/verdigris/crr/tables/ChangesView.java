@@ -9,24 +9,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
-/// The views by which people and tools that know cr-sqlite read the clocks: `crsql_changes` and
-/// `crsql_site_id`.
+/// The views `crsql_changes` and `crsql_site_id`, which expose the clocks to users and tools that
+/// know cr-sqlite.
 ///
-/// A row per cell that has a clock and per record of a row, of what the schema has; `seq` is ours,
-/// the row's position, and is NULL where the version's log is gone. A look at one table reads all
-/// of its clocks: for people, not for sync.
+/// `crsql_changes` has one row per cell clock and per row record, for the tables and columns in the
+/// local schema. `seq` is the row's position in its version, and is NULL once that version's log has
+/// been pruned. Querying a table scans all of its clocks, so the view suits inspection but not sync.
 public final class ChangesView {
   private static final String COLUMNS =
       "\"table\", pk, cid, val, col_version, db_version, " + "site_id, cl, seq, ts";
 
-  /// SQLite takes 500 queries in one `UNION`, each of which may be one itself.
-  private static final int QUERIES_TOGETHER = 400;
+  /// SQLite allows 500 terms in a compound query, so longer unions are nested.
+  private static final int UNION_TERMS_MAX = 400;
 
   private static final String DROP_CHANGES = "DROP VIEW IF EXISTS " + Names.CHANGES_VIEW;
 
   private ChangesView() {}
 
-  /// @param tables those that the schema has
+  /// Creates or replaces the views.
+  ///
+  /// @param tables the tables in the local schema
   public static void create(Connection connection, List<ReplicatedTable> tables) {
     connection.exec(DROP_CHANGES);
     connection.exec(
@@ -36,7 +38,7 @@ public final class ChangesView {
     String cells =
         tables.isEmpty()
             ? "SELECT NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL WHERE 0"
-            : all(tables.stream().map(ChangesView::cells).toList());
+            : unionAll(tables.stream().map(ChangesView::cells).toList());
     connection.exec(
         "CREATE VIEW "
             + Names.CHANGES_VIEW
@@ -57,14 +59,14 @@ public final class ChangesView {
             + "LEFT JOIN __vg_site s ON s.ordinal = c.site");
   }
 
-  private static String all(List<String> queries) {
-    String together = " UNION ALL ";
-    return queries.size() <= QUERIES_TOGETHER
-        ? String.join(together, queries)
+  private static String unionAll(List<String> queries) {
+    String separator = " UNION ALL ";
+    return queries.size() <= UNION_TERMS_MAX
+        ? String.join(separator, queries)
         : queries.stream()
-            .gather(Gatherers.windowFixed(QUERIES_TOGETHER))
-            .map(some -> "SELECT * FROM (" + String.join(together, some) + ")")
-            .collect(Collectors.joining(together));
+            .gather(Gatherers.windowFixed(UNION_TERMS_MAX))
+            .map(group -> "SELECT * FROM (" + String.join(separator, group) + ")")
+            .collect(Collectors.joining(separator));
   }
 
   static void drop(Connection connection) {
@@ -72,9 +74,9 @@ public final class ChangesView {
     connection.exec("DROP VIEW IF EXISTS " + Names.SITES_VIEW);
   }
 
-  /// The cells of a table, and as cell −1 the records of its rows.
+  /// Returns a query for a table's cells, with each row record as column -1.
   private static String cells(ReplicatedTable table) {
-    var text = new TableSql(table);
+    var tableSql = new TableSql(table);
     String key =
         table.keys().stream().map(name -> "c." + quoted(name)).collect(Collectors.joining(", "));
     String match =
@@ -93,14 +95,14 @@ public final class ChangesView {
             : "CASE n.column1"
                 + IntStream.range(0, table.columns().size())
                     .filter(table::hasColumn)
-                    .mapToObj(i -> " WHEN " + i + " THEN " + text.value(i))
+                    .mapToObj(i -> " WHEN " + i + " THEN " + tableSql.value(i))
                     .collect(Collectors.joining())
                 + " END";
-    String cell =
+    String cellArguments =
         "n.column1, "
             + table.columns().size()
             + ", "
-            + table.originals()
+            + table.initialColumns()
             + ", c.__vg_cl, c.__vg_site, c.__vg_ver, c.__vg_cells";
     return "SELECT "
         + table.id()
@@ -111,11 +113,11 @@ public final class ChangesView {
         + "), n.column2, "
         + value
         + ", vg_cell_col_version("
-        + cell
+        + cellArguments
         + "), vg_cell_version("
-        + cell
+        + cellArguments
         + "), vg_cell_site("
-        + cell
+        + cellArguments
         + "), abs(ifnull(c.__vg_cl, 1)) FROM "
         + quoted(table.clock())
         + " c JOIN (VALUES "
@@ -125,7 +127,7 @@ public final class ChangesView {
         + " t ON "
         + match
         + " WHERE vg_cell_col_version("
-        + cell
+        + cellArguments
         + ") IS NOT NULL";
   }
 }

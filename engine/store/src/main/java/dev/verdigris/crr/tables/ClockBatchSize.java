@@ -1,18 +1,18 @@
 package dev.verdigris.crr.tables;
 
-/// For how many new rows one statement writes the clocks. Their keys are bound, which costs less
-/// than a statement for each, and less than SQLite's calls of a [KeyTable]. There are two sizes, so
-/// that few statements are kept.
+/// The number of new rows whose clocks one statement writes. Binding many keys to one statement is
+/// cheaper than a statement per row, and cheaper than SQLite's callbacks into a [KeyTable]. There
+/// are only two sizes, so that few statements are cached.
 public final class ClockBatchSize {
-  /// From so many on, one statement for all is worth its beginning.
+  /// The smallest batch that is worth the fixed cost of a multi-row statement.
   public static final int FEW = 16;
 
-  /// With keys of any width these are fewer parameters than SQLite allows.
+  /// The largest batch. It stays within SQLite's parameter limit for keys of any width.
   public static final int MANY = 96;
 
   private ClockBatchSize() {}
 
-  /// How many of so many rows the next statement takes; 0 if each is to have its own.
+  /// Returns the size of the next batch for this many remaining rows, or 0 to write them one by one.
   public static int of(int rows) {
     return rows >= MANY ? MANY : rows >= FEW ? FEW : 0;
   }

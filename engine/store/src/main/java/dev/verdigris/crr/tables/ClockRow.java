@@ -2,21 +2,21 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.sqlite.Statement;
 
-/// A row of a clock table as it was read. A scratch object, read again for row after row.
+/// A decoded row of a clock table. The object is mutable and reused for successive rows.
 public final class ClockRow {
-  /// What [#read] takes of a statement: cl, site, ver, cells.
+  /// The number of result columns that [#read] consumes: cl, site, ver and cells.
   public static final int COLUMNS = 4;
 
   private final PackedCells cells = new PackedCells();
-  private long stored;
+  private long storedCausalLength;
   private long site;
   private long version;
 
-  /// None was read yet.
+  /// Creates an empty instance; call [#read] before using it.
   public ClockRow() {}
 
   public void read(ReplicatedTable table, Statement row, int first) {
-    stored = row.columnIsNull(first) ? -1 : row.columnLong(first);
+    storedCausalLength = row.columnIsNull(first) ? -1 : row.columnLong(first);
     site = row.columnLong(first + 1);
     version = row.columnLong(first + 2);
     if (isAlive()) {
@@ -27,19 +27,20 @@ public final class ClockRow {
   }
 
   public long causalLength() {
-    return Math.abs(stored);
+    return Math.abs(storedCausalLength);
   }
 
   public boolean isAlive() {
-    return stored % 2 != 0;
+    return storedCausalLength % 2 != 0;
   }
 
-  /// Whether the row's own record of its causal length has come; it has [#site] and [#version].
+  /// Returns whether the row record (the explicit change of the causal length) has been received. If
+  /// so, [#site] and [#version] identify its writer.
   public boolean hasRecord() {
-    return stored > 0;
+    return storedCausalLength > 0;
   }
 
-  /// The ordinal of who wrote the record, or most of the cells.
+  /// Returns the ordinal of the actor that wrote the row record or, without one, most of the cells.
   public long site() {
     return site;
   }
@@ -48,7 +49,7 @@ public final class ClockRow {
     return version;
   }
 
-  /// None is present if the row is dead.
+  /// Returns the cell clocks. A deleted row has none.
   public PackedCells cells() {
     return cells;
   }

@@ -13,12 +13,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/// What queries written for cr-sqlite call: who and how far the node is, and the keys in the views
-/// of [ChangesView]. What changes something there is not here: schema files and the engine do it.
+/// The read-only SQL functions of cr-sqlite: the node's actor ID and version, and the packing of the
+/// keys shown by [ChangesView]. Functions that modify the database are not provided, because schema
+/// files and the engine do that work.
 public final class CrsqliteFunctions {
   private static final String SITE = "SELECT site_id FROM __vg_site WHERE ordinal = 0";
 
-  /// See [dev.verdigris.crr.versions.BookTables].
+  /// The local actor's latest version; see [dev.verdigris.crr.versions.VersionVectorTables].
   private static final String VERSION =
       "SELECT max("
           + "ifnull((SELECT head FROM __vg_book WHERE site = 0), 0), "
@@ -26,7 +27,7 @@ public final class CrsqliteFunctions {
 
   private CrsqliteFunctions() {}
 
-  /// Adds them to a connection to a replica.
+  /// Registers the functions on a connection to a replica.
   public static void register(Connection connection) {
     create(
         connection,
@@ -57,7 +58,7 @@ public final class CrsqliteFunctions {
           key.pack(arguments, 0, arguments.count());
           result.setBlob(Arrays.copyOf(key.bytes(), key.length()));
         });
-    connection.createTableFunction("crsql_unpack_columns", new Unpacked());
+    connection.createTableFunction("crsql_unpack_columns", new UnpackColumns());
   }
 
   private static void create(
@@ -66,8 +67,8 @@ public final class CrsqliteFunctions {
         name, arguments, Set.of(FunctionFlag.INNOCUOUS, FunctionFlag.DETERMINISTIC), function);
   }
 
-  /// The values of a packed key, a row for each.
-  private static final class Unpacked implements TableFunction {
+  /// A table-valued function that returns one row per value of a packed key.
+  private static final class UnpackColumns implements TableFunction {
     @Override
     public List<String> columns() {
       return List.of("cell");
@@ -98,7 +99,7 @@ public final class CrsqliteFunctions {
         @Override
         public void column(int column, FunctionResult result) throws MalformedMessage {
           if (column == 0) {
-            key.visit(new KeyTable.OneValue(value, result));
+            key.visit(new KeyTable.ValueExtractor(value, result));
           } else {
             result.setBlob(key.bytes());
           }

@@ -7,20 +7,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The engine's own statements on one connection, compiled once.
+/// A cache of the engine's prepared statements on one connection.
 ///
-/// Kept apart from [Connection#cached]: a statement compiled with the engine's rights must never
-/// answer to a client that happens to send the same text.
+/// It is separate from [Connection#cached] because a statement that was prepared with the engine's
+/// privileges must never be reused for a client that sends the same text.
 public final class EngineSql implements AutoCloseable {
-  /// Beyond it the least recently used statement is freed, of those that do not run. The engine
-  /// has some forty of its own and a few per table and set of columns.
+  /// The cache size. Above it, the least recently used idle statement is closed. The engine uses
+  /// about 40 fixed statements, plus a few per table and column set.
   static final int STATEMENTS_MAX = 1_024;
 
   private final Connection connection;
   private @Nullable KeyTable keyTable;
   private boolean enforcesReferences = true;
   private final Map<String, Statement> statements =
-      new LinkedHashMap<>(64, 0.75f, true); // the least recently used first
+      new LinkedHashMap<>(64, 0.75f, true); // access order
 
   public EngineSql(Connection connection) {
     this.connection = connection;
@@ -30,44 +30,44 @@ public final class EngineSql implements AutoCloseable {
     return connection;
   }
 
-  /// The statement for `sql`, ready to be bound; whoever steps it resets it.
+  /// Returns the prepared statement for `sql`. A caller that steps it must also reset it.
   public Statement get(String sql) {
-    Statement known = statements.get(sql);
-    if (known != null) {
-      return known;
+    Statement cached = statements.get(sql);
+    if (cached != null) {
+      return cached;
     }
-    Statement made = connection.prepare(sql);
+    Statement prepared = connection.prepare(sql);
     if (statements.size() >= STATEMENTS_MAX) {
-      freeOne();
+      evictOne();
     }
-    statements.put(sql, made);
-    return made;
+    statements.put(sql, prepared);
+    return prepared;
   }
 
-  private void freeOne() {
-    for (var each = statements.values().iterator(); each.hasNext(); ) {
-      Statement statement = each.next();
+  private void evictOne() {
+    for (var iterator = statements.values().iterator(); iterator.hasNext(); ) {
+      Statement statement = iterator.next();
       if (!statement.isRunning()) {
-        each.remove();
+        iterator.remove();
         statement.close();
         return;
       }
     }
   }
 
-  /// Through which statements get many keys at once. One on a connection that writes.
+  /// Returns the virtual table that passes many keys to one statement. A write connection has one.
   public KeyTable keyTable() {
-    KeyTable made = keyTable;
-    if (made == null) {
-      made = new KeyTable();
-      connection.createTableFunction(KeyTable.NAME, made);
-      keyTable = made;
+    KeyTable table = keyTable;
+    if (table == null) {
+      table = new KeyTable();
+      connection.createTableFunction(KeyTable.NAME, table);
+      keyTable = table;
     }
-    return made;
+    return table;
   }
 
-  /// Runs something that SQLite must neither check nor follow by foreign keys.
-  public void withoutReferences(Runnable work) {
+  /// Runs `work` with foreign key checks and actions disabled.
+  public void withoutForeignKeys(Runnable work) {
     boolean before = enforcesReferences;
     enforceReferences(false);
     try {
@@ -77,12 +77,12 @@ public final class EngineSql implements AutoCloseable {
     }
   }
 
-  /// Has SQLite check foreign keys, and do what they say, or not. It does from the beginning, and
-  /// must whenever clients write. SQLite compiles all statements anew after each change.
-  public void enforceReferences(boolean wanted) {
-    if (enforcesReferences != wanted) {
-      connection.set(Setting.FOREIGN_KEYS, wanted);
-      enforcesReferences = wanted;
+  /// Enables or disables foreign key checks and actions. They are enabled initially and must be
+  /// enabled whenever clients write. Each change makes SQLite recompile all statements.
+  public void enforceReferences(boolean enabled) {
+    if (enforcesReferences != enabled) {
+      connection.set(Setting.FOREIGN_KEYS, enabled);
+      enforcesReferences = enabled;
     }
   }
 
@@ -90,18 +90,18 @@ public final class EngineSql implements AutoCloseable {
     return enforcesReferences;
   }
 
-  /// Runs a statement without parameters or rows.
+  /// Runs a statement that has no parameters and returns no rows.
   public void run(String sql) {
     get(sql).run();
   }
 
-  /// Begins or ends a transaction or a savepoint, whatever deadline there is: who stops it could
-  /// not tell whether it has.
+  /// Runs a transaction control statement, ignoring any deadline: if it were interrupted, the caller
+  /// could not tell whether it had taken effect.
   public void control(String sql) {
     connection.steadily(get(sql));
   }
 
-  /// The first column of the first row as a number.
+  /// Returns the first column of the first row as an integer.
   ///
   /// @throws IllegalStateException if there is no row
   public long number(String sql) {

@@ -1,7 +1,7 @@
 package dev.verdigris.crr.tables;
 
-/// A database that this program cannot run on, though SQLite can read it. Nothing was changed; the
-/// message says what it is.
+/// Thrown when a file is a valid SQLite database that this program cannot use. The file is
+/// unchanged, and the message gives the reason.
 public final class ForeignDatabase extends IllegalStateException {
   private static final long serialVersionUID = 1;
 

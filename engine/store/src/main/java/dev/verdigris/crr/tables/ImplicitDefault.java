@@ -16,19 +16,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// What a column shows in rows where nobody has written it, since they were there before it or
-/// came from a peer without it: the same on all nodes, though none tells the others. So a default
-/// that is another each time, as `CURRENT_TIMESTAMP`, cannot be it. Without a default that can, it
-/// is NULL, or the empty value of the column's type where that is forbidden: `''`, 0 or `x''`.
+/// The value of a column in rows where it was never written, because the row predates the column or
+/// came from a peer that lacks it.
 ///
-/// @param value as SQL
-/// @param isDefault whether SQLite puts it there by itself
+/// The value is not replicated, so every node must derive the same one. A non-deterministic default
+/// such as `CURRENT_TIMESTAMP` therefore cannot be used. Without a usable default the value is NULL
+/// or, in a `NOT NULL` column, the empty value of the column's type: `''`, 0 or `x''`.
+///
+/// @param value the value as an SQL expression
+/// @param isDefault whether it is the column's declared default, which SQLite fills in automatically
 public record ImplicitDefault(String value, boolean isDefault) {
-  private static final String KEPT = Names.TABLE_PREFIX + "unwritten ";
-  private static final ColumnDefinition NOTHING =
+  private static final String MARKER_PREFIX = Names.TABLE_PREFIX + "unwritten ";
+  private static final ColumnDefinition UNCONSTRAINED_COLUMN =
       new ColumnDefinition(Name.of("nothing"), "", List.of(), Span.MADE);
 
-  /// By column, of all that a table has.
+  /// Returns the implicit defaults of all columns of a table, by column name.
   public static Map<String, ImplicitDefault> of(EngineSql sql, String table) {
     Statement row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
     row.bindText(1, table);
@@ -41,7 +43,7 @@ public record ImplicitDefault(String value, boolean isDefault) {
     return values;
   }
 
-  /// The value itself, as a column holds it that stores values so.
+  /// Evaluates the value as a column with the given affinity would store it.
   public SqlValue read(EngineSql sql, Affinity affinity) {
     Statement row = sql.get("SELECT " + value);
     row.step();
@@ -52,57 +54,57 @@ public record ImplicitDefault(String value, boolean isDefault) {
     }
   }
 
-  /// Has a changed column show what it showed where nobody has written it. If its definition does
-  /// not say so, it ends with a name that SQLite does not heed, as
-  /// `CONSTRAINT "__vg_unwritten 'a'"`.
-  public static ColumnDefinition keep(ColumnDefinition before, ColumnDefinition after) {
-    String shown = of(before).value();
+  /// Makes an altered column keep its previous implicit default. If the new definition implies a
+  /// different one, the previous value is recorded in a trailing constraint name, which SQLite
+  /// ignores, such as `CONSTRAINT "__vg_unwritten 'a'"`.
+  public static ColumnDefinition preserve(ColumnDefinition before, ColumnDefinition after) {
+    String previousValue = of(before).value();
     List<Constraint> constraints =
-        after.constraints().stream().filter(constraint -> !isKept(constraint)).toList();
+        after.constraints().stream().filter(constraint -> !isMarker(constraint)).toList();
     var plain = new ColumnDefinition(after.name(), after.type(), constraints, after.span());
-    boolean isForbidden =
-        shown.equals(of(NOTHING).value())
+    boolean isForbiddenNull =
+        previousValue.equals(of(UNCONSTRAINED_COLUMN).value())
             && constraints.stream().anyMatch(Constraint.NotNull.class::isInstance);
-    return isForbidden || of(plain).value().equals(shown)
+    return isForbiddenNull || of(plain).value().equals(previousValue)
         ? plain
         : new ColumnDefinition(
             after.name(),
             after.type(),
             Stream.concat(
                     constraints.stream(),
-                    Stream.of(new Constraint.Called(Name.of(KEPT + shown), Span.MADE)))
+                    Stream.of(new Constraint.Called(Name.of(MARKER_PREFIX + previousValue), Span.MADE)))
                 .toList(),
             after.span());
   }
 
-  /// Whether it is the name by which a column [keeps][#keep] what it shows.
-  public static boolean isKept(Constraint constraint) {
-    return constraint instanceof Constraint.Called called && called.name().text().startsWith(KEPT);
+  /// Returns whether the constraint is the marker added by [#preserve].
+  public static boolean isMarker(Constraint constraint) {
+    return constraint instanceof Constraint.Called called && called.name().text().startsWith(MARKER_PREFIX);
   }
 
   private static ImplicitDefault of(ColumnDefinition column) {
     Expression value = Expression.Literal.NULL;
     boolean notNull = false;
     for (Constraint constraint : column.constraints()) {
-      if (constraint instanceof Constraint.Called called && isKept(called)) {
-        return new ImplicitDefault(called.name().text().substring(KEPT.length()), false);
+      if (constraint instanceof Constraint.Called called && isMarker(called)) {
+        return new ImplicitDefault(called.name().text().substring(MARKER_PREFIX.length()), false);
       }
-      if (constraint instanceof Constraint.Default byDefault) {
-        value = byDefault.value();
+      if (constraint instanceof Constraint.Default declared) {
+        value = declared.value();
       }
       notNull |= constraint instanceof Constraint.NotNull;
     }
     if (!NonDeterministicTerm.in(value).isEmpty() || notNull && value.isNull()) {
       return new ImplicitDefault(notNull ? "CAST('' AS " + column.type() + ")" : "NULL", false);
     }
-    // `DEFAULT word` is a text, but for `true` and `false`.
-    boolean isWord = value instanceof Expression.Column word && !isTruth(word.name());
+    // `DEFAULT word` is a string literal, except for `true` and `false`.
+    boolean isBareWord = value instanceof Expression.Column word && !isBooleanLiteral(word.name());
     return new ImplicitDefault(
-        isWord ? Names.literal(((Expression.Column) value).name().text()) : "(" + value.sql() + ")",
+        isBareWord ? Names.literal(((Expression.Column) value).name().text()) : "(" + value.sql() + ")",
         true);
   }
 
-  private static boolean isTruth(Name word) {
+  private static boolean isBooleanLiteral(Name word) {
     return word.quotes() == Name.Quotes.NONE && (word.is("true") || word.is("false"));
   }
 }

@@ -5,8 +5,7 @@ import dev.verdigris.model.MalformedMessage;
 import dev.verdigris.model.PackedKey;
 import dev.verdigris.sqlite.Statement;
 
-/// Binds the values of packed keys to neighbouring parameters of a statement, straight from their
-/// bytes.
+/// Binds the values of a packed key to consecutive statement parameters without unpacking it.
 public final class KeyBinder implements PackedKey.Visitor {
   private final Statement statement;
   private final int first;
@@ -16,22 +15,22 @@ public final class KeyBinder implements PackedKey.Visitor {
     this.first = first;
   }
 
-  /// For the key's values and the parameters from `first` on.
+  /// Returns a binder that uses the parameters starting at `first`.
   public static KeyBinder of(Statement statement, int first) {
     return new KeyBinder(statement, first);
   }
 
-  /// @param key one that is known to be well-formed
+  /// Binds a key, which must be well-formed.
   public static Statement bind(Statement statement, PackedKey key) {
     return new KeyBinder(statement, 1).bind(key);
   }
 
-  /// @param key one that is known to be well-formed
+  /// Binds a key, which must be well-formed.
   public Statement bind(PackedKey key) {
     return bind(key.bytes(), 0, key.bytes().length);
   }
 
-  /// @param row as [TouchedRows] counts them
+  /// Binds the key at index `row` of `touched`.
   public Statement bind(TouchedRows touched, int row) {
     return bind(touched.keyBytes(), touched.keyStart(row), touched.keyEnd(row));
   }
@@ -40,7 +39,7 @@ public final class KeyBinder implements PackedKey.Visitor {
     try {
       PackedKey.visit(keys, from, to, this);
     } catch (MalformedMessage e) {
-      throw new InvariantViolation("a key that is looked up is one: " + e.getMessage());
+      throw new InvariantViolation("a bound key must be well-formed: " + e.getMessage());
     }
     return statement;
   }

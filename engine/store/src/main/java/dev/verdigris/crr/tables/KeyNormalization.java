@@ -3,37 +3,39 @@ package dev.verdigris.crr.tables;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// The form in which the values of a key column name rows.
+/// Normalizes the values of a key column according to its collation.
 ///
-/// Under a collation SQLite holds several texts for equal, and a table has one row for all of them.
-/// One of them, the same on every node, stands for all in clocks, logs and on the wire. How a row
-/// spells its key is a cell like any other, in a column of the key's name.
+/// A collation makes several strings equal, and the table has one row for all of them. The
+/// normalized key, which is the same on every node, identifies that row in clocks, in version logs
+/// and on the wire. The original key text is replicated as an ordinary cell under the key column's
+/// name.
 public enum KeyNormalization {
-  /// As it is: under the collation BINARY no two values are equal.
+  /// Leaves the value unchanged: under BINARY, only identical values are equal.
   EXACT {
     @Override
-    public byte[] of(byte[] text) {
+    public byte[] normalize(byte[] text) {
       return text;
     }
   },
 
-  /// In small letters, those of ASCII. After a NUL only the length counts, as in SQLite's NOCASE.
+  /// Converts ASCII letters to lowercase. As in SQLite's NOCASE, only the length matters after a
+  /// NUL.
   NOCASE {
     @Override
-    public byte[] of(byte[] text) {
-      var form = new byte[text.length];
+    public byte[] normalize(byte[] text) {
+      var normalized = new byte[text.length];
       for (int i = 0; i < text.length && text[i] != 0; i++) {
-        boolean isCapital = text[i] >= 'A' && text[i] <= 'Z';
-        form[i] = isCapital ? (byte) (text[i] + 'a' - 'A') : text[i];
+        boolean isUppercase = text[i] >= 'A' && text[i] <= 'Z';
+        normalized[i] = isUppercase ? (byte) (text[i] + 'a' - 'A') : text[i];
       }
-      return form;
+      return normalized;
     }
   },
 
-  /// Without spaces at the end.
+  /// Removes trailing spaces.
   RTRIM {
     @Override
-    public byte[] of(byte[] text) {
+    public byte[] normalize(byte[] text) {
       int length = text.length;
       while (length > 0 && text[length - 1] == ' ') {
         length--;
@@ -42,26 +44,27 @@ public enum KeyNormalization {
     }
   };
 
-  /// The form of a text in UTF-8. Two texts have one form if they are equal under the collation,
-  /// and only then. Values that are not text are their own form.
-  public abstract byte[] of(byte[] text);
+  /// Normalizes UTF-8 text. Two strings have the same result if and only if they are equal under the
+  /// collation. Values other than text need no normalization.
+  public abstract byte[] normalize(byte[] text);
 
-  /// @param collation one of SQLite's own
-  static KeyNormalization under(String collation) {
+  /// Returns the normalization for one of SQLite's built-in collations.
+  static KeyNormalization forCollation(String collation) {
     return collation.equalsIgnoreCase("BINARY")
         ? EXACT
         : valueOf(collation.toUpperCase(Locale.ROOT));
   }
 
-  /// What gives the form of a value in SQL; see [dev.verdigris.crr.versions.ViewFunctions].
+  /// Returns the name of the SQL function that normalizes a value; see
+  /// [dev.verdigris.crr.versions.ViewFunctions].
   public String function() {
     return Names.FUNCTION_PREFIX + name().toLowerCase(Locale.ROOT);
   }
 
-  /// In SQL: the form of a column's value.
+  /// Returns an SQL expression for the normalized value of a column.
   ///
-  /// @param exact the value, as it is to be compared if it is its own form
-  public String of(String exact) {
+  /// @param exact the expression to use as it is if no normalization is needed
+  public String normalize(String exact) {
     return this == EXACT ? exact : function() + "(" + exact + ")";
   }
 }

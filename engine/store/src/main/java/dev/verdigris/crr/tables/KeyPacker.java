@@ -5,8 +5,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
-/// Packs the arguments of a call from SQL as [dev.verdigris.model.PackedKey] packs values, into one
-/// reused array.
+/// Packs the arguments of an SQL function call into a reused array, in the format of
+/// [dev.verdigris.model.PackedKey].
 public final class KeyPacker {
   static final int INTEGER = 1;
   private static final int REAL = 2;
@@ -16,9 +16,9 @@ public final class KeyPacker {
 
   private byte[] bytes = new byte[256];
   private int length;
-  private long wholeReals;
+  private long integralReals;
 
-  /// With no key yet.
+  /// Creates a packer with an empty buffer.
   public KeyPacker() {}
 
   public byte[] bytes() {
@@ -29,62 +29,62 @@ public final class KeyPacker {
     return length;
   }
 
-  /// Which of the values are a REAL that equals an integer: the first 63, as bits.
-  public long wholeReals() {
-    return wholeReals;
+  /// Returns a bit mask of the values, among the first 63, that are a REAL equal to an integer.
+  public long integralReals() {
+    return integralReals;
   }
 
-  /// Packs `count` arguments from `first` on.
+  /// Packs `count` arguments, starting at `first`.
   public void pack(Arguments arguments, int first, int count) {
     bytes[0] = (byte) count;
     length = 1;
-    wholeReals = 0;
+    integralReals = 0;
     for (int i = first; i < first + count; i++) {
       switch (arguments.type(i)) {
         case NULL -> {
           reserve(1);
           bytes[length++] = NULL;
         }
-        case INTEGER -> number(INTEGER, arguments.longAt(i));
+        case INTEGER -> putNumber(INTEGER, arguments.longAt(i));
         case FLOAT -> {
           reserve(9);
           bytes[length++] = REAL;
           double value = arguments.doubleAt(i);
-          bigEndian(Double.doubleToRawLongBits(value), Long.BYTES);
+          putBigEndian(Double.doubleToRawLongBits(value), Long.BYTES);
           if (value == Math.rint(value) && Math.abs(value) < 0x1p63 && i - first < Long.SIZE - 1) {
-            wholeReals |= 1L << i - first;
+            integralReals |= 1L << i - first;
           }
         }
-        case TEXT -> content(TEXT, arguments.bytesAt(i));
-        case BLOB -> content(BLOB, arguments.bytesAt(i));
+        case TEXT -> putContent(TEXT, arguments.bytesAt(i));
+        case BLOB -> putContent(BLOB, arguments.bytesAt(i));
       }
     }
   }
 
-  private void content(int type, MemorySegment content) {
+  private void putContent(int type, MemorySegment content) {
     int size = (int) content.byteSize();
-    number(type, size);
+    putNumber(type, size);
     reserve(size);
     MemorySegment.copy(content, ValueLayout.JAVA_BYTE, 0, bytes, length, size);
     length += size;
   }
 
-  private void number(int type, long number) {
+  private void putNumber(int type, long number) {
     reserve(9);
     int count = (Long.SIZE - Long.numberOfLeadingZeros(number) + 7) / 8;
     bytes[length++] = (byte) (count << 3 | type);
-    bigEndian(number, count);
+    putBigEndian(number, count);
   }
 
-  private void bigEndian(long number, int count) {
+  private void putBigEndian(long number, int count) {
     for (int shift = 8 * (count - 1); shift >= 0; shift -= 8) {
       bytes[length++] = (byte) (number >>> shift);
     }
   }
 
-  private void reserve(int more) {
-    if (bytes.length - length < more) {
-      bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, Math.addExact(length, more)));
+  private void reserve(int extraBytes) {
+    if (bytes.length - length < extraBytes) {
+      bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, Math.addExact(length, extraBytes)));
     }
   }
 }

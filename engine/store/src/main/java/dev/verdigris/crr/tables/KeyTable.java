@@ -9,21 +9,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Keys of rows as a table of SQL, so that one statement does for any number of them.
+/// A virtual table of row keys, which lets one statement process any number of rows.
 public final class KeyTable implements TableFunction {
   public static final String NAME = Names.TABLE_PREFIX + "keys";
 
-  /// Columns that a key may have to be shown here.
+  /// The maximum number of key columns that this table can expose.
   public static final int KEY_COLUMNS_MAX = 8;
 
   private Keys keys = (_, _) -> {};
   private int first;
   private int end;
 
-  /// Shows no rows yet.
+  /// Creates a table with no rows.
   public KeyTable() {}
 
-  /// Where the keys are.
+  /// A source of keys, addressed by row index.
   @FunctionalInterface
   public interface Keys {
     void visit(int row, PackedKey.Visitor visitor) throws MalformedMessage;
@@ -33,9 +33,9 @@ public final class KeyTable implements TableFunction {
     return "k" + value;
   }
 
-  /// Chooses the rows that are shown, of one table.
-  public void show(Keys of, int from, int to) {
-    keys = of;
+  /// Exposes the keys from `from` (inclusive) to `to` (exclusive), which must belong to one table.
+  public void setRows(Keys source, int from, int to) {
+    keys = source;
     first = from;
     end = to;
   }
@@ -67,40 +67,40 @@ public final class KeyTable implements TableFunction {
 
       @Override
       public void column(int column, FunctionResult result) throws MalformedMessage {
-        keys.visit(row, new OneValue(column, result));
+        keys.visit(row, new ValueExtractor(column, result));
       }
     };
   }
 
-  /// Gives one value of a key to SQL.
-  record OneValue(int wanted, FunctionResult result) implements PackedKey.Visitor {
+  /// Returns one value of a key as an SQL result.
+  record ValueExtractor(int index, FunctionResult result) implements PackedKey.Visitor {
     @Override
     public void isNull(int value) {}
 
     @Override
     public void integer(int value, long number) {
-      if (value == wanted) {
+      if (value == index) {
         result.setLong(number);
       }
     }
 
     @Override
     public void real(int value, double number) {
-      if (value == wanted) {
+      if (value == index) {
         result.setDouble(number);
       }
     }
 
     @Override
     public void text(int value, byte[] bytes, int from, int length) {
-      if (value == wanted) {
+      if (value == index) {
         result.setTextUtf8(Arrays.copyOfRange(bytes, from, from + length));
       }
     }
 
     @Override
     public void blob(int value, byte[] bytes, int from, int length) {
-      if (value == wanted) {
+      if (value == index) {
         result.setBlob(Arrays.copyOfRange(bytes, from, from + length));
       }
     }

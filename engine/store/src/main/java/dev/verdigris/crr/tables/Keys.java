@@ -6,7 +6,7 @@ import dev.verdigris.model.PackedKey;
 import dev.verdigris.model.SqlValue;
 import java.util.List;
 
-/// Keys that the engine itself has packed.
+/// Unpacks keys that the engine packed itself, which are therefore well-formed.
 public final class Keys {
   private Keys() {}
 
@@ -14,7 +14,7 @@ public final class Keys {
     try {
       return key.unpack();
     } catch (MalformedMessage e) {
-      throw new InvariantViolation("a key in the log can be unpacked: " + e.getMessage());
+      throw new InvariantViolation("a key in the version log must be well-formed: " + e.getMessage());
     }
   }
 }

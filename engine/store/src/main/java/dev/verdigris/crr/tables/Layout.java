@@ -5,36 +5,37 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.Statement;
 import java.util.List;
 
-/// The engine's tables that do not depend on the schema.
+/// The engine's internal tables that do not depend on the schema, and the file format number.
 public final class Layout {
-  /// Raised when an older program could not read the file rightly. What stands in the file is
-  /// this, and one of each of the following for what it has.
+  /// The base format number, which is raised when an older program could not read the file
+  /// correctly. The stored number is this value plus each of the following flags that applies.
   private static final long FORMAT = 5;
 
-  /// Of a file that has altered columns, see [ReplicatedTable]. An older program would take what
-  /// the table shows for what was written.
-  private static final long WITH_ORIGINALS = 1;
+  /// Flags a file with altered columns (see [ReplicatedTable]). An older program would mistake the
+  /// visible value for the written one.
+  private static final long WITH_ALTERED_COLUMNS = 1;
 
-  /// Of a file where tombstones may be missing: an older program would begin rows of such keys in
-  /// lives that are over elsewhere.
-  private static final long FORGETS = 2;
+  /// Flags a file whose tombstones may have been garbage-collected. An older program would reinsert
+  /// such keys with a causal length that other nodes have already passed.
+  private static final long WITH_TOMBSTONE_GC = 2;
 
-  /// Of a file whose tables promise something about several rows: an older program would set
-  /// aside what breaks it.
-  private static final long WITH_PROMISES = 4;
+  /// Flags a file with `UNIQUE` or foreign key constraints. An older program would park the versions
+  /// that violate them.
+  private static final long WITH_CROSS_ROW_CONSTRAINTS = 4;
 
-  /// Of a file that keeps NULLs which its columns forbid: an older program would take what the
-  /// table shows for what was written.
-  private static final long WITH_NULLS = 8;
+  /// Flags a file that has NULLs for `NOT NULL` columns in shadow storage. An older program would
+  /// mistake the visible value for the written one.
+  private static final long WITH_SHADOW_NULLS = 8;
 
-  /// The key in `__vg_state` of [ReplicatedTable#firstLife].
-  static final String FIRST_LIFE = "first_life";
+  /// The key of [ReplicatedTable#initialCausalLength] in `__vg_state`.
+  static final String INITIAL_CAUSAL_LENGTH_KEY = "first_life";
 
-  /// The first of two, in the same order, whose triggers call functions by other names.
-  private static final long FORMAT_OF_FORMER_TRIGGERS = 3;
+  /// The lower of the two legacy formats (without and with altered columns), whose triggers call the
+  /// capture functions by other names.
+  private static final long LEGACY_TRIGGER_FORMAT = 3;
 
-  /// Among the keys of `__vg_state` where no actor has the database.
-  private static final String NOBODYS = "nobodys";
+  /// The key in `__vg_state` that marks a database that no actor owns.
+  private static final String UNOWNED_KEY = "nobodys";
 
   private static final String CREATE =
       """
@@ -101,121 +102,122 @@ public final class Layout {
     }
   }
 
-  /// Whether cr-sqlite keeps clocks there.
+  /// Returns whether the database contains cr-sqlite metadata.
   public static boolean isOfCorrosion(Connection connection) {
     return hasTable(connection, "crsql_site_id");
   }
 
-  /// Its clocks would be lost on us, and its triggers refuse every write.
+  /// Rejects a Corrosion database: its clocks would be ignored, and its triggers would fail every
+  /// write.
   ///
-  /// @throws ForeignDatabase if cr-sqlite keeps clocks there
-  public static void requireNotOfCorrosion(Connection connection) {
+  /// @throws IncompatibleDatabaseException if the database contains cr-sqlite metadata
+  public static void rejectCorrosionDatabase(Connection connection) {
     if (isOfCorrosion(connection)) {
       throw new ForeignDatabase(
-          "it is a database of Corrosion: make one for this node from "
-              + "it with `verdigris import --from FILE --to NEW_FILE`");
+          "the file is a Corrosion database; convert it with `verdigris import --from FILE --to NEW_FILE`");
     }
   }
 
-  /// Makes a database ours, within the transaction under way.
-  public static void create(Connection connection, ActorId own) {
+  /// Creates the internal tables and views, within the current transaction.
+  public static void create(Connection connection, ActorId owner) {
     connection.exec(CREATE);
     connection.exec(CREATE_VIEWS);
-    insertOwn(connection, own);
+    insertOwner(connection, owner);
     try (Statement format = connection.prepare("INSERT INTO __vg_state VALUES ('format', ?1)")) {
       format.bindLong(1, FORMAT).run();
     }
     ChangesView.create(connection, List.of());
   }
 
-  /// Whether the database names no actor as its own, as that in a backup.
+  /// Returns whether no actor owns the database, as is the case for a backup.
   public static boolean isNobodys(Connection connection) {
     try (Statement row =
-        connection.prepare("SELECT 1 FROM __vg_state WHERE key = '" + NOBODYS + "'")) {
+        connection.prepare("SELECT 1 FROM __vg_state WHERE key = '" + UNOWNED_KEY + "'")) {
       return row.step();
     }
   }
 
-  public static void noteNobodys(EngineSql sql) {
-    sql.run("INSERT INTO __vg_state VALUES ('" + NOBODYS + "', 1)");
+  public static void markUnowned(EngineSql sql) {
+    sql.run("INSERT INTO __vg_state VALUES ('" + UNOWNED_KEY + "', 1)");
   }
 
-  /// Makes a database an actor's that was [nobody's][#isNobodys], within the transaction under
-  /// way.
-  public static void own(Connection connection, ActorId own) {
-    insertOwn(connection, own);
-    connection.exec("DELETE FROM __vg_state WHERE key = '" + NOBODYS + "'");
+  /// Assigns an [unowned][#isUnowned] database to an actor, within the current transaction.
+  public static void assignOwner(Connection connection, ActorId owner) {
+    insertOwner(connection, owner);
+    connection.exec("DELETE FROM __vg_state WHERE key = '" + UNOWNED_KEY + "'");
   }
 
-  private static void insertOwn(Connection connection, ActorId own) {
+  private static void insertOwner(Connection connection, ActorId owner) {
     try (Statement site =
         connection.prepare(
             "INSERT INTO __vg_site(ordinal, site_id) VALUES (" + Sites.OWN + ", ?1)")) {
-      site.bindBlob(1, own.toBytes()).run();
+      site.bindBlob(1, owner.toBytes()).run();
     }
   }
 
-  static void noteOriginals(EngineSql sql) {
-    note(sql, WITH_ORIGINALS);
+  static void flagAlteredColumns(EngineSql sql) {
+    setFormatFlag(sql, WITH_ALTERED_COLUMNS);
   }
 
-  /// To be called with the first table that promises something about several rows.
-  public static void notePromises(EngineSql sql) {
-    note(sql, WITH_PROMISES);
+  /// Must be called when the first table with a `UNIQUE` or foreign key constraint is created.
+  public static void flagCrossRowConstraints(EngineSql sql) {
+    setFormatFlag(sql, WITH_CROSS_ROW_CONSTRAINTS);
   }
 
-  /// To be called with each NULL that is kept and that its column forbids.
-  public static void noteNulls(EngineSql sql) {
-    note(sql, WITH_NULLS);
+  /// Must be called whenever a NULL for a `NOT NULL` column is put in shadow storage.
+  public static void flagShadowNulls(EngineSql sql) {
+    setFormatFlag(sql, WITH_SHADOW_NULLS);
   }
 
-  private static void note(EngineSql sql, long what) {
+  private static void setFormatFlag(EngineSql sql, long flag) {
     sql.run(
         "UPDATE __vg_state SET value = value + "
-            + what
+            + flag
             + " WHERE key = 'format' "
             + "AND (value - "
             + FORMAT
             + " & "
-            + what
+            + flag
             + ") = 0");
   }
 
-  /// From now on rows without a clock begin with this causal length. The triggers must be made
-  /// anew.
-  public static void noteFirstLife(EngineSql sql, long firstLife) {
-    sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + FIRST_LIFE + "', ?1)")
-        .bindLong(1, firstLife)
+  /// Stores the causal length for rows that have no clock yet. The caller must then recreate the
+  /// triggers.
+  public static void saveInitialCausalLength(EngineSql sql, long causalLength) {
+    sql.get("INSERT OR REPLACE INTO __vg_state VALUES ('" + INITIAL_CAUSAL_LENGTH_KEY + "', ?1)")
+        .bindLong(1, causalLength)
         .run();
-    note(sql, FORGETS);
+    setFormatFlag(sql, WITH_TOMBSTONE_GC);
   }
 
-  /// @throws ForeignDatabase if the file is of a newer program
+  /// Verifies the file format.
+  ///
+  /// @throws IncompatibleDatabaseException if this program does not support it
   public static void check(Connection connection) {
     long format = format(connection);
-    long newest = FORMAT + WITH_ORIGINALS + FORGETS + WITH_PROMISES + WITH_NULLS;
-    if (format < FORMAT_OF_FORMER_TRIGGERS || format > newest) {
+    long newest = FORMAT + WITH_ALTERED_COLUMNS + WITH_TOMBSTONE_GC + WITH_CROSS_ROW_CONSTRAINTS + WITH_SHADOW_NULLS;
+    if (format < LEGACY_TRIGGER_FORMAT || format > newest) {
       throw new ForeignDatabase(
           "the database has format "
               + format
-              + ", this program reads formats "
-              + FORMAT_OF_FORMER_TRIGGERS
+              + ", but this program supports formats "
+              + LEGACY_TRIGGER_FORMAT
               + " to "
               + newest
               + (format > newest
-                  ? ": a later version has made it, use that one"
-                  : ": an earlier version has made it. Move it away, and the node "
-                      + "begins anew with what its peers hold"));
+                  ? "; it was created by a newer version of Verdigris, so run that version"
+                  : "; it was created by an older version of Verdigris. Move the file away, and the node will start empty and sync from its peers"));
     }
   }
 
-  /// Whether the triggers of replicated tables must be made anew before anything is written.
-  public static boolean hasFormerTriggers(Connection connection) {
-    return format(connection) < FORMAT || comparesTwice(connection);
+  /// Returns whether the capture triggers must be recreated before anything is written.
+  public static boolean hasLegacyTriggers(Connection connection) {
+    return format(connection) < FORMAT || hasLegacyColumnComparison(connection);
   }
 
-  /// Whether triggers tell changed columns apart as they did before, which is right and slower.
-  private static boolean comparesTwice(Connection connection) {
+  /// Returns whether the triggers use the older test for changed columns, which is correct but
+  /// slower.
+  private static boolean hasLegacyColumnComparison(Connection connection) {
     try (Statement row =
         connection.prepare(
             "SELECT 1 FROM sqlite_schema WHERE type = 'trigger'"
@@ -226,11 +228,11 @@ public final class Layout {
     }
   }
 
-  /// To be called in the transaction that has made them anew.
-  public static void noteTriggers(EngineSql sql) {
+  /// Must be called in the transaction that recreates the triggers.
+  public static void markTriggersUpgraded(EngineSql sql) {
     sql.run(
         "UPDATE __vg_state SET value = value + "
-            + (FORMAT - FORMAT_OF_FORMER_TRIGGERS)
+            + (FORMAT - LEGACY_TRIGGER_FORMAT)
             + " WHERE key = 'format' AND value < "
             + FORMAT);
   }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// The members of the cluster as they were last known, and the cluster itself.
+/// Persists the last known cluster members and the cluster ID.
 public final class MemberTable {
   private final EngineSql sql;
 
@@ -22,7 +22,7 @@ public final class MemberTable {
     this.sql = sql;
   }
 
-  /// As [ClusterId#value]; 0 unless it was set.
+  /// Returns the stored [ClusterId#value], or 0 if none was set.
   public int clusterId() {
     Statement row = sql.get("SELECT value FROM __vg_state WHERE key = 'cluster_id'");
     int id = row.step() ? (int) row.columnLong(0) : ClusterId.DEFAULT.value();

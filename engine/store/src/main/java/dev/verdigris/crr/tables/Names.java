@@ -3,7 +3,7 @@ package dev.verdigris.crr.tables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Names in SQL: how they are quoted, and which are ours.
+/// Quotes SQL identifiers and defines the names that are reserved for the engine.
 public final class Names {
   public static final String TABLE_PREFIX = "__vg_";
   static final String CLOCK_SUFFIX = "__vg_clock";
@@ -11,28 +11,29 @@ public final class Names {
   static final String CHANGES_VIEW = "crsql_changes";
   static final String SITES_VIEW = "crsql_site_id";
 
-  /// The table of [dev.verdigris.crr.conflicts.Conflicts], which clients may read.
+  /// The table maintained by [dev.verdigris.crr.conflicts.Conflicts], which clients may read.
   public static final String CONFLICTS = "verdigris_conflicts";
 
-  // What triggers call first. A program that writes into the file itself has no such function,
-  // and SQLite tells it the name: so the name says what to do.
-  private static final String THE_WAY =
+  // The suffix of the functions that triggers call first. A program that writes to the file directly
+  // lacks these functions, and SQLite's error quotes the missing name, so the name itself explains
+  // what to do. It is stored in trigger definitions and must not change.
+  private static final String USAGE_HINT =
       " through the node (verdigris exec, or HTTP), not into its file";
-  private static final String THE_WAY_IN_SMALL = lowerAscii(THE_WAY);
-  public static final String INSERTED = "INSERT" + THE_WAY;
-  public static final String CHANGED = "UPDATE" + THE_WAY;
-  public static final String REKEYED = "UPDATE a key" + THE_WAY;
-  public static final String DELETED = "DELETE" + THE_WAY;
-  public static final String KEPT = "DELETE only" + THE_WAY;
+  private static final String USAGE_HINT_LOWERCASE = lowerAscii(USAGE_HINT);
+  public static final String INSERTED = "INSERT" + USAGE_HINT;
+  public static final String CHANGED = "UPDATE" + USAGE_HINT;
+  public static final String REKEYED = "UPDATE a key" + USAGE_HINT;
+  public static final String DELETED = "DELETE" + USAGE_HINT;
+  public static final String DELETE_GUARD = "DELETE only" + USAGE_HINT;
 
   private static final List<String> TRIGGER_SUFFIXES =
       List.of("__vg_insert", "__vg_update", "__vg_rekey", "__vg_delete");
 
-  private static final String KEEPER_SUFFIX = "__vg_keep";
+  private static final String DELETE_GUARD_SUFFIX = "__vg_keep";
 
   private Names() {}
 
-  /// A name as an identifier, whatever is in it.
+  /// Quotes an arbitrary name as an SQL identifier.
   public static String quoted(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
@@ -45,28 +46,29 @@ public final class Names {
     return table + CLOCK_SUFFIX;
   }
 
-  /// Two tables of one name may be absent, with keys of different length.
+  /// Returns the clock table name of an absent table. It uses the ID because two absent tables can
+  /// share a name if their keys differ in length.
   public static String clockOfAbsent(int table) {
     return TABLE_PREFIX + "clock_" + table;
   }
 
-  /// The trigger that has rows stay which triggers of others delete while a peer's writes are
-  /// merged; there only if the database has triggers of others.
-  public static String keeperOf(String table) {
-    return table + KEEPER_SUFFIX;
+  /// Returns the name of the trigger that stops user triggers from deleting rows while remote
+  /// changes are merged. It exists only if the database has user triggers.
+  public static String deleteGuardOf(String table) {
+    return table + DELETE_GUARD_SUFFIX;
   }
 
-  /// Whether a trigger is a [keeper][#keeperOf].
+  /// Returns whether the trigger is a [delete guard][#deleteGuardOf].
   public static boolean isKeeper(String trigger) {
-    return trigger.endsWith(KEEPER_SUFFIX);
+    return trigger.endsWith(DELETE_GUARD_SUFFIX);
   }
 
   public static List<String> triggersOf(String table) {
     return TRIGGER_SUFFIXES.stream().map(suffix -> table + suffix).toList();
   }
 
-  /// Whether a table, view, index or trigger of that name is the engine's. SQLite's own rule for
-  /// equal names: letters of ASCII differ in nothing by their case.
+  /// Returns whether the name of a table, view, index or trigger is reserved for the engine. As in
+  /// SQLite, the comparison is case-insensitive for ASCII letters.
   public static boolean isInternal(String name) {
     String lower = lowerAscii(name);
     return lower.contains(TABLE_PREFIX)
@@ -75,29 +77,30 @@ public final class Names {
         || lower.equals(CONFLICTS);
   }
 
-  /// Whether a trigger, or what else reads clocks to keep them, is the engine's: all that is
-  /// internal but the views.
+  /// Returns whether the name belongs to a trigger or other object that maintains clocks. This
+  /// covers every internal object except the views.
   public static boolean keepsClocks(String name) {
     return lowerAscii(name).contains(TABLE_PREFIX);
   }
 
-  /// Whether a function of SQL is for triggers and views of ours alone.
+  /// Returns whether an SQL function is reserved for the engine's triggers and views.
   public static boolean isInternalFunction(@Nullable String name) {
     if (name == null) {
       return false;
     }
-    String lower = lowerAscii(name); // as SQLite has a function's name, mostly
-    return lower.startsWith(FUNCTION_PREFIX) || lower.endsWith(THE_WAY_IN_SMALL);
+    String lower = lowerAscii(name); // usually already lowercase
+    return lower.startsWith(FUNCTION_PREFIX) || lower.endsWith(USAGE_HINT_LOWERCASE);
   }
 
-  /// Asked several times for each column that a statement names, mostly of small letters.
+  /// Converts ASCII letters to lowercase. This runs several times per column reference, so it does
+  /// not allocate for the usual all-lowercase name.
   public static String lowerAscii(String name) {
     for (int i = 0; i < name.length(); i++) {
-      if (isCapital(name.charAt(i))) {
+      if (isUppercase(name.charAt(i))) {
         var lower = new StringBuilder(name);
         for (int at = i; at < name.length(); at++) {
           char c = name.charAt(at);
-          lower.setCharAt(at, isCapital(c) ? (char) (c + 'a' - 'A') : c);
+          lower.setCharAt(at, isUppercase(c) ? (char) (c + 'a' - 'A') : c);
         }
         return lower.toString();
       }
@@ -105,7 +108,7 @@ public final class Names {
     return name;
   }
 
-  private static boolean isCapital(char c) {
+  private static boolean isUppercase(char c) {
     return c >= 'A' && c <= 'Z';
   }
 }

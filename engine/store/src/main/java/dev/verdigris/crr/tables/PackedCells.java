@@ -4,18 +4,24 @@ import dev.verdigris.model.InvariantViolation;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The clocks of a row's cells on their way from and to the `cells` of its clock row.
+/// Encodes and decodes the clocks of a row's cells, which are stored in the `cells` column of its
+/// clock row.
 ///
-/// Stored are only the cells that differ from their default, in the order of the columns. The
-/// default is one write, shared with the row, for a column the table began with, and no clock for
-/// one that came later; NULL says that all are as the default. Each entry is a number that holds
-/// the column and a kind in its low two bits, then what the kind says: nothing ([#ABSENT]), the
-/// column version ([#SHARED]), or the column version, the site's ordinal and the version ([#OWN]).
-/// Neighbours that would repeat each other's [#OWN] are one entry ([#RUN]): the number of columns,
-/// then what they have in common, so that an update of whole rows costs few bytes. Numbers are
-/// little-endian base 128. Equal clocks have equal bytes.
+/// Only cells that differ from their default are stored, in column order. For one of the table's
+/// initial columns, the default is column version 1 with the row's site and version. For a column
+/// added later, the default is no clock. NULL means that all cells have their default.
 ///
-/// A scratch object: one per connection, reused for every row.
+/// Each entry starts with a number that holds the column and, in its low two bits, a kind. The kind
+/// determines what follows:
+///
+/// - [#ABSENT]: nothing.
+/// - [#SHARED]: the column version.
+/// - [#OWN]: the column version, the site ordinal and the version.
+/// - [#RUN]: a column count, then the fields of [#OWN] for that many adjacent columns. This keeps
+///   whole-row updates small.
+///
+/// Numbers are little-endian base 128. Equal clocks have identical encodings. The object is mutable;
+/// each connection reuses one for all rows.
 public final class PackedCells {
   static final int ABSENT = 0;
   static final int SHARED = 1;
@@ -23,17 +29,17 @@ public final class PackedCells {
   static final int RUN = 3;
 
   private int columns;
-  private int originals;
+  private int initialColumns;
   private long[] columnVersions = new long[16];
   private long[] sites = new long[16];
   private long[] versions = new long[16];
   private byte[] out = new byte[64];
   private int size;
 
-  /// Of no row yet.
+  /// Creates an instance with no columns.
   public PackedCells() {}
 
-  /// The cells of a row that was just inserted, where that is not the default.
+  /// Returns the encoded cells of a newly inserted row, or null if they equal the default.
   static byte @Nullable [] allWrittenOnce(ReplicatedTable table) {
     var cells = new PackedCells();
     cells.reset(table);
@@ -45,14 +51,14 @@ public final class PackedCells {
     return cells.pack(0, 0);
   }
 
-  /// All columns without a clock.
+  /// Clears the clocks of all columns.
   public void reset(ReplicatedTable table) {
-    reset(table.columns().size(), table.originals());
+    reset(table.columns().size(), table.initialColumns());
   }
 
-  private void reset(int columnCount, int originalCount) {
+  private void reset(int columnCount, int initialColumnCount) {
     columns = columnCount;
-    originals = originalCount;
+    initialColumns = initialColumnCount;
     if (columns > sites.length) {
       columnVersions = new long[columns];
       sites = new long[columns];
@@ -63,18 +69,18 @@ public final class PackedCells {
     }
   }
 
-  /// Reads the cells of a clock row.
+  /// Decodes the cells of a clock row.
   ///
-  /// @param site the row's
-  /// @param version the row's
+  /// @param site the row's site ordinal
+  /// @param version the row's version
   public void unpack(ReplicatedTable table, long site, long version, byte @Nullable [] packed) {
-    unpack(table.columns().size(), table.originals(), site, version, packed);
+    unpack(table.columns().size(), table.initialColumns(), site, version, packed);
   }
 
   public void unpack(
-      int columnCount, int originalCount, long site, long version, byte @Nullable [] packed) {
-    reset(columnCount, originalCount);
-    for (int column = 0; column < originals; column++) {
+      int columnCount, int initialColumnCount, long site, long version, byte @Nullable [] packed) {
+    reset(columnCount, initialColumnCount);
+    for (int column = 0; column < initialColumns; column++) {
       set(column, 1, site, version);
     }
     if (packed == null) {
@@ -84,18 +90,18 @@ public final class PackedCells {
     while (in.hasMore()) {
       long head = in.next();
       int column = (int) (head >>> 2);
-      InvariantViolation.check(column < columns, "a packed cell names a column of its table");
+      InvariantViolation.check(column < columns, "a packed cell must refer to an existing column");
       switch ((int) (head & 3)) {
         case ABSENT -> columnVersions[column] = 0;
         case SHARED -> set(column, in.next(), site, version);
         case OWN -> set(column, in.next(), in.next(), in.next());
         case RUN -> setRun(column, (int) in.next(), in.next(), in.next(), in.next());
-        default -> throw new InvariantViolation("a packed cell has a kind");
+        default -> throw new InvariantViolation("a packed cell must have a known kind");
       }
     }
   }
 
-  /// How many times the column was written; 0 if it has no clock.
+  /// Returns how many times the column was written, or 0 if it has no clock.
   public long columnVersion(int column) {
     return columnVersions[column];
   }
@@ -119,7 +125,7 @@ public final class PackedCells {
   }
 
   private void setRun(int first, int count, long columnVersion, long site, long version) {
-    InvariantViolation.check(count <= columns - first, "packed cells are of their table");
+    InvariantViolation.check(count <= columns - first, "a run of cells must fit in its table");
     for (int column = first; column < first + count; column++) {
       set(column, columnVersion, site, version);
     }
@@ -133,8 +139,7 @@ public final class PackedCells {
     return columns;
   }
 
-  /// The bytes to store with a row of this site and version; null if all cells are as the
-  /// default.
+  /// Encodes the cells for a row with this site and version. Returns null if all have their default.
   public byte @Nullable [] pack(long site, long version) {
     size = 0;
     int column = 0;
@@ -144,25 +149,25 @@ public final class PackedCells {
     return size == 0 ? null : Arrays.copyOf(out, size);
   }
 
-  /// Puts the entry that begins with `column`, if it needs one.
+  /// Appends the entry that starts at `column`, if one is needed.
   ///
-  /// @return how many columns that settles
+  /// @return the number of columns covered
   private int putEntry(int column, long site, long version) {
     long head = (long) column << 2;
     if (!isPresent(column)) {
-      if (column < originals) {
+      if (column < initialColumns) {
         put(head | ABSENT);
       }
       return 1;
     }
     if (sites[column] == site && versions[column] == version) {
-      if (column >= originals || columnVersions[column] != 1) {
+      if (column >= initialColumns || columnVersions[column] != 1) {
         put(head | SHARED);
         put(columnVersions[column]);
       }
       return 1;
     }
-    int count = alike(column);
+    int count = runLength(column);
     if (count == 1) {
       put(head | OWN);
     } else {
@@ -175,8 +180,8 @@ public final class PackedCells {
     return count;
   }
 
-  /// How many columns from `first` on have the same clock.
-  private int alike(int first) {
+  /// Returns the number of consecutive columns, starting at `first`, that have the same clock.
+  private int runLength(int first) {
     int end = first + 1;
     while (end < columns
         && columnVersions[end] == columnVersions[first]

@@ -4,17 +4,18 @@ import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import java.util.function.Supplier;
 
-/// Writes a row that shows a [stand-in][UniqueKey], whatever else the schema says of the column.
+/// Writes a row that contains a [placeholder value][UniqueKey], even if the placeholder violates a
+/// `CHECK` constraint.
 public final class PlaceholderRowWriter {
-  /// Stand-ins that are tried.
+  /// The maximum number of placeholder values to try.
   private static final int ATTEMPTS_MAX = 100;
 
   private PlaceholderRowWriter() {}
 
-  /// Runs a statement until it works.
+  /// Runs a statement, retrying with other placeholders until it succeeds.
   ///
-  /// @param statement gives it with its values
-  /// @param next has it give another stand-in, as somebody has written the one before
+  /// @param statement supplies the statement with its values bound
+  /// @param next advances to another placeholder when the current one is already in use
   public static void run(EngineSql sql, Supplier<Statement> statement, Runnable next) {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -33,7 +34,7 @@ public final class PlaceholderRowWriter {
     }
   }
 
-  /// What was written has passed the table's `CHECK`, and comes back in its time.
+  /// Skipping `CHECK` is safe: the original value passed it and is restored when the conflict ends.
   private static void runWithoutChecks(EngineSql sql, Supplier<Statement> statement) {
     sql.connection().exec("PRAGMA ignore_check_constraints = ON");
     try {

@@ -7,50 +7,50 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// A table whose rows are replicated.
+/// Describes a table whose rows are replicated.
 ///
-/// Its clocks may speak of more than the schema has: of columns that only peers know, or that were
-/// dropped here, and of whole tables. Those are *absent*; their values are kept in the attic, so
-/// that they can be passed on, and be put in place when the schema has them again.
+/// Clocks can cover more than the local schema: columns and whole tables that only peers have, or
+/// that were dropped locally. These are called *absent*. Their values are kept in shadow storage
+/// (`__vg_attic`), so that they can be forwarded to peers and restored if the schema gains them.
 ///
-/// A column that the schema has may have another type where a value was written. Then the table
-/// shows what its own type makes of the value, and the value itself, which is what replicas agree
-/// on, is in the attic too. Such a column is *altered*. So is one that must have a value here and
-/// need not have one there.
+/// A column may also have a different type on the node that wrote a value. The table then shows the
+/// converted value, while shadow storage keeps the original, which is what replicas agree on. Such a
+/// column is called *altered*. So is a column that is `NOT NULL` locally and receives a NULL.
 ///
-/// @param id names the table within this database
-/// @param name unquoted. With the number of key columns it names the table on every node
-/// @param keys the columns of the primary key, in its order
-/// @param forms per key column, how its values name rows. A table that is absent has them as peers
-///     write them
-/// @param keyAffinities per key column
-/// @param columns the columns that have cells: the others, generated ones left out, and those of
-///     the key whose form leaves open how a row spells them. The position is the column's id, which
-///     it keeps while the table is present
-/// @param storages of the columns; those that are absent keep everything
-/// @param originals how many of the columns were there when the table began to be replicated; those
-///     after them have no clock in a row until they are written
-/// @param isPresent whether the schema has it
-/// @param absent the ids of the columns that the schema does not have; all, if it lacks the table
-/// @param altered the ids of the others that may have values in the attic
-/// @param firstLife the causal length of rows that have no clock before: 1, or above that of all
-///     tombstones that any node may have forgotten
+/// @param id identifies the table within this database
+/// @param name the unquoted name. With the number of key columns, it identifies the table on every
+///     node
+/// @param keys the primary key columns, in key order
+/// @param normalizations the normalization of each key column. An absent table uses keys as peers
+///     send them
+/// @param keyAffinities the affinity of each key column
+/// @param columns the columns that have cells: non-key columns that are not generated, and key
+///     columns that are normalized. A column's index is its ID, which is stable while the table is
+///     present
+/// @param storages how each column stores values. Absent columns store them unchanged
+/// @param initialColumns the number of columns when replication of the table began. Later columns
+///     have no clock in a row until they are written
+/// @param isPresent whether the local schema has the table
+/// @param absent the IDs of the columns that the schema lacks; all of them if it lacks the table
+/// @param altered the IDs of the present columns that may have values in shadow storage
+/// @param initialCausalLength the causal length of a row without a previous clock: 1, or a value
+///     above every tombstone that any node may have garbage-collected
 public record ReplicatedTable(
     int id,
     String name,
     List<String> keys,
-    List<KeyNormalization> forms,
+    List<KeyNormalization> normalizations,
     List<Affinity> keyAffinities,
     List<String> columns,
     List<Storage> storages,
-    int originals,
+    int initialColumns,
     boolean isPresent,
     BitSet absent,
     BitSet altered,
-    long firstLife) {
+    long initialCausalLength) {
   public ReplicatedTable {
     keys = List.copyOf(keys);
-    forms = List.copyOf(forms);
+    normalizations = List.copyOf(normalizations);
     keyAffinities = List.copyOf(keyAffinities);
     columns = List.copyOf(columns);
     storages = List.copyOf(storages);
@@ -58,13 +58,13 @@ public record ReplicatedTable(
     altered = (BitSet) altered.clone();
   }
 
-  /// A copy: whoever gets it may change it.
+  /// Returns a copy, which the caller may modify.
   @Override
   public BitSet absent() {
     return (BitSet) absent.clone();
   }
 
-  /// A copy: whoever gets it may change it.
+  /// Returns a copy, which the caller may modify.
   @Override
   public BitSet altered() {
     return (BitSet) altered.clone();
@@ -86,18 +86,18 @@ public record ReplicatedTable(
     return !altered.isEmpty();
   }
 
-  /// Whether anything of its rows may be in the attic.
-  public boolean usesAttic() {
+  /// Returns whether any row may have values in shadow storage.
+  public boolean usesShadowStorage() {
     return !absent.isEmpty() || !altered.isEmpty();
   }
 
-  /// Whether a value belongs in the attic: there is no column for it here, or one that would make
-  /// another value of it.
-  public boolean isForAttic(int column, SqlValue value) {
+  /// Returns whether a value must go to shadow storage because its column is absent or would convert
+  /// it.
+  public boolean needsShadowStorage(int column, SqlValue value) {
     return !hasColumn(column) || storages.get(column).alters(value);
   }
 
-  /// The columns that the schema has.
+  /// Returns the columns that the local schema has.
   public List<String> presentColumns() {
     return IntStream.range(0, columns.size())
         .filter(this::hasColumn)
@@ -105,19 +105,19 @@ public record ReplicatedTable(
         .toList();
   }
 
-  /// In SQL: what a key column holds, as it names the row.
+  /// Returns an SQL expression for the normalized value of a key column.
   ///
-  /// @param exact the column's value where it is that itself
-  String formOf(String key, String exact) {
-    return forms.get(keys.indexOf(key)).of(exact);
+  /// @param exact the expression for the column's value
+  String normalizedKeySql(String key, String exact) {
+    return normalizations.get(keys.indexOf(key)).normalize(exact);
   }
 
-  /// The key that names the row of a key as it is spelled.
-  public PackedKey nameOf(List<SqlValue> key) {
+  /// Normalizes and packs the values of a key.
+  public PackedKey normalizeKey(List<SqlValue> key) {
     var values = new ArrayList<SqlValue>(key);
     for (int i = 0; i < values.size(); i++) {
       if (values.get(i) instanceof SqlValue.Text(var utf8)) {
-        values.set(i, new SqlValue.Text(forms.get(i).of(utf8)));
+        values.set(i, new SqlValue.Text(normalizations.get(i).normalize(utf8)));
       }
     }
     return PackedKey.pack(values);

@@ -10,14 +10,14 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/// What stands in the database for a replicated table beside its rows: its clock table, triggers,
-/// and its entries among tables and columns. Whoever writes here has [Tables] read again.
+/// Maintains the database objects that accompany a replicated table: its clock table, its triggers,
+/// and its rows in `__vg_table` and `__vg_column`. Callers must reload [Tables] after a change.
 public final class ReplicationObjects {
-  // What stands in `__vg_column.present`.
+  // The values of `__vg_column.present` are this constant and the next two.
   public static final long ABSENT = 0;
   static final long PRESENT = 1;
 
-  /// Present, and some of what was written to it is in the attic: see [ReplicatedTable].
+  /// The column is present and may have values in shadow storage; see [ReplicatedTable].
   public static final long ALTERED = 2;
 
   private final EngineSql sql;
@@ -28,32 +28,32 @@ public final class ReplicationObjects {
     this.tables = tables;
   }
 
-  /// Writes a table down, without columns.
+  /// Registers a table, without its columns.
   ///
-  /// @return its id
-  public int addTable(String name, int keyColumns, int originals, boolean present) {
+  /// @return the table ID
+  public int addTable(String name, int keyColumns, int initialColumns, boolean present) {
     sql.get(
             "INSERT INTO __vg_table(name, key_columns, originals, present) "
                 + "VALUES (?1, ?2, ?3, ?4)")
         .bindText(1, name)
         .bindLong(2, keyColumns)
-        .bindLong(3, originals)
+        .bindLong(3, initialColumns)
         .bindLong(4, present ? 1 : 0)
         .run();
     return (int) sql.connection().lastInsertRowid();
   }
 
-  /// Makes an absent table of which nothing but the name is known.
+  /// Registers an absent table, of which only the name and key length are known.
   public void addAbsent(String name, int keyColumns) {
     int id = addTable(name, keyColumns, 0, false);
     List<String> keys = IntStream.range(0, keyColumns).mapToObj(i -> "k" + i).toList();
-    List<KeyNormalization> forms = Collections.nCopies(keyColumns, KeyNormalization.EXACT);
+    List<KeyNormalization> normalizations = Collections.nCopies(keyColumns, KeyNormalization.EXACT);
     var table =
         new ReplicatedTable(
             id,
             name,
             keys,
-            forms,
+            normalizations,
             Collections.nCopies(keyColumns, Affinity.NONE),
             List.of(),
             List.of(),
@@ -65,10 +65,10 @@ public final class ReplicationObjects {
     sql.connection().exec(new TableSql(table).createClock());
   }
 
-  public void setTable(int id, int originals, boolean present) {
+  public void setTable(int id, int initialColumns, boolean present) {
     sql.get("UPDATE __vg_table SET originals = ?2, present = ?3 WHERE id = ?1")
         .bindLong(1, id)
-        .bindLong(2, originals)
+        .bindLong(2, initialColumns)
         .bindLong(3, present ? 1 : 0)
         .run();
   }
@@ -90,20 +90,20 @@ public final class ReplicationObjects {
         .run();
   }
 
-  /// Has originals looked for in the attic from now on.
+  /// Marks a column as altered, so that reads check shadow storage for its original values.
   public void setAltered(int table, int column) {
     sql.get("UPDATE __vg_column SET present = " + ALTERED + " WHERE tbl = ?1 AND id = ?2")
         .bindLong(1, table)
         .bindLong(2, column)
         .run();
-    Layout.noteOriginals(sql);
+    Layout.flagAlteredColumns(sql);
   }
 
-  /// Writes down which columns of a table may have originals in the attic: those that have some
-  /// now, and some others.
+  /// Marks as altered exactly those columns of a table that have values in shadow storage or are
+  /// listed in `others`.
   ///
-  /// @return whether any may
-  public boolean findAltered(int table, List<String> others) {
+  /// @return whether any column is altered
+  public boolean updateAlteredColumns(int table, List<String> others) {
     sql.get(
             "UPDATE __vg_column SET present = CASE WHEN id IN (SELECT col FROM __vg_attic "
                 + "WHERE tbl = ?1) THEN "
@@ -130,7 +130,7 @@ public final class ReplicationObjects {
     boolean any = row.columnLong(0) != 0;
     row.reset();
     if (any) {
-      Layout.noteOriginals(sql);
+      Layout.flagAlteredColumns(sql);
     }
     return any;
   }
@@ -147,30 +147,31 @@ public final class ReplicationObjects {
     return count;
   }
 
-  /// Makes the triggers that keep the clocks.
-  public void arm(ReplicatedTable table) {
-    var text = new TableSql(table);
-    text.createTriggers().forEach(sql.connection()::exec);
-    if (tables.haveOthersTriggers()) {
-      sql.connection().exec(text.createKeeper());
+  /// Creates the triggers that maintain the clocks.
+  public void createTriggers(ReplicatedTable table) {
+    var triggerSql = new TableSql(table);
+    triggerSql.createTriggers().forEach(sql.connection()::exec);
+    if (tables.haveUserTriggers()) {
+      sql.connection().exec(triggerSql.createDeleteGuard());
     }
   }
 
-  /// Makes all our triggers anew.
-  public void rearm() {
+  /// Recreates the engine's triggers on all tables.
+  public void recreateTriggers() {
     for (ReplicatedTable table : tables.present()) {
-      disarm(table);
-      arm(table);
+      dropTriggers(table);
+      createTriggers(table);
     }
   }
 
-  /// Makes our triggers anew where others were made after them. SQLite fires the newest first,
-  /// and ours must note what was done to a row before a trigger of others does more to it. And
-  /// where there are triggers of others at all, each table needs its keeper.
-  public void armLast() {
-    var armed = new TreeSet<String>();
-    var behind = new TreeSet<String>();
-    var kept = new TreeSet<String>();
+  /// Recreates the engine's triggers on tables that have newer user triggers. SQLite fires the
+  /// newest trigger first, and the engine must record a change before a user trigger modifies the
+  /// row further. Also adds the delete guard, which every table needs if the database has any user
+  /// trigger.
+  public void ensureTriggersFireFirst() {
+    var withEngineTriggers = new TreeSet<String>();
+    var withNewerUserTriggers = new TreeSet<String>();
+    var withDeleteGuard = new TreeSet<String>();
     try (Statement rows =
         sql.connection()
             .prepare(
@@ -180,33 +181,33 @@ public final class ReplicationObjects {
         String trigger = Objects.requireNonNull(rows.columnText(0));
         String table = Names.lowerAscii(Objects.requireNonNull(rows.columnText(1)));
         if (Names.isKeeper(trigger)) {
-          kept.add(table);
+          withDeleteGuard.add(table);
         } else if (Names.keepsClocks(trigger)) {
-          armed.add(table);
-        } else if (armed.contains(table)) {
-          behind.add(table);
+          withEngineTriggers.add(table);
+        } else if (withEngineTriggers.contains(table)) {
+          withNewerUserTriggers.add(table);
         }
       }
     }
     for (ReplicatedTable table : tables.present()) {
       String name = Names.lowerAscii(table.name());
-      if (behind.contains(name) || tables.haveOthersTriggers() && !kept.contains(name)) {
-        disarm(table);
-        arm(table);
+      if (withNewerUserTriggers.contains(name) || tables.haveUserTriggers() && !withDeleteGuard.contains(name)) {
+        dropTriggers(table);
+        createTriggers(table);
       }
     }
   }
 
-  /// Takes the triggers away: from now on nobody notices writes.
-  public void disarm(ReplicatedTable table) {
+  /// Drops the engine's triggers. Writes to the table are no longer captured.
+  public void dropTriggers(ReplicatedTable table) {
     for (String trigger : Names.triggersOf(table.name())) {
       sql.connection().exec("DROP TRIGGER IF EXISTS " + quoted(trigger));
     }
-    sql.connection().exec("DROP TRIGGER IF EXISTS " + quoted(Names.keeperOf(table.name())));
+    sql.connection().exec("DROP TRIGGER IF EXISTS " + quoted(Names.deleteGuardOf(table.name())));
   }
 
-  /// Makes the views of what the schema has now.
-  public void views() {
+  /// Recreates the compatibility views for the current schema.
+  public void createViews() {
     ChangesView.create(sql.connection(), List.copyOf(tables.present()));
   }
 

@@ -2,7 +2,7 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.PackedKey;
 
-/// Names a row on every node.
+/// Identifies a row on every node.
 ///
-/// @param table the table's name, unquoted
+/// @param table the unquoted table name
 public record RowKey(String table, PackedKey key) {}

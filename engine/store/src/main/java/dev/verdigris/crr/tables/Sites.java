@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Small numbers that stand for actors within one database.
+/// Maps actor IDs to the small ordinals that represent them within one database.
 ///
-/// A number once committed never changes its meaning, so what is read from the database may be
-/// remembered; what a transaction that rolled back has given out must be forgotten.
+/// A committed ordinal never changes its meaning, so it can be cached. The cache must be cleared
+/// after a rollback, which may have undone an assignment.
 public final class Sites {
-  /// The actor whose database this is.
+  /// The ordinal of the actor that owns this database.
   public static final long OWN = 0;
 
   private final EngineSql sql;
@@ -23,26 +23,28 @@ public final class Sites {
     this.sql = sql;
   }
 
-  /// @throws IllegalStateException if nobody has the number
+  /// Returns the actor with this ordinal.
+  ///
+  /// @throws IllegalStateException if there is none
   public ActorId actor(long ordinal) {
-    ActorId known = actors.get(ordinal);
-    if (known != null) {
-      return known;
+    ActorId cached = actors.get(ordinal);
+    if (cached != null) {
+      return cached;
     }
     Statement row = sql.get("SELECT site_id FROM __vg_site WHERE ordinal = ?1");
     try {
       row.bindLong(1, ordinal).step();
-      return remember(ordinal, ActorId.ofBytes(Objects.requireNonNull(row.columnBlob(0))));
+      return cache(ordinal, ActorId.ofBytes(Objects.requireNonNull(row.columnBlob(0))));
     } finally {
       row.reset();
     }
   }
 
-  /// The actor's number; null if it has none yet.
+  /// Returns the actor's ordinal, or null if it has none yet.
   public @Nullable Long find(ActorId actor) {
-    Long known = ordinals.get(actor);
-    if (known != null) {
-      return known;
+    Long cached = ordinals.get(actor);
+    if (cached != null) {
+      return cached;
     }
     Statement row = sql.get("SELECT ordinal FROM __vg_site WHERE site_id = ?1");
     try {
@@ -50,31 +52,31 @@ public final class Sites {
         return null;
       }
       long ordinal = row.columnLong(0);
-      remember(ordinal, actor);
+      cache(ordinal, actor);
       return ordinal;
     } finally {
       row.reset();
     }
   }
 
-  /// The actor's number, a new one if it has none.
+  /// Returns the actor's ordinal, assigning one if necessary.
   public long ordinal(ActorId actor) {
-    Long known = find(actor);
-    if (known != null) {
-      return known;
+    Long cached = find(actor);
+    if (cached != null) {
+      return cached;
     }
     sql.get("INSERT INTO __vg_site(site_id) VALUES (?1)").bindBlob(1, actor.toBytes()).run();
     long ordinal = sql.connection().lastInsertRowid();
-    remember(ordinal, actor);
+    cache(ordinal, actor);
     return ordinal;
   }
 
-  public void forget() {
+  public void clearCache() {
     actors.clear();
     ordinals.clear();
   }
 
-  private ActorId remember(long ordinal, ActorId actor) {
+  private ActorId cache(long ordinal, ActorId actor) {
     actors.put(ordinal, actor);
     ordinals.put(actor, ordinal);
     return actor;

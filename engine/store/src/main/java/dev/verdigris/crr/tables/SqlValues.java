@@ -4,11 +4,11 @@ import dev.verdigris.model.SqlValue;
 import dev.verdigris.sqlite.Statement;
 import java.util.Objects;
 
-/// Values between statements and the model, byte for byte.
+/// Transfers values between statements and [SqlValue] without changing any byte.
 public final class SqlValues {
   private SqlValues() {}
 
-  /// @return the statement
+  /// Binds a value and returns the statement.
   public static Statement bind(Statement statement, int parameter, SqlValue value) {
     return switch (value) {
       case SqlValue.Null _ -> statement.bindNull(parameter);

@@ -2,20 +2,20 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.SqlValue;
 
-/// How a column stores what is written to it.
+/// Describes how a column stores the values written to it.
 ///
-/// @param isRequired whether it is `NOT NULL`: then it shows in the place of a NULL what it shows
-///     where [nobody has written it][ImplicitDefault]
+/// @param isRequired whether the column is `NOT NULL`, in which case it shows its [ImplicitDefault]
+///     in place of a NULL
 public record Storage(Affinity affinity, boolean isRequired) {
-  /// Keeps everything as it is.
+  /// Stores every value unchanged.
   static final Storage PLAIN = new Storage(Affinity.NONE, false);
 
-  /// Whether the column holds something else after the value was stored in it.
+  /// Returns whether the column would store something other than the value.
   public boolean alters(SqlValue value) {
     return value instanceof SqlValue.Null ? isRequired : affinity.alters(value);
   }
 
-  /// The same as a condition in SQL.
+  /// Returns the same test as an SQL condition.
   String alters(String value) {
     String byType = affinity.function() + "(" + value + ")";
     return isRequired ? "(" + value + " IS NULL OR " + byType + ")" : byType;

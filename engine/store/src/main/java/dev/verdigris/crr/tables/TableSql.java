@@ -13,28 +13,25 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// All SQL that depends on the shape of a replicated table: its clock table, its triggers, and what
-/// merging and reading run.
+/// Generates the SQL that reads a replicated table and its clock table, and the fragments shared
+/// with [TriggerSql], [MergeSql] and [AlterationSql].
 ///
-/// The clock table has one row per row ever heard of, kept after the row's death:
+/// The clock table has one row for every key ever seen, including deleted rows. Its columns are:
 ///
-/// - the key columns in their [form][KeyNormalization], without type or collation, so that keys are equal
-///   only if they are the same;
-/// - `cl`, the causal length, and whether the row's own record of it has come: positive if it has,
-///   negative if not, NULL for the first life without one;
-/// - `site`, `ver`: who wrote that record, and what the cells share unless `cells` says otherwise;
-/// - `cells`: see [PackedCells].
-///
-/// The unary `+` before `NEW` and `OLD` takes their affinity away. With it SQLite would convert the
-/// clock table's keys for the comparison, and could not use their index.
+/// - The [normalized][KeyNormalization] key columns. They have no type or collation, so only
+///   identical keys are equal.
+/// - `cl`, the causal length. It is positive if the row record (the explicit change of the causal
+///   length) has been received and negative if not. NULL stands for -1.
+/// - `site` and `ver`, the writer of the row record. Cells share them unless `cells` overrides them.
+/// - `cells`; see [PackedCells].
 public final class TableSql {
-  /// Bits of a change mask per argument: an INTEGER's, less the sign.
+  /// The number of change mask bits in one function argument, which is a signed 64-bit integer.
   public static final int MASK_BITS = 62;
 
-  /// Arguments that SQLite lets a function have.
+  /// SQLite's limit on the number of function arguments.
   private static final int ARGUMENTS_MAX = 127;
 
-  // The clock table's own columns, beside which the key's stand.
+  // The names of the clock table's columns other than the key.
   private static final String CL = "__vg_cl";
   private static final String SITE = "__vg_site";
   private static final String VER = "__vg_ver";
@@ -46,15 +43,14 @@ public final class TableSql {
     this.table = table;
   }
 
-  /// How many columns a key may have: the [trigger][#rekeyTrigger] that notices a new key hands
-  /// over both, beside two more values and the masks.
+  /// Returns the maximum number of key columns. The [rekey trigger][#rekeyTrigger] passes the old
+  /// key, the new key, two other values and the change masks to one function.
   ///
-  /// @param columns those that have cells
+  /// @param columns the number of columns that have cells
   public static int keyColumnsMax(int columns) {
     return (ARGUMENTS_MAX - 2 - Math.ceilDiv(columns, MASK_BITS)) / 2;
   }
 
-  // Objects.
 
   public String createClock() {
     return "CREATE TABLE "
@@ -78,24 +74,25 @@ public final class TableSql {
     return List.of(insertTrigger(), updateTrigger(), rekeyTrigger(), deleteTrigger());
   }
 
-  /// Lets [#deleteRow] delete, and while others' writes are merged nobody else.
-  String createKeeper() {
+  /// Creates the trigger that, during a merge, allows only the deletions made by
+  /// [MergeSql#deleteRow].
+  String createDeleteGuard() {
     return "CREATE TRIGGER "
-        + quoted(Names.keeperOf(table.name()))
+        + quoted(Names.deleteGuardOf(table.name()))
         + " BEFORE DELETE ON "
         + quoted(table.name())
         + " WHEN "
-        + noted(Names.KEPT, row("OLD"))
+        + captureCall(Names.DELETE_GUARD, row("OLD"))
         + " BEGIN SELECT RAISE(IGNORE); END";
   }
 
-  /// Columns restart in a new life. `cells` must be given where the table has columns that came
-  /// later, since their default is to have no clock.
+  /// Column versions restart when a row is reinserted. `cells` must be set if columns were added
+  /// later, because their default is to have no clock.
   private String insertTrigger() {
     return trigger(
         0,
         "INSERT",
-        noted(Names.INSERTED, row("NEW")),
+        captureCall(Names.INSERTED, row("NEW")),
         clockOfInserted(row("+NEW"), "vg_version()") + ";");
   }
 
@@ -105,31 +102,33 @@ public final class TableSql {
         + " VALUES ("
         + insertedClock(key, version)
         + ")"
-        + OR_REBORN;
+        + ON_CONFLICT_REINSERT;
   }
 
   private String insertedClock(String key, String version) {
-    return key + ", " + firstLength() + ", 0, " + version + ", " + insertedCells();
+    return key + ", " + initialStoredLength() + ", 0, " + version + ", " + insertedCells();
   }
 
-  /// Of a row that has no clock before. Its cells prove its life, if it has any.
-  private String firstLength() {
-    long life = table.firstLife();
+  /// Returns the stored causal length of a row with no previous clock. A row that has cells needs no
+  /// row record, since the cells imply its causal length.
+  private String initialStoredLength() {
+    long causalLength = table.initialCausalLength();
     return table.presentColumns().isEmpty()
-        ? Long.toString(life)
-        : life == 1 ? "NULL" : Long.toString(-life);
+        ? Long.toString(causalLength)
+        : causalLength == 1 ? "NULL" : Long.toString(-causalLength);
   }
 
-  private static final String LENGTH = "abs(ifnull(" + CL + ", 1))";
+  private static final String CAUSAL_LENGTH = "abs(ifnull(" + CL + ", 1))";
 
-  /// From a dead row the next life; from a live one, which was replaced unseen, the life after.
-  private static final String REBORN = LENGTH + " + 1 + (" + LENGTH + " & 1)";
+  /// The causal length after an insert: plus 1 for a deleted row, and plus 2 for a live row, which
+  /// was replaced without firing the delete trigger.
+  private static final String LENGTH_AFTER_INSERT = CAUSAL_LENGTH + " + 1 + (" + CAUSAL_LENGTH + " & 1)";
 
-  private static final String OR_REBORN =
+  private static final String ON_CONFLICT_REINSERT =
       " ON CONFLICT DO UPDATE SET "
           + CL
           + " = "
-          + REBORN
+          + LENGTH_AFTER_INSERT
           + ", "
           + SITE
           + " = 0, "
@@ -141,8 +140,8 @@ public final class TableSql {
           + " = excluded."
           + CELLS;
 
-  /// Of a row that is alive. Spelled out for the common case, since a function costs a call.
-  private static final String DEAD =
+  /// The causal length after deleting a live row. The common case avoids a function call.
+  private static final String LENGTH_AFTER_DELETE =
       "CASE WHEN " + CL + " IS NULL THEN 2 ELSE abs(" + CL + ") + 1 END";
 
   private String insertedCells() {
@@ -154,7 +153,7 @@ public final class TableSql {
     return trigger(
         1,
         "UPDATE",
-        noted(Names.CHANGED, keyChanged() + ", " + row("NEW") + masks()),
+        captureCall(Names.CHANGED, keyChanged() + ", " + row("NEW") + masks()),
         clockOfUpdated(keyIs("+NEW")) + ";" + dropOriginals());
   }
 
@@ -175,30 +174,31 @@ public final class TableSql {
         + keyIs;
   }
 
-  /// The old key dies, the new one is born, and the cells move with one more write to each. Asked
-  /// only where a statement sets the key, under whatever name, so that others need not ask.
+  /// Deletes the old key, inserts the new one, and moves the cells, counting one more write to each.
+  /// The trigger fires only if a statement assigns to the key, under any alias, so that other
+  /// updates do not pay for the check.
   private String rekeyTrigger() {
     return trigger(
         2,
         "UPDATE OF " + list(table.keys(), Names::quoted) + ROWID_NAMES,
-        noted(Names.REKEYED, keyChanged() + ", " + row("OLD") + ", " + row("NEW") + masks()),
+        captureCall(Names.REKEYED, keyChanged() + ", " + row("OLD") + ", " + row("NEW") + masks()),
         clockOfOldKey(keyIs("+OLD"), "vg_version()")
             + "; "
             + clockOfNewKey(row("+NEW"), "vg_version()")
             + ";"
-            + (table.usesAttic()
-                ? " " + outOfAttic(row("+NEW")) + "; " + moveInAttic(row("+OLD"), row("+NEW")) + ";"
+            + (table.usesShadowStorage()
+                ? " " + deleteShadowValuesOf(row("+NEW")) + "; " + moveShadowValues(row("+OLD"), row("+NEW")) + ";"
                 : "")
             + dropOriginals());
   }
 
-  /// What an update has written anew is what the table shows.
+  /// Removes the shadow values of the updated columns, since the table now has their current values.
   private String dropOriginals() {
-    return table.hasAltered() ? " " + writtenOutOfAttic(row("+NEW")) + ";" : "";
+    return table.hasAltered() ? " " + deleteOverwrittenShadowValues(row("+NEW")) + ";" : "";
   }
 
-  private String writtenOutOfAttic(String key) {
-    return outOfAttic(key) + " AND vg_wrote(col)";
+  private String deleteOverwrittenShadowValues(String key) {
+    return deleteShadowValuesOf(key) + " AND vg_wrote(col)";
   }
 
   private String clockOfOldKey(String keyIs, String version) {
@@ -207,7 +207,7 @@ public final class TableSql {
         + " SET "
         + CL
         + " = "
-        + DEAD
+        + LENGTH_AFTER_DELETE
         + ", "
         + SITE
         + " = 0, "
@@ -232,20 +232,20 @@ public final class TableSql {
         + " VALUES ("
         + key
         + ", "
-        + table.firstLife()
+        + table.initialCausalLength()
         + ", 0, "
         + version
         + ", vg_moved("
         + table.id()
         + "))"
-        + OR_REBORN;
+        + ON_CONFLICT_REINSERT;
   }
 
-  /// What a statement may call a key that is the row's number.
+  /// The aliases by which a statement can refer to a rowid key.
   private static final String ROWID_NAMES = ", rowid, oid, _rowid_";
 
-  /// What the row has in the attic, where it may have something, goes the way of the old row.
-  private String moveInAttic(String oldKey, String newKey) {
+  /// Moves a row's shadow values to its new key.
+  private String moveShadowValues(String oldKey, String newKey) {
     return "UPDATE __vg_attic SET key = vg_pack("
         + newKey
         + ") WHERE tbl = "
@@ -255,7 +255,7 @@ public final class TableSql {
         + ")";
   }
 
-  private String outOfAttic(String key) {
+  private String deleteShadowValuesOf(String key) {
     return "DELETE FROM __vg_attic WHERE tbl = " + table.id() + " AND key = vg_pack(" + key + ")";
   }
 
@@ -263,10 +263,10 @@ public final class TableSql {
     return trigger(
         3,
         "DELETE",
-        noted(Names.DELETED, row("OLD")),
+        captureCall(Names.DELETED, row("OLD")),
         clockOfDeleted(keyIs("+OLD"), "vg_version()")
             + ";"
-            + (table.usesAttic() ? " " + outOfAttic(row("+OLD")) + ";" : ""));
+            + (table.usesShadowStorage() ? " " + deleteShadowValuesOf(row("+OLD")) + ";" : ""));
   }
 
   private String clockOfDeleted(String keyIs, String version) {
@@ -275,7 +275,7 @@ public final class TableSql {
         + " SET "
         + CL
         + " = "
-        + DEAD
+        + LENGTH_AFTER_DELETE
         + ", "
         + SITE
         + " = 0, "
@@ -288,9 +288,9 @@ public final class TableSql {
         + keyIs;
   }
 
-  private String trigger(int which, String event, String when, String body) {
+  private String trigger(int index, String event, String when, String body) {
     return "CREATE TRIGGER "
-        + quoted(Names.triggersOf(table.name()).get(which))
+        + quoted(Names.triggersOf(table.name()).get(index))
         + " AFTER "
         + event
         + " ON "
@@ -302,7 +302,7 @@ public final class TableSql {
         + " END";
   }
 
-  private String noted(String function, String arguments) {
+  private String captureCall(String function, String arguments) {
     return quoted(function) + "(" + table.id() + ", " + arguments + ")";
   }
 
@@ -310,7 +310,8 @@ public final class TableSql {
     return table.keys().stream().map(this::keyDiffers).collect(Collectors.joining(" OR "));
   }
 
-  /// As far as there are columns here: those that only peers have must not make the call longer.
+  /// Returns the change mask arguments. They stop at the last present column, so that absent columns
+  /// do not lengthen the call.
   private String masks() {
     var masks = new StringBuilder();
     int end = IntStream.range(0, table.columns().size()).filter(table::hasColumn).max().orElse(0);
@@ -327,12 +328,12 @@ public final class TableSql {
     return masks.toString();
   }
 
-  /// Whether an update makes the row another.
+  /// Returns the condition that an update changes the normalized key.
   private String keyDiffers(String key) {
     String name = quoted(key);
-    return table.formOf(key, "OLD." + name)
+    return table.normalizedKeySql(key, "OLD." + name)
         + " IS NOT "
-        + table.formOf(key, "NEW." + name)
+        + table.normalizedKeySql(key, "NEW." + name)
         + " COLLATE BINARY OR typeof(OLD."
         + name
         + ") <> typeof(NEW."
@@ -340,8 +341,8 @@ public final class TableSql {
         + ")";
   }
 
-  /// By type and value, whatever the column's collation. Not with `OR`, for which SQLite calls
-  /// `typeof` also where the values have told already.
+  /// Compares by type and value, ignoring the column's collation. It avoids `OR`, with which SQLite
+  /// calls `typeof` even when the values already differ.
   private static String differs(String column) {
     String name = quoted(column);
     return "CASE WHEN OLD."
@@ -357,25 +358,25 @@ public final class TableSql {
   }
 
   private String row(String row) {
-    return list(table.keys(), key -> table.formOf(key, row + "." + quoted(key)));
+    return list(table.keys(), key -> table.normalizedKeySql(key, row + "." + quoted(key)));
   }
 
   private String keyIs(String row) {
-    return and(key -> quoted(key) + " = " + table.formOf(key, row + "." + quoted(key)));
+    return and(key -> quoted(key) + " = " + table.normalizedKeySql(key, row + "." + quoted(key)));
   }
 
-  /// Clocks for rows the table had before it was replicated.
+  /// Creates clocks for the rows that existed before the table became replicated.
   public String backfill() {
     return "INSERT INTO "
         + quoted(table.clock())
         + " SELECT "
-        + list(table.keys(), key -> table.formOf(key, "+" + quoted(key)))
+        + list(table.keys(), key -> table.normalizedKeySql(key, "+" + quoted(key)))
         + ", "
-        + firstLength()
+        + initialStoredLength()
         + ", 0, vg_touched("
         + table.id()
         + ", "
-        + list(table.keys(), key -> table.formOf(key, quoted(key)))
+        + list(table.keys(), key -> table.normalizedKeySql(key, quoted(key)))
         + "), "
         + insertedCells()
         + " FROM "
@@ -384,11 +385,12 @@ public final class TableSql {
         + list(table.keys(), Names::quoted);
   }
 
-  /// Makes another actor the writer of what one has written up to a version.
+  /// Reassigns one actor's writes, up to a version, to another actor.
   ///
-  /// @param from and `to`: the numbers of the two
+  /// @param from the ordinal of the old writer
+  /// @param to the ordinal of the new writer
   /// @param function see [dev.verdigris.crr.versions.NewIdentity]
-  public String giveTo(long from, long to, long lastVersion, String function) {
+  public String reassignWriter(long from, long to, long lastVersion, String function) {
     return "UPDATE "
         + quoted(table.clock())
         + " SET "
@@ -400,7 +402,7 @@ public final class TableSql {
         + "("
         + table.columns().size()
         + ", "
-        + table.originals()
+        + table.initialColumns()
         + ", "
         + SITE
         + ", "
@@ -430,14 +432,14 @@ public final class TableSql {
         + " IS NOT NULL";
   }
 
-  /// Deletes all rows for peers, and none here.
-  public String leaveRows() {
+  /// Marks all rows as deleted in their clocks, so that peers delete them, and keeps the local rows.
+  public String markAllDeleted() {
     return "UPDATE "
         + quoted(table.clock())
         + " AS c SET "
         + CL
         + " = "
-        + DEAD
+        + LENGTH_AFTER_DELETE
         + ", "
         + SITE
         + " = 0, "
@@ -455,7 +457,7 @@ public final class TableSql {
         + ")";
   }
 
-  /// Writes what a column shows, where somebody has written it or another one.
+  /// Records a write to `column` in every row where it or `other` has a clock.
   public String writeColumn(int column, int other) {
     String masks =
         IntStream.rangeClosed(0, column / MASK_BITS)
@@ -479,23 +481,26 @@ public final class TableSql {
         + " OR "
         + cellIsPresent(other)
         + " THEN "
-        + noted(Names.CHANGED, "0, " + list(table.keys(), key -> "c." + quoted(key)) + ", " + masks)
+        + captureCall(Names.CHANGED, "0, " + list(table.keys(), key -> "c." + quoted(key)) + ", " + masks)
         + " END";
   }
 
-  // What triggers leave for later. Parameters: the key first, in its order; then the version.
+  // This and the following statements write the clocks that triggers have deferred. Their parameters
+  // are the key values, followed by the version.
 
   public String clockOfInserted() {
     return clockOfInserted(keyParameters(), afterKey());
   }
 
-  /// For so many rows. Parameters: the version, then one key after the other.
+  /// Writes the clocks of several rows. The parameters are the version, followed by each key.
   public String clocksOfInserted(int rows) {
-    return insertOfClocks(rows, 2, key -> insertedClock(key, "?1")) + OR_REBORN;
+    return insertOfClocks(rows, 2, key -> insertedClock(key, "?1")) + ON_CONFLICT_REINSERT;
   }
 
-  /// @param first the parameter with which the keys begin
-  /// @param clock the values of one, by its key
+  /// Builds a multi-row insert into the clock table.
+  ///
+  /// @param first the index of the first key parameter
+  /// @param clock maps a row's key parameters to its value list
   private String insertOfClocks(int rows, int first, UnaryOperator<String> clock) {
     int keys = table.keys().size();
     return IntStream.range(0, rows)
@@ -504,12 +509,12 @@ public final class TableSql {
         .collect(Collectors.joining(", ", "INSERT INTO " + quoted(table.clock()) + " VALUES ", ""));
   }
 
-  /// For all whole numbers from `?1` to `?2`, where the key is one column.
+  /// Updates the clocks of the single-column integer keys from `?1` to `?2`.
   public String clocksOfUpdated() {
     return clockOfUpdated(keyIsInRange());
   }
 
-  /// For all whole numbers from `?1` to `?2`, where the key is one column; `?3` is the version.
+  /// Marks the single-column integer keys from `?1` to `?2` as deleted in version `?3`.
   public String clocksOfDeleted() {
     return clockOfDeleted(keyIsInRange(), "?3");
   }
@@ -519,7 +524,7 @@ public final class TableSql {
     return key + " BETWEEN ?1 AND ?2 AND typeof(" + key + ") = 'integer'";
   }
 
-  /// Without a version, as cells have their own.
+  /// Takes no version parameter, because each cell carries its own version.
   public String clockOfUpdated() {
     return clockOfUpdated(keyIsBound());
   }
@@ -536,14 +541,14 @@ public final class TableSql {
     return clockOfNewKey(keyParameters(), afterKey());
   }
 
-  /// After the key: the new key.
-  public String moveInAttic() {
+  /// The parameters are the old key, followed by the new key.
+  public String moveShadowValues() {
     int keys = table.keys().size();
-    return moveInAttic(keyParameters(), parameters(keys + 1, 2 * keys));
+    return moveShadowValues(keyParameters(), parameters(keys + 1, 2 * keys));
   }
 
-  public String writtenOutOfAttic() {
-    return writtenOutOfAttic(keyParameters());
+  public String deleteOverwrittenShadowValues() {
+    return deleteOverwrittenShadowValues(keyParameters());
   }
 
   private String keyParameters() {
@@ -554,7 +559,7 @@ public final class TableSql {
     return "?" + (table.keys().size() + 1);
   }
 
-  // Merging. Parameters: the key first, in its order.
+  // Selects cl, site, ver and cells for the bound key.
 
   public String selectClock() {
     return "SELECT "
@@ -571,7 +576,7 @@ public final class TableSql {
         + keyIsBound();
   }
 
-  /// Does nothing if there is one. After the key: cl, site, ver, cells.
+  /// Inserts a clock unless one exists. The key parameters are followed by cl, site, ver and cells.
   public String insertClock() {
     return "INSERT INTO "
         + quoted(table.clock())
@@ -580,13 +585,13 @@ public final class TableSql {
         + ") ON CONFLICT DO NOTHING";
   }
 
-  /// For so many rows that are new and were written whole. Fails if one has a clock. `?1` is the
-  /// site, `?2` the version, `?3` the causal length as it is stored; their keys follow.
+  /// Inserts the clocks of new rows in which every column was written, and fails if any has a clock.
+  /// `?1` is the site, `?2` the version and `?3` the stored causal length. The keys follow.
   public String insertClocks(int rows) {
     return insertOfClocks(rows, 4, key -> key + ", ?3, ?1, ?2, NULL");
   }
 
-  /// After the key: cl, site, ver, cells.
+  /// The key parameters are followed by cl, site, ver and cells.
   public String updateClock() {
     int next = table.keys().size() + 1;
     return "UPDATE "
@@ -611,10 +616,12 @@ public final class TableSql {
         + keyIsBound();
   }
 
-  /// @param unwritten what all columns are that are not among these
+  /// Inserts a row with the given columns.
+  ///
+  /// @param implicitDefaults the values of the remaining columns
   /// @param orFail see [dev.verdigris.crr.merge.TableRows]
-  public String insertRow(BitSet columns, Map<String, ImplicitDefault> unwritten, boolean orFail) {
-    // Of a name that is there twice, as a key and as its spelling, the spelling stands.
+  public String insertRow(BitSet columns, Map<String, ImplicitDefault> implicitDefaults, boolean orFail) {
+    // For a normalized key column, the original key text replaces the normalized value.
     var values = new LinkedHashMap<String, String>();
     table.keys().forEach(key -> values.put(key, "?" + (table.keys().indexOf(key) + 1)));
     int next = table.keys().size();
@@ -622,7 +629,7 @@ public final class TableSql {
       values.put(table.columns().get(column), "?" + ++next);
     }
     for (String column : table.presentColumns()) {
-      ImplicitDefault value = unwritten.get(column);
+      ImplicitDefault value = implicitDefaults.get(column);
       if (value != null && !value.isDefault()) {
         values.putIfAbsent(column, value.value());
       }
@@ -636,6 +643,8 @@ public final class TableSql {
         + ")";
   }
 
+  /// Updates the given columns of a row.
+  ///
   /// @param orFail see [dev.verdigris.crr.merge.TableRows]
   public String updateRow(BitSet columns, boolean orFail) {
     var next = new int[] {table.keys().size()};
@@ -649,13 +658,15 @@ public final class TableSql {
         + keyIsBound();
   }
 
-  /// @param hasKeeper whether there is the trigger of [#createKeeper]
-  public String deleteRow(boolean hasKeeper) {
+  /// Deletes a row.
+  ///
+  /// @param hasDeleteGuard whether the table has the trigger from [TriggerSql#createDeleteGuard]
+  public String deleteRow(boolean hasDeleteGuard) {
     return "DELETE FROM "
         + quoted(table.name())
         + " WHERE "
         + keyIsBound()
-        + (hasKeeper ? " AND vg_let_go(" + table.id() + ", " + keyParameters() + ")" : "");
+        + (hasDeleteGuard ? " AND vg_let_go(" + table.id() + ", " + keyParameters() + ")" : "");
   }
 
   public String selectPresence() {
@@ -664,30 +675,30 @@ public final class TableSql {
 
   public String selectValue(int column) {
     if (!table.hasColumn(column)) {
-      return "SELECT value FROM __vg_attic WHERE " + atticKeyIsBound() + " AND col = " + column;
+      return "SELECT value FROM __vg_attic WHERE " + shadowKeyIsBound() + " AND col = " + column;
     }
-    String shown = quoted(table.columns().get(column));
+    String visible = quoted(table.columns().get(column));
     return "SELECT "
         + (table.isAltered(column)
-            ? keptOr(shown, atticKeyIsBound() + " AND col = " + column)
-            : shown)
+            ? shadowValueOr(visible, shadowKeyIsBound() + " AND col = " + column)
+            : visible)
         + " FROM "
         + quoted(table.name())
         + " WHERE "
         + keyIsBound();
   }
 
-  /// After the key: the column's id, its value.
-  public String putIntoAttic() {
-    return "INSERT OR REPLACE" + intoAttic();
+  /// Stores a shadow value. The key parameters are followed by the column ID and the value.
+  public String putShadowValue() {
+    return "INSERT OR REPLACE" + intoShadowStorage();
   }
 
-  /// As [#putIntoAttic], unless it has what was written to the column already.
-  public String keepInAttic() {
-    return "INSERT OR IGNORE" + intoAttic();
+  /// Like [#putShadowValue], but keeps an existing shadow value.
+  public String putShadowValueIfAbsent() {
+    return "INSERT OR IGNORE" + intoShadowStorage();
   }
 
-  private String intoAttic() {
+  private String intoShadowStorage() {
     int keys = table.keys().size();
     return " INTO __vg_attic VALUES ("
         + table.id()
@@ -698,21 +709,21 @@ public final class TableSql {
         + ")";
   }
 
-  public String deleteFromAttic() {
-    return outOfAttic(keyParameters());
+  public String deleteShadowValues() {
+    return deleteShadowValuesOf(keyParameters());
   }
 
-  /// After the key: the column's id.
-  public String deleteCellFromAttic() {
-    return deleteFromAttic() + " AND col = " + afterKey();
+  /// The key parameters are followed by the column ID.
+  public String deleteShadowValue() {
+    return deleteShadowValues() + " AND col = " + afterKey();
   }
 
-  private String atticKeyIsBound() {
+  private String shadowKeyIsBound() {
     return "tbl = " + table.id() + " AND key = vg_pack(" + parameters(1, table.keys().size()) + ")";
   }
 
-  /// Copies a column into the attic, where the cells have clocks.
-  public String moveToAttic(int column) {
+  /// Copies the cells of a column that have clocks to shadow storage.
+  public String copyToShadowStorage(int column) {
     return "INSERT OR REPLACE INTO __vg_attic SELECT "
         + table.id()
         + ", vg_pack("
@@ -726,12 +737,12 @@ public final class TableSql {
         + cellIsPresent(column);
   }
 
-  /// Copies into the attic what of a column would be altered if it stored values otherwise.
-  public String keepOriginals(int column, Storage next) {
-    return moveToAttic(column) + " AND " + next.alters(value(column));
+  /// Copies to shadow storage the values of a column that `next` would convert.
+  public String saveOriginals(int column, Storage next) {
+    return copyToShadowStorage(column) + " AND " + next.alters(value(column));
   }
 
-  /// Takes out of the attic what a column can hold.
+  /// Removes from shadow storage the values that `next` stores unchanged.
   public String dropOriginals(int column, Storage next) {
     return "DELETE FROM __vg_attic WHERE tbl = "
         + table.id()
@@ -741,30 +752,30 @@ public final class TableSql {
         + next.alters("value");
   }
 
-  /// Copies the rows that are alive into a table with the same key.
+  /// Copies the live rows into a table with the same key.
   ///
-  /// @param shape of the other table
-  /// @param unwritten what its columns are there where nobody has written them
-  /// @param isUnique whether rows may be left out that the other table cannot have
+  /// @param targetColumns the columns of the target table
+  /// @param implicitDefaults the implicit defaults of the target table
+  /// @param isUnique whether to skip rows that violate a constraint of the target table
   public String copyRows(
-      String to, TableShape shape, Map<String, ImplicitDefault> unwritten, boolean isUnique) {
+      String to, TableColumns targetColumns, Map<String, ImplicitDefault> implicitDefaults, boolean isUnique) {
     var values = new LinkedHashMap<String, String>();
     table.keys().forEach(key -> values.put(key, "t." + quoted(key)));
-    for (String name : shape.columns()) {
-      String otherwise = Objects.requireNonNull(unwritten.get(name)).value();
+    for (String name : targetColumns.columns()) {
+      String fallback = Objects.requireNonNull(implicitDefaults.get(name)).value();
       int column = table.columns().indexOf(name);
       values.putIfAbsent(
           name,
           column < 0 || !table.hasColumn(column)
-              ? otherwise
+              ? fallback
               : "CASE WHEN "
                   + cellIsPresent(column)
                   + " THEN "
-                  + (shape.storage(name).isRequired()
-                      ? "ifnull(" + value(column) + ", " + otherwise + ")"
+                  + (targetColumns.storage(name).isRequired()
+                      ? "ifnull(" + value(column) + ", " + fallback + ")"
                       : value(column))
                   + " ELSE "
-                  + otherwise
+                  + fallback
                   + " END");
     }
     return "INSERT "
@@ -781,7 +792,7 @@ public final class TableSql {
         + " IS NOT NULL";
   }
 
-  /// As [#selectAll], of the rows that are alive and that another table does not have.
+  /// Like [#selectAll], but only for the live rows that are missing from another table.
   public String selectMissing(String other) {
     return selectAll()
         + " WHERE t."
@@ -794,14 +805,14 @@ public final class TableSql {
         + ")";
   }
 
-  /// Whether a cell has a clock, where the clock table is `c`.
+  /// Returns the condition that a cell has a clock. The clock table's alias is `c`.
   String cellIsPresent(int column) {
     return "vg_cell_col_version("
         + column
         + ", "
         + table.columns().size()
         + ", "
-        + table.originals()
+        + table.initialColumns()
         + ", c."
         + CL
         + ", c."
@@ -813,16 +824,15 @@ public final class TableSql {
         + ") IS NOT NULL";
   }
 
-  // Reading.
 
-  /// The clock of a row as [#selectClock] gives it, then all its columns.
+  /// Selects a row's clock, as [#selectClock] does, followed by all its columns.
   public String selectRowAndClock() {
     return selectClockAndRow()
         + " WHERE "
         + and(key -> "c." + quoted(key) + " = ?" + (table.keys().indexOf(key) + 1));
   }
 
-  /// How many rows there are, also if the table is absent.
+  /// Counts the live rows. This also works for an absent table.
   public String countRows() {
     return "SELECT count(*) FROM "
         + quoted(table.clock())
@@ -833,7 +843,8 @@ public final class TableSql {
         + " % 2 <> 0";
   }
 
-  /// All rows ever heard of: the key, the clock, the columns; absent ones from the attic.
+  /// Selects the key, clock and columns of every row, including deleted ones. Absent columns come
+  /// from shadow storage.
   public String selectAll() {
     return "SELECT "
         + list(table.keys(), key -> "c." + quoted(key))
@@ -841,11 +852,10 @@ public final class TableSql {
         + selectClockAndRow().substring("SELECT ".length());
   }
 
-  // Going through all clocks.
 
-  /// The key, cl, site, ver, cells, in the order of the keys. The last parameter says how many.
+  /// Selects the key, cl, site, ver and cells in key order. The last parameter is the row limit.
   ///
-  /// @param after whether only those after the key that is bound first
+  /// @param after whether to start after a key, which is bound to the first parameters
   public String selectClocks(boolean after) {
     String keys = list(table.keys(), Names::quoted);
     int count = after ? table.keys().size() : 0;
@@ -868,7 +878,7 @@ public final class TableSql {
         + (count + 1);
   }
 
-  /// Whether a condition holds for the clock of a key.
+  /// Returns a row if the clock of the bound key satisfies the condition.
   public String selectIf(String condition) {
     return "SELECT 1 FROM "
         + quoted(table.clock())
@@ -879,11 +889,11 @@ public final class TableSql {
         + "\n)";
   }
 
-  /// A condition that a row has not begun a later life. After the key: the causal length, all as
-  /// parameters without a number.
+  /// Returns the condition that a row's causal length has not advanced. Its unnumbered parameters
+  /// are the key, followed by the causal length.
   public String isOfLife() {
     return "(SELECT "
-        + LENGTH
+        + CAUSAL_LENGTH
         + " FROM "
         + quoted(table.clock())
         + " WHERE "
@@ -891,7 +901,7 @@ public final class TableSql {
         + ") <= ?";
   }
 
-  /// If it is as it was. After the key: cl, site, ver.
+  /// Deletes a clock if it is unchanged. The key parameters are followed by cl, site and ver.
   public String deleteClock() {
     int next = table.keys().size() + 1;
     return "DELETE FROM "
@@ -912,8 +922,9 @@ public final class TableSql {
         + (next + 2);
   }
 
-  /// Makes a row one that we have written just now. After the key: cl, cells.
-  public String claimClock() {
+  /// Attributes a row to the current local transaction. The key parameters are followed by cl and
+  /// cells.
+  public String rewriteClockAsLocal() {
     int next = table.keys().size() + 1;
     return "UPDATE "
         + quoted(table.clock())
@@ -937,9 +948,8 @@ public final class TableSql {
         + keyIsBound();
   }
 
-  // Checking.
 
-  /// All rows ever heard of: the key, the clock, and whether the row is there.
+  /// Selects the key and clock of every row, including deleted ones, and whether the row exists.
   public String selectClocksWithRows() {
     return "SELECT "
         + list(table.keys(), key -> "c." + quoted(key))
@@ -972,7 +982,7 @@ public final class TableSql {
         + " t WHERE NOT EXISTS(SELECT 1 FROM "
         + quoted(table.clock())
         + " c WHERE "
-        + and(key -> "c." + quoted(key) + " = " + table.formOf(key, "+t." + quoted(key)))
+        + and(key -> "c." + quoted(key) + " = " + table.normalizedKeySql(key, "+t." + quoted(key)))
         + ")";
   }
 
@@ -991,13 +1001,14 @@ public final class TableSql {
         + fromClockAndRow();
   }
 
-  /// What was written to a cell, where the clock table is `c` and the table `t`.
+  /// Returns an expression for a cell's written value. The aliases are `c` for the clock table and
+  /// `t` for the table.
   String value(int column) {
-    String shown = "t." + quoted(table.columns().get(column));
+    String visible = "t." + quoted(table.columns().get(column));
     if (table.hasColumn(column) && !table.isAltered(column)) {
-      return shown;
+      return visible;
     }
-    String isKept =
+    String shadowCondition =
         "tbl = "
             + table.id()
             + " AND key = vg_pack("
@@ -1005,21 +1016,22 @@ public final class TableSql {
             + ") AND col = "
             + column;
     return table.hasColumn(column)
-        ? keptOr(shown, isKept)
-        : "(SELECT value FROM __vg_attic WHERE " + isKept + ")";
+        ? shadowValueOr(visible, shadowCondition)
+        : "(SELECT value FROM __vg_attic WHERE " + shadowCondition + ")";
   }
 
-  /// What the attic has, which may be a NULL, or else what the table shows.
-  private static String keptOr(String shown, String isKept) {
+  /// Returns an expression for the shadow value, which may be NULL, or the visible value if there is
+  /// none.
+  private static String shadowValueOr(String visible, String shadowCondition) {
     return "(SELECT value FROM __vg_attic WHERE "
-        + isKept
+        + shadowCondition
         + " UNION ALL SELECT "
-        + shown
+        + visible
         + " LIMIT 1)";
   }
 
-  /// What was written to a column of any kind, where the clock table is `c` and the table `t`.
-  public String written(String name) {
+  /// Like [#value], but for any column by name, including key columns.
+  public String writtenValue(String name) {
     int column = table.columns().indexOf(name);
     return column < 0 || !table.hasColumn(column) ? "t." + quoted(name) : value(column);
   }
@@ -1043,8 +1055,8 @@ public final class TableSql {
     return table.keys().stream().map(condition).collect(Collectors.joining(" AND "));
   }
 
-  private static String list(List<String> names, Function<String, String> form) {
-    return names.stream().map(form).collect(Collectors.joining(", "));
+  private static String list(List<String> names, Function<String, String> format) {
+    return names.stream().map(format).collect(Collectors.joining(", "));
   }
 
   private static String parameters(int first, int last) {

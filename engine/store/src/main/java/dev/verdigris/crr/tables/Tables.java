@@ -14,35 +14,34 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated tables of a database as one connection knows them: those that the schema has, and
-/// those that only clocks speak of.
+/// One connection's cached descriptions of the replicated tables, both present and absent.
 public final class Tables {
   private final EngineSql sql;
   private final SortedMap<String, ReplicatedTable> present = new TreeMap<>();
   private final SortedMap<String, SortedMap<Integer, ReplicatedTable>> byName = new TreeMap<>();
   private final Map<Integer, ReplicatedTable> byId = new TreeMap<>();
   private final Map<Integer, Long> untypedKeys = new TreeMap<>();
-  private Map<String, Drawn> shapes = new HashMap<>();
+  private Map<String, CachedColumns> columnCache = new HashMap<>();
   private long schemaVersion = -1;
-  private long firstLife = 1;
-  private boolean othersTriggers;
+  private long initialCausalLength = 1;
+  private boolean userTriggers;
   private boolean newTriggers;
   private boolean conflicts;
 
-  /// What a table is like follows from the statement that makes it. So a change of the schema has
-  /// SQLite asked about what it has changed, and not about all tables.
-  private record Drawn(String definition, TableShape shape) {}
+  /// Caches a table's columns with the `CREATE TABLE` statement that determines them, so that after
+  /// a schema change only the changed tables are inspected.
+  private record CachedColumns(String definition, TableColumns tableColumns) {}
 
-  /// One of a table as it stands in `__vg_column`.
+  /// A row of `__vg_column`.
   private record Column(String name, long state) {}
 
   public Tables(EngineSql sql) {
     this.sql = sql;
   }
 
-  /// Reads them again if the schema has changed since, as the transaction under way sees it.
+  /// Reloads the tables if the schema version seen by the current transaction has changed.
   ///
-  /// @return whether it has
+  /// @return whether they were reloaded
   public boolean refresh() {
     long current = sql.number("PRAGMA schema_version");
     if (current == schemaVersion) {
@@ -53,53 +52,54 @@ public final class Tables {
     return true;
   }
 
-  /// Reads them again if they were forgotten. Enough on the connection that makes the schema, as
-  /// no other does; to ask SQLite takes a statement, a fiftieth of a small transaction.
+  /// Reloads the tables only if they were invalidated. This suffices on the write connection, the
+  /// only one that changes the schema, and saves a statement that costs 2 % of a small transaction.
   ///
-  /// @return whether they were
-  public boolean recall() {
+  /// @return whether they were reloaded
+  public boolean reloadIfInvalidated() {
     return schemaVersion < 0 && refresh();
   }
 
-  /// Has the next [#refresh] or [#recall] read them again, as the transaction that changed them
-  /// is undone. Reads nothing itself: the database may be the reason for the undoing.
-  public void forget() {
+  /// Forces the next [#refresh] or [#reloadIfInvalidated] to reload, because the transaction that
+  /// changed the tables was rolled back. It reads nothing, since a database failure may have caused
+  /// the rollback.
+  public void invalidate() {
     schemaVersion = -1;
   }
 
-  /// Whether triggers that are not ours may fire.
-  public boolean haveOthersTriggers() {
-    return othersTriggers;
+  /// Returns whether user-defined triggers may fire.
+  public boolean haveUserTriggers() {
+    return userTriggers;
   }
 
-  /// To be told when a client makes a trigger.
+  /// Must be called when a client creates a trigger.
   public void expectTriggers() {
-    othersTriggers = true;
+    userTriggers = true;
     newTriggers = true;
   }
 
-  /// Whether [#expectTriggers] was told of one since this was last asked.
+  /// Returns whether [#onUserTriggerCreated] was called since the last call of this method.
   public boolean takeNewTriggers() {
-    boolean made = newTriggers;
+    boolean created = newTriggers;
     newTriggers = false;
-    return made;
+    return created;
   }
 
-  /// Whether there is a list of conflicts, though perhaps an empty one.
+  /// Returns whether the conflicts table exists. It may be empty.
   public boolean haveConflicts() {
     return conflicts;
   }
 
-  /// See [ReplicatedTable#firstLife]; the same for all tables.
-  public long firstLife() {
-    return firstLife;
+  /// Returns [ReplicatedTable#initialCausalLength], which is the same for all tables.
+  public long initialCausalLength() {
+    return initialCausalLength;
   }
 
-  /// Reads one of them, which has changed or is new.
+  /// Loads one new or changed table.
   public void load(int id) {
     Statement row = sql.get("SELECT name, originals, present FROM __vg_table WHERE id = ?1");
     row.bindLong(1, id).step();
-    var bare = bare(id, row, 0);
+    var header = readHeader(id, row, 0);
     row.reset();
     ReplicatedTable before = byId.get(id);
     if (before != null) {
@@ -107,17 +107,17 @@ public final class Tables {
     }
     Statement definition =
         sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
-    boolean isThere = definition.bindText(1, drawnAs(bare)).step();
-    String drawn = isThere ? Objects.requireNonNull(definition.columnText(0)) : "";
+    boolean exists = definition.bindText(1, physicalName(header)).step();
+    String createSql = exists ? Objects.requireNonNull(definition.columnText(0)) : "";
     definition.reset();
     Statement rows =
         sql.get("SELECT tbl, name, present FROM __vg_column WHERE tbl = ?1 ORDER BY id");
-    add(withColumns(bare, drawn, columns(rows.bindLong(1, id)).getOrDefault(id, List.of())));
+    add(withColumns(header, createSql, columns(rows.bindLong(1, id)).getOrDefault(id, List.of())));
   }
 
-  /// Reads them, whether the schema has changed or not.
+  /// Loads all tables, whether or not the schema has changed.
   public void load() {
-    othersTriggers =
+    userTriggers =
         sql.number(
                 "SELECT EXISTS(SELECT 1 FROM (SELECT type, name "
                     + "FROM sqlite_schema UNION ALL SELECT type, name FROM sqlite_temp_schema) "
@@ -127,10 +127,10 @@ public final class Tables {
         sql.number(
                 "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE name = '" + Names.CONFLICTS + "')")
             != 0;
-    firstLife =
+    initialCausalLength =
         sql.number(
             "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '"
-                + Layout.FIRST_LIFE
+                + Layout.INITIAL_CAUSAL_LENGTH_KEY
                 + "'), 1)");
     present.clear();
     byName.clear();
@@ -139,25 +139,25 @@ public final class Tables {
     Statement rows = sql.get("SELECT id, name, originals, present FROM __vg_table ORDER BY id");
     var found = new ArrayList<ReplicatedTable>();
     while (rows.step()) {
-      found.add(bare((int) rows.columnLong(0), rows, 1));
+      found.add(readHeader((int) rows.columnLong(0), rows, 1));
     }
     rows.reset();
     Map<String, String> definitions = definitions();
     Map<Integer, List<Column>> columns =
         columns(sql.get("SELECT tbl, name, present FROM __vg_column ORDER BY tbl, id"));
-    Map<String, Drawn> before = shapes;
-    shapes = new HashMap<>();
-    for (ReplicatedTable bare : found) {
-      String drawnAs = drawnAs(bare);
-      Drawn known = before.get(drawnAs);
-      if (known != null) {
-        shapes.put(drawnAs, known);
+    Map<String, CachedColumns> before = columnCache;
+    columnCache = new HashMap<>();
+    for (ReplicatedTable header : found) {
+      String physicalName = physicalName(header);
+      CachedColumns cached = before.get(physicalName);
+      if (cached != null) {
+        columnCache.put(physicalName, cached);
       }
       add(
           withColumns(
-              bare,
-              definitions.getOrDefault(drawnAs, ""),
-              columns.getOrDefault(bare.id(), List.of())));
+              header,
+              definitions.getOrDefault(physicalName, ""),
+              columns.getOrDefault(header.id(), List.of())));
     }
   }
 
@@ -182,13 +182,16 @@ public final class Tables {
     return columns;
   }
 
-  /// The table that SQLite has for one: of an absent one, that of its clocks.
-  private static String drawnAs(ReplicatedTable table) {
+  /// Returns the SQLite table that defines the key columns: the table itself or, if it is absent,
+  /// its clock table.
+  private static String physicalName(ReplicatedTable table) {
     return table.isPresent() ? table.name() : table.clock();
   }
 
-  /// @param first the column with the name, before originals and present
-  private static ReplicatedTable bare(int id, Statement row, int first) {
+  /// Reads a table without its columns.
+  ///
+  /// @param first the index of the result column `name`, which `originals` and `present` follow
+  private static ReplicatedTable readHeader(int id, Statement row, int first) {
     return new ReplicatedTable(
         id,
         Objects.requireNonNull(row.columnText(first)),
@@ -212,22 +215,22 @@ public final class Tables {
     }
   }
 
-  /// Which columns of the key keep 1.0 as it is, although to SQLite it is the same key as 1: the
-  /// first 63, as bits. Asked only of columns that hold such a value.
+  /// Returns a bit mask of the first 63 key columns that store 1.0 unchanged although SQLite treats
+  /// it as equal to 1. It is meaningful only for columns that contain such a value.
   public long untypedKeys(int table) {
     return untypedKeys.getOrDefault(table, 0L);
   }
 
   private ReplicatedTable withColumns(
-      ReplicatedTable bare, String definition, List<Column> stored) {
-    Drawn known = shapes.get(drawnAs(bare));
-    if (known == null || !known.definition().equals(definition)) {
-      known = new Drawn(definition, TableShape.of(sql, drawnAs(bare)));
-      shapes.put(drawnAs(bare), known);
+      ReplicatedTable header, String definition, List<Column> stored) {
+    CachedColumns cached = columnCache.get(physicalName(header));
+    if (cached == null || !cached.definition().equals(definition)) {
+      cached = new CachedColumns(definition, TableColumns.of(sql, physicalName(header)));
+      columnCache.put(physicalName(header), cached);
     }
-    TableShape shape = known.shape();
-    if (bare.isPresent()) {
-      untypedKeys.put(bare.id(), shape.untypedKeys());
+    TableColumns tableColumns = cached.tableColumns();
+    if (header.isPresent()) {
+      untypedKeys.put(header.id(), tableColumns.untypedKeys());
     }
     var storages = new ArrayList<Storage>();
     var absent = new BitSet();
@@ -238,59 +241,59 @@ public final class Tables {
       storages.add(
           column.state() == ReplicationObjects.ABSENT
               ? Storage.PLAIN
-              : shape.storage(column.name()));
+              : tableColumns.storage(column.name()));
     }
     return new ReplicatedTable(
-        bare.id(),
-        bare.name(),
-        shape.keys(),
-        shape.forms(),
-        shape.keyAffinities(),
+        header.id(),
+        header.name(),
+        tableColumns.keys(),
+        tableColumns.normalizations(),
+        tableColumns.keyAffinities(),
         stored.stream().map(Column::name).toList(),
         storages,
-        bare.originals(),
-        bare.isPresent(),
+        header.initialColumns(),
+        header.isPresent(),
         absent,
         altered,
-        firstLife);
+        initialCausalLength);
   }
 
-  /// The table that the schema has under this name, letter for letter; null if there is none.
+  /// Returns the present table with exactly this name, or null.
   public @Nullable ReplicatedTable find(String name) {
     return present.get(name);
   }
 
-  /// The table that peers mean, present or absent; null if nothing was heard of it.
+  /// Returns the present or absent table with this name and key length, or null if it is unknown.
   public @Nullable ReplicatedTable find(String name, int keyColumns) {
     SortedMap<Integer, ReplicatedTable> byKeys = byName.get(name);
     return byKeys == null ? null : byKeys.get(keyColumns);
   }
 
-  /// Whether the schema has one that SQL means by this name.
+  /// Returns whether a present table has this name, ignoring case as SQL does.
   public boolean contains(String name) {
     return present.keySet().stream()
-        .anyMatch(known -> Names.lowerAscii(known).equals(Names.lowerAscii(name)));
+        .anyMatch(cached -> Names.lowerAscii(cached).equals(Names.lowerAscii(name)));
   }
 
   public ReplicatedTable byId(int id) {
     ReplicatedTable table = byId.get(id);
     if (table == null) {
-      throw new InvariantViolation("a table that rows refer to is known");
+      throw new InvariantViolation("a table ID in use must be registered");
     }
     return table;
   }
 
-  /// Null if there is none.
+  /// Returns the table with this ID, or null.
   public @Nullable ReplicatedTable findById(int id) {
     return byId.get(id);
   }
 
-  /// Those that the schema has, in the order of their names.
+  /// Returns the tables in the local schema, sorted by name.
   public Collection<ReplicatedTable> present() {
     return Collections.unmodifiableCollection(present.values());
   }
 
-  /// Absent ones too, in the order of their names.
+  /// Returns all tables, including absent ones, sorted by name.
   public List<ReplicatedTable> all() {
     return byName.values().stream().flatMap(byKeys -> byKeys.values().stream()).toList();
   }

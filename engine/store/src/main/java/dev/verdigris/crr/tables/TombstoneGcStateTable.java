@@ -10,11 +10,11 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// What the node has written down of who knows which deletions: one text in `__vg_state`.
+/// Persists the tombstone GC state as one string in `__vg_state`.
 ///
-/// The first line has four numbers, in seconds: what is held, the fence, the door, and for how long
-/// absences have been counted. A line for each member follows: actor, IP address, port, seconds of
-/// absence.
+/// The first line has four numbers, in seconds: the time up to which all changes have been applied,
+/// the GC watermark, the join watermark, and how long member downtime has been tracked. Each further
+/// line describes a member: actor ID, IP address, port and seconds offline.
 public final class TombstoneGcStateTable {
   private static final String KEY = "standing";
 
@@ -24,17 +24,17 @@ public final class TombstoneGcStateTable {
     this.sql = sql;
   }
 
-  public void store(TombstoneGcState standing) {
+  public void store(TombstoneGcState state) {
     var text =
         new StringBuilder()
-            .append(standing.held())
+            .append(state.held())
             .append(' ')
-            .append(standing.fence())
+            .append(state.fence())
             .append(' ')
-            .append(standing.door())
+            .append(state.door())
             .append(' ')
-            .append(standing.watched().toSeconds());
-    standing
+            .append(state.watched().toSeconds());
+    state
         .members()
         .forEach(
             (actor, absence) ->
@@ -51,12 +51,12 @@ public final class TombstoneGcStateTable {
         .run();
   }
 
-  /// [TombstoneGcState#NEW] if none was written.
+  /// Returns the stored state, or [TombstoneGcState#NEW] if there is none.
   public TombstoneGcState load() {
-    long firstLife =
+    long initialCausalLength =
         sql.number(
             "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '"
-                + Layout.FIRST_LIFE
+                + Layout.INITIAL_CAUSAL_LENGTH_KEY
                 + "'), 1)");
     Statement row = sql.get("SELECT value FROM __vg_state WHERE key = '" + KEY + "'");
     String text = row.step() ? Objects.requireNonNull(row.columnText(0)) : "0 0 0 0";
@@ -77,7 +77,7 @@ public final class TombstoneGcStateTable {
         Long.parseLong(first[0]),
         Long.parseLong(first[1]),
         Long.parseLong(first[2]),
-        firstLife,
+        initialCausalLength,
         parked,
         Duration.ofSeconds(Long.parseLong(first[3])),
         members);

@@ -5,25 +5,25 @@ import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The rows a transaction has touched, each once, in the order of their first touch.
+/// The set of rows that a transaction has modified, in order of first modification.
 ///
-/// Bytes and positions in a few arrays instead of an object per row: a bulk load touches millions,
-/// and mostly in the order of the keys. As long as keys rise they are found again by halving; only
-/// those that come out of order are hashed. About 8 bytes a row beside the key, 30 for one out of
-/// order.
+/// A bulk load modifies millions of rows, mostly in key order, so they are stored in a few arrays
+/// instead of an object per row. The initial ascending run of keys is searched by binary search, and
+/// only later keys are hashed. A row costs about 8 bytes plus its key, or 30 if it is hashed.
 public final class TouchedRows {
   private byte[] keys = new byte[1024];
   private int[] ends = new int[64];
   private int[] tables = new int[64];
   private int count;
 
-  /// The rows before this one are in rising order of table and key.
-  private int rising;
+  /// The number of leading rows that are in ascending order of table and key.
+  private int sortedCount;
 
-  // Open addressing over the other rows: position + 1, or 0. At most half full.
+  // An open-addressing hash table for the remaining rows, at most half full. A slot holds the row
+  // index plus 1, or 0 if it is empty.
   private int[] slots = new int[128];
 
-  /// None yet.
+  /// Creates an empty set.
   public TouchedRows() {}
 
   public int count() {
@@ -42,28 +42,28 @@ public final class TouchedRows {
     return ends[row];
   }
 
-  /// All keys on end.
+  /// Returns the buffer with all keys concatenated.
   public byte[] keyBytes() {
     return keys;
   }
 
-  /// The most memory that is needed while a key is added: an array that grows is there twice.
+  /// Returns the peak memory use while adding a key. An array that grows exists twice for a moment.
   public long bytesToAdd(int keyLength) {
-    long numbers = 2L * ends.length + slots.length;
-    numbers += count == ends.length ? 2L * count : 0;
-    numbers += (count + 1 - rising) * 2 > slots.length ? 2L * slots.length : 0;
+    long ints = 2L * ends.length + slots.length;
+    ints += count == ends.length ? 2L * count : 0;
+    ints += (count + 1 - sortedCount) * 2 > slots.length ? 2L * slots.length : 0;
     boolean isFull = keys.length - keyStart(count) < keyLength;
-    return Integer.BYTES * numbers + keys.length + (isFull ? grown(keys.length) : 0L);
+    return Integer.BYTES * ints + keys.length + (isFull ? grownCapacity(keys.length) : 0L);
   }
 
-  /// The rows that are here now, each made when it is asked for.
-  public List<RowKey> asRowKeys(Tables known) {
+  /// Returns a view of the current rows that creates each element on access.
+  public List<RowKey> asRowKeys(Tables catalog) {
     int size = count;
     return new AbstractList<>() {
       @Override
       public RowKey get(int row) {
         return new RowKey(
-            known.byId(table(row)).name(),
+            catalog.byId(table(row)).name(),
             new PackedKey(Arrays.copyOfRange(keys, keyStart(row), keyEnd(row))));
       }
 
@@ -75,58 +75,58 @@ public final class TouchedRows {
   }
 
   public void clear() {
-    if (ends.length > 64 * 1024) { // a bulk load's memory is not kept
+    if (ends.length > 64 * 1024) { // release the memory of a bulk load
       keys = new byte[1024];
       ends = new int[64];
       tables = new int[64];
       slots = new int[128];
-    } else if (count > rising) {
+    } else if (count > sortedCount) {
       Arrays.fill(slots, 0);
     }
     count = 0;
-    rising = 0;
+    sortedCount = 0;
   }
 
-  /// Notes a row.
+  /// Adds a row unless it is already present.
   ///
-  /// @return which it is, counted from 0 in the order of their first touch
+  /// @return the row's zero-based index
   public int add(int table, byte[] key, int length) {
-    if (rising == count && (count == 0 || compare(count - 1, table, key, length) < 0)) {
+    if (sortedCount == count && (count == 0 || compare(count - 1, table, key, length) < 0)) {
       append(table, key, length);
-      rising = count;
+      sortedCount = count;
       return count - 1;
     }
-    int known = findRising(table, key, length);
-    return known >= 0 ? known : addHashed(table, key, length);
+    int existing = findInSortedPrefix(table, key, length);
+    return existing >= 0 ? existing : addHashed(table, key, length);
   }
 
-  /// Whether a row was noted.
+  /// Returns whether the row has been added.
   public boolean contains(int table, byte[] key) {
-    if (findRising(table, key, key.length) >= 0) {
+    if (findInSortedPrefix(table, key, key.length) >= 0) {
       return true;
     }
     int slot = slot(table, key, key.length);
-    while (slots[slot] != 0 && !is(slots[slot] - 1, table, key, key.length)) {
+    while (slots[slot] != 0 && !matches(slots[slot] - 1, table, key, key.length)) {
       slot = slot + 1 & slots.length - 1;
     }
     return slots[slot] != 0;
   }
 
-  /// Forgets the rows that were noted last.
+  /// Removes the most recently added rows.
   ///
-  /// @param kept how many stay
-  public void cut(int kept) {
-    boolean hashed = count > Math.max(rising, kept);
+  /// @param kept the number of rows to keep
+  public void truncate(int kept) {
+    boolean hashed = count > Math.max(sortedCount, kept);
     count = Math.min(count, kept);
-    rising = Math.min(rising, kept);
+    sortedCount = Math.min(sortedCount, kept);
     if (hashed) {
       Arrays.fill(slots, 0);
-      hashOthers();
+      rehash();
     }
   }
 
-  /// The key, if it is one whole number that is not negative; else a negative number.
-  public long number(int row) {
+  /// Returns the key if it is a single non-negative integer, and a negative number otherwise.
+  public long integerKey(int row) {
     int start = keyStart(row);
     int length = ends[row] - start - 2;
     boolean isNumber = keys[start] == 1 && keys[start + 1] == (length << 3 | KeyPacker.INTEGER);
@@ -137,10 +137,10 @@ public final class TouchedRows {
     return number;
   }
 
-  /// @return negative if it is not there
-  private int findRising(int table, byte[] key, int length) {
+  /// Returns the row's index in the sorted prefix, or a negative number if it is not found.
+  private int findInSortedPrefix(int table, byte[] key, int length) {
     int low = 0;
-    int high = rising - 1;
+    int high = sortedCount - 1;
     while (low <= high) {
       int middle = low + high >>> 1;
       int order = compare(middle, table, key, length);
@@ -162,21 +162,21 @@ public final class TouchedRows {
   private int addHashed(int table, byte[] key, int length) {
     int slot = slot(table, key, length);
     while (slots[slot] != 0) {
-      if (is(slots[slot] - 1, table, key, length)) {
+      if (matches(slots[slot] - 1, table, key, length)) {
         return slots[slot] - 1;
       }
       slot = slot + 1 & slots.length - 1;
     }
     append(table, key, length);
     slots[slot] = count;
-    if ((count - rising) * 2 > slots.length) {
+    if ((count - sortedCount) * 2 > slots.length) {
       slots = new int[slots.length * 2];
-      hashOthers();
+      rehash();
     }
     return count - 1;
   }
 
-  private boolean is(int row, int table, byte[] key, int length) {
+  private boolean matches(int row, int table, byte[] key, int length) {
     int start = keyStart(row);
     return tables[row] == table && Arrays.equals(keys, start, ends[row], key, 0, length);
   }
@@ -184,11 +184,11 @@ public final class TouchedRows {
   private void append(int table, byte[] key, int length) {
     int start = count == 0 ? 0 : ends[count - 1];
     if (keys.length - start < length) {
-      keys = Arrays.copyOf(keys, Math.max(grown(keys.length), Math.addExact(start, length)));
+      keys = Arrays.copyOf(keys, Math.max(grownCapacity(keys.length), Math.addExact(start, length)));
     }
     if (count == ends.length) {
-      ends = Arrays.copyOf(ends, grown(count));
-      tables = Arrays.copyOf(tables, grown(count));
+      ends = Arrays.copyOf(ends, grownCapacity(count));
+      tables = Arrays.copyOf(tables, grownCapacity(count));
     }
     System.arraycopy(key, 0, keys, start, length);
     ends[count] = start + length;
@@ -196,13 +196,13 @@ public final class TouchedRows {
     count++;
   }
 
-  private static int grown(int length) {
+  private static int grownCapacity(int length) {
     return length + length / 2;
   }
 
-  /// Fills the empty slots.
-  private void hashOthers() {
-    for (int row = rising; row < count; row++) {
+  /// Inserts the unsorted rows into the hash table, which must be empty.
+  private void rehash() {
+    for (int row = sortedCount; row < count; row++) {
       int start = keyStart(row);
       int slot = slot(hash(tables[row], keys, start, ends[row]));
       while (slots[slot] != 0) {

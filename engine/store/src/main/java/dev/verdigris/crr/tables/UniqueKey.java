@@ -7,40 +7,40 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Columns beside the primary key whose values no two rows of a table share: a `UNIQUE` constraint
-/// or index.
+/// A `UNIQUE` constraint or index other than the primary key.
 ///
-/// SQLite holds clients to it. Rows of peers may break it all the same; of those with the same
-/// values one has them, and the others show a stand-in in one of the columns. No other such key has
-/// that column, so whether a row shows it depends on this one alone.
+/// SQLite enforces it for local writes, but merged rows can still violate it. Among rows with the
+/// same values, one wins and the others show a placeholder value in one column. That column belongs
+/// to no other unique key, so whether a row shows a placeholder depends on this key alone.
 ///
-/// @param columns in the order of the index
-/// @param collations per column
-/// @param standIn the column that shows a stand-in
-/// @param mayBeNull whether that can be NULL, which SQLite holds for no duplicate
-/// @param affinity of that column
-/// @param choice what the schema says of several rows with the same values
+/// @param columns the columns, in index order
+/// @param collations the collation of each column
+/// @param placeholderColumn the column that shows the placeholder
+/// @param mayBeNull whether that column is nullable. SQLite never treats NULL as a duplicate
+/// @param affinity the affinity of that column
+/// @param resolution how the schema resolves duplicates
 public record UniqueKey(
     List<String> columns,
     List<String> collations,
-    String standIn,
+    String placeholderColumn,
     boolean mayBeNull,
     Affinity affinity,
-    Choice choice) {
-  /// Of several rows with the same values, who has them and what becomes of the others.
-  public enum Choice {
-    /// The first; the others wait until somebody settles it. Whoever says nothing gets this.
+    Resolution resolution) {
+  /// Determines which of several rows with the same values wins, and what happens to the others.
+  public enum Resolution {
+    /// The first row wins, and the others are listed as conflicts until a client resolves them. This
+    /// is the default.
     LIST,
-    /// The first; the others are deleted, as `ON CONFLICT IGNORE` does not let them in.
+    /// The first row wins and the others are deleted, matching `ON CONFLICT IGNORE`.
     FIRST,
-    /// The latest; the others are deleted, as by `ON CONFLICT REPLACE`.
+    /// The latest row wins and the others are deleted, matching `ON CONFLICT REPLACE`.
     LATEST
   }
 
-  /// Characters of a key that a stand-in names.
-  private static final int SPELLED_MAX = 60;
+  /// The maximum number of key characters quoted in a placeholder.
+  private static final int KEY_LABEL_LENGTH_MAX = 60;
 
-  // FNV-1a.
+  // FNV-1a hash parameters.
   private static final long FNV_OFFSET = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 
@@ -49,40 +49,41 @@ public record UniqueKey(
     collations = List.copyOf(collations);
   }
 
-  /// What a row shows instead of a value that another has: NULL, or else something that tells
-  /// people what it stands for, and that no other row has.
+  /// Returns the value that a losing row shows: NULL if allowed, and otherwise a distinct value that
+  /// lets users recognize the original.
   ///
-  /// @param row the key of the row
-  /// @param written what stands behind it
-  /// @param attempt 0, or more if somebody has written what the one before gives
-  public SqlValue standIn(PackedKey row, SqlValue written, int attempt) {
+  /// @param row the row's key
+  /// @param written the original value
+  /// @param attempt 0, or a higher number if the previous placeholder is already in use
+  public SqlValue placeholder(PackedKey row, SqlValue written, int attempt) {
     if (mayBeNull) {
       return SqlValue.NULL;
     }
     if (written instanceof SqlValue.Blob(var bytes)) {
-      byte[] longer = Arrays.copyOf(bytes, bytes.length + row.bytes().length + attempt);
-      System.arraycopy(row.bytes(), 0, longer, bytes.length, row.bytes().length);
-      return new SqlValue.Blob(longer);
+      byte[] extended = Arrays.copyOf(bytes, bytes.length + row.bytes().length + attempt);
+      System.arraycopy(row.bytes(), 0, extended, bytes.length, row.bytes().length);
+      return new SqlValue.Blob(extended);
     }
     boolean isText = written instanceof SqlValue.Text && !affinity.alters(written);
     if (!isText && affinity != Affinity.TEXT) {
-      // Below zero, where few have numbers, and exact as a double too.
+      // Use a negative number, which rarely collides with real data, that is also exact as a double.
       return SqlValue.of(-1 - (hash(row, written, attempt) & (1L << 52) - 1));
     }
-    byte[] why =
-        (" (conflict " + spelled(row, written) + (attempt == 0 ? "" : ", " + attempt) + ')')
+    byte[] suffix =
+        (" (conflict " + keyLabel(row, written) + (attempt == 0 ? "" : ", " + attempt) + ')')
             .getBytes(StandardCharsets.UTF_8);
     byte[] text =
         written instanceof SqlValue.Text(var utf8)
             ? utf8
             : written.toString().getBytes(StandardCharsets.UTF_8);
-    byte[] longer = Arrays.copyOf(text, text.length + why.length);
-    System.arraycopy(why, 0, longer, text.length, why.length);
-    return new SqlValue.Text(longer);
+    byte[] extended = Arrays.copyOf(text, text.length + suffix.length);
+    System.arraycopy(suffix, 0, extended, text.length, suffix.length);
+    return new SqlValue.Text(extended);
   }
 
-  /// The key for people, unless it is long or a collation could take it for another.
-  private static String spelled(PackedKey row, SqlValue written) {
+  /// Returns the key in readable form, or a hash if it is long or a collation could equate it with
+  /// another key.
+  private static String keyLabel(PackedKey row, SqlValue written) {
     String key =
         Keys.values(row).stream()
             .map(
@@ -91,7 +92,7 @@ public record UniqueKey(
                         ? new String(utf8, StandardCharsets.UTF_8)
                         : value.toString())
             .collect(Collectors.joining(", "));
-    return key.length() <= SPELLED_MAX && key.equals(Names.lowerAscii(key))
+    return key.length() <= KEY_LABEL_LENGTH_MAX && key.equals(Names.lowerAscii(key))
         ? key
         : Long.toHexString(hash(row, written, 0));
   }

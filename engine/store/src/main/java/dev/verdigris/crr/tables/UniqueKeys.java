@@ -1,6 +1,6 @@
 package dev.verdigris.crr.tables;
 
-import dev.verdigris.crr.tables.UniqueKey.Choice;
+import dev.verdigris.crr.tables.UniqueKey.Resolution;
 import dev.verdigris.sql.Constraint;
 import dev.verdigris.sql.CreateTable;
 import dev.verdigris.sql.Expression;
@@ -14,36 +14,38 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the [unique keys][UniqueKey] of a table.
+/// Reads the [unique keys][UniqueKey] of a table from the schema.
 public final class UniqueKeys {
   private UniqueKeys() {}
 
-  /// Where one cannot be kept between nodes. The message says what to do instead.
-  public static final class Unkeepable extends RuntimeException {
+  /// Thrown for a unique key that cannot be maintained across nodes. The message suggests an
+  /// alternative.
+  public static final class UnsupportedUniqueKeyException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    public Unkeepable(String message) {
+    public UnsupportedUniqueKeyException(String message) {
       super(message);
     }
   }
 
-  /// A unique index as SQLite has it.
+  /// A unique index as SQLite reports it.
   private record Index(List<String> columns, List<String> collations) implements Comparable<Index> {
-    /// Whether rows with the same values here have the same in `other` too.
+    /// Returns whether rows that are equal under this index are also equal under `other`.
     boolean implies(Index other) {
       for (int i = 0; i < other.columns.size(); i++) {
-        int here = columns.indexOf(other.columns.get(i));
-        if (here < 0
-            || !collations.get(here).equals("BINARY")
-                && !collations.get(here).equals(other.collations.get(i))) {
+        int position = columns.indexOf(other.columns.get(i));
+        if (position < 0
+            || !collations.get(position).equals("BINARY")
+                && !collations.get(position).equals(other.collations.get(i))) {
           return false;
         }
       }
       return true;
     }
 
-    /// Whether it says no more than `other`. Of two that say the same, the lesser one counts.
-    boolean isSpareBeside(Index other) {
+    /// Returns whether `other` makes this index redundant. Of two equivalent indexes, the one that
+    /// sorts first is kept.
+    boolean isRedundantWith(Index other) {
       return implies(other) && (!other.implies(this) || other.compareTo(this) < 0);
     }
 
@@ -53,102 +55,102 @@ public final class UniqueKeys {
     }
   }
 
-  /// @param isFree whether it can show a stand-in, being neither generated nor of the primary key
-  private record Column(
-      boolean isFree, boolean isGenerated, boolean mayBeNull, Affinity affinity) {}
-
-  /// Those of a table, without those that follow from the primary key or from another.
+  /// A table column.
   ///
-  /// @throws Unkeepable if there is one that nodes cannot keep
+  /// @param canHoldPlaceholder whether it is neither generated nor part of the primary key
+  private record Column(
+      boolean canHoldPlaceholder, boolean isGenerated, boolean mayBeNull, Affinity affinity) {}
+
+  /// Returns a table's unique keys, omitting those implied by the primary key or by another one.
+  ///
+  /// @throws UnsupportedUniqueKeyException if one of them cannot be maintained across nodes
   public static List<UniqueKey> of(EngineSql sql, String table) {
-    var own = new ArrayList<Index>();
-    List<Index> others = indexes(sql, table, own);
+    var primary = new ArrayList<Index>();
+    List<Index> others = indexes(sql, table, primary);
     if (others.isEmpty()) {
       return List.of();
     }
-    if (own.isEmpty()) { // a key that is the row's number has no index
-      own.add(key(sql, table));
+    if (primary.isEmpty()) { // a rowid key has no index
+      primary.add(rowidIndex(sql, table));
     }
-    List<Index> kept =
+    List<Index> essential =
         others.stream()
             .distinct()
             .filter(
                 index ->
-                    own.stream().noneMatch(index::implies)
-                        && others.stream().noneMatch(index::isSpareBeside))
+                    primary.stream().noneMatch(index::implies)
+                        && others.stream().noneMatch(index::isRedundantWith))
             .sorted()
             .toList();
     Map<String, Column> columns = columns(sql, table);
-    Map<List<String>, Choice> choices = choices(sql, table);
-    return kept.stream()
+    Map<List<String>, Resolution> resolutions = resolutions(sql, table);
+    return essential.stream()
         .map(
             index ->
-                of(table, index, kept, columns, choices.getOrDefault(index.columns, Choice.LIST)))
+                of(table, index, essential, columns, resolutions.getOrDefault(index.columns, Resolution.LIST)))
         .toList();
   }
 
   private static UniqueKey of(
-      String table, Index index, List<Index> all, Map<String, Column> columns, Choice choice) {
-    String free = null;
+      String table, Index index, List<Index> all, Map<String, Column> columns, Resolution resolution) {
+    String placeholderColumn = null;
     for (String name : index.columns) {
       Column column = Objects.requireNonNull(columns.get(name));
       if (column.isGenerated) {
-        throw new Unkeepable(
+        throw new UnsupportedUniqueKeyException(
             "UNIQUE ("
                 + String.join(", ", index.columns)
                 + ") in table '"
                 + table
-                + "' has the generated column '"
+                + "' includes the generated column '"
                 + name
-                + "': put the columns that it is made from in its place");
+                + "'; use the columns that it is computed from instead");
       }
       boolean isShared =
           all.stream().anyMatch(other -> other != index && other.columns.contains(name));
-      if (column.isFree
+      if (column.canHoldPlaceholder
           && !isShared
-          && (free == null
+          && (placeholderColumn == null
               || column.mayBeNull
-              || !Objects.requireNonNull(columns.get(free)).mayBeNull)) {
-        free = name;
+              || !Objects.requireNonNull(columns.get(placeholderColumn)).mayBeNull)) {
+        placeholderColumn = name;
       }
     }
-    if (free == null) {
-      throw new Unkeepable(
+    if (placeholderColumn == null) {
+      throw new UnsupportedUniqueKeyException(
           "UNIQUE ("
               + String.join(", ", index.columns)
               + ") in table '"
               + table
-              + "' has no column of its own, as all are in the primary key or in "
-              + "another UNIQUE: leave one of the two out, or make these columns the primary "
-              + "key");
+              + "' has no column of its own: each is also in the primary key or in another UNIQUE constraint; remove one of the constraints, or make these columns the primary key");
     }
-    Column column = Objects.requireNonNull(columns.get(free));
+    Column column = Objects.requireNonNull(columns.get(placeholderColumn));
     return new UniqueKey(
-        index.columns, index.collations, free, column.mayBeNull, column.affinity, choice);
+        index.columns, index.collations, placeholderColumn, column.mayBeNull, column.affinity, resolution);
   }
 
-  /// By the columns of the constraint that makes one.
-  private static Map<List<String>, Choice> choices(EngineSql sql, String table) {
+  /// Returns the resolutions declared with `ON CONFLICT`, keyed by the constraint's columns.
+  private static Map<List<String>, Resolution> resolutions(EngineSql sql, String table) {
     Statement row = sql.get("SELECT sql FROM sqlite_schema WHERE type = 'table' AND name = ?1");
     row.bindText(1, table);
-    var choices = new HashMap<List<String>, Choice>();
+    var resolutions = new HashMap<List<String>, Resolution>();
     if (row.step()
         && Sql.parse(Objects.requireNonNull(row.columnText(0))) instanceof CreateTable create) {
-      create.constraints().forEach(constraint -> choose(constraint, choices, null));
+      create.constraints().forEach(constraint -> addResolution(constraint, resolutions, null));
       create
           .columns()
           .forEach(
               column ->
                   column
                       .constraints()
-                      .forEach(constraint -> choose(constraint, choices, column.name().text())));
+                      .forEach(constraint -> addResolution(constraint, resolutions, column.name().text())));
     }
     row.reset();
-    return choices;
+    return resolutions;
   }
 
-  private static void choose(
-      Constraint constraint, Map<List<String>, Choice> choices, @Nullable String column) {
+  private static void addResolution(
+      Constraint constraint, Map<List<String>, Resolution> resolutions, @Nullable String column) {
     if (constraint instanceof Constraint.Unique unique && unique.conflict() != null) {
       List<String> columns =
           column != null
@@ -161,15 +163,17 @@ public final class UniqueKeys {
                               : "")
                   .toList();
       switch (unique.conflict()) {
-        case IGNORE -> choices.put(columns, Choice.FIRST);
-        case REPLACE -> choices.put(columns, Choice.LATEST);
+        case IGNORE -> resolutions.put(columns, Resolution.FIRST);
+        case REPLACE -> resolutions.put(columns, Resolution.LATEST);
         case ABORT, FAIL, ROLLBACK -> {}
       }
     }
   }
 
-  /// @param own gets that of the primary key, if it has one
-  private static List<Index> indexes(EngineSql sql, String table, List<Index> own) {
+  /// Returns the unique indexes other than the primary key.
+  ///
+  /// @param primary receives the primary key index, if there is one
+  private static List<Index> indexes(EngineSql sql, String table, List<Index> primary) {
     Statement rows =
         sql.get(
             "SELECT i.name, i.origin, i.partial, c.name, upper(c.coll) "
@@ -180,25 +184,23 @@ public final class UniqueKeys {
     try {
       while (rows.step()) {
         String name = Objects.requireNonNull(rows.columnText(0));
-        boolean isOwn = "pk".equals(rows.columnText(1));
+        boolean isPrimary = "pk".equals(rows.columnText(1));
         String column = rows.columnText(3);
         if (rows.columnLong(2) != 0 || column == null) {
-          throw new Unkeepable(
+          throw new UnsupportedUniqueKeyException(
               "unique index "
                   + name
                   + " is on "
                   + (column == null
-                      ? "an expression: make it on columns, with COLLATE NOCASE if capitals "
-                          + "shall not count"
-                      : "a part of the rows: leave WHERE out, and have NULL in a column "
-                          + "where rows may be alike"));
+                      ? "an expression; index plain columns instead, with COLLATE NOCASE for case-insensitive uniqueness"
+                      : "a subset of the rows; remove the WHERE clause, and store NULL in an indexed column of the rows that may be duplicates"));
         }
-        if (isOwn && own.isEmpty()) {
-          own.add(new Index(new ArrayList<>(), new ArrayList<>()));
+        if (isPrimary && primary.isEmpty()) {
+          primary.add(new Index(new ArrayList<>(), new ArrayList<>()));
         }
         Index index =
-            isOwn
-                ? own.getFirst()
+            isPrimary
+                ? primary.getFirst()
                 : others.computeIfAbsent(
                     name, _ -> new Index(new ArrayList<>(), new ArrayList<>()));
         index.columns.add(column);
@@ -210,7 +212,7 @@ public final class UniqueKeys {
     return new ArrayList<>(others.values());
   }
 
-  private static Index key(EngineSql sql, String table) {
+  private static Index rowidIndex(EngineSql sql, String table) {
     Statement row = sql.get("SELECT name FROM pragma_table_xinfo(?1, 'main') WHERE pk > 0");
     row.bindText(1, table);
     var columns = new ArrayList<String>();
@@ -222,7 +224,7 @@ public final class UniqueKeys {
   }
 
   private static Map<String, Column> columns(EngineSql sql, String table) {
-    TableShape shape = TableShape.of(sql, table);
+    TableColumns shape = TableColumns.of(sql, table);
     Statement rows =
         sql.get("SELECT name, pk, \"notnull\", hidden FROM " + "pragma_table_xinfo(?1, 'main')");
     rows.bindText(1, table);

@@ -2,14 +2,14 @@ package dev.verdigris.crr.tables;
 
 import dev.verdigris.model.InvariantViolation;
 
-/// Whole numbers in as few bytes as they need: seven bits each, lowest first, the high bit set on
-/// all but the last.
+/// Encodes integers in a variable number of bytes: seven bits per byte, least significant first,
+/// with the high bit set on all but the last byte.
 public final class Varints {
   public static final int BYTES_MAX = 10;
 
   private Varints() {}
 
-  /// @return the position after the number
+  /// Writes a number at position `at` and returns the position after it.
   public static int put(byte[] out, int at, long number) {
     while ((number & ~0x7fL) != 0) {
       out[at++] = (byte) (number | 0x80);
@@ -19,7 +19,7 @@ public final class Varints {
     return at;
   }
 
-  /// Reads what the engine itself has written, so that a bad byte means a broken database.
+  /// Decodes bytes that the engine wrote itself, so malformed input means a corrupt database.
   public static final class Reader {
     private final byte[] bytes;
     private int at;
@@ -38,21 +38,21 @@ public final class Varints {
 
     public void skip(int count) {
       InvariantViolation.check(
-          count >= 0 && count <= bytes.length - at, "packed bytes end with an entry");
+          count >= 0 && count <= bytes.length - at, "packed data must not end within an entry");
       at += count;
     }
 
     public long next() {
       long number = 0;
       for (int shift = 0; shift < Long.SIZE; shift += 7) {
-        InvariantViolation.check(at < bytes.length, "packed bytes end with a number");
+        InvariantViolation.check(at < bytes.length, "packed data must not end within a varint");
         byte b = bytes[at++];
         number |= (b & 0x7fL) << shift;
         if (b >= 0) {
           return number;
         }
       }
-      throw new InvariantViolation("a packed number has at most ten bytes");
+      throw new InvariantViolation("a varint must have at most ten bytes");
     }
   }
 }

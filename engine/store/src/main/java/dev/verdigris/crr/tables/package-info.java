@@ -1,11 +1,10 @@
-/// What a replicated table is in a database: its shape, its clock table, its triggers, and the
-/// forms in which keys, clocks and actors are stored.
+/// Defines how a replicated table is represented in SQLite: its columns, clock table and triggers,
+/// and the stored encodings of keys, clocks and actors. The sibling packages read and write the
+/// clocks.
 ///
-/// - Not here: who reads or writes clocks, which are the rooms beside this one.
-/// - Imports: model, sql, sqlite. Imported by: all of `verdigris.crr`, schema, store, live.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `TableSql` for the shape, then `Tables`, `Layout` and `PackedCells`.
-/// - Sources: `docs/adr/0006-row-packed-clocks.md`, `docs/adr/0023-keys-with-a-collation.md`.
+/// Start with `TableSql`, then read `Tables`, `Layout` and `PackedCells`. Every object is confined
+/// to the thread that owns its connection. See `docs/adr/0006-row-packed-clocks.md` and
+/// `docs/adr/0023-keys-with-a-collation.md`.
 @NullMarked
 package dev.verdigris.crr.tables;
 

@@ -16,12 +16,12 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The book on disk: a head and gaps per actor; partials are what the buffer holds and is not
-/// parked.
+/// Persists the version vector as a head and gaps per actor. Partial versions are derived from the
+/// buffered chunks that are not parked.
 ///
-/// A version of our own is held once it is in the log, and nothing else is written of it: one page
-/// less for each local transaction. Our head is therefore the higher one of what stands here, which
-/// is what came back from others, and of the last version in our log.
+/// A local version is recorded only in the version log, which saves one page write per local
+/// transaction. The local head is therefore the maximum of the stored head, which covers versions
+/// received back from peers, and the last version in the local log.
 public final class BookTables {
   private final EngineSql sql;
   private final Sites sites;
@@ -32,34 +32,34 @@ public final class BookTables {
   }
 
   public SortedMap<ActorId, ActorVersions> load() {
-    var sitesKnown = new ArrayList<Long>();
+    var knownSites = new ArrayList<Long>();
     Statement rows = sql.get("SELECT site FROM __vg_book UNION SELECT ?1 ORDER BY site");
     rows.bindLong(1, Sites.OWN);
     while (rows.step()) {
-      sitesKnown.add(rows.columnLong(0));
+      knownSites.add(rows.columnLong(0));
     }
     rows.reset();
-    var books = new TreeMap<ActorId, ActorVersions>();
-    for (long site : sitesKnown) {
-      ActorVersions book = load(site);
-      if (book.head().value() != 0) {
-        books.put(sites.actor(site), book);
+    var versionsByActor = new TreeMap<ActorId, ActorVersions>();
+    for (long site : knownSites) {
+      ActorVersions versions = load(site);
+      if (versions.head().value() != 0) {
+        versionsByActor.put(sites.actor(site), versions);
       }
     }
-    return books;
+    return versionsByActor;
   }
 
-  /// What is held of one actor.
+  /// Loads the entry of one actor.
   ActorVersions load(long site) {
-    long head = number("SELECT head FROM __vg_book WHERE site = ?1", site);
+    long head = queryLong("SELECT head FROM __vg_book WHERE site = ?1", site);
     if (site == Sites.OWN) {
-      head = Math.max(head, number("SELECT max(version) FROM __vg_log WHERE site = ?1", site));
+      head = Math.max(head, queryLong("SELECT max(version) FROM __vg_log WHERE site = ?1", site));
     }
     return head == 0 ? ActorVersions.EMPTY : load(site, head);
   }
 
-  /// 0 if there is no row.
-  private long number(String query, long site) {
+  /// Returns the query's result, or 0 if there is no row.
+  private long queryLong(String query, long site) {
     Statement row = sql.get(query);
     row.bindLong(1, site);
     try {
@@ -89,23 +89,23 @@ public final class BookTables {
     rows.bindLong(1, site);
     var partials = new TreeMap<DbVersion, Partial>();
     while (rows.step()) {
-      RangeSet held = RangeSet.of(rows.columnLong(1), rows.columnLong(2));
+      RangeSet received = RangeSet.of(rows.columnLong(1), rows.columnLong(2));
       var lastSeq = new Seq(rows.columnLong(3));
       partials.merge(
-          new DbVersion(rows.columnLong(0)), new Partial(held, lastSeq), BookTables::together);
+          new DbVersion(rows.columnLong(0)), new Partial(received, lastSeq), BookTables::combine);
     }
     rows.reset();
     return partials;
   }
 
-  /// Of two last positions the lower one holds, as the book itself decides.
-  private static Partial together(Partial a, Partial b) {
+  /// Combines two partials. The lower last sequence number wins, as in the in-memory version vector.
+  private static Partial combine(Partial a, Partial b) {
     Seq last = a.lastSeq().isAfter(b.lastSeq()) ? b.lastSeq() : a.lastSeq();
-    RangeSet held = a.held().plus(b.held()).intersect(RangeSet.of(SeqRange.upTo(last)));
-    return new Partial(held, last);
+    RangeSet received = a.held().plus(b.held()).intersect(RangeSet.of(SeqRange.upTo(last)));
+    return new Partial(received, last);
   }
 
-  /// Writes heads and gaps. The buffer is written by whoever places chunks there.
+  /// Writes a head and gaps. [ChunkBuffer] writes the buffered chunks.
   public void save(VersionVectorDelta delta) {
     long site = sites.ordinal(delta.actor());
     sql.get(

@@ -19,10 +19,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Chunks of versions that are not merged: those of which more is missing, and those that are
-/// parked.
+/// Stores the chunks of versions that are not merged, because they are incomplete or parked.
 public final class ChunkBuffer {
-  /// All positions that a version may have.
+  /// Every possible sequence number.
   static final RangeSet ALL = RangeSet.of(0, Long.MAX_VALUE - 1);
 
   private final EngineSql sql;
@@ -45,14 +44,14 @@ public final class ChunkBuffer {
         .run();
   }
 
-  /// Some chunks of a version, by first position.
+  /// Some chunks of a version, ordered by first sequence number.
   ///
-  /// @param next where the first chunk of the next page begins; null if there is none
+  /// @param next the first sequence number of the next page, or null if there is none
   record Page(List<Changeset.Full> chunks, @Nullable Seq next) {}
 
-  /// The chunks that begin at `from` or later and have any of the wanted positions.
+  /// Returns the chunks that start at or after `from` and overlap `wanted`.
   ///
-  /// @param bytesMax as they are stored; the page ends with the chunks that reach it
+  /// @param bytesMax the stored size at which the page ends, after the chunks that reach it
   Page page(long site, ActorId actor, DbVersion version, RangeSet wanted, Seq from, int bytesMax) {
     Statement rows =
         sql.get(
@@ -87,7 +86,8 @@ public final class ChunkBuffer {
     return new Page(chunks, null);
   }
 
-  /// The lowest last position that the chunks of a version name; null if none is here.
+  /// Returns the lowest last sequence number reported by the version's chunks, or null if there are
+  /// none.
   @Nullable Seq lastSeq(long site, DbVersion version) {
     Statement row =
         sql.get(
@@ -103,7 +103,7 @@ public final class ChunkBuffer {
     try {
       return ChangesetCodec.decode(stored);
     } catch (MalformedMessage e) {
-      throw new UncheckedIOException("a stored chunk is damaged", new IOException(e));
+      throw new UncheckedIOException("a stored chunk is corrupt", new IOException(e));
     }
   }
 
@@ -114,7 +114,8 @@ public final class ChunkBuffer {
         .run();
   }
 
-  // Parked versions: all of their chunks are here, and the book counts them as held.
+  // Marks a version as parked. All its chunks are buffered, and the version vector counts it as
+  // received.
 
   public void park(long site, DbVersion version, String reason) {
     sql.get("INSERT OR REPLACE INTO __vg_parked VALUES (?1, ?2, ?3)")
@@ -124,7 +125,7 @@ public final class ChunkBuffer {
         .run();
   }
 
-  /// Its chunks stay.
+  /// Removes the parked mark and keeps the chunks.
   public void unpark(long site, DbVersion version) {
     sql.get("DELETE FROM __vg_parked WHERE site = ?1 AND version = ?2")
         .bindLong(1, site)
@@ -136,7 +137,7 @@ public final class ChunkBuffer {
     return sql.number("SELECT count(*) FROM __vg_parked");
   }
 
-  /// Names a parked version by the site's number.
+  /// Identifies a parked version by site ordinal.
   public record Parked(long site, DbVersion version) {}
 
   public List<Parked> parked() {

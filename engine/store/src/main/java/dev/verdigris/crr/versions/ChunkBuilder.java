@@ -10,7 +10,7 @@ import dev.verdigris.wire.ChangesetCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Gathers the rows of one version into chunks that together cover consecutive positions.
+/// Groups the rows of one version into chunks that cover consecutive sequence numbers.
 final class ChunkBuilder {
   private final ActorId actor;
   private final DbVersion version;
@@ -32,7 +32,7 @@ final class ChunkBuilder {
     chunkBytes = sink.chunkBytes();
   }
 
-  /// Adds what is left of a row, perhaps nothing. Rows of one position stay in one chunk.
+  /// Adds a row's remaining changes, if any. Rows with the same sequence number stay in one chunk.
   void add(List<Change> row) {
     if (row.isEmpty()) {
       return;
@@ -46,8 +46,8 @@ final class ChunkBuilder {
     changes.addAll(row);
   }
 
-  /// What was added so far takes.
-  int gatheredBytes() {
+  /// Returns the encoded size of everything added so far.
+  int totalBytes() {
     return emittedBytes + bytes;
   }
 
@@ -55,19 +55,19 @@ final class ChunkBuilder {
     return emittedBytes == 0 && changes.isEmpty();
   }
 
-  /// The first position not covered yet.
+  /// Returns the first sequence number that no emitted chunk covers.
   Seq next() {
     return first;
   }
 
-  /// Gives out what was added.
-  void pause() {
+  /// Emits the pending changes.
+  void flush() {
     if (!changes.isEmpty()) {
       emit(changes.getLast().seq());
     }
   }
 
-  /// Gives out the rest, which covers all positions up to `last`.
+  /// Emits the final chunk, which covers the sequence numbers up to `last`.
   void finish(Seq last) {
     if (!first.isAfter(last)) {
       emit(last);

@@ -3,24 +3,24 @@ package dev.verdigris.crr.versions;
 import dev.verdigris.model.Changeset;
 import java.util.Collection;
 
-/// Takes what was read, in order.
+/// Receives changesets in the order in which they are read.
 @FunctionalInterface
 public interface ChunkSink {
   void accept(Changeset changeset);
 
-  /// How large the chunks of the next piece of a large transaction are to be, in bytes: each ends
+  /// Returns the target chunk size in bytes for the next page of a large transaction. A chunk ends
   /// with the row that reaches it.
   default int chunkBytes() {
     return Chunks.TARGET_BYTES;
   }
 
-  /// A sink that puts what is meant for this one into `piece`.
-  default ChunkSink into(Collection<? super Changeset> piece) {
+  /// Returns a sink with the same chunk size that collects changesets in `page`.
+  default ChunkSink into(Collection<? super Changeset> page) {
     int bytes = chunkBytes();
     return new ChunkSink() {
       @Override
       public void accept(Changeset changeset) {
-        piece.add(changeset);
+        page.add(changeset);
       }
 
       @Override

@@ -9,23 +9,23 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Cuts transactions into pieces of a size that travels well. A row is never cut in two.
+/// Splits transactions into chunks of a size suited to the network. A row is never split.
 public final class Chunks {
-  /// A chunk ends with the row that reaches this many bytes.
+  /// A chunk ends with the row that reaches this size.
   static final int TARGET_BYTES = 8 * 1024;
 
   private Chunks() {}
 
-  /// The chunk itself, in pieces that together cover its positions.
-  public static List<Changeset.Full> split(Changeset.Full whole) {
-    var pieces = new ArrayList<Changeset.Full>();
+  /// Splits a changeset into chunks that together cover its sequence numbers.
+  public static List<Changeset.Full> split(Changeset.Full changeset) {
+    var chunks = new ArrayList<Changeset.Full>();
     var changes = new ArrayList<Change>();
-    Seq first = whole.seqs().first();
+    Seq first = changeset.seqs().first();
     int bytes = 0;
-    for (Change change : whole.changes()) {
+    for (Change change : changeset.changes()) {
       if (bytes >= TARGET_BYTES && !change.seq().equals(changes.getLast().seq())) {
         Seq last = changes.getLast().seq();
-        pieces.add(piece(whole, changes, new SeqRange(first, last)));
+        chunks.add(chunk(changeset, changes, new SeqRange(first, last)));
         first = last.next();
         changes.clear();
         bytes = 0;
@@ -33,60 +33,59 @@ public final class Chunks {
       changes.add(change);
       bytes += ChangesetCodec.sizeOf(change);
     }
-    pieces.add(piece(whole, changes, new SeqRange(first, whole.seqs().last())));
-    return pieces;
+    chunks.add(chunk(changeset, changes, new SeqRange(first, changeset.seqs().last())));
+    return chunks;
   }
 
-  private static Changeset.Full piece(Changeset.Full whole, List<Change> changes, SeqRange seqs) {
+  private static Changeset.Full chunk(Changeset.Full changeset, List<Change> changes, SeqRange seqs) {
     return new Changeset.Full(
-        whole.actor(), whole.version(), changes, seqs, whole.lastSeq(), whole.timestamp());
+        changeset.actor(), changeset.version(), changes, seqs, changeset.lastSeq(), changeset.timestamp());
   }
 
-  /// The same changesets, but that a version whose pieces all follow each other is one: it need
-  /// not go through the buffer.
-  public static List<Changeset> joinWholes(List<Changeset> batch) {
+  /// Joins each version whose chunks are all adjacent in the batch, so that it can bypass the
+  /// buffer. Other changesets are unchanged.
+  public static List<Changeset> joinCompleteVersions(List<Changeset> batch) {
     var joined = new ArrayList<Changeset>(batch.size());
-    var pieces = new ArrayList<Changeset.Full>();
+    var chunks = new ArrayList<Changeset.Full>();
     for (Changeset next : batch) {
-      if (!pieces.isEmpty() && !follows(next, pieces.getLast())) {
-        joined.addAll(pieces);
-        pieces.clear();
+      if (!chunks.isEmpty() && !follows(next, chunks.getLast())) {
+        joined.addAll(chunks);
+        chunks.clear();
       }
-      if (next instanceof Changeset.Full piece
-          && !piece.isWhole()
-          && (!pieces.isEmpty() || piece.seqs().first().value() == 0)) {
-        pieces.add(piece);
-        if (piece.seqs().last().equals(piece.lastSeq())) {
-          joined.add(join(pieces));
-          pieces.clear();
+      if (next instanceof Changeset.Full chunk
+          && !chunk.isWhole()
+          && (!chunks.isEmpty() || chunk.seqs().first().value() == 0)) {
+        chunks.add(chunk);
+        if (chunk.seqs().last().equals(chunk.lastSeq())) {
+          joined.add(join(chunks));
+          chunks.clear();
         }
       } else {
         joined.add(next);
       }
     }
-    joined.addAll(pieces);
+    joined.addAll(chunks);
     return joined;
   }
 
-  private static boolean follows(Changeset next, Changeset.Full before) {
-    return next instanceof Changeset.Full piece
-        && piece.actor().equals(before.actor())
-        && piece.version().equals(before.version())
-        && piece.lastSeq().equals(before.lastSeq())
-        && piece.seqs().first().equals(before.seqs().last().next());
+  private static boolean follows(Changeset next, Changeset.Full previous) {
+    return next instanceof Changeset.Full chunk
+        && chunk.actor().equals(previous.actor())
+        && chunk.version().equals(previous.version())
+        && chunk.lastSeq().equals(previous.lastSeq())
+        && chunk.seqs().first().equals(previous.seqs().last().next());
   }
 
-  /// The pieces of a version as one, in the order of the positions.
-  public static Changeset.Full join(List<Changeset.Full> pieces) {
-    Changeset.Full any = pieces.getFirst();
-    // Of two last positions the lower holds: whoever named it has lost the end to later
-    // versions.
+  /// Joins the chunks of a version in sequence order.
+  public static Changeset.Full join(List<Changeset.Full> chunks) {
+    Changeset.Full any = chunks.getFirst();
+    // The lowest last sequence number wins: on its sender, later versions have overwritten the rest.
     Seq last =
-        pieces.stream().map(Changeset.Full::lastSeq).min(Comparator.naturalOrder()).orElseThrow();
-    // Stable: of one position, pieces that overlap may hold different remains of the same row.
+        chunks.stream().map(Changeset.Full::lastSeq).min(Comparator.naturalOrder()).orElseThrow();
+    // The sort must be stable: overlapping chunks may hold different remaining changes of one row.
     List<Change> changes =
-        pieces.stream()
-            .flatMap(piece -> piece.changes().stream())
+        chunks.stream()
+            .flatMap(chunk -> chunk.changes().stream())
             .sorted(Comparator.comparing(Change::seq))
             .toList();
     return new Changeset.Full(

@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a small version of our own within the transaction that writes it: its rows are at hand
-/// then, and neither its log nor the book has to be asked. What comes out is what [ChangesReader]
-/// would give right after the commit.
+/// Reads a small local version within the transaction that writes it. The modified rows are known at
+/// that point, so neither the log nor the version vector is needed. The result equals what
+/// [ChangesReader] would return right after the commit.
 public final class FreshChanges {
-  /// What is read holds the writer up; beyond this reading it back costs little more.
+  /// Reading delays the writer. Above this many rows, reading after the commit costs little more.
   static final int ROWS_MAX = 32;
 
   private final EngineSql sql;
@@ -48,15 +48,15 @@ public final class FreshChanges {
       var key =
           new PackedKey(
               Arrays.copyOfRange(touched.keyBytes(), touched.keyStart(row), touched.keyEnd(row)));
-      List<Change> left =
+      List<Change> remaining =
           rows(touched.table(row)).changes(Sites.OWN, version.value(), key, new Seq(row));
-      for (Change change : left) {
+      for (Change change : remaining) {
         bytes += ChangesetCodec.sizeOf(change);
       }
       if (bytes > Chunks.TARGET_BYTES) {
         return null;
       }
-      changes.addAll(left);
+      changes.addAll(remaining);
     }
     var last = new Seq(touched.count() - 1L);
     return changes.isEmpty()
@@ -64,15 +64,15 @@ public final class FreshChanges {
         : new Changeset.Full(self, version, changes, SeqRange.upTo(last), last, timestamp);
   }
 
-  /// A table is another one after each change of the schema, and after a peer has told of a
-  /// column that the schema does not have.
+  /// The table descriptor is replaced after each schema change and whenever a peer sends an unknown
+  /// column.
   private StoredRows rows(int id) {
     ReplicatedTable table = tables.byId(id);
-    StoredRows known = rowsByTable.get(id);
-    if (known == null || !known.areOf(table)) {
-      known = new StoredRows(sql, table);
-      rowsByTable.put(id, known);
+    StoredRows cached = rowsByTable.get(id);
+    if (cached == null || !cached.isFor(table)) {
+      cached = new StoredRows(sql, table);
+      rowsByTable.put(id, cached);
     }
-    return known;
+    return cached;
   }
 }

@@ -15,17 +15,16 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what of the version log is of no use any more: rows of which nothing that the version
-/// wrote is left. On any connection, also a read-only one; [#remove] on the writer's.
+/// Finds version log entries whose changes have all been overwritten. Scanning works on any
+/// connection, including a read-only one, while [#remove] needs the write connection.
 ///
-/// A version that loses its last entry has no log and is *cleared*. That says nothing that reading
-/// it back would not have said before: what a write loses to is greater in the order that all
-/// replicas share, under a version that is held, and never gives way to it again. So what is found
-/// stays true until it is removed, whatever is written meanwhile. Where the clock cannot say who
-/// wrote a row, as its table is not known here, the entry is kept.
+/// A version that loses its last entry has no log and is *cleared*, which is what reading it would
+/// have reported anyway. The overwriting change is greater in the order that all replicas share,
+/// belongs to an applied version, and never loses to the old change again. A scan result therefore
+/// stays valid regardless of later writes. An entry is kept if its table is unknown, since no clock
+/// shows who wrote the row.
 ///
-/// The newest version of each actor keeps its log: it shows how far versions and timestamps have
-/// got.
+/// Each actor's newest version keeps its log, because it records the latest version and timestamp.
 public final class LogPruner {
   private static final String STATE_KEY = "log_kept_bytes";
 
@@ -40,20 +39,20 @@ public final class LogPruner {
     this.log = new VersionLog(sql);
   }
 
-  /// A place between two chunks of the log, after the one named.
+  /// A scan position just after the given log chunk.
   public record Position(long site, long version, long firstSeq) {
     public static final Position START = new Position(Sites.OWN, 0, 0);
   }
 
-  /// A chunk of the log that is to be replaced by what of it still stands.
-  record Chunk(Position at, Timestamp timestamp, Seq last, List<VersionLog.Entry> standing) {}
+  /// A log chunk that is to be replaced by its surviving entries.
+  record Chunk(Position at, Timestamp timestamp, Seq last, List<VersionLog.Entry> surviving) {}
 
-  /// What one step has found.
+  /// The result of one scan step.
   ///
-  /// @param chunks to be replaced
-  /// @param keptBytes of the log that stay, chunks that are replaced not counted
-  /// @param prunedBytes of the log in the chunks that are replaced
-  /// @param next where the next step begins; null if this one has seen the end
+  /// @param chunks the chunks to replace
+  /// @param keptBytes the size of the scanned chunks that are not replaced
+  /// @param prunedBytes the size of the chunks that are replaced
+  /// @param next where the next step starts, or null if the scan is complete
   public record Found(
       List<Chunk> chunks, long keptBytes, long prunedBytes, @Nullable Position next) {
     public boolean isEmpty() {
@@ -61,33 +60,35 @@ public final class LogPruner {
     }
   }
 
-  /// How large the log is now. Reads all of it, but for what long chunks have beside the table.
+  /// Returns the current size of the log. This scans the whole table, except for overflow pages.
   public long storedBytes() {
     return sql.number("SELECT ifnull(sum(length(entries)), 0) FROM __vg_log");
   }
 
-  /// How large the log was when [#noteKept] was last told, perhaps before a restart; −1 if never.
+  /// Returns the size last passed to [#saveKeptBytes], possibly before a restart, or -1 if there is
+  /// none.
   public long keptBytes() {
     return sql.number(
         "SELECT ifnull((SELECT value FROM __vg_state WHERE key = '" + STATE_KEY + "'), -1)");
   }
 
-  /// Looks at the chunks after a position, in a transaction of its own.
+  /// Scans the chunks after a position, in its own transaction.
   ///
-  /// @param entriesMax ends with the chunk that reaches it; a chunk has some thousands at most
+  /// @param entriesMax the step ends with the chunk that reaches this many entries. A chunk has at
+  ///     most a few thousand
   public Found look(Position from, int entriesMax) {
     sql.control("BEGIN");
     try {
       if (tables.refresh()) {
         rowsByTable.clear();
       }
-      return found(from, entriesMax);
+      return scanChunks(from, entriesMax);
     } finally {
       sql.control("COMMIT");
     }
   }
 
-  private Found found(Position from, int entriesMax) {
+  private Found scanChunks(Position from, int entriesMax) {
     Statement rows =
         sql.get(
             "SELECT site, version, first_seq, last_seq, ts, entries, "
@@ -107,16 +108,16 @@ public final class LogPruner {
         byte[] packed = Objects.requireNonNull(rows.columnBlob(5));
         List<VersionLog.Entry> entries = VersionLog.entries(at.firstSeq(), packed);
         seen += entries.size();
-        List<VersionLog.Entry> standing =
-            at.version() == rows.columnLong(6) ? entries : standing(at, entries);
-        // Rewriting costs as much as it saves unless half of a chunk is gone.
-        if (standing.size() > entries.size() / 2) {
+        List<VersionLog.Entry> surviving =
+            at.version() == rows.columnLong(6) ? entries : surviving(at, entries);
+        // Rewriting a chunk pays off only if at least half of its entries are obsolete.
+        if (surviving.size() > entries.size() / 2) {
           keptBytes += packed.length;
         } else {
           prunedBytes += packed.length;
           chunks.add(
               new Chunk(
-                  at, new Timestamp(rows.columnLong(4)), new Seq(rows.columnLong(3)), standing));
+                  at, new Timestamp(rows.columnLong(4)), new Seq(rows.columnLong(3)), surviving));
         }
       }
     } finally {
@@ -125,31 +126,31 @@ public final class LogPruner {
     return new Found(chunks, keptBytes, prunedBytes, more ? at : null);
   }
 
-  private List<VersionLog.Entry> standing(Position at, List<VersionLog.Entry> entries) {
-    return entries.stream().filter(entry -> mayStand(at, entry)).toList();
+  private List<VersionLog.Entry> surviving(Position at, List<VersionLog.Entry> entries) {
+    return entries.stream().filter(entry -> maySurvive(at, entry)).toList();
   }
 
-  private boolean mayStand(Position at, VersionLog.Entry entry) {
+  private boolean maySurvive(Position at, VersionLog.Entry entry) {
     ReplicatedTable table = tables.findById(entry.table());
     return table == null
         || rowsByTable
             .computeIfAbsent(entry.table(), _ -> new StoredRows(sql, table))
-            .mayStand(at.site(), at.version(), new PackedKey(entry.key()));
+            .maySurvive(at.site(), at.version(), new PackedKey(entry.key()));
   }
 
-  /// Removes what was found, within the transaction under way.
-  public void remove(Found found) {
+  /// Applies a scan result, within the current transaction.
+  public void remove(Found result) {
     Statement delete =
         sql.get("DELETE FROM __vg_log WHERE site = ?1 AND version = ?2 " + "AND first_seq = ?3");
-    for (Chunk chunk : found.chunks()) {
+    for (Chunk chunk : result.chunks()) {
       Position at = chunk.at();
       delete.bindLong(1, at.site()).bindLong(2, at.version()).bindLong(3, at.firstSeq()).run();
-      log.write(at.site(), at.version(), chunk.timestamp(), chunk.last(), chunk.standing());
+      log.write(at.site(), at.version(), chunk.timestamp(), chunk.last(), chunk.surviving());
     }
   }
 
-  /// Writes down how much a look at the whole log has kept, within the transaction under way.
-  public void noteKept(long bytes) {
+  /// Stores the log size that remained after a full scan, within the current transaction.
+  public void saveKeptBytes(long bytes) {
     sql.get("INSERT OR REPLACE INTO __vg_state VALUES (?1, ?2)")
         .bindText(1, STATE_KEY)
         .bindLong(2, bytes)

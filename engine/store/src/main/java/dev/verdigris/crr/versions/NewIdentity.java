@@ -16,23 +16,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Makes another actor the owner of a database, and the one before an actor like all others.
+/// Transfers a database to a new actor. The previous owner becomes an ordinary remote actor.
 ///
-/// For a node that may have lost its last commits with the power: it would give their versions out
-/// again, and peers that have heard of the first would never take the second. As another actor it
-/// begins anew, and peers bring back what they have of the former.
+/// This is needed when a node may have lost its last commits in a power failure. It would otherwise
+/// reuse their version numbers, and peers that received the originals would ignore the new ones.
+/// Under a new actor ID, it instead syncs the lost versions back from its peers.
 ///
-/// What was written on an old copy before anybody noticed has numbers that peers hold already. It
-/// becomes the new actor's, under the same numbers: the clocks stay as they are, and the versions
-/// below count as cleared.
+/// Writes made to an outdated copy before the problem was detected have version numbers that peers
+/// already have. They are reassigned to the new actor under the same numbers, so the clocks stay
+/// unchanged, and the lower versions count as cleared.
 public final class NewIdentity {
-  /// Before the ordinal of an actor whose database this was, among the keys of `__vg_state`.
-  private static final String FORMER = "former ";
+  /// The prefix of the `__vg_state` keys that list the ordinals of previous owners.
+  private static final String FORMER_OWNER_PREFIX = "former ";
 
   private static final String FUNCTION = "vg_given_to";
 
-  /// Stands for the actor of a database for as long as a transaction has none.
-  private static final ActorId NOBODY = new ActorId(0, 0);
+  /// A temporary owner, used within the transaction that makes a database unowned.
+  private static final ActorId NO_ACTOR = new ActorId(0, 0);
 
   private final EngineSql sql;
   private final PackedCells cells = new PackedCells();
@@ -47,41 +47,42 @@ public final class NewIdentity {
     this.lastVersion = lastVersion;
   }
 
-  /// Within the transaction under way. Takes time for every clock there is.
+  /// Assigns the database to a new actor, within the current transaction. The cost is proportional
+  /// to the number of clocks.
   ///
-  /// @param lastOfFormer the version up to which what we have written stays the former's
-  public static void take(EngineSql sql, Tables tables, ActorId fresh, long lastOfFormer) {
+  /// @param lastOldActorVersion the last local version that stays with the previous actor
+  public static void assign(EngineSql sql, Tables tables, ActorId newActor, long lastOldActorVersion) {
     var sites = new Sites(sql);
     ActorId former = sites.actor(Sites.OWN);
     long head = new BookTables(sql, sites).load(Sites.OWN).head().value();
     sql.get("UPDATE __vg_site SET site_id = ?1 WHERE ordinal = " + Sites.OWN)
-        .bindBlob(1, fresh.toBytes())
+        .bindBlob(1, newActor.toBytes())
         .run();
-    sites.forget();
+    sites.clearCache();
     long ordinal = sites.ordinal(former);
-    sql.run("INSERT INTO __vg_state VALUES ('" + FORMER + ordinal + "', 1)");
+    sql.run("INSERT INTO __vg_state VALUES ('" + FORMER_OWNER_PREFIX + ordinal + "', 1)");
     sql.run("DELETE FROM __vg_book WHERE site = " + Sites.OWN);
-    if (head > lastOfFormer) {
+    if (head > lastOldActorVersion) {
       sql.run("INSERT INTO __vg_book VALUES (" + Sites.OWN + ", " + head + ")");
     }
-    if (Math.min(head, lastOfFormer) > 0) {
+    if (Math.min(head, lastOldActorVersion) > 0) {
       sql.run(
-          "INSERT INTO __vg_book VALUES (" + ordinal + ", " + Math.min(head, lastOfFormer) + ")");
+          "INSERT INTO __vg_book VALUES (" + ordinal + ", " + Math.min(head, lastOldActorVersion) + ")");
     }
-    new NewIdentity(sql, Sites.OWN, ordinal, lastOfFormer).give(tables);
+    new NewIdentity(sql, Sites.OWN, ordinal, lastOldActorVersion).reassign(tables);
   }
 
-  /// Makes the database nobody's, as that in a backup is: whoever opens it first is a new actor.
-  /// Within the transaction under way.
+  /// Makes the database unowned, as for a backup, within the current transaction. The first node to
+  /// open it becomes a new actor.
   public static void leave(EngineSql sql, Tables tables) {
-    take(sql, tables, NOBODY, Long.MAX_VALUE);
+    assign(sql, tables, NO_ACTOR, Long.MAX_VALUE);
     sql.run("DELETE FROM __vg_site WHERE ordinal = " + Sites.OWN);
     sql.run("DELETE FROM __vg_member");
-    Layout.noteNobodys(sql);
+    Layout.markUnowned(sql);
   }
 
-  /// Has an actor go on in a database whose own has written nothing yet. Within the transaction
-  /// under way.
+  /// Assigns the database to an existing actor, within the current transaction. The current owner
+  /// must not have written anything.
   public static void resume(EngineSql sql, Tables tables, ActorId actor) {
     Long ordinal = new Sites(sql).find(actor);
     if (ordinal == null) {
@@ -90,14 +91,14 @@ public final class NewIdentity {
           .run();
     } else if (ordinal != Sites.OWN) {
       sql.run("DELETE FROM __vg_site WHERE ordinal = " + Sites.OWN);
-      sql.run("DELETE FROM __vg_state WHERE key = '" + FORMER + ordinal + "'");
+      sql.run("DELETE FROM __vg_state WHERE key = '" + FORMER_OWNER_PREFIX + ordinal + "'");
       sql.run("UPDATE __vg_site SET ordinal = " + Sites.OWN + " WHERE ordinal = " + ordinal);
       sql.run("UPDATE __vg_book SET site = " + Sites.OWN + " WHERE site = " + ordinal);
-      new NewIdentity(sql, ordinal, Sites.OWN, Long.MAX_VALUE).give(tables);
+      new NewIdentity(sql, ordinal, Sites.OWN, Long.MAX_VALUE).reassign(tables);
     }
   }
 
-  private void give(Tables tables) {
+  private void reassign(Tables tables) {
     for (String table : List.of("__vg_gap", "__vg_buffer", "__vg_parked")) {
       sql.run("UPDATE " + table + " SET site = " + to + " WHERE site = " + from);
     }
@@ -109,22 +110,22 @@ public final class NewIdentity {
             + " AND version <= "
             + lastVersion);
     Connection connection = sql.connection();
-    connection.createFunction(FUNCTION, 5, Set.of(), this::given);
+    connection.createFunction(FUNCTION, 5, Set.of(), this::reassignCells);
     for (ReplicatedTable table : tables.all()) {
-      connection.exec(new TableSql(table).giveTo(from, to, lastVersion, FUNCTION));
+      connection.exec(new TableSql(table).reassignWriter(from, to, lastVersion, FUNCTION));
     }
   }
 
-  /// The ordinals of all whose database this is or was.
+  /// Returns the ordinals of the current owner and all previous owners.
   public static Set<Long> owners(EngineSql sql) {
     var owners = new HashSet<Long>();
     owners.add(Sites.OWN);
     Statement rows =
         sql.get(
             "SELECT CAST(substr(key, "
-                + (FORMER.length() + 1)
+                + (FORMER_OWNER_PREFIX.length() + 1)
                 + ") AS INTEGER) FROM __vg_state WHERE key GLOB '"
-                + FORMER
+                + FORMER_OWNER_PREFIX
                 + "*'");
     while (rows.step()) {
       owners.add(rows.columnLong(0));
@@ -133,22 +134,22 @@ public final class NewIdentity {
     return owners;
   }
 
-  /// (columns, original columns, site, version, cells): the cells, which are not NULL, where
-  /// those that the one has written are the other's.
-  private void given(Arguments arguments, FunctionResult result) {
+  /// Takes (columns, initial columns, site, version, cells), where cells is not NULL, and returns
+  /// the cells with the writer reassigned.
+  private void reassignCells(Arguments arguments, FunctionResult result) {
     long site = arguments.longAt(2);
     long version = arguments.longAt(3);
     cells.unpack(
         (int) arguments.longAt(0), (int) arguments.longAt(1), site, version, arguments.blobAt(4));
     for (int column = 0; column < cells.columns(); column++) {
-      if (cells.isPresent(column) && isGiven(cells.site(column), cells.version(column))) {
+      if (cells.isPresent(column) && isReassigned(cells.site(column), cells.version(column))) {
         cells.set(column, cells.columnVersion(column), to, cells.version(column));
       }
     }
-    result.setBlob(cells.pack(isGiven(site, version) ? to : site, version));
+    result.setBlob(cells.pack(isReassigned(site, version) ? to : site, version));
   }
 
-  private boolean isGiven(long site, long version) {
+  private boolean isReassigned(long site, long version) {
     return site == from && version <= lastVersion;
   }
 }

@@ -15,7 +15,7 @@ import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The rows of one table with their clocks, where versions are read back.
+/// Reads the rows and clocks of one table in order to reconstruct versions.
 final class StoredRows {
   private final EngineSql sql;
   private final ReplicatedTable table;
@@ -26,18 +26,18 @@ final class StoredRows {
   StoredRows(EngineSql sql, ReplicatedTable table) {
     this.sql = sql;
     this.table = table;
-    var text = new TableSql(table);
-    this.select = text.selectRowAndClock();
-    this.selectClock = text.selectClock();
+    var tableSql = new TableSql(table);
+    this.select = tableSql.selectRowAndClock();
+    this.selectClock = tableSql.selectClock();
   }
 
-  /// Whether they are of this very table, as it was read.
-  boolean areOf(ReplicatedTable which) {
-    return table == which;
+  /// Returns whether this instance was created for exactly this table descriptor.
+  boolean isFor(ReplicatedTable other) {
+    return table == other;
   }
 
-  /// What of a version stands in a row: the row's own record, then its cells, all with the causal
-  /// length the row has now.
+  /// Returns a version's surviving changes to a row: the row record, then the cells, all with the
+  /// row's current causal length.
   ///
   /// @param site the ordinal of the version's actor
   List<Change> changes(long site, long version, PackedKey key, Seq seq) {
@@ -74,24 +74,24 @@ final class StoredRows {
     }
   }
 
-  /// Whether anything of a version may stand in a row: also if nothing is known of it, unless
-  /// tombstones are forgotten here.
-  boolean mayStand(long site, long version, PackedKey key) {
+  /// Returns whether any change of a version may survive in a row. If the row has no clock, the
+  /// result is true unless tombstones are garbage-collected.
+  boolean maySurvive(long site, long version, PackedKey key) {
     Statement row = KeyBinder.bind(sql.get(selectClock), key);
     try {
       if (!row.step()) {
-        return table.firstLife() == 1;
+        return table.initialCausalLength() == 1;
       }
       clock.read(table, row, 0);
     } finally {
       row.reset();
     }
     PackedCells cells = clock.cells();
-    boolean stands = clock.hasRecord() && clock.site() == site && clock.version() == version;
-    for (int column = 0; column < cells.columns() && !stands; column++) {
-      stands =
+    boolean survives = clock.hasRecord() && clock.site() == site && clock.version() == version;
+    for (int column = 0; column < cells.columns() && !survives; column++) {
+      survives =
           cells.isPresent(column) && cells.site(column) == site && cells.version(column) == version;
     }
-    return stands;
+    return survives;
   }
 }

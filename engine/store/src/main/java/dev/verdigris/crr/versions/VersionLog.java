@@ -16,19 +16,22 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Which rows each version touched, so that it can be read back.
+/// Records which rows each version modified, so that the version can be read back.
 ///
-/// A version's rows stand in its log with their positions; of a remote version only those in which
-/// something of it survived. A version that is held and has no log is cleared. Rows overwritten
-/// later stay listed: whoever reads a version looks at their clocks anyway.
+/// A version's log lists its rows with their sequence numbers. For a remote version, it lists only
+/// the rows in which a change won. An applied version without a log is cleared. Rows that are
+/// overwritten later stay listed, since readers check their clocks anyway.
 ///
-/// One row of the table per [#CHUNK_BYTES] of entries. An entry is a byte, then what that calls
-/// for: the distance from the last position (if [#FAR]; else it is one), the table (if
-/// [#OTHER_TABLE]; else as before), how many bytes the key shares with the key before (the low six
-/// bits, or a number if all are set), the number of the other bytes, and those.
+/// Each table row holds about [#CHUNK_BYTES] of entries. An entry is a header byte, followed by:
+///
+/// - the distance from the previous sequence number, if [#SEQ_JUMP] is set (otherwise it is 1);
+/// - the table ID, if [#OTHER_TABLE] is set (otherwise it is unchanged);
+/// - the length of the prefix shared with the previous key, if the header's low six bits are all set
+///   (otherwise those bits are the length);
+/// - the length of the rest of the key, and those bytes.
 public final class VersionLog {
   private static final int CHUNK_BYTES = 32 * 1024;
-  private static final int FAR = 0x80;
+  private static final int SEQ_JUMP = 0x80;
   private static final int OTHER_TABLE = 0x40;
   private static final int SHARED_MASK = 0x3f;
 
@@ -54,17 +57,16 @@ public final class VersionLog {
     }
   }
 
-  /// What was written through an object of this class.
+  /// The amount written through one instance.
   ///
-  /// @param bytes of entries
-  /// @param overwriting how many of them are of rows that were there before, whose former entries
-  ///     may be of no use any more: an estimate. One that brings back what was deleted is not
-  ///     among them, but the deletion is
+  /// @param bytes the size of all entries
+  /// @param overwriting the estimated size of the entries for existing rows, whose older entries may
+  ///     now be obsolete. It counts deletions, but not reinsertions
   public record Growth(long bytes, long overwriting) {}
 
-  /// Writes a local version, whose positions are those of `touched`.
+  /// Writes a local version, using the indexes of `touched` as sequence numbers.
   ///
-  /// @param overwriting how many of the rows were there before
+  /// @param overwriting the number of rows that already existed
   public void write(long version, Timestamp timestamp, TouchedRows touched, int overwriting) {
     long before = bytesWritten.get();
     var last = new Seq(touched.count() - 1L);
@@ -85,7 +87,8 @@ public final class VersionLog {
     }
   }
 
-  /// Writes what survived of a remote version, row by row; nothing if no row is added.
+  /// Writes the surviving rows of a remote version one by one. Nothing is written if no row is
+  /// added.
   public final class RemoteVersion {
     private final long site;
     private final long version;
@@ -100,9 +103,9 @@ public final class VersionLog {
       size = 0;
     }
 
-    /// Adds a row; their positions rise.
+    /// Adds a row. Sequence numbers must be ascending.
     ///
-    /// @param overwrites whether it was there before
+    /// @param overwrites whether the row already existed
     public void add(Seq seq, int table, PackedKey key, boolean overwrites) {
       if (size == 0) {
         begin(seq.value());
@@ -113,12 +116,12 @@ public final class VersionLog {
         bytesOverwriting.addAndGet(size - before);
       }
       if (size >= CHUNK_BYTES) {
-        end();
+        flush();
       }
     }
 
-    /// Writes the rows that have not been written yet.
-    public void end() {
+    /// Flushes the buffered rows.
+    public void flush() {
       if (size > 0) {
         store(site, version, timestamp, last);
         size = 0;
@@ -126,21 +129,21 @@ public final class VersionLog {
     }
   }
 
-  /// Writes what survived of a remote version; nothing if `entries` is empty.
+  /// Writes the surviving rows of a remote version, if there are any.
   ///
-  /// @param entries in the order of their positions
+  /// @param entries the rows, in sequence order
   public void write(
       long site, long version, Timestamp timestamp, Seq last, Iterable<Entry> entries) {
     var remote = new RemoteVersion(site, version, timestamp, last);
     for (Entry entry : entries) {
       remote.add(entry.seq(), entry.table(), new PackedKey(entry.key()), false);
     }
-    remote.end();
+    remote.flush();
   }
 
-  /// Begins a remote version. One at a time, and nothing else is written meanwhile.
-  public RemoteVersion remote(long site, WholeVersion whole) {
-    return new RemoteVersion(site, whole.number().value(), whole.timestamp(), whole.lastSeq());
+  /// Starts a remote version. Nothing else may be written to the log until it ends.
+  public RemoteVersion beginRemote(long site, CompleteVersion version) {
+    return new RemoteVersion(site, version.number().value(), version.timestamp(), version.lastSeq());
   }
 
   private void begin(long seq) {
@@ -158,10 +161,10 @@ public final class VersionLog {
     reserve(4 * Varints.BYTES_MAX + 1 + length);
     int head =
         Math.min(shared, SHARED_MASK)
-            | (seq == lastSeq + 1 ? 0 : FAR)
+            | (seq == lastSeq + 1 ? 0 : SEQ_JUMP)
             | (table == lastTable ? 0 : OTHER_TABLE);
     out[size++] = (byte) head;
-    if ((head & FAR) != 0) {
+    if ((head & SEQ_JUMP) != 0) {
       size = Varints.put(out, size, seq - lastSeq);
     }
     if ((head & OTHER_TABLE) != 0) {
@@ -180,9 +183,9 @@ public final class VersionLog {
     lastKeyLength = length;
   }
 
-  private void reserve(int more) {
-    if (out.length - size < more) {
-      out = Arrays.copyOf(out, Math.max(out.length * 2, size + more));
+  private void reserve(int extraBytes) {
+    if (out.length - size < extraBytes) {
+      out = Arrays.copyOf(out, Math.max(out.length * 2, size + extraBytes));
     }
   }
 
@@ -202,47 +205,48 @@ public final class VersionLog {
     bytesWritten.addAndGet(size);
   }
 
-  /// What was written through this object. From any thread.
+  /// Returns the amount written through this instance. Thread-safe.
   public Growth growth() {
     return new Growth(bytesWritten.get(), bytesOverwriting.get());
   }
 
-  /// Shows the rows of a version from a position on.
+  /// Visits the rows of a version, starting at a sequence number.
   public void visit(long site, long version, Seq from, EntryVisitor visitor) {
-    try (Reading logged = open(site, version, from.value())) {
+    try (LogCursor logged = open(site, version, from.value())) {
       if (logged != null) {
         logged.visit(visitor);
       }
     }
   }
 
-  /// Takes the rows of a version, in order, for as long as it wants.
+  /// Receives the rows of a version in order.
   @FunctionalInterface
   public interface EntryVisitor {
-    /// @return false to be shown no more
+    /// Returns false to stop the iteration.
     boolean visit(Entry entry);
   }
 
-  /// What is known of a version that has a log.
+  /// The metadata of a version that has a log.
   ///
-  /// @param last its last position
+  /// @param last the version's last sequence number
   record Header(Timestamp timestamp, Seq last) {}
 
   @Nullable Header header(long site, long version) {
-    try (Reading reading = open(site, version, 0)) {
-      return reading == null ? null : reading.header();
+    try (LogCursor cursor = open(site, version, 0)) {
+      return cursor == null ? null : cursor.header();
     }
   }
 
-  /// The log of a version from a position on; null if it has none. One at a time.
-  @Nullable Reading open(long site, long version, long fromSeq) {
+  /// Opens a version's log at a sequence number, or returns null if it has none. Only one cursor may
+  /// be open at a time.
+  @Nullable LogCursor open(long site, long version, long fromSeq) {
     Statement rows = sql.get(fromSeq == 0 ? FROM_START : FROM_SEQ);
     rows.bindLong(1, site).bindLong(2, version);
     if (fromSeq > 0) {
       rows.bindLong(3, fromSeq);
     }
     if (rows.step()) {
-      return new Reading(rows, fromSeq);
+      return new LogCursor(rows, fromSeq);
     }
     rows.reset();
     return null;
@@ -257,13 +261,13 @@ public final class VersionLog {
           + "ifnull((SELECT max(first_seq) FROM __vg_log WHERE site = ?1 AND version = ?2 "
           + "AND first_seq <= ?3), 0) ORDER BY first_seq";
 
-  /// A log that is being read.
-  static final class Reading implements AutoCloseable {
+  /// An open cursor over a version's log.
+  static final class LogCursor implements AutoCloseable {
     private final Statement rows;
     private final long fromSeq;
     private final Header header;
 
-    private Reading(Statement rows, long fromSeq) {
+    private LogCursor(Statement rows, long fromSeq) {
       this.rows = rows;
       this.fromSeq = fromSeq;
       this.header = new Header(new Timestamp(rows.columnLong(2)), new Seq(rows.columnLong(3)));
@@ -273,7 +277,7 @@ public final class VersionLog {
       return header;
     }
 
-    /// Shows the rows of the version. Once.
+    /// Visits the rows of the version. May be called only once.
     void visit(EntryVisitor visitor) {
       boolean more = true;
       do {
@@ -301,13 +305,13 @@ public final class VersionLog {
     while (in.hasMore()) {
       int head = packed[in.position()] & 0xff;
       in.skip(1);
-      seq += (head & FAR) == 0 ? 1 : in.next();
+      seq += (head & SEQ_JUMP) == 0 ? 1 : in.next();
       table = (head & OTHER_TABLE) == 0 ? table : (int) in.next();
       int shared = (head & SHARED_MASK) == SHARED_MASK ? (int) in.next() : head & SHARED_MASK;
       int rest = (int) in.next();
       int from = in.position();
       in.skip(rest);
-      InvariantViolation.check(shared <= key.length, "a key shares what the last one has");
+      InvariantViolation.check(shared <= key.length, "a shared prefix must fit in the previous key");
       byte[] next = Arrays.copyOf(key, shared + rest);
       System.arraycopy(packed, from, next, shared, rest);
       key = next;

@@ -16,11 +16,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntToLongFunction;
 
-/// What the views of [dev.verdigris.crr.tables.ChangesView] and [dev.verdigris.crr.tables.Layout]
-/// call to look into what is packed, and what gives a key its [form][KeyNormalization].
+/// The SQL functions that decode packed data for the views in [dev.verdigris.crr.tables.ChangesView]
+/// and [dev.verdigris.crr.tables.Layout], and that [normalize][KeyNormalization] keys.
 ///
-/// A cell is given as (column, number of columns, original columns, cl, site, version, cells);
-/// column −1 is the row's own record. A cell without a clock is NULL.
+/// A cell is passed as (column, column count, initial column count, cl, site, version, cells).
+/// Column -1 is the row record. The result for a cell without a clock is NULL.
 public final class ViewFunctions {
   private static final int CELL_ARGUMENTS = 7;
 
@@ -29,12 +29,12 @@ public final class ViewFunctions {
 
   private ViewFunctions() {}
 
-  /// Makes the views readable on a connection.
+  /// Registers the functions, which makes the views readable on the connection.
   public static void register(Connection connection) {
     var functions = new ViewFunctions();
     create(connection, "vg_pack", -1, functions::pack);
-    create(connection, KeyNormalization.NOCASE.function(), 1, form(KeyNormalization.NOCASE));
-    create(connection, KeyNormalization.RTRIM.function(), 1, form(KeyNormalization.RTRIM));
+    create(connection, KeyNormalization.NOCASE.function(), 1, normalizer(KeyNormalization.NOCASE));
+    create(connection, KeyNormalization.RTRIM.function(), 1, normalizer(KeyNormalization.RTRIM));
     create(connection, "vg_position", 4, ViewFunctions::position);
     create(
         connection,
@@ -58,7 +58,7 @@ public final class ViewFunctions {
         CELL_ARGUMENTS,
         (arguments, result) ->
             functions.cell(
-                arguments, result, Math.abs(length(arguments)), functions.cells::columnVersion));
+                arguments, result, Math.abs(storedCausalLength(arguments)), functions.cells::columnVersion));
     create(
         connection,
         "vg_cell_version",
@@ -84,28 +84,28 @@ public final class ViewFunctions {
     result.setBlob(Arrays.copyOf(key.bytes(), key.length()));
   }
 
-  private static ScalarFunction form(KeyNormalization form) {
+  private static ScalarFunction normalizer(KeyNormalization normalization) {
     return (arguments, result) -> {
       if (arguments.type(0) == ValueType.TEXT) {
-        result.setTextUtf8(form.of(Objects.requireNonNull(arguments.textUtf8At(0))));
+        result.setTextUtf8(normalization.normalize(Objects.requireNonNull(arguments.textUtf8At(0))));
       } else {
         result.setArgument(arguments, 0);
       }
     };
   }
 
-  /// As it is stored: negative or NULL without a record.
-  private static long length(Arguments arguments) {
+  /// Returns the stored causal length, which is negative if there is no row record.
+  private static long storedCausalLength(Arguments arguments) {
     return arguments.isNull(3) ? -1 : arguments.longAt(3);
   }
 
   private void cell(
-      Arguments arguments, FunctionResult result, long ofRecord, IntToLongFunction ofCell) {
+      Arguments arguments, FunctionResult result, long recordValue, IntToLongFunction cellValue) {
     int column = (int) arguments.longAt(0);
-    long length = length(arguments);
+    long length = storedCausalLength(arguments);
     if (column < 0) {
       if (length > 0) {
-        result.setLong(ofRecord);
+        result.setLong(recordValue);
       }
       return;
     }
@@ -119,11 +119,11 @@ public final class ViewFunctions {
         arguments.longAt(5),
         arguments.blobAt(6));
     if (cells.isPresent(column)) {
-      result.setLong(ofCell.applyAsLong(column));
+      result.setLong(cellValue.applyAsLong(column));
     }
   }
 
-  /// (first position, entries, table, key): where the key stands in a chunk of a log.
+  /// Takes (first seq, entries, table, key) and returns the key's sequence number in that log chunk.
   private static void position(Arguments arguments, FunctionResult result) {
     byte[] entries = arguments.blobAt(1);
     byte[] wanted = arguments.blobAt(3);

@@ -1,12 +1,10 @@
-/// Versions: which rows each one touched, how it is read back as changesets, what of it is kept,
-/// and whose it is.
+/// Stores and reads versions: the rows that each one modified, its reconstruction as changesets, the
+/// pruning of its log, and the actor that it belongs to. `dev.verdigris.store` schedules pruning,
+/// and `dev.verdigris.sync` decides what to request.
 ///
-/// - Not here: when a log is pruned (`verdigris.store`); what peers ask for (`verdigris.sync`).
-/// - Imports: crr.tables, book, model, wire, sqlite. Imported by: crr and its other rooms, store,
-///   agent, sim.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `VersionLog`, then `ChangesReader`; `BookTables` for what is held.
-/// - Sources: `docs/adr/0006-row-packed-clocks.md`, `docs/adr/0030`.
+/// Start with `VersionLog`, then read `ChangesReader` and `VersionVectorTables`. Every object is
+/// confined to the thread that owns its connection. See `docs/adr/0006-row-packed-clocks.md` and ADR
+/// 0030.
 @NullMarked
 package dev.verdigris.crr.versions;
 

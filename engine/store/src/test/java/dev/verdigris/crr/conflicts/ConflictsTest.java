@@ -72,7 +72,7 @@ class ConflictsTest {
     conflicts.put(ORPHAN, List.of(SqlValue.of(3)), AT);
     assertThat(conflicts.of(Kind.UNIQUE, TWICE.row())).containsExactly(TWICE);
     assertThat(conflicts.of(Kind.REFERENCE, TWICE.row())).isEmpty();
-    assertThat(conflicts.waitingFor(Kind.REFERENCE, TWICE.other())).containsExactly(ORPHAN);
+    assertThat(conflicts.conflictingWith(Kind.REFERENCE, TWICE.other())).containsExactly(ORPHAN);
     assertThat(conflicts.ofTable(Kind.UNIQUE, "person")).containsExactly(TWICE);
 
     conflicts.remove(TWICE);

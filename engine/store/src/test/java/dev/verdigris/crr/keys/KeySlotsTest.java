@@ -24,7 +24,7 @@ class KeySlotsTest {
     for (int slot :
         actors.stream().map(actor -> KeySlots.slotOf(actor, actors)).sorted().toList()) {
       assertThat(slot).isGreaterThanOrEqualTo(end);
-      end = slot + KeySlots.ROOM;
+      end = slot + KeySlots.SLOT_SIZE;
     }
     assertThat(end).isLessThanOrEqualTo(1 << KeySlots.BITS);
   }
@@ -33,7 +33,7 @@ class KeySlotsTest {
   void whoFindsNoRoomIsTold() {
     TreeSet<ActorId> actors = actors(200);
     assertThat(
-            actors.stream().filter(actor -> KeySlots.slotOf(actor, actors, 15, KeySlots.ROOM) < 0))
+            actors.stream().filter(actor -> KeySlots.slotOf(actor, actors, 15, KeySlots.SLOT_SIZE) < 0))
         .hasSizeBetween(72, 150);
   }
 

@@ -25,10 +25,10 @@ class KeyNormalizationTest {
         byte[] other = text(random);
         row.bindTextUtf8(1, one, 0, one.length).bindTextUtf8(2, other, 0, other.length);
         row.step();
-        assertThat(Arrays.equals(form.of(one), form.of(other)))
+        assertThat(Arrays.equals(form.normalize(one), form.normalize(other)))
             .as("%s and %s", Arrays.toString(one), Arrays.toString(other))
             .isEqualTo(row.columnLong(0) != 0);
-        assertThat(form.of(form.of(one))).isEqualTo(form.of(one));
+        assertThat(form.normalize(form.normalize(one))).isEqualTo(form.normalize(one));
         row.reset();
       }
     }

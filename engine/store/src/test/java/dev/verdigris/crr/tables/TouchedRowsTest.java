@@ -33,7 +33,7 @@ class TouchedRowsTest {
         if (random.nextInt(50) == 0) {
           int kept = expected.size() - random.nextInt(Math.min(5, expected.size()));
           expected.subList(kept, expected.size()).clear();
-          rows.cut(kept);
+          rows.truncate(kept);
         }
       }
       assertThat(shown(rows)).as("seed %d", seed).isEqualTo(List.copyOf(expected));

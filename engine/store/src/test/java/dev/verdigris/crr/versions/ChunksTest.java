@@ -25,7 +25,7 @@ class ChunksTest {
   void piecesThatFollowEachOtherFromFirstToLastBecomeOne() {
     Changeset cleared = new Changeset.Cleared(ONE, VersionRange.single(new DbVersion(9)));
     assertThat(
-            Chunks.joinWholes(
+            Chunks.joinCompleteVersions(
                 List.of(
                     piece(1, 0, 1),
                     piece(2, 0, 1),
@@ -52,7 +52,7 @@ class ChunksTest {
             List.of(piece(1, 0, 2), piece(OTHER, 1, 3, LAST, LAST)),
             List.of(piece(1, 0, 2), piece(ONE, 1, 3, LAST - 1, LAST - 1)));
     for (List<Changeset> batch : batches) {
-      assertThat(Chunks.joinWholes(batch)).isEqualTo(batch);
+      assertThat(Chunks.joinCompleteVersions(batch)).isEqualTo(batch);
     }
   }
 

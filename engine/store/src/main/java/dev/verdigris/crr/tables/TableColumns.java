@@ -10,33 +10,33 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The columns of a table as SQLite knows them.
+/// The columns of a table as SQLite reports them.
 ///
-/// @param keys of the primary key, in its order
-/// @param forms per key column
-/// @param columns those that have cells, in the table's order: all others that can be written, and
-///     of the key those whose spelling the form of the key leaves open
-/// @param storages by name, those of the key too
+/// @param keys the primary key columns, in key order
+/// @param normalizations the normalization of each key column
+/// @param columns the columns that have cells, in table order: writable non-key columns and
+///     normalized key columns
+/// @param storages how each column stores values, by name, including key columns
 /// @param untypedKeys see [Tables#untypedKeys]
-public record TableShape(
+public record TableColumns(
     List<String> keys,
-    List<KeyNormalization> forms,
+    List<KeyNormalization> normalizations,
     List<String> columns,
     Map<String, Storage> storages,
     long untypedKeys) {
-  public TableShape {
+  public TableColumns {
     keys = List.copyOf(keys);
-    forms = List.copyOf(forms);
+    normalizations = List.copyOf(normalizations);
     columns = List.copyOf(columns);
     storages = Map.copyOf(storages);
   }
 
-  public static TableShape of(EngineSql sql, String table) {
+  public static TableColumns of(EngineSql sql, String table) {
     Statement rows =
         sql.get(
             "SELECT name, pk, hidden, type, \"notnull\" FROM pragma_table_xinfo(?1, 'main') "
                 + "ORDER BY cid");
-    Map<String, KeyNormalization> formOf = forms(sql, table);
+    Map<String, KeyNormalization> normalizationByColumn = normalizations(sql, table);
     Map<Long, String> keys = new TreeMap<>();
     var columns = new ArrayList<String>();
     var storages = new HashMap<String, Storage>();
@@ -52,19 +52,19 @@ public record TableShape(
       }
       storages.put(
           name, new Storage(affinity(sql, table, type), key == 0 && rows.columnLong(4) != 0));
-      boolean isSpelled =
-          formOf.getOrDefault(name, KeyNormalization.EXACT) != KeyNormalization.EXACT;
-      boolean isGenerated = rows.columnLong(2) != 0; // 2 and 3: hidden
-      if (isSpelled || key == 0 && !isGenerated) {
+      boolean isNormalized =
+          normalizationByColumn.getOrDefault(name, KeyNormalization.EXACT) != KeyNormalization.EXACT;
+      boolean isGenerated = rows.columnLong(2) != 0; // 2: virtual, 3: stored
+      if (isNormalized || key == 0 && !isGenerated) {
         columns.add(name);
       }
     }
     rows.reset();
-    List<KeyNormalization> forms =
+    List<KeyNormalization> normalizations =
         keys.values().stream()
-            .map(key -> formOf.getOrDefault(key, KeyNormalization.EXACT))
+            .map(key -> normalizationByColumn.getOrDefault(key, KeyNormalization.EXACT))
             .toList();
-    return new TableShape(List.copyOf(keys.values()), forms, columns, storages, untypedKeys);
+    return new TableColumns(List.copyOf(keys.values()), normalizations, columns, storages, untypedKeys);
   }
 
   private static boolean isReal(String type) {
@@ -72,7 +72,7 @@ public record TableShape(
     return upper.contains("REAL") || upper.contains("FLOA") || upper.contains("DOUB");
   }
 
-  /// SQLite is asked whether the table is STRICT only where that matters.
+  /// Queries whether the table is STRICT only for the type ANY, where it matters.
   private static Affinity affinity(EngineSql sql, String table, String type) {
     if (!type.equalsIgnoreCase("ANY")) {
       return Affinity.of(type, false);
@@ -91,32 +91,33 @@ public record TableShape(
     return storage(column).affinity();
   }
 
-  /// What a column does to values; nothing if there is none of that name.
+  /// Returns how a column stores values, or [Storage#PLAIN] if there is no such column.
   public Storage storage(String column) {
     return storages.getOrDefault(column, Storage.PLAIN);
   }
 
-  /// A new list of the key columns and, after them, those beside the key.
+  /// Returns a new list of the key columns followed by the other columns.
   public List<String> all() {
     var all = new LinkedHashSet<>(keys);
     all.addAll(columns);
     return new ArrayList<>(all);
   }
 
-  /// Of the key columns that have an index. A key that is the row's number has none, nor texts.
-  private static Map<String, KeyNormalization> forms(EngineSql sql, String table) {
+  /// Returns the normalizations of the indexed key columns. A rowid key has no index and no text
+  /// values.
+  private static Map<String, KeyNormalization> normalizations(EngineSql sql, String table) {
     Statement rows =
         sql.get(
             "SELECT c.name, c.coll FROM pragma_index_list(?1, 'main') i, "
                 + "pragma_index_xinfo(i.name, 'main') c WHERE i.origin = 'pk' AND c.key");
-    var forms = new HashMap<String, KeyNormalization>();
+    var normalizations = new HashMap<String, KeyNormalization>();
     rows.bindText(1, table);
     while (rows.step()) {
-      forms.put(
+      normalizations.put(
           Objects.requireNonNull(rows.columnText(0)),
-          KeyNormalization.under(Objects.requireNonNull(rows.columnText(1))));
+          KeyNormalization.forCollation(Objects.requireNonNull(rows.columnText(1))));
     }
     rows.reset();
-    return forms;
+    return normalizations;
   }
 }

@@ -4,7 +4,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
-import dev.verdigris.crr.tables.TableShape;
+import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.sqlite.Statement;
@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Whether replicated tables, their clock tables and triggers are as the engine made them.
-final class ShapeCheck {
+/// Checks that replicated tables, clock tables and triggers still have the definitions that the
+/// engine expects.
+final class SchemaCheck {
   private final EngineSql sql;
   private final Findings findings;
   private final Map<Integer, ReplicatedTable> byId = new HashMap<>();
-  private final List<ReplicatedTable> sound = new ArrayList<>();
+  private final List<ReplicatedTable> readable = new ArrayList<>();
 
-  ShapeCheck(EngineSql sql, Findings findings) {
+  SchemaCheck(EngineSql sql, Findings findings) {
     this.sql = sql;
     this.findings = findings;
   }
@@ -30,21 +31,21 @@ final class ShapeCheck {
     for (ReplicatedTable table : tables.all()) {
       byId.put(table.id(), table);
       if (check(table)) {
-        sound.add(table);
+        readable.add(table);
       }
     }
   }
 
-  /// The tables whose rows and clocks can be read.
-  List<ReplicatedTable> sound() {
-    return sound;
+  /// Returns the tables whose rows and clocks can be read.
+  List<ReplicatedTable> readable() {
+    return readable;
   }
 
-  boolean isSound(ReplicatedTable table) {
-    return sound.contains(table);
+  boolean isReadable(ReplicatedTable table) {
+    return readable.contains(table);
   }
 
-  /// The table with this number, sound or not; null if there is none.
+  /// Returns the table with this ID, whether or not it is readable, or null if there is none.
   @Nullable ReplicatedTable find(int id) {
     return byId.get(id);
   }
@@ -53,55 +54,55 @@ final class ShapeCheck {
     if (!table.isPresent()) {
       return hasClocks(table, table.keys());
     }
-    TableShape shape = TableShape.of(sql, table.name());
-    if (shape.keys().isEmpty()) {
-      found(table, "the table is gone, or has no primary key any more");
+    TableColumns tableColumns = TableColumns.of(sql, table.name());
+    if (tableColumns.keys().isEmpty()) {
+      report(table, "the table is missing or has no primary key");
       return false;
     }
-    if (!hasClocks(table, shape.keys())) {
+    if (!hasClocks(table, tableColumns.keys())) {
       return false;
     }
-    boolean whole = true;
+    boolean hasAllColumns = true;
     for (String column : table.presentColumns()) {
-      if (!shape.columns().contains(column)) {
-        found(table, "column " + Names.quoted(column) + " is replicated and not there");
-        whole = false;
+      if (!tableColumns.columns().contains(column)) {
+        report(table, "column " + Names.quoted(column) + " is replicated but missing");
+        hasAllColumns = false;
       }
     }
-    for (String column : shape.columns()) {
+    for (String column : tableColumns.columns()) {
       if (!table.presentColumns().contains(column)) {
-        found(table, "column " + Names.quoted(column) + " is there and not replicated");
+        report(table, "column " + Names.quoted(column) + " exists but is not replicated");
       }
     }
-    triggers(table);
-    return whole;
+    checkTriggers(table);
+    return hasAllColumns;
   }
 
-  private boolean hasClocks(ReplicatedTable table, List<String> wantedKeys) {
+  private boolean hasClocks(ReplicatedTable table, List<String> expectedKeys) {
     if (sqlOf("table", table.clock()) == null) {
-      found(table, "its clock table " + Names.quoted(table.clock()) + " is missing");
+      report(table, "the clock table " + Names.quoted(table.clock()) + " is missing");
       return false;
     }
     List<String> keys = keysOf(table.clock());
-    if (!keys.equals(wantedKeys) || keys.isEmpty()) {
-      found(table, "its clock table is keyed by " + keys + ", the table by " + wantedKeys);
+    if (!keys.equals(expectedKeys) || keys.isEmpty()) {
+      report(table, "the clock table has the key " + keys + ", but the table has " + expectedKeys);
       return false;
     }
     return true;
   }
 
-  private void triggers(ReplicatedTable table) {
+  private void checkTriggers(ReplicatedTable table) {
     List<String> names = Names.triggersOf(table.name());
-    if (Layout.hasFormerTriggers(sql.connection())) {
-      return; // the node makes them anew when it starts
+    if (Layout.hasLegacyTriggers(sql.connection())) {
+      return; // the node recreates them at startup
     }
-    List<String> wanted = new TableSql(table).createTriggers();
+    List<String> expected = new TableSql(table).createTriggers();
     for (int i = 0; i < names.size(); i++) {
       String trigger = sqlOf("trigger", names.get(i));
       if (trigger == null) {
-        found(table, "trigger " + Names.quoted(names.get(i)) + " is missing: writes go unseen");
-      } else if (!trigger.equals(wanted.get(i))) {
-        found(table, "trigger " + Names.quoted(names.get(i)) + " is not what the engine made");
+        report(table, "trigger " + Names.quoted(names.get(i)) + " is missing, so writes are not replicated");
+      } else if (!trigger.equals(expected.get(i))) {
+        report(table, "trigger " + Names.quoted(names.get(i)) + " differs from the expected definition");
       }
     }
   }
@@ -127,7 +128,7 @@ final class ShapeCheck {
     }
   }
 
-  private void found(ReplicatedTable table, String message) {
-    findings.ofTable(Finding.Part.SCHEMA, table.name(), message);
+  private void report(ReplicatedTable table, String message) {
+    findings.addForTable(Finding.Part.SCHEMA, table.name(), message);
   }
 }

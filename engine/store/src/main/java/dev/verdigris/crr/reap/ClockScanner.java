@@ -15,31 +15,31 @@ import java.util.Comparator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Goes through all clocks in small steps: table after table, each in the order of its keys.
-final class ClockWalk {
+/// Scans all clocks in small steps, table by table and in key order.
+final class ClockScanner {
   private final EngineSql sql;
   private final Tables tables;
   private final ClockRow clock = new ClockRow();
 
-  ClockWalk(EngineSql sql, Tables tables) {
+  ClockScanner(EngineSql sql, Tables tables) {
     this.sql = sql;
     this.tables = tables;
   }
 
-  /// Takes a clock; both arguments but the table are good during the call.
+  /// Receives a clock. The clock and the key supplier are valid only during the call.
   @FunctionalInterface
   interface Visitor {
     void visit(ReplicatedTable table, ClockRow clock, Supplier<PackedKey> key);
   }
 
-  /// Shows the clocks after a position, of one table.
+  /// Visits the clocks of one table after a position.
   ///
-  /// @param rowsMax at most so many
-  /// @return where the next step begins; null if there is nothing after it
+  /// @param rowsMax the maximum number of clocks to visit
+  /// @return where the next step starts, or null if the scan is complete
   Reaper.@Nullable Position step(Reaper.Position from, int rowsMax, Visitor visitor) {
     ReplicatedTable table =
         tables.all().stream()
-            .filter(known -> known.id() >= from.table())
+            .filter(candidate -> candidate.id() >= from.table())
             .min(Comparator.comparingInt(ReplicatedTable::id))
             .orElse(null);
     if (table == null) {

@@ -14,23 +14,24 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A version of another node of which all is here. A large one stays in the [ChunkBuffer] and is
-/// read slice by slice, as often as needed: it may be larger than the heap.
+/// A remote version that has been received completely. A large version may exceed the heap, so it
+/// stays in the [ChunkBuffer] and is read in slices, as often as needed.
 ///
-/// @param slices its changes in the order of their positions; no row is cut in two
-/// @param isOneSlice then that is in memory
-public record WholeVersion(
+/// @param slices the changes in sequence order. A row is never split across slices
+/// @param isOneSlice whether there is a single slice, which is then in memory
+public record CompleteVersion(
     ActorId actor,
     DbVersion number,
     Seq lastSeq,
     Timestamp timestamp,
     Iterable<List<Change>> slices,
     boolean isOneSlice) {
-  /// Of stored chunks, from which one slice is made. As objects, narrow rows take 20 times that.
+  /// The stored size of the chunks that form one slice. Narrow rows need 20 times as much as
+  /// objects.
   static final int SLICE_BYTES = 128 * 1024;
 
-  public static WholeVersion of(Changeset.Full whole) {
-    return new WholeVersion(
+  public static CompleteVersion of(Changeset.Full whole) {
+    return new CompleteVersion(
         whole.actor(),
         whole.version(),
         whole.lastSeq(),
@@ -39,25 +40,25 @@ public record WholeVersion(
         true);
   }
 
-  /// Good for as long as the buffer has its chunks.
+  /// Returns a version that is valid as long as its chunks stay in the buffer.
   ///
-  /// @param more chunks of it that are not in the buffer
-  public static WholeVersion of(
+  /// @param more further chunks that are not in the buffer
+  public static CompleteVersion of(
       ChunkBuffer buffer, long site, ActorId actor, DbVersion number, List<Changeset.Full> more) {
     var stored = new Stored(buffer, site, actor, number);
     ChunkBuffer.Page first = stored.page(Seq.ZERO);
     var chunks = new ArrayList<>(first.chunks());
     chunks.addAll(more);
-    Changeset.Full begun = Chunks.join(chunks);
+    Changeset.Full firstSlice = Chunks.join(chunks);
     if (first.next() == null) {
-      return of(begun);
+      return of(firstSlice);
     }
     Seq last = Objects.requireNonNull(buffer.lastSeq(site, number));
-    return new WholeVersion(
+    return new CompleteVersion(
         actor,
         number,
-        last.isAfter(begun.lastSeq()) ? begun.lastSeq() : last,
-        begun.timestamp(),
+        last.isAfter(firstSlice.lastSeq()) ? firstSlice.lastSeq() : last,
+        firstSlice.timestamp(),
         () -> new Slices(stored, more),
         false);
   }
@@ -71,14 +72,15 @@ public record WholeVersion(
   private static final class Slices implements Iterator<List<Change>> {
     private final Stored stored;
 
-    /// Read, and in no slice yet: chunks overlap, so an unread one may have earlier changes.
-    private final List<Change> ahead = new ArrayList<>();
+    /// Changes that have been read but not returned. Chunks overlap, so an unread chunk may contain
+    /// earlier changes.
+    private final List<Change> readAhead = new ArrayList<>();
 
     private @Nullable Seq unread = Seq.ZERO;
 
     Slices(Stored stored, List<Changeset.Full> more) {
       this.stored = stored;
-      more.forEach(chunk -> ahead.addAll(chunk.changes()));
+      more.forEach(chunk -> readAhead.addAll(chunk.changes()));
     }
 
     @Override
@@ -92,24 +94,25 @@ public record WholeVersion(
         throw new NoSuchElementException();
       }
       ChunkBuffer.Page page = stored.page(unread);
-      page.chunks().forEach(chunk -> ahead.addAll(chunk.changes()));
-      ahead.sort(Comparator.comparing(Change::seq));
+      page.chunks().forEach(chunk -> readAhead.addAll(chunk.changes()));
+      readAhead.sort(Comparator.comparing(Change::seq));
       unread = page.next();
-      int end = unread == null ? ahead.size() : endBefore(unread);
-      List<Change> ready = ahead.subList(0, end);
+      int end = unread == null ? readAhead.size() : endBefore(unread);
+      List<Change> ready = readAhead.subList(0, end);
       List<Change> slice = List.copyOf(ready);
       ready.clear();
       return slice;
     }
 
-    /// Leaves the last row as well, which may go on at that position.
+    /// Returns the end of the changes before `position`, excluding the last row, which may continue
+    /// there.
     private int endBefore(Seq position) {
-      int end = ahead.size();
-      while (end > 0 && !position.isAfter(ahead.get(end - 1).seq())) {
+      int end = readAhead.size();
+      while (end > 0 && !position.isAfter(readAhead.get(end - 1).seq())) {
         end--;
       }
       int last = end - 1;
-      while (end > 0 && ahead.get(end - 1).isOfSameRow(ahead.get(last))) {
+      while (end > 0 && readAhead.get(end - 1).isOfSameRow(readAhead.get(last))) {
         end--;
       }
       return end;
