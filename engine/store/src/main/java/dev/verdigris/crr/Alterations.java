@@ -94,7 +94,8 @@ public final class Alterations {
   }
 
   private void startReplicating(String name, TableColumns tableColumns) {
-    int id = objects.addTable(name, tableColumns.keys().size(), tableColumns.columns().size(), true);
+    int id =
+        objects.addTable(name, tableColumns.keys().size(), tableColumns.columns().size(), true);
     addColumns(id, 0, tableColumns.columns());
     updateAlteredColumns(id, name);
     tables.load(id);
@@ -113,7 +114,8 @@ public final class Alterations {
                 + key
                 + "' of table '"
                 + absent.name()
-                + "', which is part of the primary key on this node; use another table name, or the primary key that the peers use");
+                + "', which is part of the primary key on this node; use another table name, or the"
+                + " primary key that the peers use");
       }
     }
     requireCompatibleKeys(absent, tableColumns);
@@ -121,7 +123,8 @@ public final class Alterations {
       throw new AlterationException(
           "table '"
               + absent.name()
-              + "' has rows that are not replicated, and peers have already sent rows for a table of that name; rename the table, apply the schema, and insert its rows again");
+              + "' has rows that are not replicated, and peers have already sent rows for a table"
+              + " of that name; rename the table, apply the schema, and insert its rows again");
     }
     var columns = new ArrayList<>(tableColumns.columns());
     absent.columns().stream()
@@ -195,7 +198,8 @@ public final class Alterations {
                   + row.columnText(0)
                   + " into table '"
                   + absent.name()
-                  + "', whose primary key has a different collation or type on those peers; use another table name, or the primary key that the peers use");
+                  + "', whose primary key has a different collation or type on those peers; use"
+                  + " another table name, or the primary key that the peers use");
         }
       }
     }
@@ -336,13 +340,16 @@ public final class Alterations {
     exec(create.apply(REBUILT));
     TableColumns tableColumns = TableColumns.of(sql, REBUILT);
     for (int column = 0; column < table.columns().size(); column++) {
-      if (table.hasColumn(column) && !tableColumns.columns().contains(table.columns().get(column))) {
+      if (table.hasColumn(column)
+          && !tableColumns.columns().contains(table.columns().get(column))) {
         exec(new TableSql(table).copyToShadowStorage(column));
       }
     }
     boolean isUnique = !prepareUniqueKeys(REBUILT).isEmpty();
     uniqueness.clearConflicts(table.name());
-    exec(new TableSql(table).copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
+    exec(
+        new TableSql(table)
+            .copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
     if (isUnique) {
       shadowValues.copyConflictingRows(table, REBUILT, tableColumns);
       conflicts.rename(REBUILT, table.name());

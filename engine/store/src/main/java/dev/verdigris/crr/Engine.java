@@ -423,7 +423,8 @@ public final class Engine implements AutoCloseable {
   /// Applies changesets in order.
   ///
   /// @throws MergeAttemptException if the transaction must be rolled back and the batch retried
-  public Taken take(PendingVersionVector pending, List<Changeset> batch, MergeRetryPolicy retryPolicy)
+  public Taken take(
+      PendingVersionVector pending, List<Changeset> batch, MergeRetryPolicy retryPolicy)
       throws AttemptFailed {
     RemoteWrites.Effects effects = remote.begin(retryPolicy);
     disableForeignKeysIfNeeded(retryPolicy);

@@ -97,7 +97,9 @@ final class ShadowValueRestorer {
   /// @param tableColumns the columns of the rebuilt table, which has the same key
   void copyConflictingRows(ReplicatedTable table, String other, TableColumns tableColumns) {
     var columns = new ArrayList<>(table.columns());
-    tableColumns.columns().stream().filter(column -> !columns.contains(column)).forEach(columns::add);
+    tableColumns.columns().stream()
+        .filter(column -> !columns.contains(column))
+        .forEach(columns::add);
     var absent = new BitSet();
     var altered = new BitSet();
     for (int column = 0; column < columns.size(); column++) {

@@ -7,32 +7,34 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Walks over the clocks of a table, key by key.
+/// Iterates over the cr-sqlite clocks of a table, key by key.
 final class ClockCursor implements AutoCloseable {
-  /// The name under which cr-sqlite keeps a row's own record.
+  /// The column name under which cr-sqlite stores a row record.
   private static final String SENTINEL = "-1";
 
   private final Statement rows;
   private final ImportTally tally;
-  private final boolean numbersRise;
+  private final boolean isInKeyIdOrder;
   private boolean isOnRow;
   private long columnsDropped;
 
-  /// @param byRow see [SourceTable#byRow]
-  ClockCursor(Source source, SourceTable table, String byRow, ImportTally tally) {
+  /// Opens the cursor.
+  ///
+  /// @param rowOrder see [SourceTable#rowOrder]
+  ClockCursor(Source source, SourceTable table, String rowOrder, ImportTally tally) {
     this.rows =
         source
             .connection()
-            .prepare(table.selectClocks(source.hasColumn(table.clock(), "ts"), byRow));
+            .prepare(table.selectClocks(source.hasColumn(table.clock(), "ts"), rowOrder));
     this.tally = tally;
-    this.numbersRise = byRow.isEmpty();
+    this.isInKeyIdOrder = rowOrder.isEmpty();
     this.isOnRow = rows.step();
   }
 
-  /// The clock of a key; null if there is none. Keys must come in the order of the clocks.
-  @Nullable SourceClock at(long key, Map<String, Integer> columnIds) {
-    while (isOnRow && numbersRise && rows.columnLong(0) < key) {
-      tally.clockWithoutKey();
+  /// Returns the clock of a key, or null if it has none. Keys must be requested in cursor order.
+  @Nullable SourceClock clockFor(long key, Map<String, Integer> columnIds) {
+    while (isOnRow && isInKeyIdOrder && rows.columnLong(0) < key) {
+      tally.countClockWithoutKey();
       isOnRow = rows.step();
     }
     SourceClock clock = null;
@@ -48,35 +50,35 @@ final class ClockCursor implements AutoCloseable {
 
   private void add(SourceClock clock, Map<String, Integer> columnIds) {
     String name = Objects.requireNonNull(rows.columnText(1));
-    Stamp stamp = tally.book().stamp(rows.columnLong(4), rows.columnLong(3));
+    Stamp stamp = tally.versionVector().stamp(rows.columnLong(4), rows.columnLong(3));
     long columnVersion = rows.columnLong(2);
     long seq = rows.columnLong(5);
     Timestamp timestamp = TableImport.timestamp(rows.columnText(6));
     if (stamp == null) {
-      tally.clockWithoutVersion();
+      tally.countClockWithoutVersion();
     }
     if (name.equals(SENTINEL)) {
-      clock.sentinel(columnVersion, stamp, seq, timestamp);
+      clock.setSentinel(columnVersion, stamp, seq, timestamp);
       return;
     }
     Integer column = columnIds.get(name);
     if (column == null) {
       columnsDropped++;
     } else if (columnVersion < 1) {
-      tally.clockOfLifeBefore();
+      tally.countColumnVersionZero();
     } else if (stamp != null) {
-      clock.cell(column, columnVersion, stamp, seq, timestamp);
+      clock.setCell(column, columnVersion, stamp, seq, timestamp);
     }
   }
 
   void finish() {
     while (isOnRow) {
-      tally.clockWithoutKey();
+      tally.countClockWithoutKey();
       isOnRow = rows.step();
     }
   }
 
-  /// Clocks of columns that are no longer there.
+  /// Returns the number of clocks that belong to dropped columns.
   long columnsDropped() {
     return columnsDropped;
   }

@@ -30,25 +30,25 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a database of ours from one of Corrosion 1.x, or from a backup of one.
+/// Converts a Corrosion 1.x database or backup into a Verdigris database.
 ///
-/// The source is only read. The new file is built beside its place under another name, checked,
-/// written to the disk, and then takes its name: it is there as a whole or not at all.
+/// The source is only read. The new file is built under a temporary name in the target directory,
+/// checked, synced to disk and then given its final name, so it appears atomically.
 public final class CorrosionImport {
-  /// Pages kept in memory while the file is built.
+  /// The page cache size while the file is being built.
   private static final int CACHE_KIB = 64 * 1024;
 
   private final Request request;
   private final ImportProgress progress;
   private final List<String> notes = new ArrayList<>();
 
-  /// What is to be done.
+  /// The parameters of an import.
   ///
-  /// @param from Corrosion's database or backup
-  /// @param to where the new database will be; nothing may be there
-  /// @param actor whose database it shall be; null for the one that the source names
-  /// @param actorIfNone the identity to use if the source names none, as in a backup
-  /// @param now stamps what counts as written by us
+  /// @param from the Corrosion database or backup
+  /// @param to the path of the new database, which must not exist
+  /// @param actor the owner of the new database, or null to use the source's actor
+  /// @param actorIfNone the actor to use if the source has none, as in a backup
+  /// @param now the timestamp for writes that are attributed to this node
   public record Request(
       Path from, Path to, @Nullable ActorId actor, ActorId actorIfNone, Timestamp now) {}
 
@@ -57,24 +57,24 @@ public final class CorrosionImport {
     this.progress = progress;
   }
 
-  /// Does it, on a platform thread.
+  /// Runs the import. Must be called on a platform thread.
   ///
-  /// @throws ImportRefused if it is not possible; nothing was made
-  /// @throws IOException if a file could not be read or written; nothing was made
+  /// @throws ImportException if the source cannot be imported. No database is created
+  /// @throws IOException if a file cannot be read or written. No database is created
   public static ImportReport run(Request request, ImportProgress progress) throws IOException {
     return new CorrosionImport(request, progress).run();
   }
 
   private ImportReport run() throws IOException {
     Path to = request.to().toAbsolutePath();
-    requireFree(to);
+    requireAbsent(to);
     Path building = sibling(to, ".importing");
     Path scratch = sibling(to, ".source");
-    Path folder = to.getParent();
-    if (folder != null && Files.exists(request.from())) {
-      Files.createDirectories(folder);
+    Path directory = to.getParent();
+    if (directory != null && Files.exists(request.from())) {
+      Files.createDirectories(directory);
     }
-    removeAll(building); // of an import that was cut off
+    removeAll(building); // left over from an interrupted import
     removeAll(scratch);
     try (SourceFile source = SourceFile.open(request.from(), scratch)) {
       ImportReport report = build(new Source(source.connection()), building);
@@ -88,21 +88,21 @@ public final class CorrosionImport {
     }
   }
 
-  /// Removes a database and what SQLite puts beside it.
+  /// Deletes a database and its SQLite sidecar files.
   private static void removeAll(Path database) throws IOException {
     for (String suffix : List.of("", "-wal", "-shm", "-journal")) {
       Files.deleteIfExists(sibling(database, suffix));
     }
   }
 
-  private static void requireFree(Path to) {
+  private static void requireAbsent(Path to) {
     for (String suffix : List.of("", "-wal", "-journal")) {
       Path path = sibling(to, suffix);
       if (Files.exists(path)) {
         throw new ImportRefused(
             path
-                + " exists, and an import replaces nothing: name "
-                + "another file, or move that one away");
+                + " already exists, and an import never overwrites; specify another file, or move"
+                + " the existing one away");
       }
     }
   }
@@ -112,47 +112,48 @@ public final class CorrosionImport {
   }
 
   private ImportReport build(Source source, Path building) throws IOException {
-    source.requireKnown();
+    source.requireSupported();
     Map<Long, ActorId> sites = source.sites(notes);
-    ActorId named = request.actor() != null ? request.actor() : Source.own(sites);
-    ActorId own = named != null ? named : request.actorIfNone();
+    ActorId explicitActor = request.actor() != null ? request.actor() : Source.owner(sites);
+    ActorId owner = explicitActor != null ? explicitActor : request.actorIfNone();
     Contents contents;
     try (Connection target = Connection.open(building, OpenMode.READ_WRITE_CREATE)) {
       target.exec(
           "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; "
               + "PRAGMA locking_mode = EXCLUSIVE; PRAGMA cache_size = -"
               + CACHE_KIB);
-      copyNumbers(source, target);
+      copyHeaderFields(source, target);
       target.exec("BEGIN");
-      contents = fill(source, sites, own, target);
+      contents = fill(source, sites, owner, target);
       target.exec("COMMIT");
     }
     ImportReport report =
         source.count("__corro_seq_bookkeeping") == 0
-            ? contents.report(named == null, contents.book().missingCount(), 0, notes)
-            : takePartialVersions(source, building, contents, named == null);
+            ? contents.report(
+                explicitActor == null, contents.versionVector().missingCount(), 0, notes)
+            : importPartialVersions(source, building, contents, explicitActor == null);
     check(building);
     return report;
   }
 
-  /// What the new database has, less the versions that had come in part.
+  /// The contents of the new database, excluding partially received versions.
   ///
-  /// @param collated tables whose keys have a collation
+  /// @param collated the tables whose keys have a collation
   private record Contents(
-      ActorId own,
+      ActorId owner,
       List<ImportReport.Table> tables,
       Set<String> collated,
       long plainTables,
-      SourceBook book,
+      SourceVersionVector versionVector,
       long versions,
       long ownRows) {
     ImportReport report(boolean isNew, long missing, long partials, List<String> notes) {
       return new ImportReport(
-          own,
+          owner,
           isNew,
           tables,
           plainTables,
-          book.actors().size(),
+          versionVector.actors().size(),
           versions,
           missing,
           partials,
@@ -161,116 +162,127 @@ public final class CorrosionImport {
     }
   }
 
-  /// Opens the new database as a node does, which is how what comes in pieces is taken in.
-  private ImportReport takePartialVersions(
+  /// Opens the new database as a replica, so that buffered chunks are applied through the normal
+  /// path.
+  private ImportReport importPartialVersions(
       Source source, Path building, Contents contents, boolean isNew) {
-    progress.at("versions that had come in part", 0);
+    progress.report("partially received versions", 0);
     long nanos = TimeUnit.MILLISECONDS.toNanos(request.now().unixMillis());
-    Collection<ActorVersions> books;
+    Collection<ActorVersions> actorVersions;
     try (Replica replica =
         Replica.open(ReplicaConfig.file(building, null), new HybridClock(() -> nanos))) {
-      new PartialVersions(source, contents.collated(), replica, notes).take();
-      books = replica.books().values();
+      new PartialVersions(source, contents.collated(), replica, notes).run();
+      actorVersions = replica.books().values();
     }
     try (Connection target = Connection.open(building, OpenMode.READ_WRITE)) {
-      target.exec("PRAGMA journal_mode = DELETE"); // everything in one file
+      target.exec("PRAGMA journal_mode = DELETE"); // leave a single file
     }
     return contents.report(
         isNew,
-        books.stream().mapToLong(book -> book.gaps().count()).sum(),
-        books.stream().mapToLong(book -> book.partials().size()).sum(),
+        actorVersions.stream().mapToLong(versionVector -> versionVector.gaps().count()).sum(),
+        actorVersions.stream().mapToLong(versionVector -> versionVector.partials().size()).sum(),
         notes);
   }
 
-  /// Two numbers in the file's head that belong to the application.
-  private static void copyNumbers(Source source, Connection target) {
+  /// Copies the two application-defined numbers in the file header.
+  private static void copyHeaderFields(Source source, Connection target) {
     for (String pragma : List.of("user_version", "application_id")) {
-      target.exec("PRAGMA " + pragma + " = " + source.number("PRAGMA " + pragma));
+      target.exec("PRAGMA " + pragma + " = " + source.queryLong("PRAGMA " + pragma));
     }
   }
 
-  private Contents fill(Source source, Map<Long, ActorId> sites, ActorId own, Connection target) {
+  private Contents fill(Source source, Map<Long, ActorId> sites, ActorId owner, Connection target) {
     var objects = new SchemaCopy(source, target, notes);
     List<SourceTable> replicated = objects.replicated();
-    SourceBook book =
-        SourceBook.read(
-            source, sites, own, replicated.stream().map(SourceTable::clock).toList(), notes);
-    var tally = new ImportTally(book, own, request.now(), progress, notes);
-    try (MetadataImporter takeover = MetadataImporter.begin(target, own)) {
+    SourceVersionVector versionVector =
+        SourceVersionVector.read(
+            source, sites, owner, replicated.stream().map(SourceTable::clock).toList(), notes);
+    var tally = new ImportTally(versionVector, owner, request.now(), progress, notes);
+    try (MetadataImporter importer = MetadataImporter.begin(target, owner)) {
       target.set(Setting.TRIGGERS, false);
       var tables = new ArrayList<ImportReport.Table>();
       for (SourceTable table : replicated) {
-        progress.at("table " + table.name(), 0);
+        progress.report("table " + table.name(), 0);
         objects.createReplicated(table);
         try (var load =
-            new TableImport(table, source, target, takeover.replicate(table.name()), tally)) {
+            new TableImport(table, source, target, importer.replicate(table.name()), tally)) {
           tables.add(load.run());
         }
       }
       tally.requireAllFit();
-      long plain = objects.copyPlainTables();
-      objects.createRest();
-      progress.at("versions", 0);
+      long localTables = objects.copyLocalTables();
+      objects.createDependentObjects();
+      progress.report("versions", 0);
       long versions =
-          takeover.writeLogs(
+          importer.writeLogs(
               done -> {
                 if (done % ImportProgress.STEP == 0) {
-                  progress.at("versions", done);
+                  progress.report("versions", done);
                 }
               });
-      writeBook(takeover, book, own, tally.hasOwnVersion());
+      writeVersionVector(importer, versionVector, owner, tally.hasImportVersion());
       target.set(Setting.TRIGGERS, true);
       tally.summarize();
-      leftBehind(source);
-      return new Contents(own, tables, objects.collated(), plain, book, versions, tally.ownRows());
+      noteSkippedState(source);
+      return new Contents(
+          owner,
+          tables,
+          objects.collated(),
+          localTables,
+          versionVector,
+          versions,
+          tally.reattributedRows());
     } catch (SchemaRefused e) {
       throw new ImportRefused(
           "a table cannot be replicated: "
               + e.getMessage()
-              + ". Change it in Corrosion first, or import a copy that was changed");
+              + ". Change it in Corrosion first, or import a modified copy");
     }
   }
 
-  private static void writeBook(
-      MetadataImporter takeover, SourceBook book, ActorId own, boolean hasOwnVersion) {
-    for (ActorId actor : book.actors()) {
-      DbVersion head = book.head(actor);
-      if (actor.equals(own) && hasOwnVersion) {
+  private static void writeVersionVector(
+      MetadataImporter importer,
+      SourceVersionVector versionVector,
+      ActorId owner,
+      boolean hasImportVersion) {
+    for (ActorId actor : versionVector.actors()) {
+      DbVersion head = versionVector.head(actor);
+      if (actor.equals(owner) && hasImportVersion) {
         head = head.next();
       }
       if (head.value() > 0) {
-        takeover.saveActorVersions(actor, head, book.gaps(actor));
+        importer.saveActorVersions(actor, head, versionVector.gaps(actor));
       }
     }
-    if (hasOwnVersion && !book.actors().contains(own)) {
-      takeover.saveActorVersions(own, new DbVersion(1), book.gaps(own));
+    if (hasImportVersion && !versionVector.actors().contains(owner)) {
+      importer.saveActorVersions(owner, new DbVersion(1), versionVector.gaps(owner));
     }
   }
 
-  /// What has no place here, and what that means for the operator.
-  private void leftBehind(Source source) {
-    String cluster = source.state("cluster_id");
+  /// Adds notes about Corrosion state that is not imported, and what that means for the operator.
+  private void noteSkippedState(Source source) {
+    String cluster = source.stateValue("cluster_id");
     if (cluster != null && !cluster.equals("0")) {
-      notes.add("the cluster id was " + cluster + "; it is not stored in the database here");
+      notes.add("the cluster id was " + cluster + "; it was not imported");
     }
     long members = source.count("__corro_members");
     if (members > 0) {
-      notes.add(members + " members were known; name some of them in gossip.bootstrap");
+      notes.add(members + " members were known; list some of them in gossip.bootstrap");
     }
-    if (!"1".equals(source.master("config.merge-equal-values"))) {
+    if (!"1".equals(source.masterValue("config.merge-equal-values"))) {
       notes.add(
-          "merge-equal-values was not 1; here equal values are always settled by the "
-              + "greater site, as with 1");
+          "merge-equal-values was not 1; Verdigris always resolves equal values in favour of the"
+              + " greater site ID, as that setting does");
     }
   }
 
   private void check(Path building) {
     CheckReport report =
-        DatabaseCheck.run(building, (stage, done) -> progress.at("check of " + stage, done));
+        DatabaseCheck.run(building, (stage, done) -> progress.report("check of " + stage, done));
     if (!report.isClean()) {
       throw new ImportRefused(
-          "what was imported does not hold together, so it was thrown "
-              + "away; please report this: "
+          "the imported database failed its consistency check and was discarded; please report"
+              + " this: "
               + report.findings().getFirst()
               + (report.findings().size() > 1 ? " (and more)" : ""));
     }
@@ -279,12 +291,12 @@ public final class CorrosionImport {
   private static void publish(Path building, Path to) throws IOException {
     sync(building);
     try {
-      Files.createLink(to, building); // unlike a move, it never replaces
+      Files.createLink(to, building); // unlike a move, this never replaces a file
     } catch (FileAlreadyExistsException e) {
       throw new ImportRefused(
-          to + " has come into being meanwhile, and an import replaces " + "nothing");
+          to + " was created during the import, and an import never overwrites");
     } catch (UnsupportedOperationException e) {
-      Files.move(building, to); // neither, unless somebody makes the file this instant
+      Files.move(building, to); // can replace only a file that is created at the same instant
     }
     sync(Objects.requireNonNull(to.getParent()));
   }

@@ -1,14 +1,16 @@
 package dev.verdigris.importer;
 
-/// Is told how far an import has come.
+/// Receives progress reports from an import.
 @FunctionalInterface
 public interface ImportProgress {
   ImportProgress NONE = (stage, done) -> {};
 
-  /// Rows or versions between two calls.
+  /// The number of rows or versions between two reports.
   long STEP = 50_000;
 
-  /// @param stage what is done, in words
-  /// @param done how many rows or versions of it have been
-  void at(String stage, long done);
+  /// Reports progress.
+  ///
+  /// @param stage the name of the current stage
+  /// @param done the number of rows or versions processed so far in that stage
+  void report(String stage, long done);
 }

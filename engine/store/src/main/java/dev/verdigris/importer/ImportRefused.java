@@ -1,6 +1,7 @@
 package dev.verdigris.importer;
 
-/// A database that cannot be taken over. Nothing was made; the message says what to do.
+/// Thrown when a database cannot be imported. No database was created, and the message explains what
+/// to do.
 public final class ImportRefused extends RuntimeException {
   private static final long serialVersionUID = 1;
 

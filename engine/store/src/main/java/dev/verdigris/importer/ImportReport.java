@@ -3,19 +3,20 @@ package dev.verdigris.importer;
 import dev.verdigris.model.ActorId;
 import java.util.List;
 
-/// What an import took over.
+/// The result of an import.
 ///
-/// @param actor whose database it is now
-/// @param isNewActor whether the identity was made up, as the source had none
-/// @param tables the replicated ones
-/// @param plainTables copied as they were
-/// @param sites actors known
-/// @param versions of which something stands in rows
-/// @param missing versions below those that are held, which peers will be asked for
-/// @param partials versions that have come in part, of which peers will be asked for the rest
-/// @param ownRows rows without a usable clock, which count as written by us in a version of their
-///     own
-/// @param notes what was not taken over, and why
+/// @param actor the owner of the new database
+/// @param isNewActor whether the actor ID was generated because the source had none
+/// @param tables the replicated tables
+/// @param plainTables the number of local tables, which are copied unchanged
+/// @param sites the number of known actors
+/// @param versions the number of versions with surviving changes
+/// @param missing the number of versions in gaps, which will be requested from peers
+/// @param partials the number of partially received versions, whose rest will be requested from
+///     peers
+/// @param ownRows the number of rows without a usable clock, which are attributed to one new local
+///     version
+/// @param notes what was not imported, and why
 public record ImportReport(
     ActorId actor,
     boolean isNewActor,
@@ -32,7 +33,9 @@ public record ImportReport(
     notes = List.copyOf(notes);
   }
 
-  /// @param tombstones rows that were deleted, whose clocks stay
+  /// An imported table.
+  ///
+  /// @param tombstones the number of deleted rows whose clocks were kept
   public record Table(String name, long rows, long tombstones) {}
 
   public long rows() {

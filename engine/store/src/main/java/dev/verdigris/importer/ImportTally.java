@@ -6,18 +6,19 @@ import dev.verdigris.model.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Counts what an import meets, and hands out what it writes in our own name.
+/// Collects the counters and notes of an import, and allocates sequence numbers in the import
+/// version: the local version that receives writes with no other author.
 final class ImportTally {
-  /// Notes of single rows that are kept.
+  /// The maximum number of per-row notes.
   private static final int NOTES_MAX = 100;
 
-  /// Rows that are too large, of which the refusal names these many.
+  /// The maximum number of oversized rows listed in the error message.
   private static final int TOO_LARGE_SHOWN_MAX = 10;
 
   private static final int SHOWN_CHARS_MAX = 200;
 
-  private final SourceBook book;
-  private final ActorId own;
+  private final SourceVersionVector versionVector;
+  private final ActorId owner;
   private final Timestamp now;
   private final ImportProgress progress;
   private final List<String> notes;
@@ -25,66 +26,70 @@ final class ImportTally {
   private long notesDropped;
   private long tooLargeCount;
   private long rows;
-  private long ownRows;
-  private long ownPositions;
-  private long spellings;
+  private long reattributedRows;
+  private long importSeqCount;
+  private long unnormalizedKeys;
   private long withoutKey;
   private long withoutVersion;
-  private long ofLifeBefore;
+  private long withColumnVersionZero;
 
   ImportTally(
-      SourceBook book, ActorId own, Timestamp now, ImportProgress progress, List<String> notes) {
-    this.book = book;
-    this.own = own;
+      SourceVersionVector versionVector,
+      ActorId owner,
+      Timestamp now,
+      ImportProgress progress,
+      List<String> notes) {
+    this.versionVector = versionVector;
+    this.owner = owner;
     this.now = now;
     this.progress = progress;
     this.notes = notes;
   }
 
-  SourceBook book() {
-    return book;
+  SourceVersionVector versionVector() {
+    return versionVector;
   }
 
   Timestamp now() {
     return now;
   }
 
-  /// The version of ours to which rows are counted that nobody else can be said to have written.
-  Stamp ownVersion() {
-    return new Stamp(own, book.head(own).next());
+  /// Returns the stamp of the import version.
+  Stamp importVersion() {
+    return new Stamp(owner, versionVector.head(owner).next());
   }
 
-  /// The next position in it.
-  long nextOwnPosition() {
-    return ownPositions++;
+  /// Allocates the next sequence number in the import version.
+  long nextImportSeq() {
+    return importSeqCount++;
   }
 
-  /// Whether there is such a version.
-  boolean hasOwnVersion() {
-    return ownPositions > 0;
+  /// Returns whether the import version contains any write.
+  boolean hasImportVersion() {
+    return importSeqCount > 0;
   }
 
-  /// A row that nobody else can be said to have written.
-  void ownRow() {
-    ownRows++;
+  /// Counts a row that is attributed to the import version.
+  void countReattributedRow() {
+    reattributedRows++;
   }
 
-  long ownRows() {
-    return ownRows;
+  long reattributedRows() {
+    return reattributedRows;
   }
 
-  /// A key that is spelled otherwise than in the form that names its row.
-  void spelling() {
-    spellings++;
+  /// Counts a key whose text differs from its normalized form.
+  void countUnnormalizedKey() {
+    unnormalizedKeys++;
   }
 
-  void row() {
+  void countRow() {
     if (++rows % ImportProgress.STEP == 0) {
-      progress.at("rows", rows);
+      progress.report("rows", rows);
     }
   }
 
-  void note(String note) {
+  void addNote(String note) {
     if (notes.size() < NOTES_MAX) {
       notes.add(note);
     } else {
@@ -92,65 +97,67 @@ final class ImportTally {
     }
   }
 
-  void clockWithoutKey() {
+  void countClockWithoutKey() {
     withoutKey++;
   }
 
-  void clockWithoutVersion() {
+  void countClockWithoutVersion() {
     withoutVersion++;
   }
 
-  void clockOfLifeBefore() {
-    ofLifeBefore++;
+  void countColumnVersionZero() {
+    withColumnVersionZero++;
   }
 
-  void tooLarge(String table, String key) {
+  void addTooLarge(String table, String key) {
     if (tooLarge.size() < TOO_LARGE_SHOWN_MAX) {
       tooLarge.add(Source.quoted(table) + " " + key);
     }
     tooLargeCount++;
   }
 
-  /// @throws ImportRefused if rows were too large
+  /// Fails the import if any row was too large.
+  ///
+  /// @throws ImportException with a message that lists the first such rows
   void requireAllFit() {
     if (tooLargeCount > 0) {
       throw new ImportRefused(
           tooLargeCount
-              + " rows are too large to be sent to peers (a "
-              + "row has at most 8 MiB, a key 256 KiB): shorten or delete them before the "
-              + "import: "
+              + " rows are too large to be sent to peers (the limits are 8 MiB per row and 256 KiB"
+              + " per key); shorten or delete them before the import: "
               + String.join("; ", tooLarge)
               + (tooLargeCount > tooLarge.size() ? "; …" : ""));
     }
   }
 
-  /// Adds the notes that are counts.
+  /// Adds notes for the counters.
   void summarize() {
     if (notesDropped > 0) {
-      notes.add(notesDropped + " more notes like these");
+      notes.add(notesDropped + " more similar notes were omitted");
     }
-    count(withoutKey, "clocks of keys that cr-sqlite does not list were left out");
-    count(
+    addCountNote(withoutKey, "clocks were skipped because cr-sqlite does not list their keys");
+    addCountNote(
         withoutVersion,
-        "clocks name no version that is held; the values stay, and whoever "
-            + "writes them anew replaces them");
-    count(
-        ofLifeBefore,
-        "values of a row's life before, with column version 0, are kept " + "without a clock");
-    count(ownRows, "rows had no usable clock and count as written by this node now");
-    count(
-        spellings,
-        "keys are spelled with capitals, or spaces at the end; how they are "
-            + "spelled is told to peers as a change of this node");
+        "clocks refer to a version that was not applied; the values are kept, and any later write"
+            + " replaces them");
+    addCountNote(
+        withColumnVersionZero,
+        "values from before a row was deleted and reinserted (column version 0) are kept without a"
+            + " clock");
+    addCountNote(reattributedRows, "rows had no usable clock and are now attributed to this node");
+    addCountNote(
+        unnormalizedKeys,
+        "keys have uppercase letters or trailing spaces; their original text is sent to peers as a"
+            + " change by this node");
   }
 
-  private void count(long count, String what) {
+  private void addCountNote(long count, String description) {
     if (count > 0) {
-      notes.add(count + " " + what);
+      notes.add(count + " " + description);
     }
   }
 
-  static String cut(String text) {
+  static String truncate(String text) {
     return text.length() <= SHOWN_CHARS_MAX ? text : text.substring(0, SHOWN_CHARS_MAX) + "…";
   }
 }

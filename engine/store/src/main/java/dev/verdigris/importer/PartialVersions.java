@@ -21,42 +21,44 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/// Takes over the versions of which Corrosion had only some pieces.
+/// Imports the versions that Corrosion had received only in part.
 ///
-/// Versions that are taken over keep cr-sqlite's positions on every node, so a piece of one from
-/// there and the rest from a peer are a whole. The pieces go the way of all that comes from peers:
-/// they wait in the buffer, or are merged if nothing is missing.
+/// Imported versions keep cr-sqlite's sequence numbers on every node, so an imported part and the
+/// rest from a peer form a complete version. The parts are applied like any remote chunks: they are
+/// buffered, or merged if nothing is missing.
 final class PartialVersions {
-  /// A chunk ends with the change that reaches this many bytes.
+  /// A chunk ends with the change that reaches this size.
   private static final int CHUNK_BYTES = 8 * 1024;
 
   private final Source source;
-  private final Set<String> tablesLeftOut;
+  private final Set<String> skippedTables;
   private final Replica replica;
   private final List<String> notes;
-  private long taken;
-  private long leftOut;
+  private long imported;
+  private long skipped;
 
-  /// @param tablesLeftOut tables whose keys cr-sqlite names in another way than we do: versions
-  ///     that speak of them are asked for as a whole
-  PartialVersions(Source source, Set<String> tablesLeftOut, Replica replica, List<String> notes) {
+  /// Creates the importer.
+  ///
+  /// @param skippedTables the tables whose keys cr-sqlite does not normalize. Versions that touch
+  ///     them are skipped and later requested in full
+  PartialVersions(Source source, Set<String> skippedTables, Replica replica, List<String> notes) {
     this.source = source;
-    this.tablesLeftOut = Set.copyOf(tablesLeftOut);
+    this.skippedTables = Set.copyOf(skippedTables);
     this.replica = replica;
     this.notes = notes;
   }
 
-  /// Consecutive positions of a version that have come.
-  private record Piece(
-      byte[] site, long version, long first, long last, long lastOfAll, Timestamp timestamp) {
-    boolean isOfSameVersion(Piece other) {
+  /// A received range of sequence numbers of one version.
+  private record ReceivedRange(
+      byte[] site, long version, long first, long last, long lastOfVersion, Timestamp timestamp) {
+    boolean isOfSameVersion(ReceivedRange other) {
       return version == other.version && ActorId.ofBytes(site).equals(ActorId.ofBytes(other.site));
     }
   }
 
-  /// Does it, one version after the other. Each must fit into memory, as it must to be merged.
-  void take() {
-    var pieces = new ArrayList<Piece>();
+  /// Imports the versions one by one. Each must fit in memory.
+  void run() {
+    var ranges = new ArrayList<ReceivedRange>();
     try (Statement rows =
         source
             .connection()
@@ -69,44 +71,45 @@ final class PartialVersions {
                     + "AND start_seq BETWEEN 0 AND end_seq AND end_seq <= last_seq "
                     + "ORDER BY site_id, db_version, start_seq")) {
       while (rows.step()) {
-        var piece =
-            new Piece(
+        var range =
+            new ReceivedRange(
                 Objects.requireNonNull(rows.columnBlob(0)),
                 rows.columnLong(1),
                 rows.columnLong(2),
                 rows.columnLong(3),
                 rows.columnLong(4),
                 TableImport.timestamp(rows.columnText(5)));
-        if (!pieces.isEmpty() && !pieces.getFirst().isOfSameVersion(piece)) {
-          take(pieces);
-          pieces.clear();
+        if (!ranges.isEmpty() && !ranges.getFirst().isOfSameVersion(range)) {
+          importVersion(ranges);
+          ranges.clear();
         }
-        pieces.add(piece);
+        ranges.add(range);
       }
     }
-    if (!pieces.isEmpty()) {
-      take(pieces);
+    if (!ranges.isEmpty()) {
+      importVersion(ranges);
     }
-    if (taken > 0) {
-      notes.add(taken + " versions had come in part; peers will be asked for the rest");
-    }
-    if (leftOut > 0) {
+    if (imported > 0) {
       notes.add(
-          leftOut
-              + " versions had come in part, with changes that are told in another "
-              + "way here; peers will be asked for them as a whole");
+          imported + " versions were partially received; the rest will be requested from peers");
+    }
+    if (skipped > 0) {
+      notes.add(
+          skipped
+              + " partially received versions have changes that cannot be converted; they will be"
+              + " requested from peers in full");
     }
   }
 
-  private void take(List<Piece> pieces) {
+  private void importVersion(List<ReceivedRange> ranges) {
     var chunks = new ArrayList<Changeset>();
-    for (Piece piece : pieces) {
-      if (!read(piece, chunks)) {
-        leftOut++;
+    for (ReceivedRange range : ranges) {
+      if (!read(range, chunks)) {
+        skipped++;
         return;
       }
     }
-    taken++;
+    imported++;
     for (ParkedVersion parked : replica.apply(chunks).parked()) {
       notes.add(
           "version "
@@ -118,12 +121,12 @@ final class PartialVersions {
     }
   }
 
-  /// Adds the chunks of a piece.
+  /// Converts a range into chunks.
   ///
-  /// @return false if something of it cannot be told
-  private boolean read(Piece piece, List<Changeset> chunks) {
+  /// @return false if one of its changes cannot be represented
+  private boolean read(ReceivedRange range, List<Changeset> chunks) {
     var changes = new ArrayList<Change>();
-    long first = piece.first();
+    long first = range.first();
     int bytes = 0;
     try (Statement rows =
         source
@@ -132,18 +135,18 @@ final class PartialVersions {
                 "SELECT \"table\", pk, cid, val, "
                     + "col_version, cl, seq FROM __corro_buffered_changes WHERE site_id = ?1 "
                     + "AND db_version = ?2 AND seq BETWEEN ?3 AND ?4 ORDER BY seq")) {
-      rows.bindBlob(1, piece.site())
-          .bindLong(2, piece.version())
-          .bindLong(3, piece.first())
-          .bindLong(4, piece.last());
+      rows.bindBlob(1, range.site())
+          .bindLong(2, range.version())
+          .bindLong(3, range.first())
+          .bindLong(4, range.last());
       while (rows.step()) {
         Change change = change(rows);
-        if (!canBeTold(change)) {
+        if (!isRepresentable(change)) {
           return false;
         }
         if (bytes >= CHUNK_BYTES) {
           long last = changes.getLast().seq().value();
-          chunks.add(chunk(piece, changes, first, last));
+          chunks.add(chunk(range, changes, first, last));
           first = last + 1;
           changes.clear();
           bytes = 0;
@@ -152,7 +155,7 @@ final class PartialVersions {
         bytes += ChangesetCodec.sizeOf(change);
       }
     }
-    chunks.add(chunk(piece, changes, first, piece.last()));
+    chunks.add(chunk(range, changes, first, range.last()));
     return true;
   }
 
@@ -169,32 +172,33 @@ final class PartialVersions {
         new Seq(row.columnLong(6)));
   }
 
-  private boolean canBeTold(Change change) {
+  private boolean isRepresentable(Change change) {
     try {
       change.key().requireWellFormed();
     } catch (MalformedMessage _) {
       return false;
     }
-    return !tablesLeftOut.contains(change.table())
+    return !skippedTables.contains(change.table())
         && change.causalLength() > 0
         && change.columnVersion() >= 0
-        && isName(change.table())
-        && isName(change.column())
+        && isValidName(change.table())
+        && isValidName(change.column())
         && change.key().bytes().length <= WireFormat.KEY_BYTES_MAX
         && change.estimatedBytes() <= WireFormat.VALUE_BYTES_MAX;
   }
 
-  private static boolean isName(String name) {
+  private static boolean isValidName(String name) {
     return name.getBytes(StandardCharsets.UTF_8).length <= WireFormat.NAME_BYTES_MAX;
   }
 
-  private static Changeset.Full chunk(Piece piece, List<Change> changes, long first, long last) {
+  private static Changeset.Full chunk(
+      ReceivedRange range, List<Change> changes, long first, long last) {
     return new Changeset.Full(
-        ActorId.ofBytes(piece.site()),
-        new DbVersion(piece.version()),
+        ActorId.ofBytes(range.site()),
+        new DbVersion(range.version()),
         changes,
         SeqRange.of(first, last),
-        new Seq(piece.lastOfAll()),
-        piece.timestamp());
+        new Seq(range.lastOfVersion()),
+        range.timestamp());
   }
 }

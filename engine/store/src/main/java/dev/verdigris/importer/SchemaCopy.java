@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Makes the tables, indexes, views and triggers of the source again, less those of Corrosion and
-/// of cr-sqlite.
+/// Recreates the source's tables, indexes, views and triggers, except the internal ones of Corrosion
+/// and cr-sqlite.
 final class SchemaCopy {
   private final Source source;
   private final Connection target;
   private final List<String> notes;
-  private final Set<String> made = new TreeSet<>();
+  private final Set<String> created = new TreeSet<>();
   private final Set<String> collated = new TreeSet<>();
 
   SchemaCopy(Source source, Connection target, List<String> notes) {
@@ -29,25 +29,22 @@ final class SchemaCopy {
     this.notes = notes;
   }
 
-  /// The replicated tables that can be read.
+  /// Returns the replicated tables that can be read.
   List<SourceTable> replicated() {
     var tables = new ArrayList<SourceTable>();
     for (String name : source.replicated()) {
-      if (!source.has(name)) {
-        notes.add(
-            "the table " + Source.quoted(name) + " was dropped; its clocks are left " + "out");
+      if (!source.hasTable(name)) {
+        notes.add("the table " + Source.quoted(name) + " was dropped; its clocks were skipped");
         continue;
       }
       SourceTable table = SourceTable.of(source, name);
-      if (!source.has(table.keyTable())) {
+      if (!source.hasTable(table.keyTable())) {
         throw new ImportRefused(
             "the table "
                 + Source.quoted(name)
-                + " has clocks and no "
-                + "keys ("
+                + " has clocks but no key table ("
                 + table.keyTable()
-                + "): the database is of an unknown version "
-                + "of cr-sqlite, or damaged");
+                + "); the database is corrupt or from an unknown version of cr-sqlite");
       }
       tables.add(table);
     }
@@ -57,13 +54,13 @@ final class SchemaCopy {
   void createReplicated(SourceTable table) {
     TableRules.create(target, sqlOf(table.name()));
     TableRules.check(target, table.name());
-    if (!table.byRow(TableRules.keyCollations(target, table.name())).isEmpty()) {
+    if (!table.rowOrder(TableRules.keyCollations(target, table.name())).isEmpty()) {
       collated.add(table.name());
     }
-    made.add(table.name());
+    created.add(table.name());
   }
 
-  /// The replicated tables made so far whose keys have a collation.
+  /// Returns the replicated tables created so far whose keys have a collation.
   Set<String> collated() {
     return collated;
   }
@@ -78,10 +75,10 @@ final class SchemaCopy {
     }
   }
 
-  /// Copies the tables that are not replicated and belong to the user.
+  /// Copies the user's tables that are not replicated.
   ///
-  /// @return how many
-  long copyPlainTables() {
+  /// @return the number of tables copied
+  long copyLocalTables() {
     long copied = 0;
     try (Statement rows =
         source
@@ -92,23 +89,23 @@ final class SchemaCopy {
                     + "'main' WHERE s.type = 'table' AND s.sql IS NOT NULL ORDER BY s.name")) {
       while (rows.step()) {
         String name = Objects.requireNonNull(rows.columnText(0));
-        if (made.contains(name) || isOfCorrosion(name)) {
+        if (created.contains(name) || isInternal(name)) {
           continue;
         }
         if (!"table".equals(rows.columnText(2)) || Names.isInternal(name)) {
-          notes.add("the " + rows.columnText(2) + " table " + Source.quoted(name) + " is left out");
+          notes.add("the " + rows.columnText(2) + " table " + Source.quoted(name) + " was skipped");
           continue;
         }
         target.exec(Objects.requireNonNull(rows.columnText(1)));
         copyRows(SourceTable.of(source, name));
-        made.add(name);
+        created.add(name);
         copied++;
       }
     }
     return copied;
   }
 
-  private static boolean isOfCorrosion(String name) {
+  private static boolean isInternal(String name) {
     return name.startsWith("sqlite_")
         || name.startsWith("__corro_")
         || name.startsWith("crsql_")
@@ -140,8 +137,8 @@ final class SchemaCopy {
     }
   }
 
-  /// Makes indexes, views and triggers, once the rows are there.
-  void createRest() {
+  /// Creates the indexes, views and triggers. Call it after the rows are loaded.
+  void createDependentObjects() {
     for (String type : List.of("index", "view", "trigger")) {
       try (Statement rows =
           source
@@ -162,15 +159,16 @@ final class SchemaCopy {
   }
 
   private void create(String type, String name, String table, String sql) {
-    boolean isOurs =
-        type.equals("view") ? !isOfCorrosion(name) : made.contains(table) && !isOfCorrosion(name);
-    if (!isOurs) {
+    boolean isUserObject =
+        type.equals("view") ? !isInternal(name) : created.contains(table) && !isInternal(name);
+    if (!isUserObject) {
       return;
     }
     try {
       target.exec(sql);
     } catch (SqliteException e) {
-      notes.add("the " + type + " " + Source.quoted(name) + " could not be made: " + e.message());
+      notes.add(
+          "the " + type + " " + Source.quoted(name) + " could not be created: " + e.message());
     }
   }
 }

@@ -12,13 +12,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a database of Corrosion says of itself. Tables that some 1.x did not have yet may be
-/// missing.
+/// Reads the metadata of a Corrosion database. Tables that early 1.x versions lacked may be missing.
 final class Source {
   static final String CLOCK_SUFFIX = "__crsql_clock";
   static final String KEYS_SUFFIX = "__crsql_pks";
 
-  /// The layout of cr-sqlite 0.17, which all of Corrosion 1.x can bring a file to.
+  /// The layout of cr-sqlite 0.17, to which Corrosion 1.x can migrate any of its files.
   private static final long CRSQLITE_VERSION_MIN = 170_000;
 
   private static final long OWN_ORDINAL = 0;
@@ -33,37 +32,41 @@ final class Source {
     return connection;
   }
 
-  /// @throws ImportRefused if it is none, or older than can be read
-  void requireKnown() {
-    if (!has("crsql_site_id")) {
+  /// Verifies the source's format.
+  ///
+  /// @throws ImportException if it is not a Corrosion database or is too old
+  void requireSupported() {
+    if (!hasTable("crsql_site_id")) {
       throw new ImportRefused(
-          "the database is none of Corrosion: it has no table " + "crsql_site_id");
+          "the file is not a Corrosion database: it has no table crsql_site_id");
     }
-    String version = master("crsqlite_version");
+    String version = masterValue("crsqlite_version");
     if (version != null && Long.parseLong(version) < CRSQLITE_VERSION_MIN) {
       throw new ImportRefused(
           "the database was written with cr-sqlite "
               + version
-              + ", whose version numbers mean something else: open it once with the last "
-              + "Corrosion 1.x, and import it then");
+              + ", which numbers versions differently; open it once with the latest Corrosion 1.x,"
+              + " then import it");
     }
   }
 
-  @Nullable String master(String key) {
-    return has("crsql_master") ? text("SELECT value FROM crsql_master WHERE key = ?1", key) : null;
+  @Nullable String masterValue(String key) {
+    return hasTable("crsql_master")
+        ? queryString("SELECT value FROM crsql_master WHERE key = ?1", key)
+        : null;
   }
 
-  @Nullable String state(String key) {
-    return has("__corro_state")
-        ? text("SELECT value FROM __corro_state WHERE key = ?1", key)
+  @Nullable String stateValue(String key) {
+    return hasTable("__corro_state")
+        ? queryString("SELECT value FROM __corro_state WHERE key = ?1", key)
         : null;
   }
 
   long count(String table) {
-    return has(table) ? number("SELECT count(*) FROM " + quoted(table)) : 0;
+    return hasTable(table) ? queryLong("SELECT count(*) FROM " + quoted(table)) : 0;
   }
 
-  /// Actors by the number that stands for them in clocks.
+  /// Returns the actors, by the site ordinal used in clocks.
   Map<Long, ActorId> sites(List<String> notes) {
     var sites = new TreeMap<Long, ActorId>();
     try (Statement rows =
@@ -72,20 +75,20 @@ final class Source {
         byte[] id = Objects.requireNonNullElse(rows.columnBlob(1), new byte[0]);
         if (id.length > ActorId.BYTES) {
           notes.add(
-              "site number "
+              "site ordinal "
                   + rows.columnLong(0)
-                  + " has an identity of "
+                  + " has an ID of "
                   + id.length
-                  + " bytes; what it wrote has no known writer");
+                  + " bytes; its writes have no known author");
           continue;
         }
         if (id.length < ActorId.BYTES) {
           notes.add(
-              "site number "
+              "site ordinal "
                   + rows.columnLong(0)
-                  + " has an identity of "
+                  + " has an ID of "
                   + id.length
-                  + " bytes; zeros were added");
+                  + " bytes; it was padded with zeros");
         }
         sites.put(rows.columnLong(0), ActorId.ofBytes(Arrays.copyOf(id, ActorId.BYTES)));
       }
@@ -93,11 +96,11 @@ final class Source {
     return sites;
   }
 
-  static @Nullable ActorId own(Map<Long, ActorId> sites) {
+  static @Nullable ActorId owner(Map<Long, ActorId> sites) {
     return sites.get(OWN_ORDINAL);
   }
 
-  /// The names of the tables that are replicated.
+  /// Returns the names of the replicated tables.
   List<String> replicated() {
     var names = new ArrayList<String>();
     try (Statement rows =
@@ -112,8 +115,9 @@ final class Source {
     return names;
   }
 
-  boolean has(String table) {
-    return text("SELECT name FROM sqlite_schema WHERE type = 'table' AND name = ?1", table) != null;
+  boolean hasTable(String table) {
+    return queryString("SELECT name FROM sqlite_schema WHERE type = 'table' AND name = ?1", table)
+        != null;
   }
 
   boolean hasColumn(String table, String column) {
@@ -123,13 +127,13 @@ final class Source {
     }
   }
 
-  long number(String sql) {
+  long queryLong(String sql) {
     try (Statement row = connection.prepare(sql)) {
       return row.step() ? row.columnLong(0) : 0;
     }
   }
 
-  private @Nullable String text(String sql, String parameter) {
+  private @Nullable String queryString(String sql, String parameter) {
     try (Statement row = connection.prepare(sql)) {
       return row.bindText(1, parameter).step() ? row.columnText(0) : null;
     }

@@ -11,10 +11,11 @@ import java.util.Arrays;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/// What cr-sqlite knows of one row, in our terms.
+/// The cr-sqlite clocks of one row, converted to the Verdigris model.
 ///
-/// The sentinel's column version is the causal length, which is one without a sentinel. A column
-/// version of zero marks a value of a life before, which loses to everything: as no clock does.
+/// The sentinel's column version is the causal length, which is 1 if there is no sentinel. Column
+/// version 0 marks a value from before the row was reinserted. It loses to every write, just like a
+/// cell without a clock.
 final class SourceClock {
   private final @Nullable Cell[] cells;
   private final long[] seqs;
@@ -30,15 +31,17 @@ final class SourceClock {
     timestamps = new Timestamp[columns];
   }
 
-  /// @param stamp null if it is of no version that is held
-  void sentinel(long length, @Nullable Stamp stamp, long seq, Timestamp timestamp) {
+  /// Sets the row record.
+  ///
+  /// @param stamp null if its version was not applied
+  void setSentinel(long length, @Nullable Stamp stamp, long seq, Timestamp timestamp) {
     causalLength = Math.max(length, 1);
     record = stamp;
     recordSeq = Math.max(seq, 0);
     recordTimestamp = timestamp;
   }
 
-  void cell(int column, long columnVersion, Stamp stamp, long seq, Timestamp timestamp) {
+  void setCell(int column, long columnVersion, Stamp stamp, long seq, Timestamp timestamp) {
     if (columnVersion > 0) {
       cells[column] = new Cell(columnVersion, stamp);
       seqs[column] = Math.max(seq, 0);
@@ -46,9 +49,8 @@ final class SourceClock {
     }
   }
 
-  /// Takes in what cr-sqlite knows of the same row under another spelling of its key, by the
-  /// merge rule. Which of the two the row's values belong to is not known, so of cells with the
-  /// same column version the greater stamp remains.
+  /// Merges the clocks that cr-sqlite kept for another spelling of the same key. It is unknown which
+  /// spelling the row's values belong to, so for equal column versions the greater stamp wins.
   void merge(SourceClock other) {
     if (other.causalLength > causalLength) {
       causalLength = other.causalLength;
@@ -64,21 +66,22 @@ final class SourceClock {
       recordTimestamp = other.recordTimestamp;
     }
     for (int column = 0; column < cells.length; column++) {
-      Cell here = cells[column];
-      Cell there = other.cells[column];
-      if (there != null && (here == null || BY_WRITES.compare(there, here) > 0)) {
-        cells[column] = there;
+      Cell current = cells[column];
+      Cell incoming = other.cells[column];
+      if (incoming != null
+          && (current == null || BY_COLUMN_VERSION.compare(incoming, current) > 0)) {
+        cells[column] = incoming;
         seqs[column] = other.seqs[column];
         timestamps[column] = other.timestamps[column];
       }
     }
   }
 
-  private static final Comparator<Cell> BY_WRITES =
+  private static final Comparator<Cell> BY_COLUMN_VERSION =
       Comparator.comparingLong(Cell::columnVersion).thenComparing(Cell::stamp);
 
-  /// How many times each column was written in this life of the row; nothing for a dead one.
-  long[] writes() {
+  /// Returns the column version of each cell, or all zeros for a deleted row.
+  long[] columnVersions() {
     return Arrays.stream(cells)
         .mapToLong(cell -> cell == null || !isAlive() ? 0 : cell.columnVersion())
         .toArray();
@@ -92,8 +95,8 @@ final class SourceClock {
     return causalLength % 2 == 1;
   }
 
-  /// Whether anything says who wrote it.
-  boolean hasProof() {
+  /// Returns whether the row record or any cell identifies a writer.
+  boolean hasWriter() {
     return record != null || isAlive() && !Arrays.stream(cells).allMatch(cell -> cell == null);
   }
 
@@ -102,9 +105,9 @@ final class SourceClock {
         causalLength, record, Arrays.asList(isAlive() ? cells : new @Nullable Cell[cells.length]));
   }
 
-  /// Has the logs of the versions list the row wherever cr-sqlite counts something of it, so that
-  /// positions mean the same on every node that was taken over.
-  void list(PackedKey key, MetadataImporter.Rows target) {
+  /// Adds a log entry for every sequence number that cr-sqlite assigned to the row, so that sequence
+  /// numbers mean the same on all imported nodes.
+  void addLogEntries(PackedKey key, MetadataImporter.Rows target) {
     if (record != null) {
       target.addLogEntry(key, record, new Seq(recordSeq), recordTimestamp);
     }

@@ -9,46 +9,47 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The database that is taken over, open for reading. The file and those beside it stay as they
-/// are, byte for byte.
+/// The source database, opened for reading. The file and its sidecar files are never modified.
 ///
-/// One that ended in order is read in place. If a write-ahead log or a journal lies beside it,
-/// SQLite would have to work on the file to read it rightly, so that happens on a copy.
+/// A cleanly closed database is read in place. If it has a write-ahead log or a rollback journal,
+/// SQLite must recover it first, so a copy is opened instead.
 final class SourceFile implements AutoCloseable {
-  private static final List<String> BESIDE = List.of("-wal", "-journal");
+  private static final List<String> SIDECAR_SUFFIXES = List.of("-wal", "-journal");
 
   private final Path file;
-  private final List<FileTime> timesAtFirst;
+  private final List<FileTime> initialTimes;
   private final Connection connection;
   private final List<Path> copies;
 
   private SourceFile(
-      Path file, List<FileTime> timesAtFirst, Connection connection, List<Path> copies) {
+      Path file, List<FileTime> initialTimes, Connection connection, List<Path> copies) {
     this.file = file;
-    this.timesAtFirst = timesAtFirst;
+    this.initialTimes = initialTimes;
     this.connection = connection;
     this.copies = copies;
   }
 
-  /// @param scratch where a copy is made if one is needed; its name begins so
+  /// Opens the source.
+  ///
+  /// @param scratch the path for a copy, if one is needed. Its sidecar files use the same prefix
   static SourceFile open(Path file, Path scratch) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new ImportRefused("there is no database " + file);
+      throw new ImportRefused("database file not found: " + file);
     }
-    var beside = new ArrayList<String>();
-    for (String suffix : BESIDE) {
-      Path other = beside(file, suffix);
+    var sidecarSuffixes = new ArrayList<String>();
+    for (String suffix : SIDECAR_SUFFIXES) {
+      Path other = sidecar(file, suffix);
       if (Files.exists(other) && Files.size(other) > 0) {
-        beside.add(suffix);
+        sidecarSuffixes.add(suffix);
       }
     }
     List<FileTime> times = times(file);
-    if (beside.isEmpty()) {
+    if (sidecarSuffixes.isEmpty()) {
       return new SourceFile(file, times, Connection.openImmutable(file), List.of());
     }
     var copies = new ArrayList<Path>();
     try {
-      copy(file, scratch, beside, copies);
+      copy(file, scratch, sidecarSuffixes, copies);
       return new SourceFile(file, times, Connection.open(scratch, OpenMode.READ_WRITE), copies);
     } catch (Throwable e) {
       delete(copies);
@@ -56,38 +57,41 @@ final class SourceFile implements AutoCloseable {
     }
   }
 
-  private static void copy(Path file, Path scratch, List<String> beside, List<Path> copies)
+  private static void copy(Path file, Path scratch, List<String> sidecarSuffixes, List<Path> copies)
       throws IOException {
-    List<String> suffixes = new ArrayList<>(beside);
+    List<String> suffixes = new ArrayList<>(sidecarSuffixes);
     suffixes.addFirst("");
     for (String suffix : suffixes) {
-      Path copy = beside(scratch, suffix);
+      Path copy = sidecar(scratch, suffix);
       copies.add(copy);
-      Files.copy(beside(file, suffix), copy);
+      Files.copy(sidecar(file, suffix), copy);
     }
-    copies.add(beside(scratch, "-shm"));
+    copies.add(sidecar(scratch, "-shm"));
   }
 
-  /// When the file and those beside it were last written; the epoch for what is not there.
+  /// Returns the modification times of the file and its sidecar files, with the epoch for missing
+  /// ones.
   private static List<FileTime> times(Path file) throws IOException {
     var times = new ArrayList<FileTime>();
     times.add(Files.getLastModifiedTime(file));
-    for (String suffix : BESIDE) {
-      Path other = beside(file, suffix);
+    for (String suffix : SIDECAR_SUFFIXES) {
+      Path other = sidecar(file, suffix);
       times.add(Files.exists(other) ? Files.getLastModifiedTime(other) : FileTime.fromMillis(0));
     }
     return times;
   }
 
-  /// @throws ImportRefused if somebody has written since, so that what was read may be torn
+  /// Verifies that the source has not been modified.
+  ///
+  /// @throws ImportException if it has, since the data read may be inconsistent
   void requireUnchanged() throws IOException {
-    if (!times(file).equals(timesAtFirst)) {
+    if (!times(file).equals(initialTimes)) {
       throw new ImportRefused(
-          file + " is being written: stop the node it belongs to, or " + "import a backup of it");
+          file + " was modified during the import; stop the node that uses it, or import a backup");
     }
   }
 
-  private static Path beside(Path file, String suffix) {
+  private static Path sidecar(Path file, String suffix) {
     return file.resolveSibling(file.getFileName() + suffix);
   }
 

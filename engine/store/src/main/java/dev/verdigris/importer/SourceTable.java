@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// A replicated table of cr-sqlite, and the SQL that reads it.
+/// A cr-sqlite replicated table and the SQL that reads it.
 ///
-/// @param keys the columns of the primary key, in its order
-/// @param columns the others that can be written, in the table's order
+/// @param keys the primary key columns, in key order
+/// @param columns the other writable columns, in table order
 record SourceTable(String name, List<String> keys, List<String> columns) {
   SourceTable {
     keys = List.copyOf(keys);
@@ -53,19 +53,20 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
     return name + Source.KEYS_SUFFIX;
   }
 
-  /// An order in which cr-sqlite's keys of one row stand together.
+  /// Returns `ORDER BY` terms that group all cr-sqlite keys of one row, or an empty string if the
+  /// key has no collation.
   ///
-  /// @param collations by which the table compares columns of its key
-  String byRow(Map<String, String> collations) {
+  /// @param collations the collation of each key column
+  String rowOrder(Map<String, String> collations) {
     return collations.values().stream().allMatch("BINARY"::equals)
         ? ""
         : list(keys, key -> "p." + Source.quoted(key) + " COLLATE " + collations.get(key)) + ", ";
   }
 
-  /// The key's number, the key as it was sent, whether the row is there, and the row.
+  /// Selects the key ID, the key as cr-sqlite recorded it, whether the row exists, and the row.
   ///
-  /// @param byRow see the method; empty for the order of the numbers
-  String selectKeysAndRows(String byRow) {
+  /// @param rowOrder the result of [#rowOrder], or an empty string to order by key ID
+  String selectKeysAndRows(String rowOrder) {
     return "SELECT p.__crsql_key, "
         + list(keys, key -> "p." + Source.quoted(key))
         + ", t."
@@ -81,11 +82,11 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
             .map(key -> "t." + Source.quoted(key) + " = p." + Source.quoted(key))
             .collect(Collectors.joining(" AND "))
         + " ORDER BY "
-        + byRow
+        + rowOrder
         + "p.__crsql_key";
   }
 
-  /// Rows that cr-sqlite never heard of, or whose key it knows in another type.
+  /// Selects the rows for which cr-sqlite has no key, or has it with a different type.
   String selectRowsWithoutKey() {
     return "SELECT "
         + list(all(), column -> "t." + Source.quoted(column))
@@ -100,21 +101,22 @@ record SourceTable(String name, List<String> keys, List<String> columns) {
         + ")";
   }
 
-  /// In the same order as the keys. In an order by row, clocks without a key are left out.
-  String selectClocks(boolean hasTimestamps, String byRow) {
+  /// Selects the clocks in the same order as the keys. With a row order, clocks without a key are
+  /// omitted.
+  String selectClocks(boolean hasTimestamps, String rowOrder) {
     return "SELECT key, col_name, col_version, db_version, site_id, seq, "
         + (hasTimestamps ? "ts" : "'0'")
         + " FROM "
         + Source.quoted(clock())
-        + (byRow.isEmpty()
+        + (rowOrder.isEmpty()
             ? ""
             : " JOIN " + Source.quoted(keyTable()) + " p ON p.__crsql_key = key")
         + " ORDER BY "
-        + byRow
+        + rowOrder
         + "key, col_name";
   }
 
-  private static String list(List<String> names, Function<String, String> form) {
-    return names.stream().map(form).collect(Collectors.joining(", "));
+  private static String list(List<String> names, Function<String, String> format) {
+    return names.stream().map(format).collect(Collectors.joining(", "));
   }
 }

@@ -24,27 +24,27 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Takes over one replicated table: two walks side by side in the same order, one over keys with
-/// their rows, one over clocks.
+/// Imports one replicated table with a merge join of two scans, one over the keys and rows and one
+/// over the clocks.
 ///
-/// The order is that of cr-sqlite's numbers for keys. Where the key has a collation, cr-sqlite
-/// keeps a clock per spelling of a key, and the table one row for all of them; then all spellings
-/// of a row stand together, and become one row here.
+/// Both are ordered by cr-sqlite's key IDs. If the key has a collation, cr-sqlite keeps a clock for
+/// each spelling of a key while the table has a single row. The scans then group the spellings,
+/// which are combined into one row.
 final class TableImport implements AutoCloseable {
-  /// What a value takes at most besides its text or bytes.
-  private static final int VALUE_BYTES = 9;
+  /// The maximum encoded size of a value, excluding its text or bytes.
+  private static final int VALUE_OVERHEAD_BYTES = 9;
 
   private final SourceTable table;
   private final Source source;
   private final MetadataImporter.Rows target;
   private final ImportTally tally;
-  private final String byRow;
+  private final String rowOrder;
   private final ClockCursor clocks;
   private final Statement insertRow;
   private final Statement insertKey;
-  private final Statement isThere;
+  private final Statement selectExists;
   private final Map<String, Integer> columnIds = new HashMap<>();
-  private final List<Found> spellings = new ArrayList<>();
+  private final List<SourceRow> spellings = new ArrayList<>();
   private long rows;
   private long tombstones;
 
@@ -58,12 +58,12 @@ final class TableImport implements AutoCloseable {
     this.source = source;
     this.target = target;
     this.tally = tally;
-    this.byRow = table.byRow(TableRules.keyCollations(newDatabase, table.name()));
-    this.clocks = new ClockCursor(source, table, byRow, tally);
+    this.rowOrder = table.rowOrder(TableRules.keyCollations(newDatabase, table.name()));
+    this.clocks = new ClockCursor(source, table, rowOrder, tally);
     this.insertRow =
         newDatabase.prepare(insert(table, table.keys().size() + table.columns().size()));
     this.insertKey = newDatabase.prepare(insert(table, table.keys().size()));
-    this.isThere =
+    this.selectExists =
         newDatabase.prepare(
             "SELECT 1 FROM "
                 + Source.quoted(table.name())
@@ -87,113 +87,116 @@ final class TableImport implements AutoCloseable {
   }
 
   ImportReport.Table run() {
-    try (Statement keys = source.connection().prepare(table.selectKeysAndRows(byRow))) {
+    try (Statement keys = source.connection().prepare(table.selectKeysAndRows(rowOrder))) {
       while (keys.step()) {
-        Found found = read(keys);
-        if (found != null && byRow.isEmpty()) {
-          take(found);
-        } else if (found != null) {
-          takeSpelling(found);
+        SourceRow sourceRow = read(keys);
+        if (sourceRow != null && rowOrder.isEmpty()) {
+          importRow(sourceRow);
+        } else if (sourceRow != null) {
+          addSpelling(sourceRow);
         }
       }
     }
-    takeSpellings();
+    flushSpellings();
     clocks.finish();
     if (clocks.columnsDropped() > 0) {
-      tally.note(
+      tally.addNote(
           "table "
               + Source.quoted(table.name())
               + ": "
               + clocks.columnsDropped()
-              + " clocks of columns that the table no longer has");
+              + " clocks belong to dropped columns and were skipped");
     }
     try (Statement unknown = source.connection().prepare(table.selectRowsWithoutKey())) {
       while (unknown.step()) {
-        takeUnknown(unknown);
+        importRowWithoutKey(unknown);
       }
     }
     return new ImportReport.Table(table.name(), rows, tombstones);
   }
 
-  /// What cr-sqlite has under one key.
+  /// The data that cr-sqlite has for one key.
   ///
-  /// @param key as the table has it; as it was sent, if the row is not there
-  /// @param values of the other columns; none if the row is not there
-  private record Found(
-      List<SqlValue> key, List<SqlValue> values, boolean isThere, @Nullable SourceClock clock) {}
+  /// @param key the key in the table or, if the row does not exist, as cr-sqlite recorded it
+  /// @param values the non-key values, or an empty list if the row does not exist
+  private record SourceRow(
+      List<SqlValue> key, List<SqlValue> values, boolean exists, @Nullable SourceClock clock) {}
 
-  /// @param row the key's number, the key as it was sent, whether the row is there, the row
-  /// @return null if there is nothing to take over
-  private @Nullable Found read(Statement row) {
+  /// Reads one result row of [SourceTable#selectKeysAndRows].
+  ///
+  /// @return null if there is nothing to import
+  private @Nullable SourceRow read(Statement row) {
     int keyCount = table.keys().size();
-    SourceClock clock = clocks.at(row.columnLong(0), columnIds);
-    boolean isThere = row.columnLong(1 + keyCount) != 0;
-    if (clock == null && !isThere) {
-      return null; // left behind by a change that did nothing
+    SourceClock clock = clocks.clockFor(row.columnLong(0), columnIds);
+    boolean exists = row.columnLong(1 + keyCount) != 0;
+    if (clock == null && !exists) {
+      return null; // left over from a change that had no effect
     }
-    List<SqlValue> key = values(row, isThere ? 2 + keyCount : 1, keyCount);
+    List<SqlValue> key = values(row, exists ? 2 + keyCount : 1, keyCount);
     if (key.contains(SqlValue.NULL)) {
-      tally.note(
+      tally.addNote(
           "table "
               + Source.quoted(table.name())
               + ": the key "
-              + shown(key)
-              + " holds NULL and was left out");
+              + formatKey(key)
+              + " contains NULL and was skipped");
       return null;
     }
-    return new Found(
+    return new SourceRow(
         key,
-        isThere ? values(row, 2 + 2 * keyCount, table.columns().size()) : List.of(),
-        isThere,
+        exists ? values(row, 2 + 2 * keyCount, table.columns().size()) : List.of(),
+        exists,
         clock);
   }
 
-  private void take(Found found) {
-    if (!isTaken(found)) {
-      write(found);
+  private void importRow(SourceRow sourceRow) {
+    if (!isDuplicate(sourceRow)) {
+      write(sourceRow);
     }
   }
 
-  /// Whether a key that SQLite has converted for its column was there in another type before.
-  private boolean isTaken(Found found) {
-    boolean taken = found.isThere() && isThere(found.key());
-    if (taken) {
-      tally.note(
+  /// Returns whether the row was already imported under a key of another type that SQLite converts
+  /// to the same value.
+  private boolean isDuplicate(SourceRow sourceRow) {
+    boolean duplicate = sourceRow.exists() && existsInTarget(sourceRow.key());
+    if (duplicate) {
+      tally.addNote(
           "table "
               + Source.quoted(table.name())
-              + ": cr-sqlite knows the row "
-              + shown(found.key())
-              + " under several keys; the clocks of the first were taken over");
+              + ": cr-sqlite has the row "
+              + formatKey(sourceRow.key())
+              + " under several keys; the clocks of the first were imported");
     }
-    return taken;
+    return duplicate;
   }
 
-  private void takeSpelling(Found found) {
-    if (!spellings.isEmpty() && !nameOf(found.key()).equals(nameOf(spellings.getFirst().key()))) {
-      takeSpellings();
+  private void addSpelling(SourceRow sourceRow) {
+    if (!spellings.isEmpty()
+        && !normalizeKey(sourceRow.key()).equals(normalizeKey(spellings.getFirst().key()))) {
+      flushSpellings();
     }
-    spellings.add(found);
+    spellings.add(sourceRow);
   }
 
-  /// Makes one row of all that cr-sqlite has of it.
+  /// Combines all spellings of a key into one row.
   ///
-  /// If several clocks speak of a row that is there, nobody can tell which of them its values
-  /// belong to, nor whether other nodes show the same. So the row is written anew as it stands,
-  /// by this node, with more writes to each column than any spelling had: nodes that show
-  /// something else settle it by the merge rule, and the one that knew of more writes wins.
-  private void takeSpellings() {
+  /// If an existing row has several clocks, it is unknown which one its values belong to and whether
+  /// other nodes have the same values. This node therefore rewrites the row with a higher column
+  /// version than any spelling had. Differences between nodes are then resolved by the merge rule,
+  /// and the node that saw more writes wins.
+  private void flushSpellings() {
     if (spellings.isEmpty()) {
       return;
     }
-    Found first = spellings.getFirst();
+    SourceRow first = spellings.getFirst();
     SourceClock joined = null;
-    var writes = new long[columnIds.size()];
+    var columnVersions = new long[columnIds.size()];
     int clockCount = 0;
-    for (Found spelling : spellings) {
+    for (SourceRow spelling : spellings) {
       SourceClock clock = spelling.clock();
       if (clock != null) {
-        long[] here = clock.writes();
-        Arrays.setAll(writes, column -> Math.max(writes[column], here[column]));
+        long[] current = clock.columnVersions();
+        Arrays.setAll(columnVersions, column -> Math.max(columnVersions[column], current[column]));
         if (joined == null) {
           joined = clock;
         } else {
@@ -203,41 +206,41 @@ final class TableImport implements AutoCloseable {
       }
     }
     spellings.clear();
-    if (isTaken(first)) {
+    if (isDuplicate(first)) {
       return;
     }
-    if (joined == null || clockCount == 1 || !first.isThere()) {
-      write(new Found(first.key(), first.values(), first.isThere(), joined));
+    if (joined == null || clockCount == 1 || !first.exists()) {
+      write(new SourceRow(first.key(), first.values(), first.exists(), joined));
       return;
     }
-    tally.note(
+    tally.addNote(
         "table "
             + Source.quoted(table.name())
             + ": cr-sqlite kept "
             + clockCount
             + " spellings of the key "
-            + shown(first.key())
-            + " as rows of their own; they are "
-            + "one row now, with the values that the table had");
-    PackedKey name = nameOf(first.key());
-    if (hasPlace(first, name)) {
+            + formatKey(first.key())
+            + " as separate rows; they were merged into one row with the table's values");
+    PackedKey packedKey = normalizeKey(first.key());
+    if (checkSize(first, packedKey)) {
       insert(first);
-      writeOwn(name, joined.causalLength() + (joined.isAlive() ? 0 : 1), writes);
+      writeAsLocal(packedKey, joined.causalLength() + (joined.isAlive() ? 0 : 1), columnVersions);
     }
   }
 
-  private void takeUnknown(Statement row) {
+  private void importRowWithoutKey(Statement row) {
     List<SqlValue> key = values(row, 0, table.keys().size());
-    if (!isThere(key)) {
-      write(new Found(key, values(row, table.keys().size(), table.columns().size()), true, null));
+    if (!existsInTarget(key)) {
+      write(
+          new SourceRow(key, values(row, table.keys().size(), table.columns().size()), true, null));
     }
   }
 
-  private boolean isThere(List<SqlValue> key) {
-    bind(isThere, key, 1);
-    boolean there = isThere.step();
-    isThere.reset();
-    return there;
+  private boolean existsInTarget(List<SqlValue> key) {
+    bind(selectExists, key, 1);
+    boolean exists = selectExists.step();
+    selectExists.reset();
+    return exists;
   }
 
   private static List<SqlValue> values(Statement row, int first, int count) {
@@ -248,115 +251,116 @@ final class TableImport implements AutoCloseable {
     return values;
   }
 
-  private void write(Found found) {
-    PackedKey name = nameOf(found.key());
-    if (!hasPlace(found, name)) {
+  private void write(SourceRow sourceRow) {
+    PackedKey packedKey = normalizeKey(sourceRow.key());
+    if (!checkSize(sourceRow, packedKey)) {
       return;
     }
-    SourceClock clock = found.clock();
-    boolean alive = clock == null ? found.isThere() : clock.isAlive();
-    if (found.isThere()) {
-      insert(found);
+    SourceClock clock = sourceRow.clock();
+    boolean alive = clock == null ? sourceRow.exists() : clock.isAlive();
+    if (sourceRow.exists()) {
+      insert(sourceRow);
     } else if (!alive) {
       tombstones++;
-      tally.row();
-    } else if (!insertBare(found.key())) {
+      tally.countRow();
+    } else if (!insertWithDefaults(sourceRow.key())) {
       return;
     }
-    if (clock == null || found.isThere() && !alive || !clock.hasProof()) {
-      tally.ownRow();
+    if (clock == null || sourceRow.exists() && !alive || !clock.hasWriter()) {
+      tally.countReattributedRow();
       long length = clock == null ? 0 : clock.causalLength();
-      writeOwn(
-          name,
-          found.isThere() && !alive || clock == null ? length + 1 : length,
+      writeAsLocal(
+          packedKey,
+          sourceRow.exists() && !alive || clock == null ? length + 1 : length,
           new long[columnIds.size()]);
     } else {
       if (alive) {
-        spell(found.key(), name, clock);
+        recordKeyText(sourceRow.key(), packedKey, clock);
       }
-      target.writeClock(name, clock.toRowClock());
-      clock.list(name, target);
+      target.writeClock(packedKey, clock.toRowClock());
+      clock.addLogEntries(packedKey, target);
     }
   }
 
-  private PackedKey nameOf(List<SqlValue> key) {
-    return byRow.isEmpty() ? PackedKey.pack(key) : target.normalizeKey(key);
+  private PackedKey normalizeKey(List<SqlValue> key) {
+    return rowOrder.isEmpty() ? PackedKey.pack(key) : target.normalizeKey(key);
   }
 
-  private boolean hasPlace(Found found, PackedKey name) {
-    if (isTooLarge(found.key(), found.values(), name)) {
-      tally.tooLarge(table.name(), shown(found.key()));
+  private boolean checkSize(SourceRow sourceRow, PackedKey packedKey) {
+    if (isTooLarge(sourceRow.key(), sourceRow.values(), packedKey)) {
+      tally.addTooLarge(table.name(), formatKey(sourceRow.key()));
       return false;
     }
     return true;
   }
 
-  private void insert(Found found) {
-    bind(insertRow, found.key(), 1);
-    bind(insertRow, found.values(), 1 + found.key().size());
+  private void insert(SourceRow sourceRow) {
+    bind(insertRow, sourceRow.key(), 1);
+    bind(insertRow, sourceRow.values(), 1 + sourceRow.key().size());
     insertRow.run();
     rows++;
-    tally.row();
+    tally.countRow();
   }
 
-  /// Writes down how a row spells its key, in our own name: cr-sqlite has no clock for it, and
-  /// none that could be made up of the others would be the same on all nodes.
-  private void spell(List<SqlValue> key, PackedKey name, SourceClock clock) {
-    if (byRow.isEmpty() || PackedKey.pack(key).equals(name)) {
+  /// Records a row's original key text as a write of this node. cr-sqlite has no clock for it, and
+  /// none derived from the other clocks would be the same on all nodes.
+  private void recordKeyText(List<SqlValue> key, PackedKey packedKey, SourceClock clock) {
+    if (rowOrder.isEmpty() || PackedKey.pack(key).equals(packedKey)) {
       return;
     }
     for (String column : table.keys()) {
       Integer id = columnIds.get(column);
       if (id != null) {
-        clock.cell(id, 1, tally.ownVersion(), tally.nextOwnPosition(), tally.now());
+        clock.setCell(id, 1, tally.importVersion(), tally.nextImportSeq(), tally.now());
       }
     }
-    tally.spelling();
+    tally.countUnnormalizedKey();
   }
 
-  /// Makes a row that its clock says is there, and is not.
-  private boolean insertBare(List<SqlValue> key) {
+  /// Inserts a missing row whose clock marks it as live, with default values.
+  private boolean insertWithDefaults(List<SqlValue> key) {
     try {
       bind(insertKey, key, 1);
       insertKey.run();
       rows++;
-      tally.row();
-      tally.note(
+      tally.countRow();
+      tally.addNote(
           "table "
               + Source.quoted(table.name())
               + ": the row "
-              + shown(key)
-              + " was missing though its clock says it is there; it was made with defaults");
+              + formatKey(key)
+              + " was missing although its clock marks it as live; it was created with default"
+              + " values");
       return true;
     } catch (SqliteException e) {
       if (!e.isConstraint()) {
         throw e;
       }
-      tally.note(
+      tally.addNote(
           "table "
               + Source.quoted(table.name())
               + ": the row "
-              + shown(key)
-              + " is missing though its clock says it is there, and cannot be made ("
+              + formatKey(key)
+              + " is missing although its clock marks it as live, and cannot be created ("
               + e.message()
-              + "); its clock was left out");
+              + "); its clock was skipped");
       return false;
     }
   }
 
-  /// Counts the row as written by us just now.
+  /// Attributes the row to the import version.
   ///
-  /// @param writes how many times each column was written before
-  private void writeOwn(PackedKey name, long causalLength, long[] writes) {
-    Stamp own = tally.ownVersion();
-    var cells = new Cell[writes.length];
+  /// @param columnVersions the previous version of each column
+  private void writeAsLocal(PackedKey packedKey, long causalLength, long[] columnVersions) {
+    Stamp stamp = tally.importVersion();
+    var cells = new Cell[columnVersions.length];
     if (causalLength % 2 == 1) {
-      Arrays.setAll(cells, column -> new Cell(writes[column] + 1, own));
+      Arrays.setAll(cells, column -> new Cell(columnVersions[column] + 1, stamp));
     }
     boolean recorded = cells.length == 0 || causalLength != 1;
     target.writeClock(
-        name, new RowClock(causalLength, recorded ? own : null, Arrays.asList(cells)));
-    target.addLogEntry(name, own, new Seq(tally.nextOwnPosition()), tally.now());
+        packedKey, new RowClock(causalLength, recorded ? stamp : null, Arrays.asList(cells)));
+    target.addLogEntry(packedKey, stamp, new Seq(tally.nextImportSeq()), tally.now());
   }
 
   private static boolean isTooLarge(List<SqlValue> key, List<SqlValue> values, PackedKey packed) {
@@ -373,7 +377,7 @@ final class TableImport implements AutoCloseable {
                 case SqlValue.Blob(var bytes) -> bytes.length;
                 case SqlValue.Null _, SqlValue.Int _, SqlValue.Real _ -> 0;
               }
-              + VALUE_BYTES;
+              + VALUE_OVERHEAD_BYTES;
     }
     return size;
   }
@@ -384,8 +388,8 @@ final class TableImport implements AutoCloseable {
     }
   }
 
-  private static String shown(List<SqlValue> key) {
-    return ImportTally.cut(
+  private static String formatKey(List<SqlValue> key) {
+    return ImportTally.truncate(
         key.stream().map(SqlValue::toString).collect(Collectors.joining(", ", "(", ")")));
   }
 
@@ -402,6 +406,6 @@ final class TableImport implements AutoCloseable {
     clocks.close();
     insertRow.close();
     insertKey.close();
-    isThere.close();
+    selectExists.close();
   }
 }

@@ -1,10 +1,8 @@
-/// Takes over databases and backups of Corrosion 1.x: rows, clocks, what is held of every actor.
+/// Imports Corrosion 1.x databases and backups: their rows, clocks and version bookkeeping.
 ///
-/// - Not here: how clocks are stored (`verdigris.crr`); rules for tables (`verdigris.schema`).
-/// - Imports: model, crdt, crr, schema, sqlite, wire. Imported by: agent, cli.
-/// - Thread: one platform thread does all of it, from beginning to end.
-/// - Start at: `CorrosionImport.run`, then `TableImport`.
-/// - Sources: cr-sqlite's and Corrosion's documents; `docs/adr/0017-import-of-corrosion.md`.
+/// Start with `CorrosionImport.run`, then read `TableImport`. An import runs entirely on one
+/// platform thread. See the cr-sqlite and Corrosion documentation and
+/// `docs/adr/0017-import-of-corrosion.md`.
 @NullMarked
 package dev.verdigris.importer;
 

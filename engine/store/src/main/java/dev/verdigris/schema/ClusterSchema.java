@@ -34,357 +34,370 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The tables that clients make, change and drop, on all nodes.
+/// Manages the tables that clients create, alter and drop with DDL, across all nodes.
 ///
-/// What they are stands in a replicated table of the engine's own, so it is merged, sent and kept
-/// like all rows. A client's statement changes those rows, and the tables here, in its very
-/// transaction; another node that merges the rows [follows][#follow]. Everything runs within the
-/// transaction under way, with local writes noted.
+/// Their definitions are rows of an internal replicated table, so they are merged, sent and stored
+/// like any other rows. A client's statement changes those rows and the local tables in the same
+/// transaction. Another node that merges the rows then [reconciles][#reconcile] its tables.
+/// Everything runs within the current transaction, while local writes are being captured.
 public final class ClusterSchema {
-  /// What followed statements are said to come from.
+  /// The origin that messages give for statements from the cluster schema.
   private static final String ORIGIN = "the cluster's schema";
 
   private final Engine engine;
   private final Connection connection;
-  private final ClusterTable rows;
-  private final Predicate<String> isOfFiles;
+  private final ClusterTable schemaTable;
+  private final Predicate<String> isFileDefined;
 
-  /// Tables that cannot be here what they are to be, and why.
-  private final SortedMap<String, String> refused = new TreeMap<>();
+  /// The tables whose definition could not be applied on this node, with the reason.
+  private final SortedMap<String, String> failures = new TreeMap<>();
 
-  /// Those that one statement has asked for; it does so several times.
-  private final Map<Pieces, Optional<TableDecomposer.Composed>> compositions = new HashMap<>();
+  /// Caches composed tables, which one statement requests several times.
+  private final Map<CompositionKey, Optional<TableDecomposer.Composed>> compositions =
+      new HashMap<>();
 
-  private final Map<TableDecomposer.Composed, ParsedSchema.Table> drawings = new HashMap<>();
+  private final Map<TableDecomposer.Composed, ParsedSchema.Table> parsedTables = new HashMap<>();
 
-  /// @param isOfFiles whether schema files are in charge of a table
-  public ClusterSchema(Engine engine, Predicate<String> isOfFiles) {
+  /// Creates an instance for one statement or reconciliation.
+  ///
+  /// @param isFileDefined tests whether schema files manage a table
+  public ClusterSchema(Engine engine, Predicate<String> isFileDefined) {
     this.engine = engine;
     this.connection = engine.sql().connection();
-    this.rows = new ClusterTable(engine);
-    this.isOfFiles = isOfFiles;
+    this.schemaTable = new ClusterTable(engine);
+    this.isFileDefined = isFileDefined;
   }
 
-  /// Whether peers have changed the schema by what was merged.
+  /// Returns whether a merge has changed the cluster schema.
   ///
-  /// @param touched the names of the tables in which something changed
+  /// @param touched the names of the tables that the merge changed
   public static boolean isTouched(Tables tables, Collection<String> touched) {
-    return ClusterTable.isHeardOf(tables)
+    return ClusterTable.isKnown(tables)
         && (!ClusterTable.isPresent(tables) || touched.contains(ClusterTable.NAME));
   }
 
-  /// Makes the tables here what the cluster says. One that cannot be made so stays as it is, and
-  /// is tried again the next time.
+  /// Makes the local tables match the cluster schema. A table that cannot be changed stays as it is,
+  /// and is retried next time.
   ///
-  /// @param filesToo whether schema files may have changed tables to which those of the cluster
-  ///     refer
-  public SchemaChange.Outcome follow(boolean filesToo) {
-    if (!ClusterTable.isHeardOf(engine.tables())) {
+  /// @param filesChanged whether schema files may have changed tables that cluster tables reference
+  public SchemaChange.Outcome follow(boolean filesChanged) {
+    if (!ClusterTable.isKnown(engine.tables())) {
       return SchemaChange.Outcome.of(List.of(), List.of());
     }
-    boolean isNew = rows.make();
-    ClusterParts parts = rows.parts();
-    SortedMap<String, Map<SchemaElement.Id, ClusterTable.Followed>> before = rows.followed();
-    Set<String> rivals = rivals(parts);
+    boolean isNew = schemaTable.createIfMissing();
+    ClusterElements elements = schemaTable.elements();
+    SortedMap<String, Map<SchemaElement.Id, ClusterTable.Applied>> before = schemaTable.applied();
+    Set<String> recheck = tablesToRecheck(elements);
     Set<String> changedElsewhere =
-        parts.tables().stream()
+        elements.tables().stream()
             .filter(
                 table ->
-                    !isOfFiles.test(table)
-                        && (rivals.contains(table) || isDue(table, parts, before.get(table))))
+                    !isFileDefined.test(table)
+                        && (recheck.contains(table)
+                            || needsReconciling(table, elements, before.get(table))))
             .collect(Collectors.toSet());
-    // What is dropped goes first, as its name may be wanted again.
-    List<String> due =
-        parts.tables().stream()
+    // Drop tables first, because their names may be reused.
+    List<String> pending =
+        elements.tables().stream()
             .filter(
                 table ->
                     changedElsewhere.contains(table)
-                        || !isOfFiles.test(table)
-                            && (parts.refersToAny(table, changedElsewhere)
-                                || filesToo && refersElsewhere(table, parts)))
-            .sorted(Comparator.comparing(parts::isWanted))
+                        || !isFileDefined.test(table)
+                            && (elements.referencesAny(table, changedElsewhere)
+                                || filesChanged && referencesNonClusterTable(table, elements)))
+            .sorted(Comparator.comparing(elements::shouldExist))
             .toList();
-    noteRefused(before);
-    Set<String> couldNotBe = Set.copyOf(refused.keySet());
+    loadFailures(before);
+    Set<String> failedBefore = Set.copyOf(failures.keySet());
     var changed = new LinkedHashSet<String>();
     var overruled = new ArrayList<String>();
-    for (String table : due) {
-      overruled.addAll(follow(table, parts, before.get(table), changed));
+    for (String table : pending) {
+      overruled.addAll(reconcileTable(table, elements, before.get(table), changed));
     }
-    // Those that refer to a table are made with the reference only if it can be here.
-    Set<String> turned =
-        Stream.concat(couldNotBe.stream(), refused.keySet().stream())
-            .filter(table -> !couldNotBe.contains(table) || !refused.containsKey(table))
+    // A foreign key is created only if its parent could be, so revisit the children of tables whose
+    // status changed.
+    Set<String> statusChanged =
+        Stream.concat(failedBefore.stream(), failures.keySet().stream())
+            .filter(table -> !failedBefore.contains(table) || !failures.containsKey(table))
             .collect(Collectors.toSet());
-    due.stream()
-        .filter(table -> parts.refersToAny(table, turned))
-        .forEach(table -> follow(table, parts, before.get(table), changed));
-    refused.keySet().retainAll(due);
+    pending.stream()
+        .filter(table -> elements.referencesAny(table, statusChanged))
+        .forEach(table -> reconcileTable(table, elements, before.get(table), changed));
+    failures.keySet().retainAll(pending);
     if (isNew || !changed.isEmpty()) {
       engine.alterations().finish();
     }
-    return new SchemaChange.Outcome(List.copyOf(changed), List.of(), Map.of(), refused, overruled);
+    return new SchemaChange.Outcome(List.copyOf(changed), List.of(), Map.of(), failures, overruled);
   }
 
-  /// Makes one table what the cluster says, or leaves it as it is.
+  /// Makes one table match the cluster schema, or leaves it unchanged on failure.
   ///
-  /// @param changed gets it if anything has changed
+  /// @param completeChange receives the table's name if anything changed
   /// @return the definitions that were overruled
-  private List<String> follow(
+  private List<String> reconcileTable(
       String table,
-      ClusterParts parts,
-      @Nullable Map<SchemaElement.Id, ClusterTable.Followed> before,
+      ClusterElements elements,
+      @Nullable Map<SchemaElement.Id, ClusterTable.Applied> before,
       Set<String> changed) {
-    refused.remove(table);
+    failures.remove(table);
     engine.savepoint(ORIGIN);
     try {
-      freeNames(table, parts);
-      if (settle(table, parts)) {
+      dropClashingIndexes(table, elements);
+      if (materialize(table, elements)) {
         changed.add(table);
       }
-      if (parts.isLive(table) && !parts.isWanted(table)) {
-        refused.put(
+      if (elements.isLive(table) && !elements.shouldExist(table)) {
+        failures.put(
             table,
-            "another node has made it in other capitals at the same"
-                + " time: use that one. The rows of this one are kept out of sight");
+            "another node concurrently created a table whose name differs only in case; use that"
+                + " table. The rows of this one are kept in shadow storage");
       }
     } catch (SchemaRefused e) {
       engine.rollbackTo(ORIGIN);
       engine.schemaUndone();
-      refused.put(table, e.problem());
+      failures.put(table, e.problem());
     }
     engine.release(ORIGIN);
-    return note(table, parts.of(table), before, refused.get(table));
+    return recordApplied(table, elements.of(table), before, failures.get(table));
   }
 
-  private void noteRefused(Map<String, Map<SchemaElement.Id, ClusterTable.Followed>> followed) {
-    followed.forEach(
-        (table, parts) ->
-            parts
+  private void loadFailures(Map<String, Map<SchemaElement.Id, ClusterTable.Applied>> applied) {
+    applied.forEach(
+        (table, elements) ->
+            elements
                 .values()
                 .forEach(
-                    part -> {
-                      String reason = part.refused();
+                    element -> {
+                      String reason = element.failure();
                       if (reason != null) {
-                        refused.put(table, reason);
+                        failures.put(table, reason);
                       }
                     }));
   }
 
-  /// Whether there is to be a table or an index here that is not, though nothing else has its
-  /// name: it was made while another had that, which a client has dropped now.
+  /// Returns whether a cluster table or index is missing locally although its name is free. This
+  /// happens when a client drops the local object that had the name.
   public boolean isBehind() {
     if (!ClusterTable.isPresent(engine.tables())) {
       return false;
     }
     Set<String> used = ParsedSchema.names(connection);
-    ClusterParts parts = rows.parts();
-    return parts.tables().stream()
-        .filter(parts::isLive)
-        .filter(table -> !isOfFiles.test(table))
+    ClusterElements elements = schemaTable.elements();
+    return elements.tables().stream()
+        .filter(elements::isLive)
+        .filter(table -> !isFileDefined.test(table))
         .anyMatch(
             table ->
                 !used.contains(Name.of(table).folded())
-                    || parts
+                    || elements
                         .indexes(table)
                         .filter(index -> !used.contains(Name.of(index).folded()))
-                        .anyMatch(index -> hasIndex(table, index, parts)));
+                        .anyMatch(index -> hasIndex(table, index, elements)));
   }
 
-  /// Whether the table may not be what it is to be.
-  private boolean isDue(
+  /// Returns whether the local table may differ from the cluster schema.
+  private boolean needsReconciling(
       String table,
-      ClusterParts parts,
-      @Nullable Map<SchemaElement.Id, ClusterTable.Followed> before) {
-    if (before == null || parts.isWanted(table) && engine.tables().find(table) == null) {
+      ClusterElements elements,
+      @Nullable Map<SchemaElement.Id, ClusterTable.Applied> before) {
+    if (before == null || elements.shouldExist(table) && engine.tables().find(table) == null) {
       return true;
     }
-    return before.values().stream().anyMatch(part -> part.refused() != null)
-        || parts.of(table).values().stream()
-            .map(ClusterTable.Stored::part)
+    return before.values().stream().anyMatch(element -> element.failure() != null)
+        || elements.of(table).values().stream()
+            .map(ClusterTable.Stored::element)
             .anyMatch(
-                part -> {
-                  ClusterTable.Followed known = before.get(part.id());
-                  return known == null || !Objects.equals(known.definition(), part.definition());
+                element -> {
+                  ClusterTable.Applied known = before.get(element.id());
+                  return known == null || !Objects.equals(known.definition(), element.definition());
                 });
   }
 
-  /// The tables of which an index is not here, or that have a name, of their own or of an index,
-  /// which another has as well: who has it here may have changed.
-  private Set<String> rivals(ClusterParts parts) {
-    Map<String, Map<String, String>> here = ParsedSchema.indexes(connection);
-    var rivals = new HashSet<>(parts.rivals());
-    parts.tables().stream()
-        .filter(parts::isLive)
+  /// Returns the tables that lack an index locally or are involved in a name clash, since the owner
+  /// of a name may have changed.
+  private Set<String> tablesToRecheck(ClusterElements elements) {
+    Map<String, Map<String, String>> local = ParsedSchema.indexes(connection);
+    var recheck = new HashSet<>(elements.tablesWithNameClash());
+    elements.tables().stream()
+        .filter(elements::isLive)
         .filter(
             table ->
-                !here.getOrDefault(table, Map.of())
+                !local
+                    .getOrDefault(table, Map.of())
                     .keySet()
-                    .containsAll(parts.indexes(table).toList()))
-        .forEach(rivals::add);
-    return rivals;
+                    .containsAll(elements.indexes(table).toList()))
+        .forEach(recheck::add);
+    return recheck;
   }
 
-  /// @return whether anything has changed
-  /// @throws SchemaRefused if it is not possible; what was done must be undone
-  private boolean settle(String table, ClusterParts parts) {
-    TableDecomposer.Composed wanted = composed(table, parts);
-    if (wanted != null) {
-      return SchemaChange.follow(
-          engine, SchemaText.all(ORIGIN, keepable(wanted.statements(), parts)));
+  /// Creates, alters or drops a local table to match the cluster schema.
+  ///
+  /// @return whether anything changed
+  /// @throws SchemaException if that is impossible. The caller must roll back its effects
+  private boolean materialize(String table, ClusterElements elements) {
+    TableDecomposer.Composed desired = compose(table, elements);
+    if (desired != null) {
+      return SchemaChange.applyClusterTable(
+          engine,
+          SchemaText.all(ORIGIN, omitUnresolvedForeignKeys(desired.statements(), elements)));
     }
-    boolean isThere = engine.tables().find(table) != null;
-    if (isThere) {
+    boolean exists = engine.tables().find(table) != null;
+    if (exists) {
       SchemaChange.drop(engine, table);
     }
-    return isThere;
+    return exists;
   }
 
-  /// Has other tables drop indexes whose names the table or one of its own is to have. They are
-  /// to do so anyway, but their turn may come later.
-  private void freeNames(String table, ClusterParts parts) {
-    if (!parts.isWanted(table)) {
+  /// Drops other tables' indexes whose names this table or its indexes need. They are due to be
+  /// dropped anyway, but their tables may be processed later.
+  private void dropClashingIndexes(String table, ClusterElements elements) {
+    if (!elements.shouldExist(table)) {
       return;
     }
-    for (String other : parts.tables()) {
-      if (other.equals(table) || isOfFiles.test(other)) {
+    for (String other : elements.tables()) {
+      if (other.equals(table) || isFileDefined.test(other)) {
         continue;
       }
-      List<String> free =
-          parts.of(other).keySet().stream()
-              .filter(part -> part.kind() == SchemaElement.Kind.INDEX)
+      List<String> clashing =
+          elements.of(other).keySet().stream()
+              .filter(element -> element.kind() == SchemaElement.Kind.INDEX)
               .map(SchemaElement.Id::name)
-              .filter(index -> parts.names(table).anyMatch(Name.of(index)::is))
-              .filter(index -> !hasIndex(other, index, parts))
+              .filter(index -> elements.names(table).anyMatch(Name.of(index)::is))
+              .filter(index -> !hasIndex(other, index, elements))
               .toList();
-      if (!free.isEmpty()) {
-        SchemaChange.dropIndexes(engine, other, free);
+      if (!clashing.isEmpty()) {
+        SchemaChange.dropIndexes(engine, other, clashing);
       }
     }
   }
 
-  private boolean hasIndex(String table, String index, ClusterParts parts) {
-    TableDecomposer.Composed wanted = composed(table, parts);
-    return wanted != null && drawn(wanted).indexes().containsKey(index);
+  private boolean hasIndex(String table, String index, ClusterElements elements) {
+    TableDecomposer.Composed desired = compose(table, elements);
+    return desired != null && parse(desired).indexes().containsKey(index);
   }
 
-  /// Null if there is to be no such table. Of two indexes of one name, that of the first table
-  /// counts, and none if a table has that name.
-  private TableDecomposer.@Nullable Composed composed(String table, ClusterParts parts) {
-    if (!parts.isWanted(table)) {
+  /// Composes a table, or returns null if it should not exist. If two indexes share a name, the one
+  /// whose table sorts first wins. A table wins over an index of the same name.
+  private TableDecomposer.@Nullable Composed compose(String table, ClusterElements elements) {
+    if (!elements.shouldExist(table)) {
       return null;
     }
-    Set<String> taken = parts.namesOfOthers(table);
-    var pieces =
-        new Pieces(
-            parts.of(table).values().stream().map(ClusterTable.Stored::part).toList(), taken);
-    Optional<TableDecomposer.Composed> known = compositions.get(pieces);
+    Set<String> taken = elements.takenIndexNames(table);
+    var key =
+        new CompositionKey(
+            elements.of(table).values().stream().map(ClusterTable.Stored::element).toList(), taken);
+    Optional<TableDecomposer.Composed> known = compositions.get(key);
     if (known == null) {
       known =
           Optional.ofNullable(
-              TableDecomposer.compose(pieces.parts(), index -> !taken.contains(index)));
-      compositions.put(pieces, known);
+              TableDecomposer.compose(key.elements(), index -> !taken.contains(index)));
+      compositions.put(key, known);
     }
     return known.orElse(null);
   }
 
-  /// All that decides what a table is put together to.
+  /// The inputs that determine a composed table.
   ///
-  /// @param taken names of its indexes that tables, or indexes of other tables, have
-  private record Pieces(List<SchemaElement> parts, Set<String> taken) {}
+  /// @param taken its index names that belong to a table or to another table's index
+  private record CompositionKey(List<SchemaElement> elements, Set<String> taken) {}
 
-  /// Whether a table refers to one that clients have not made.
-  private boolean refersElsewhere(String table, ClusterParts parts) {
-    return parts.parents(table).stream()
+  /// Returns whether a table references one that was not created with DDL.
+  private boolean referencesNonClusterTable(String table, ClusterElements elements) {
+    return elements.parents(table).stream()
         .anyMatch(
             parent ->
-                parts.tables().stream()
+                elements.tables().stream()
                     .noneMatch(
                         known ->
-                            parent.is(known) && !isOfFiles.test(known) && parts.isLive(known)));
+                            parent.is(known)
+                                && !isFileDefined.test(known)
+                                && elements.isLive(known)));
   }
 
-  /// A reference waits, on all nodes, for a table to which it can refer: SQLite would let nobody
-  /// write to the one that has it.
-  private List<String> keepable(List<String> statements, ClusterParts parts) {
+  /// Omits, on all nodes, each foreign key until a suitable parent table exists. Otherwise SQLite
+  /// would reject every write to the child.
+  private List<String> omitUnresolvedForeignKeys(
+      List<String> statements, ClusterElements elements) {
     var table = (CreateTable) Sql.parse(statements.getFirst());
-    if (ReferenceRules.parents(table).isEmpty()) {
+    if (ForeignKeyRules.parents(table).isEmpty()) {
       return statements;
     }
-    var keepable = new ArrayList<>(statements);
-    keepable.set(0, ReferenceRules.keepable(table, parent -> parent(parent, parts)).sql());
-    return keepable;
+    var adjusted = new ArrayList<>(statements);
+    adjusted.set(
+        0,
+        ForeignKeyRules.withSupportedForeignKeys(table, parent -> parent(parent, elements)).sql());
+    return adjusted;
   }
 
-  /// A table to which others may refer: one of schema files, or that cannot be here what it is to
-  /// be, as it is here; else as the cluster has it.
-  private ParsedSchema.@Nullable Table parent(Name name, ClusterParts parts) {
-    String ofFiles =
+  /// Resolves a parent table. It returns the local definition if the table comes from schema files
+  /// or could not be changed, and the cluster's definition otherwise.
+  private ParsedSchema.@Nullable Table parent(Name name, ClusterElements elements) {
+    String fileTable =
         engine.tables().present().stream()
             .map(ReplicatedTable::name)
             .filter(
                 table ->
                     name.is(table)
                         && !Names.isInternal(table)
-                        && (isOfFiles.test(table) || !parts.tables().contains(table)))
+                        && (isFileDefined.test(table) || !elements.tables().contains(table)))
             .findFirst()
             .orElse(null);
-    if (ofFiles != null) {
-      return here(ofFiles);
+    if (fileTable != null) {
+      return localDefinition(fileTable);
     }
-    ParsedSchema.Table wanted = composed(name, parts);
-    return wanted == null || !refused.containsKey(wanted.name())
-        ? wanted
-        : engine.tables().find(wanted.name()) == null ? null : here(wanted.name());
+    ParsedSchema.Table desired = clusterDefinition(name, elements);
+    return desired == null || !failures.containsKey(desired.name())
+        ? desired
+        : engine.tables().find(desired.name()) == null ? null : localDefinition(desired.name());
   }
 
-  private ParsedSchema.@Nullable Table here(String table) {
+  private ParsedSchema.@Nullable Table localDefinition(String table) {
     return ParsedSchema.of(connection, table::equals).tables().get(table);
   }
 
-  private ParsedSchema.@Nullable Table composed(Name name, ClusterParts parts) {
-    return parts.tables().stream()
+  private ParsedSchema.@Nullable Table clusterDefinition(Name name, ClusterElements elements) {
+    return elements.tables().stream()
         .filter(name::is)
         .map(
             table -> {
-              TableDecomposer.Composed wanted = composed(table, parts);
-              return wanted == null ? null : drawn(wanted);
+              TableDecomposer.Composed desired = compose(table, elements);
+              return desired == null ? null : parse(desired);
             })
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);
   }
 
-  private ParsedSchema.Table drawn(TableDecomposer.Composed composed) {
-    return drawings.computeIfAbsent(
+  private ParsedSchema.Table parse(TableDecomposer.Composed composed) {
+    return parsedTables.computeIfAbsent(
         composed,
-        wanted ->
-            SchemaBuilder.draw(SchemaText.all(ORIGIN, wanted.statements()))
-                .blueprint()
+        desired ->
+            SchemaBuilder.build(SchemaText.all(ORIGIN, desired.statements()))
+                .schema()
                 .tables()
                 .values()
                 .iterator()
                 .next());
   }
 
-  /// Writes down what was followed.
+  /// Records the definitions that were applied to a table.
   ///
   /// @return the definitions that were overruled
-  private List<String> note(
+  private List<String> recordApplied(
       String table,
-      Map<SchemaElement.Id, ClusterTable.Stored> parts,
-      @Nullable Map<SchemaElement.Id, ClusterTable.Followed> before,
-      @Nullable String refused) {
+      Map<SchemaElement.Id, ClusterTable.Stored> elements,
+      @Nullable Map<SchemaElement.Id, ClusterTable.Applied> before,
+      @Nullable String failure) {
     var overruled = new ArrayList<String>();
-    rows.forget(table);
-    for (ClusterTable.Stored stored : parts.values()) {
-      SchemaElement part = stored.part();
-      ClusterTable.Followed former = before == null ? null : before.get(part.id());
-      String lost = former == null ? null : former.overruled();
-      if (former != null && !Objects.equals(former.definition(), part.definition())) {
+    schemaTable.clearApplied(table);
+    for (ClusterTable.Stored stored : elements.values()) {
+      SchemaElement element = stored.element();
+      ClusterTable.Applied previous = before == null ? null : before.get(element.id());
+      String lost = previous == null ? null : previous.overruled();
+      if (previous != null && !Objects.equals(previous.definition(), element.definition())) {
         boolean isKnown =
-            former.definition() == null || stored.past().contains(former.definition());
-        lost = isKnown ? null : former.definition();
+            previous.definition() == null || stored.past().contains(previous.definition());
+        lost = isKnown ? null : previous.definition();
         if (lost != null) {
           overruled.add(
               "table "
@@ -392,36 +405,38 @@ public final class ClusterSchema {
                   + ": "
                   + lost
                   + " became "
-                  + (part.definition() == null ? "nothing" : part.definition()));
+                  + (element.definition() == null ? "nothing" : element.definition()));
         }
       }
-      rows.note(part, lost, part.kind() == SchemaElement.Kind.TABLE ? refused : null);
+      schemaTable.saveApplied(
+          element, lost, element.kind() == SchemaElement.Kind.TABLE ? failure : null);
     }
     return overruled;
   }
 
-  /// Does what a client's statement says, here and, once the rows have come there, everywhere.
+  /// Runs a client's DDL statement locally. Other nodes apply it when the schema rows reach them.
   ///
-  /// @param heedsReferences whether rows that refer to those of a dropped table are treated as
-  ///     the schema says
-  /// @return the tables that are new or other than before
-  /// @throws SchemaRefused if a rule of the cluster forbids it; what was done must be undone
-  /// @throws dev.verdigris.sqlite.SqliteException if SQLite does
-  public List<String> change(ClusterStatement statement, boolean heedsReferences) {
+  /// @param enforcesForeignKeys whether dropping a table runs the foreign key checks and actions for
+  ///     its rows
+  /// @return the tables that were created or changed
+  /// @throws SchemaException if a replication rule forbids the statement. The caller must roll back
+  ///     its effects
+  /// @throws dev.verdigris.sqlite.SqliteException if SQLite rejects it
+  public List<String> change(ClusterStatement statement, boolean enforcesForeignKeys) {
     String table = statement.table();
-    ParsedSchema.Table here = here(table);
-    if (here == null && statement.command() instanceof AlterTable) {
+    ParsedSchema.Table local = localDefinition(table);
+    if (local == null && statement.command() instanceof AlterTable) {
       return List.of(); // IF EXISTS
     }
-    if (here != null && engine.tables().find(table) == null) {
-      changePlain(here, statement);
+    if (local != null && engine.tables().find(table) == null) {
+      alterLocalOrPromote(local, statement);
       return List.of(table);
     }
-    rows.make();
-    noteRefused(rows.followed());
-    ClusterParts parts = adopt(table, rows.parts());
-    ParsedSchema.Table before = withWaiting(here, parts);
-    ParsedSchema.Table after = drawn(before, statement, true);
+    schemaTable.createIfMissing();
+    loadFailures(schemaTable.applied());
+    ClusterElements elements = adopt(table, schemaTable.elements());
+    ParsedSchema.Table before = withPendingForeignKeys(local, elements);
+    ParsedSchema.Table after = evaluateAndValidate(before, statement, true);
     if (after != null && !after.name().equals(table)) {
       rename(table, after, (AlterTable) statement.command());
       return List.of(table, after.name());
@@ -434,57 +449,61 @@ public final class ClusterSchema {
       return List.of(table);
     }
     if (after != null) {
-      parts = requireParents(after, parts);
+      elements = requireParents(after, elements);
     }
     if (after == null) {
-      deleteRows(table, heedsReferences);
+      deleteRows(table, enforcesForeignKeys);
     } else if (before != null) {
-      RequiredValues.checkAll(connection, before, after);
+      NotNullCheck.checkAll(connection, before, after);
     }
-    write(table, after == null ? List.of() : TableDecomposer.takeApart(after), parts);
-    var duplicates = new Duplicates(engine, before == null ? List.of() : List.of(table));
-    settle(table, rows.parts());
-    changed(table, after);
-    duplicates.refuseNew();
+    storeElements(table, after == null ? List.of() : TableDecomposer.decompose(after), elements);
+    var duplicates = new DuplicateCheck(engine, before == null ? List.of() : List.of(table));
+    materialize(table, schemaTable.elements());
+    completeChange(table, after);
+    duplicates.rejectNew();
     return List.of(table);
   }
 
-  /// Gives a table another name. Peers know rows by the name of their table: to them there is a
-  /// new one with all the rows, and the former one is gone. SQLite has indexes, triggers, views
-  /// and plain tables of this node follow.
+  /// Renames a table. Peers identify rows by table name, so they see a new table with all the rows
+  /// and a drop of the old one. SQLite updates this node's indexes, triggers, views and local
+  /// tables.
   private void rename(String table, ParsedSchema.Table after, AlterTable alter) {
     String name = after.name();
-    requireNoneWaits(table, null);
-    ClusterParts parts = rows.parts();
+    requireNoUniqueConflicts(table, null);
+    ClusterElements elements = schemaTable.elements();
     if (engine.tables().find(name) == null
-        && parts.tables().stream()
+        && elements.tables().stream()
             .anyMatch(
-                other -> !other.equals(table) && Name.of(other).is(name) && parts.isLive(other))) {
+                other ->
+                    !other.equals(table) && Name.of(other).is(name) && elements.isLive(other))) {
       throw new SchemaRefused(
-          Code.DEFINED_TWICE, "other nodes have a table '" + name + "' already: use another name");
+          Code.DEFINED_TWICE, "other nodes already have a table '" + name + "'; use another name");
     }
-    changeReferences(
+    rewriteForeignKeys(
         table,
-        parts,
-        said ->
+        elements,
+        reference ->
             new Constraint.Reference(
-                said.columns(), Name.inQuotes(name), said.keys(), said.rules(), said.span()));
-    write(table, List.of(), parts);
-    note(table, rows.parts().of(table), null, null);
+                reference.columns(),
+                Name.inQuotes(name),
+                reference.keys(),
+                reference.rules(),
+                reference.span()));
+    storeElements(table, List.of(), elements);
+    recordApplied(table, schemaTable.elements().of(table), null, null);
     engine.alterations().makeLocal(Objects.requireNonNull(engine.tables().find(table)));
-    connection.exec(alone(alter));
-    Triggers.pickFor(connection, table, name);
-    share(
+    connection.exec(nativeSql(alter));
+    UserTriggers.renameKeyTarget(connection, table, name);
+    promote(
         Objects.requireNonNull(ParsedSchema.of(connection, name::equals).tables().get(name)),
         after);
   }
 
-  private static String alone(AlterTable alter) {
+  private static String nativeSql(AlterTable alter) {
     return new AlterTable(false, null, alter.table(), alter.changes(), alter.span()).sql();
   }
 
-  /// Gives a column another name. To peers it is another column, in the place of the former one,
-  /// with all its values.
+  /// Renames a column. Peers see a new column with the old one's position and values.
   private void renameColumn(
       ParsedSchema.Table before,
       ParsedSchema.Table after,
@@ -495,63 +514,66 @@ public final class ClusterSchema {
         before.columns().keySet().stream()
             .filter(rename.column()::is)
             .findFirst()
-            .orElseThrow(); // else SQLite has refused it
+            .orElseThrow(); // SQLite has already validated the name
     String to = rename.name().text();
-    ReplicatedTable here = Objects.requireNonNull(engine.tables().find(table));
-    if (before.keys().contains(from) && here.columns().contains(to)) {
+    ReplicatedTable local = Objects.requireNonNull(engine.tables().find(table));
+    if (before.keys().contains(from) && local.columns().contains(to)) {
       throw new SchemaRefused(
           Code.KEY_REPLACED,
-          "other nodes know a column '"
+          "other nodes have a column '"
               + to
               + "' of table '"
               + table
-              + "' that is not of its key: use another name");
+              + "' that is not part of its primary key; use another name");
     }
-    requireNoneWaits(table, from);
-    ClusterParts parts = rows.parts();
-    changeReferences(
+    requireNoUniqueConflicts(table, from);
+    ClusterElements elements = schemaTable.elements();
+    rewriteForeignKeys(
         table,
-        parts,
-        said ->
+        elements,
+        reference ->
             new Constraint.Reference(
-                said.columns(),
-                said.table(),
-                said.keys().stream().map(key -> key.is(from) ? rename.name() : key).toList(),
-                said.rules(),
-                said.span()));
-    ClusterTable.Stored former =
+                reference.columns(),
+                reference.table(),
+                reference.keys().stream().map(key -> key.is(from) ? rename.name() : key).toList(),
+                reference.rules(),
+                reference.span()));
+    ClusterTable.Stored previous =
         Objects.requireNonNull(
-            parts.of(table).get(new SchemaElement.Id(SchemaElement.Kind.COLUMN, from)));
-    List<SchemaElement> now = TableDecomposer.takeApart(after);
-    now.stream()
-        .filter(part -> part.id().equals(new SchemaElement.Id(SchemaElement.Kind.COLUMN, to)))
+            elements.of(table).get(new SchemaElement.Id(SchemaElement.Kind.COLUMN, from)));
+    List<SchemaElement> current = TableDecomposer.decompose(after);
+    current.stream()
+        .filter(element -> element.id().equals(new SchemaElement.Id(SchemaElement.Kind.COLUMN, to)))
         .forEach(
-            part -> rows.put(part.at(former.part().position()), parts.of(table).get(part.id())));
-    write(table, now, rows.parts());
-    engine.alterations().renameColumn(here, from, to, alone(alter));
+            element ->
+                schemaTable.put(
+                    element.withPosition(previous.element().position()),
+                    elements.of(table).get(element.id())));
+    storeElements(table, current, schemaTable.elements());
+    engine.alterations().renameColumn(local, from, to, nativeSql(alter));
     engine.alterations().reloadTables();
-    settle(table, rows.parts());
-    changed(table, after);
+    materialize(table, schemaTable.elements());
+    completeChange(table, after);
   }
 
-  /// The tables to which one refers, and that are not there yet.
+  /// Returns the tables that a table references and that do not exist yet.
   public List<String> awaitedBy(String table) {
     if (!ClusterTable.isPresent(engine.tables())) {
-      return List.of(); // it is of this node alone, as all are
+      return List.of(); // there is no cluster schema, so the table is local
     }
-    ClusterParts parts = rows.parts();
-    return parts.parents(table).stream()
-        .filter(name -> parent(name, parts) == null)
+    ClusterElements elements = schemaTable.elements();
+    return elements.parents(table).stream()
+        .filter(name -> parent(name, elements) == null)
         .map(Name::text)
         .distinct()
         .toList();
   }
 
-  /// A row that waits for a unique value shows something else, which nobody shall take for what
-  /// was written.
+  /// Rejects a rename while a row has a unique conflict, because its placeholder would be replicated
+  /// as a real value.
   ///
-  /// @param column null for all
-  private void requireNoneWaits(String table, @Nullable String column) {
+  /// @param column the column to check, or null for all
+  private void requireNoUniqueConflicts(String table, @Nullable String column) {
     engine.conflicts().ofTable(Conflict.Kind.UNIQUE, table).stream()
         .filter(
             conflict -> column == null || List.of(conflict.columns().split(", ")).contains(column))
@@ -564,134 +586,137 @@ public final class ClusterSchema {
                       + Keys.values(conflict.row().key())
                       + " of table '"
                       + table
-                      + "' waits"
-                      + " for what another one has in "
+                      + "' has an unresolved UNIQUE conflict on "
                       + conflict.columns()
-                      + ": give one of the two another value first",
+                      + "; change the value in one of the two rows first",
                   null,
                   ResultCode.CONSTRAINT_UNIQUE);
             });
   }
 
-  /// Has the other tables of the cluster say otherwise how they refer to one.
-  private void changeReferences(
-      String table, ClusterParts parts, UnaryOperator<Constraint.Reference> change) {
-    for (String other : parts.tables()) {
-      if (other.equals(table) || isOfFiles.test(other)) {
+  /// Rewrites the foreign keys with which other cluster tables reference a table.
+  private void rewriteForeignKeys(
+      String table, ClusterElements elements, UnaryOperator<Constraint.Reference> change) {
+    for (String other : elements.tables()) {
+      if (other.equals(table) || isFileDefined.test(other)) {
         continue;
       }
-      for (ClusterTable.Stored stored : parts.of(other).values()) {
-        if (ReferenceRules.parents(stored.part()).stream().anyMatch(Name.of(table)::is)) {
-          rows.put(
-              ReferenceRules.changed(
-                  stored.part(), said -> said.table().is(table) ? change.apply(said) : said),
+      for (ClusterTable.Stored stored : elements.of(other).values()) {
+        if (ForeignKeyRules.parents(stored.element()).stream().anyMatch(Name.of(table)::is)) {
+          schemaTable.put(
+              ForeignKeyRules.rewrite(
+                  stored.element(),
+                  reference -> reference.table().is(table) ? change.apply(reference) : reference),
               stored);
         }
       }
     }
   }
 
-  /// What follows from a table that is what its client wants.
+  /// Completes a client's change: updates the referencing tables and verifies that no element was
+  /// omitted.
   ///
-  /// @param after null if it is gone
-  private void changed(String table, ParsedSchema.@Nullable Table after) {
-    ClusterParts parts = rows.parts();
-    for (String other : parts.tables()) {
+  /// @param after the new definition, or null if the table was dropped
+  private void completeChange(String table, ParsedSchema.@Nullable Table after) {
+    ClusterElements elements = schemaTable.elements();
+    for (String other : elements.tables()) {
       if (!other.equals(table)
-          && !isOfFiles.test(other)
-          && parts.refersToAny(other, Set.of(table))) {
-        settle(other, parts);
+          && !isFileDefined.test(other)
+          && elements.referencesAny(other, Set.of(table))) {
+        materialize(other, elements);
       }
     }
-    note(table, parts.of(table), rows.followed().get(table), null);
+    recordApplied(table, elements.of(table), schemaTable.applied().get(table), null);
     if (after != null) {
-      requireIncluded(TableDecomposer.takeApart(after), composed(table, parts));
+      requireIncluded(TableDecomposer.decompose(after), compose(table, elements));
     }
     engine.alterations().finish();
   }
 
-  /// Changes a table that is on this node only. Once it has a primary key it is the cluster's,
-  /// with its rows. If another node has made one of its name, that one gets what it lacks.
-  private void changePlain(ParsedSchema.Table before, ClusterStatement statement) {
-    var plain = new PlainTables(engine);
-    if (plain.isDone((AlterTable) statement.command())) {
+  /// Alters a local table. Once it has a primary key, it becomes a cluster table with its rows. If
+  /// another node has created a table of that name, the missing elements are added to it.
+  private void alterLocalOrPromote(ParsedSchema.Table before, ClusterStatement statement) {
+    var localTables = new LocalTables(engine);
+    if (localTables.tryAlterNatively((AlterTable) statement.command())) {
       return;
     }
-    ParsedSchema.Table after = Objects.requireNonNull(drawn(before, statement, false));
+    ParsedSchema.Table after =
+        Objects.requireNonNull(evaluateAndValidate(before, statement, false));
     if (after.keys().isEmpty()) {
-      plain.replace(before, after);
+      localTables.replace(before, after);
     } else {
-      rows.make();
-      share(before, after);
+      schemaTable.createIfMissing();
+      promote(before, after);
     }
   }
 
-  /// Makes a table that is on this node only one of the cluster, with its rows. If another node
-  /// has made one of its name, that one gets what it lacks.
+  /// Turns a local table into a cluster table, keeping its rows. If another node has created a table
+  /// of that name, the missing elements are added to it.
   ///
-  /// @param after what it is to be
-  private void share(ParsedSchema.Table before, ParsedSchema.Table after) {
+  /// @param after the new definition
+  private void promote(ParsedSchema.Table before, ParsedSchema.Table after) {
     String table = after.name();
-    ClusterParts parts = requireParents(after, rows.parts());
-    TableDecomposer.Composed there = composed(table, parts);
-    if (there != null && !drawn(there).hasKeyOf(after)) {
+    ClusterElements elements = requireParents(after, schemaTable.elements());
+    TableDecomposer.Composed existing = compose(table, elements);
+    if (existing != null && !parse(existing).hasSameKeyAs(after)) {
       throw new SchemaRefused(
           Code.TABLE_DIFFERS,
           "other nodes have a table '"
               + table
-              + "' with another key: ALTER TABLE … RENAME TO … gives this one a name of its"
-              + " own");
+              + "' with a different primary key; rename the local table with ALTER TABLE … RENAME"
+              + " TO …");
     }
     var all = new ArrayList<SchemaElement>();
-    if (there != null) {
-      parts.of(table).values().stream()
-          .map(ClusterTable.Stored::part)
-          .filter(part -> part.definition() != null)
+    if (existing != null) {
+      elements.of(table).values().stream()
+          .map(ClusterTable.Stored::element)
+          .filter(element -> element.definition() != null)
           .forEach(all::add);
     }
-    TableDecomposer.takeApart(after).stream()
-        .filter(part -> all.stream().noneMatch(known -> known.id().equals(part.id())))
+    TableDecomposer.decompose(after).stream()
+        .filter(element -> all.stream().noneMatch(known -> known.id().equals(element.id())))
         .forEach(all::add);
-    write(table, all, parts);
-    boolean isNew = there == null && engine.tables().find(table, after.keys().size()) == null;
-    if (isNew && before.hasShapeOf(after)) {
-      settle(table, rows.parts());
+    storeElements(table, all, elements);
+    boolean isNew = existing == null && engine.tables().find(table, after.keys().size()) == null;
+    if (isNew && before.hasSameDefinitionAs(after)) {
+      materialize(table, schemaTable.elements());
     } else {
-      new PlainTables(engine).replace(before, after, () -> settle(table, rows.parts()));
+      new LocalTables(engine)
+          .replace(before, after, () -> materialize(table, schemaTable.elements()));
     }
-    changed(table, after);
+    completeChange(table, after);
   }
 
-  /// Does what a client's statement says of a table that is on this node only, and stays there.
+  /// Runs a client's statement on a local table that stays local.
   public void changeOwn(ClusterStatement statement) {
     String table = statement.table();
-    ParsedSchema.Table here = here(table);
-    var plain = new PlainTables(engine);
-    if (here != null && !plain.isDone((AlterTable) statement.command())) {
-      plain.replace(here, Objects.requireNonNull(altered(here, statement, false)));
+    ParsedSchema.Table local = localDefinition(table);
+    var localTables = new LocalTables(engine);
+    if (local != null && !localTables.tryAlterNatively((AlterTable) statement.command())) {
+      localTables.replace(local, Objects.requireNonNull(evaluate(local, statement, false)));
     }
   }
 
-  /// Has the cluster know a table that comes from files of former days, and those to which it
-  /// refers.
+  /// Adds to the cluster schema a table that schema files used to define, and likewise the tables
+  /// that it references.
   ///
-  /// @param parts what the cluster knows
-  /// @return what it knows then
-  private ClusterParts adopt(String table, ClusterParts parts) {
-    ParsedSchema.Table here =
-        engine.tables().find(table) == null || isOfFiles.test(table) || parts.isLive(table)
+  /// @param elements the current cluster schema
+  /// @return the updated cluster schema
+  private ClusterElements adopt(String table, ClusterElements elements) {
+    ParsedSchema.Table local =
+        engine.tables().find(table) == null || isFileDefined.test(table) || elements.isLive(table)
             ? null
-            : here(table);
-    if (here == null) {
-      return parts;
+            : localDefinition(table);
+    if (local == null) {
+      return elements;
     }
-    write(table, TableDecomposer.takeApart(here), parts);
-    return adoptParents(here, rows.parts());
+    storeElements(table, TableDecomposer.decompose(local), elements);
+    return adoptParents(local, schemaTable.elements());
   }
 
-  private ClusterParts adoptParents(ParsedSchema.Table child, ClusterParts parts) {
-    ClusterParts known = parts;
-    for (Name parent : ReferenceRules.parents((CreateTable) Sql.parse(child.sql()))) {
+  private ClusterElements adoptParents(ParsedSchema.Table child, ClusterElements elements) {
+    ClusterElements known = elements;
+    for (Name parent : ForeignKeyRules.parents((CreateTable) Sql.parse(child.sql()))) {
       for (ReplicatedTable table : List.copyOf(engine.tables().present())) {
         known = parent.is(table.name()) ? adopt(table.name(), known) : known;
       }
@@ -699,32 +724,34 @@ public final class ClusterSchema {
     return known;
   }
 
-  /// @return what the cluster knows
-  /// @throws SchemaRefused if the table refers to one that is there, and cannot
-  private ClusterParts requireParents(ParsedSchema.Table table, ClusterParts known) {
-    ClusterParts parts = adoptParents(table, known);
-    ReferenceRules.checkKnown(
+  /// Adopts and validates the tables that a table references.
+  ///
+  /// @return the updated cluster schema
+  /// @throws SchemaException if a foreign key to an existing table is not supported
+  private ClusterElements requireParents(ParsedSchema.Table table, ClusterElements known) {
+    ClusterElements elements = adoptParents(table, known);
+    ForeignKeyRules.checkExistingParents(
         table,
         parent -> {
           if (parent.is(table.name())) {
             return table;
           }
-          if (isPlain(parent)) {
+          if (isLocal(parent)) {
             throw new SchemaRefused(
                 Code.FOREIGN_KEY,
                 "table '"
                     + table.name()
-                    + "' refers to '"
+                    + "' references '"
                     + parent.text()
-                    + "', which is on this node only: make that a table of the"
-                    + " cluster, or remove REFERENCES");
+                    + "', which is a local table; make that table replicated, or remove the foreign"
+                    + " key");
           }
-          return parent(parent, parts);
+          return parent(parent, elements);
         });
-    return parts;
+    return elements;
   }
 
-  private boolean isPlain(Name name) {
+  private boolean isLocal(Name name) {
     try (Statement row =
         connection.prepare(
             "SELECT 1 FROM sqlite_schema WHERE type IN "
@@ -733,38 +760,38 @@ public final class ClusterSchema {
     }
   }
 
-  /// A table with the references that still wait for theirs, lest a change take them away.
-  private ParsedSchema.@Nullable Table withWaiting(
-      ParsedSchema.@Nullable Table here, ClusterParts parts) {
-    if (here == null
-        || parts.parents(here.name()).size()
-            == ReferenceRules.parents((CreateTable) Sql.parse(here.sql())).size()) {
-      return here;
+  /// Returns a table including the foreign keys whose parents are still missing, so that altering it
+  /// does not drop them.
+  private ParsedSchema.@Nullable Table withPendingForeignKeys(
+      ParsedSchema.@Nullable Table local, ClusterElements elements) {
+    if (local == null
+        || elements.parents(local.name()).size()
+            == ForeignKeyRules.parents((CreateTable) Sql.parse(local.sql())).size()) {
+      return local;
     }
-    TableDecomposer.Composed wanted = composed(here.name(), parts);
-    return wanted == null ? here : drawn(wanted);
+    TableDecomposer.Composed desired = compose(local.name(), elements);
+    return desired == null ? local : parse(desired);
   }
 
   private static void requireIncluded(
-      List<SchemaElement> made, TableDecomposer.@Nullable Composed wanted) {
-    for (SchemaElement part : made) {
-      if (wanted == null || wanted.leftOut().contains(part.id())) {
+      List<SchemaElement> created, TableDecomposer.@Nullable Composed desired) {
+    for (SchemaElement element : created) {
+      if (desired == null || desired.omitted().contains(element.id())) {
         throw new SchemaRefused(
             Code.DEFINED_TWICE,
-            part.id()
+            element.id()
                 + " of table '"
-                + part.table()
-                + "' does not fit what other nodes have made of it: use "
-                + "another name");
+                + element.table()
+                + "' conflicts with changes that other nodes made to the table; use another name");
       }
     }
   }
 
-  /// What SQLite makes of a statement, in an empty database that is thrown away.
+  /// Evaluates a statement in an empty scratch database.
   ///
-  /// @param isReplicated whether the table is to be, with or without its key
-  /// @return null if the table is gone
-  private static ParsedSchema.@Nullable Table altered(
+  /// @param isReplicated whether the table must stay replicated
+  /// @return the resulting table, or null if it is dropped
+  private static ParsedSchema.@Nullable Table evaluate(
       ParsedSchema.@Nullable Table before, ClusterStatement statement, boolean isReplicated) {
     try (Connection scratch = Connection.openMemory()) {
       if (before != null) {
@@ -772,7 +799,7 @@ public final class ClusterSchema {
         before.indexes().values().forEach(scratch::exec);
       }
       if (statement.command() instanceof AlterTable alter) {
-        Alteration.run(scratch, statement.table(), isReplicated, alter);
+        AlterTableEvaluator.run(scratch, statement.table(), isReplicated, alter);
       } else {
         scratch.exec(statement.command().span().text());
       }
@@ -780,24 +807,21 @@ public final class ClusterSchema {
     }
   }
 
-  /// As [#altered], and what a table must be like that can be replicated.
-  private static ParsedSchema.@Nullable Table drawn(
+  /// Like [#evaluate], and also validates that the result can be replicated.
+  private static ParsedSchema.@Nullable Table evaluateAndValidate(
       ParsedSchema.@Nullable Table before, ClusterStatement statement, boolean isReplicated) {
-    ParsedSchema.Table after = altered(before, statement, isReplicated);
+    ParsedSchema.Table after = evaluate(before, statement, isReplicated);
     if (after == null || !isReplicated && after.keys().isEmpty()) {
       return after;
     }
     var statements = new ArrayList<String>(List.of(after.sql()));
     statements.addAll(after.indexes().values());
-    return SchemaBuilder.draw(SchemaText.all("", statements))
-        .blueprint()
-        .tables()
-        .get(after.name());
+    return SchemaBuilder.build(SchemaText.all("", statements)).schema().tables().get(after.name());
   }
 
-  /// So that a table of the same name begins empty, as it would in any database. Triggers of
-  /// others do not fire when a table is dropped.
-  private void deleteRows(String table, boolean heedsReferences) {
+  /// Deletes all rows of a table that is being dropped, so that a new table of the same name starts
+  /// empty, as in any database. User triggers do not fire.
+  private void deleteRows(String table, boolean enforcesForeignKeys) {
     var triggers = new ArrayList<String>();
     try (Statement names =
         connection.prepare(
@@ -811,49 +835,50 @@ public final class ClusterSchema {
     triggers.stream()
         .filter(trigger -> !Names.keepsClocks(trigger))
         .forEach(trigger -> connection.exec("DROP TRIGGER " + Names.quoted(trigger)));
-    engine.sql().enforceReferences(heedsReferences);
+    engine.sql().enforceReferences(enforcesForeignKeys);
     connection.exec("DELETE FROM " + Names.quoted(table));
-    if (heedsReferences) {
+    if (enforcesForeignKeys) {
       connection.requireReferences();
     }
     engine.sql().enforceReferences(false);
   }
 
-  /// Has the rows say what a table now is. Columns that stay keep their places.
-  private void write(String table, List<SchemaElement> now, ClusterParts parts) {
-    Map<SchemaElement.Id, ClusterTable.Stored> there = parts.of(table);
+  /// Stores a table's new elements in the cluster schema. Retained columns keep their positions.
+  private void storeElements(String table, List<SchemaElement> current, ClusterElements elements) {
+    Map<SchemaElement.Id, ClusterTable.Stored> existing = elements.of(table);
     long last =
-        there.values().stream()
-            .map(ClusterTable.Stored::part)
-            .filter(part -> part.definition() != null)
+        existing.values().stream()
+            .map(ClusterTable.Stored::element)
+            .filter(element -> element.definition() != null)
             .mapToLong(SchemaElement::position)
             .max()
             .orElse(0);
-    var left = new ArrayList<>(there.keySet());
-    for (SchemaElement part : now) {
-      ClusterTable.Stored stored = there.get(part.id());
-      left.remove(part.id());
+    var removed = new ArrayList<>(existing.keySet());
+    for (SchemaElement element : current) {
+      ClusterTable.Stored stored = existing.get(element.id());
+      removed.remove(element.id());
       long position =
-          stored != null && stored.part().definition() != null
-              ? stored.part().position()
-              : part.kind() == SchemaElement.Kind.COLUMN ? ++last : 0;
-      rows.put(
-          new SchemaElement(table, part.kind(), part.name(), position, part.definition()), stored);
+          stored != null && stored.element().definition() != null
+              ? stored.element().position()
+              : element.kind() == SchemaElement.Kind.COLUMN ? ++last : 0;
+      schemaTable.put(
+          new SchemaElement(table, element.kind(), element.name(), position, element.definition()),
+          stored);
     }
-    for (SchemaElement.Id id : left) {
-      ClusterTable.Stored stored = Objects.requireNonNull(there.get(id));
-      if (stored.part().definition() != null) {
-        rows.put(stored.part().dropped(), stored);
+    for (SchemaElement.Id id : removed) {
+      ClusterTable.Stored stored = Objects.requireNonNull(existing.get(id));
+      if (stored.element().definition() != null) {
+        schemaTable.put(stored.element().dropped(), stored);
       }
     }
   }
 
-  /// The tables that the cluster has.
+  /// Returns the names of the cluster tables.
   public List<String> tables() {
     if (!ClusterTable.isPresent(engine.tables())) {
       return List.of();
     }
-    ClusterParts parts = rows.parts();
-    return parts.tables().stream().filter(parts::isWanted).toList();
+    ClusterElements elements = schemaTable.elements();
+    return elements.tables().stream().filter(elements::shouldExist).toList();
   }
 }

@@ -16,42 +16,43 @@ import dev.verdigris.sqlite.Statement;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A client's statement that changes the tables of the cluster: `CREATE`, `ALTER` and `DROP` of
-/// tables, and of indexes on replicated ones. SQLite itself makes what is on this node only, as
-/// tables without a key are, and says what is wrong with names.
+/// A client statement that changes the cluster schema: `CREATE`, `ALTER` or `DROP` of a table, or of
+/// an index on a replicated table. SQLite itself handles local objects, such as tables without a
+/// primary key, and reports name errors.
 ///
-/// @param table the one that it is about, as it is called here if it is there
+/// @param table the affected table, with its local spelling if it exists
 public record ClusterStatement(Command command, String table) {
-  private static final Pattern WORD =
+  private static final Pattern DDL_KEYWORD =
       Pattern.compile(
           "(?:\\s|;|--[^\n]*+\n|/\\*(?s:.*?)\\*/)*+(?:CREATE|ALTER|DROP)\\b.*+",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-  /// Whether it has to be read to know; said of few others.
+  /// Returns whether the SQL could be such a statement. This is a cheap filter with few false
+  /// positives.
   public static boolean mayBe(String sql) {
-    return WORD.matcher(sql).matches();
+    return DDL_KEYWORD.matcher(sql).matches();
   }
 
-  /// Null if it is none.
+  /// Parses a statement, or returns null if it does not change the cluster schema.
   public static @Nullable ClusterStatement read(Engine engine, String sql) {
     try {
       Command command = parse(sql);
       String table = table(engine.tables(), engine.sql().connection(), command);
       return table == null ? null : new ClusterStatement(command, table);
     } catch (MalformedSql _) {
-      return null; // SQLite says what is wrong
+      return null; // let SQLite report the error
     }
   }
 
-  /// Whether it alters a table that is on this node only, or none if that is no failure, in a way
-  /// that is not SQLite's.
+  /// Returns whether this is an `ALTER TABLE` that SQLite cannot run, on a local table or, with `IF
+  /// EXISTS`, on a missing one.
   public boolean isOfPlainTable(Tables tables) {
     return command instanceof AlterTable alter
         && tables.find(table) == null
-        && (alter.ifExists() || !PlainTables.isOfSqlite(alter));
+        && (alter.ifExists() || !LocalTables.isNativelySupported(alter));
   }
 
-  /// Of `ALTER TABLE` all that PostgreSQL's clients may say is done here, where SQLite cannot.
+  /// Parses SQLite syntax, and also PostgreSQL's `ALTER TABLE` syntax, which is implemented here.
   private static Command parse(String sql) {
     try {
       return Sql.parse(sql);
@@ -67,13 +68,13 @@ public record ClusterStatement(Command command, String table) {
     }
   }
 
-  /// The replicated table that the statement makes or changes; null if there is none.
+  /// Returns the table that the statement creates or changes, or null if it is not handled here.
   private static @Nullable String table(Tables tables, Connection connection, Command command) {
     return switch (command) {
       case CreateTable create ->
           create.temporary()
                   || !isMain(create.schema())
-                  || !Alteration.hasKey(create)
+                  || !AlterTableEvaluator.hasKey(create)
                   || Names.isInternal(create.name().text())
                   || tableOf(connection, create.name().text()) != null
               ? null
@@ -81,16 +82,19 @@ public record ClusterStatement(Command command, String table) {
       case Command.CreateIndex create ->
           !isMain(create.schema()) || tableOf(connection, create.name().text()) != null
               ? null
-              : called(tables, create.table().text());
-      case AlterTable alter -> isMain(alter.schema()) ? altered(tables, connection, alter) : null;
+              : replicatedName(tables, create.table().text());
+      case AlterTable alter ->
+          isMain(alter.schema()) ? alteredTable(tables, connection, alter) : null;
       case Command.Drop drop ->
           !isMain(drop.schema())
               ? null
               : switch (drop.what()) {
-                case TABLE -> called(tables, drop.name().text());
+                case TABLE -> replicatedName(tables, drop.name().text());
                 case INDEX -> {
-                  String of = tableOf(connection, drop.name().text());
-                  yield of == null || Name.of(of).is(drop.name()) ? null : called(tables, of);
+                  String owner = tableOf(connection, drop.name().text());
+                  yield owner == null || Name.of(owner).is(drop.name())
+                      ? null
+                      : replicatedName(tables, owner);
                 }
                 case VIEW, TRIGGER -> null;
               };
@@ -98,9 +102,10 @@ public record ClusterStatement(Command command, String table) {
     };
   }
 
-  private static @Nullable String altered(Tables tables, Connection connection, AlterTable alter) {
+  private static @Nullable String alteredTable(
+      Tables tables, Connection connection, AlterTable alter) {
     String name = alter.table().text();
-    String replicated = called(tables, name);
+    String replicated = replicatedName(tables, name);
     if (replicated != null || Names.isInternal(name)) {
       return replicated;
     }
@@ -116,7 +121,8 @@ public record ClusterStatement(Command command, String table) {
     return schema == null || schema.is("main");
   }
 
-  /// The table that something of a name belongs to, or is; null if there is none of that name.
+  /// Returns the table that has this name or owns the index with this name, or null if there is
+  /// none.
   private static @Nullable String tableOf(Connection connection, String name) {
     try (Statement row =
         connection.prepare(
@@ -126,8 +132,8 @@ public record ClusterStatement(Command command, String table) {
     }
   }
 
-  /// The replicated table that a statement means by a name; null if there is none.
-  private static @Nullable String called(Tables tables, String name) {
+  /// Returns the exact name of the replicated table that a name refers to, or null.
+  private static @Nullable String replicatedName(Tables tables, String name) {
     return tables.present().stream()
         .map(ReplicatedTable::name)
         .filter(Name.of(name)::is)

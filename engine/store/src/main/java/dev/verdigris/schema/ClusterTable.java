@@ -15,16 +15,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated table in which the cluster's schema stands, one row for each [SchemaElement], and beside
-/// it, for this node only, what it was when the node last followed it.
-///
-/// Both are made when they are first needed.
+/// Accesses two internal tables, both created on first use. A replicated one stores the cluster
+/// schema, with one row per [SchemaElement]. A local one records which definitions this node last
+/// applied.
 final class ClusterTable {
   static final String NAME = Names.TABLE_PREFIX + "schema";
   private static final int KEY_COLUMNS = 3;
 
-  /// `past` has the definitions that the one that stands has replaced, so that a node can tell a
-  /// later definition than its own from one that was made at the same time.
+  /// `past` lists the definitions that the current one replaced, so that a node can distinguish a
+  /// successor of its own definition from a concurrent one.
   private static final String CREATE =
       "CREATE TABLE "
           + NAME
@@ -32,15 +31,15 @@ final class ClusterTable {
           + "kind TEXT NOT NULL, name TEXT NOT NULL, position INTEGER, definition TEXT, "
           + "past TEXT, PRIMARY KEY (tbl, kind, name)) WITHOUT ROWID";
 
-  private static final String CREATE_FOLLOWED =
+  private static final String CREATE_APPLIED =
       "CREATE TABLE IF NOT EXISTS __vg_followed("
           + "tbl TEXT NOT NULL, kind TEXT NOT NULL, name TEXT NOT NULL, definition TEXT, "
           + "overruled TEXT, refused TEXT, PRIMARY KEY (tbl, kind, name)) WITHOUT ROWID";
 
-  /// Definitions that are remembered of one part.
+  /// The number of previous definitions kept per element.
   private static final int PAST_MAX = 20;
 
-  private static final String BETWEEN_PAST = "\u001f";
+  private static final String PAST_SEPARATOR = "\u001f";
 
   private final Engine engine;
   private final EngineSql sql;
@@ -50,42 +49,47 @@ final class ClusterTable {
     this.sql = engine.sql();
   }
 
-  /// Whether a client of some node has made a table of the cluster.
-  static boolean isHeardOf(Tables tables) {
+  /// Returns whether a client of any node has created a cluster table.
+  static boolean isKnown(Tables tables) {
     return tables.find(NAME, KEY_COLUMNS) != null;
   }
 
-  /// Whether its rows can be read here; else they wait, as those of any unknown table.
+  /// Returns whether the schema table exists locally. Otherwise its rows are in shadow storage, like
+  /// those of any unknown table.
   static boolean isPresent(Tables tables) {
     ReplicatedTable table = tables.find(NAME, KEY_COLUMNS);
     return table != null && table.isPresent();
   }
 
-  /// @return whether it was not there
-  boolean make() {
+  /// Creates the tables if necessary.
+  ///
+  /// @return whether the schema table was created
+  boolean createIfMissing() {
     boolean isNew = !isPresent(engine.tables());
     if (isNew) {
       sql.connection().exec(CREATE);
       engine.alterations().replicate(NAME);
       engine.alterations().reloadTables();
     }
-    sql.connection().exec(CREATE_FOLLOWED);
+    sql.connection().exec(CREATE_APPLIED);
     return isNew;
   }
 
-  /// @param past definitions that were replaced, the latest last
-  record Stored(SchemaElement part, List<String> past) {}
+  /// A stored schema element.
+  ///
+  /// @param past the replaced definitions, oldest first
+  record Stored(SchemaElement element, List<String> past) {}
 
-  /// All that there is, dropped parts too, by table.
-  ClusterParts parts() {
-    var parts = new TreeMap<String, Map<SchemaElement.Id, Stored>>();
+  /// Reads all elements, including dropped ones.
+  ClusterElements elements() {
+    var elements = new TreeMap<String, Map<SchemaElement.Id, Stored>>();
     Statement rows =
         sql.get(
             "SELECT tbl, kind, name, position, definition, past FROM "
                 + NAME
                 + " WHERE kind IN ('TABLE', 'COLUMN', 'INDEX') ORDER BY tbl, kind, name");
     while (rows.step()) {
-      var part =
+      var element =
           new SchemaElement(
               text(rows, 0),
               SchemaElement.Kind.valueOf(text(rows, 1)),
@@ -93,25 +97,28 @@ final class ClusterTable {
               rows.columnLong(3),
               rows.columnText(4));
       String past = rows.columnText(5);
-      parts
-          .computeIfAbsent(part.table(), _ -> new LinkedHashMap<>())
+      elements
+          .computeIfAbsent(element.table(), _ -> new LinkedHashMap<>())
           .put(
-              part.id(),
-              new Stored(part, past == null ? List.of() : List.of(past.split(BETWEEN_PAST, -1))));
+              element.id(),
+              new Stored(
+                  element, past == null ? List.of() : List.of(past.split(PAST_SEPARATOR, -1))));
     }
     rows.reset();
-    return new ClusterParts(parts);
+    return new ClusterElements(elements);
   }
 
-  /// @param before what stands there; null if nothing
-  void put(SchemaElement part, @Nullable Stored before) {
+  /// Stores an element.
+  ///
+  /// @param before the currently stored element, or null
+  void put(SchemaElement element, @Nullable Stored before) {
     List<String> past = before == null ? List.of() : before.past();
     if (before != null
-        && before.part().definition() != null
-        && !before.part().definition().equals(part.definition())) {
-      var longer = new ArrayList<>(past);
-      longer.add(before.part().definition());
-      past = longer.subList(Math.max(0, longer.size() - PAST_MAX), longer.size());
+        && before.element().definition() != null
+        && !before.element().definition().equals(element.definition())) {
+      var extended = new ArrayList<>(past);
+      extended.add(before.element().definition());
+      past = extended.subList(Math.max(0, extended.size() - PAST_MAX), extended.size());
     }
     Statement row =
         sql.get(
@@ -120,51 +127,52 @@ final class ClusterTable {
                 + " VALUES (?1, ?2, ?3, ?4, ?5, ?6) ON "
                 + "CONFLICT DO UPDATE SET position = excluded.position, "
                 + "definition = excluded.definition, past = excluded.past");
-    bind(row, part).bindLong(4, part.position());
-    row.bindText(5, part.definition());
-    row.bindText(6, past.isEmpty() ? null : String.join(BETWEEN_PAST, past)).run();
+    bind(row, element).bindLong(4, element.position());
+    row.bindText(5, element.definition());
+    row.bindText(6, past.isEmpty() ? null : String.join(PAST_SEPARATOR, past)).run();
   }
 
-  /// What a part was here when the node last followed it.
+  /// The state of an element when this node last applied it.
   ///
-  /// @param overruled the definition that it had here and that lost against another of the same
-  ///     time; null if none did
-  /// @param refused why the table could not be made so; only of the table itself
-  record Followed(
+  /// @param overruled the local definition that lost to a concurrent one, or null
+  /// @param failure why the table could not be changed. It is set only for the table element
+  record Applied(
       SchemaElement.Id id,
       @Nullable String definition,
       @Nullable String overruled,
-      @Nullable String refused) {}
+      @Nullable String failure) {}
 
-  SortedMap<String, Map<SchemaElement.Id, Followed>> followed() {
-    var parts = new TreeMap<String, Map<SchemaElement.Id, Followed>>();
+  SortedMap<String, Map<SchemaElement.Id, Applied>> applied() {
+    var elements = new TreeMap<String, Map<SchemaElement.Id, Applied>>();
     Statement rows =
         sql.get("SELECT tbl, kind, name, definition, overruled, refused " + "FROM __vg_followed");
     while (rows.step()) {
       var id = new SchemaElement.Id(SchemaElement.Kind.valueOf(text(rows, 1)), text(rows, 2));
-      parts
+      elements
           .computeIfAbsent(text(rows, 0), _ -> new LinkedHashMap<>())
-          .put(id, new Followed(id, rows.columnText(3), rows.columnText(4), rows.columnText(5)));
+          .put(id, new Applied(id, rows.columnText(3), rows.columnText(4), rows.columnText(5)));
     }
     rows.reset();
-    return parts;
+    return elements;
   }
 
-  void forget(String table) {
+  void clearApplied(String table) {
     sql.get("DELETE FROM __vg_followed WHERE tbl = ?1").bindText(1, table).run();
   }
 
-  void note(SchemaElement part, @Nullable String overruled, @Nullable String refused) {
+  void saveApplied(SchemaElement element, @Nullable String overruled, @Nullable String failure) {
     Statement row = sql.get("INSERT INTO __vg_followed VALUES (?1, ?2, ?3, ?4, ?5, ?6)");
-    bind(row, part)
-        .bindText(4, part.definition())
+    bind(row, element)
+        .bindText(4, element.definition())
         .bindText(5, overruled)
-        .bindText(6, refused)
+        .bindText(6, failure)
         .run();
   }
 
-  private static Statement bind(Statement row, SchemaElement part) {
-    return row.bindText(1, part.table()).bindText(2, part.kind().name()).bindText(3, part.name());
+  private static Statement bind(Statement row, SchemaElement element) {
+    return row.bindText(1, element.table())
+        .bindText(2, element.kind().name())
+        .bindText(3, element.name());
   }
 
   private static String text(Statement row, int column) {

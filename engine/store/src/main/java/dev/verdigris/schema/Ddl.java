@@ -1,11 +1,11 @@
 package dev.verdigris.schema;
 
-/// What statements of clients that change tables do.
+/// Determines how a node handles DDL statements from clients. The names are the values of `db.ddl`.
 public enum Ddl {
-  /// They change the tables of all nodes. Those of schema files stay as the files say.
+  /// DDL changes the tables on all nodes. Tables defined in schema files cannot be changed this way.
   CLUSTER,
-  /// They make tables on this node only, and leave replicated ones as they are.
+  /// DDL creates local tables only, and cannot change replicated ones.
   LOCAL,
-  /// Nothing: they are refused.
+  /// DDL is rejected.
   REFUSE
 }

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What clients would no longer find if a schema were applied.
+/// Collects the changes in a schema that would hide or convert existing data.
 final class DestructiveChanges {
-  private static final String ADVICE = ". To do so: verdigris reload --allow-destructive";
+  private static final String ADVICE =
+      ". To apply it anyway, run: verdigris reload --allow-destructive";
 
   private final Connection connection;
   private final Map<String, @Nullable SourceLocation> found = new LinkedHashMap<>();
@@ -21,8 +22,10 @@ final class DestructiveChanges {
     this.connection = connection;
   }
 
-  /// @throws SchemaRefused that names all of them
-  void refuseIfAny() {
+  /// Rejects the schema if any change was collected.
+  ///
+  /// @throws SchemaException with a message that lists all of them
+  void rejectIfAny() {
     if (!found.isEmpty()) {
       throw new SchemaRefused(
           Code.DESTRUCTIVE,
@@ -31,7 +34,8 @@ final class DestructiveChanges {
     }
   }
 
-  void key(ParsedSchema.Table table, ParsedSchema.Table present, @Nullable SourceLocation place) {
+  void addKeyChange(
+      ParsedSchema.Table table, ParsedSchema.Table present, @Nullable SourceLocation location) {
     List<String> added = new ArrayList<>(table.keys());
     added.removeAll(present.keys());
     found.put(
@@ -44,47 +48,47 @@ final class DestructiveChanges {
             + count(table.name(), "*")
             + " rows would get new keys, and peers with the old key "
             + "would not see them",
-        place);
+        location);
   }
 
-  /// Notes the columns that are gone or differ, and constraints or options that differ; not the
-  /// references, which take nothing away.
+  /// Collects the removed or changed columns, constraints and options. Foreign keys are ignored
+  /// because changing them removes no data.
   ///
   /// @return whether there are any
-  boolean columns(
-      ParsedSchema.Table table, ParsedSchema.Table present, @Nullable SourceLocation place) {
+  boolean addColumnChanges(
+      ParsedSchema.Table table, ParsedSchema.Table present, @Nullable SourceLocation location) {
     int before = found.size();
     present
         .columns()
         .forEach(
             (name, column) -> {
-              ParsedSchema.Column wanted = table.columns().get(name);
-              if (wanted == null) {
+              ParsedSchema.Column desired = table.columns().get(name);
+              if (desired == null) {
                 found.put(
                     "won't remove column without the destructive flag set (table: '"
                         + table.name()
                         + "', column: '"
                         + name
                         + "'): "
-                        + values(table, name),
-                    place);
-              } else if (!ReferenceRules.without(wanted.definition())
-                  .equals(ReferenceRules.without(column.definition()))) {
+                        + describeValues(table, name),
+                    location);
+              } else if (!ForeignKeyRules.withoutForeignKeys(desired.definition())
+                  .equals(ForeignKeyRules.withoutForeignKeys(column.definition()))) {
                 found.put(
                     "won't change column without the destructive flag set (table: '"
                         + table.name()
                         + "', column: '"
                         + name
                         + "'): "
-                        + values(table, name)
-                        + " and would become what '"
-                        + wanted.definition()
-                        + "' makes of it",
-                    place);
+                        + describeValues(table, name)
+                        + " and would be converted to '"
+                        + desired.definition()
+                        + "'",
+                    location);
               }
             });
-    if (!ReferenceRules.without(present.constraints())
-        .equals(ReferenceRules.without(table.constraints()))) {
+    if (!ForeignKeyRules.withoutForeignKeys(present.constraints())
+        .equals(ForeignKeyRules.withoutForeignKeys(table.constraints()))) {
       found.put(
           "won't change constraints without the destructive flag set (table: '"
               + table.name()
@@ -92,19 +96,19 @@ final class DestructiveChanges {
               + present.constraints()
               + " would become "
               + table.constraints(),
-          place);
+          location);
     }
     return found.size() > before;
   }
 
-  private String values(ParsedSchema.Table table, String column) {
+  private String describeValues(ParsedSchema.Table table, String column) {
     long count = count(table.name(), Names.quoted(column));
-    return count == 1 ? "1 row has a value there" : count + " rows have a value there";
+    return count == 1 ? "1 row has a value in it" : count + " rows have a value in it";
   }
 
-  private long count(String table, String what) {
+  private long count(String table, String expression) {
     try (Statement row =
-        connection.prepare("SELECT count(" + what + ") FROM " + Names.quoted(table))) {
+        connection.prepare("SELECT count(" + expression + ") FROM " + Names.quoted(table))) {
       row.step();
       return row.columnLong(0);
     }

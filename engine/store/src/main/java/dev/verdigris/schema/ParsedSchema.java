@@ -22,15 +22,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Tables and their indexes, as SQLite understands them.
+/// Tables and their indexes, as SQLite interprets them.
 ///
-/// @param tables by name
+/// @param tables the tables, by name
 record ParsedSchema(Map<String, Table> tables) {
-  /// @param keys the columns of the primary key, in its order
-  /// @param keyCollations by key column, in capitals
-  /// @param columns all of them, by name, in the table's order
-  /// @param constraints of the table, and its options
-  /// @param indexes the statement of each index, by its name
+  /// A table definition.
+  ///
+  /// @param keys the primary key columns, in key order
+  /// @param keyCollations the uppercase collation name of each key column
+  /// @param columns all columns by name, in table order
+  /// @param constraints the table constraints and options
+  /// @param indexes the `CREATE INDEX` statements, by index name
   record Table(
       String name,
       String sql,
@@ -39,23 +41,27 @@ record ParsedSchema(Map<String, Table> tables) {
       Map<String, Column> columns,
       List<String> constraints,
       Map<String, String> indexes) {
-    /// Whether the same values name the same rows in both.
-    boolean hasKeyOf(Table other) {
+    /// Returns whether both tables have the same key columns and collations.
+    boolean hasSameKeyAs(Table other) {
       return keys.equals(other.keys) && keyCollations.equals(other.keyCollations);
     }
 
-    /// Whether both are the same but for their indexes.
-    boolean hasShapeOf(Table other) {
+    /// Returns whether both tables have the same definition, ignoring indexes.
+    boolean hasSameDefinitionAs(Table other) {
       return columns.equals(other.columns) && constraints.equals(other.constraints);
     }
   }
 
-  /// @param definition as SQL that is written in one way, whatever the way of the schema
-  /// @param mayBeNull of one of the key that is not said: it never is
-  /// @param isRequired whether it is `NOT NULL` and whoever inserts a row must give it
-  /// @param isInEachRow whether SQLite cannot add it without writing it into the rows that are
-  ///     there: it is required or unique, or generated and stored, or its default is no constant
-  record Column(String definition, boolean mayBeNull, boolean isRequired, boolean isInEachRow) {
+  /// A column definition.
+  ///
+  /// @param definition the definition as canonical SQL
+  /// @param mayBeNull whether it lacks `NOT NULL`. It is always true for a key column, which is
+  ///     implicitly never NULL
+  /// @param isRequired whether it is `NOT NULL` without a default, so that every insert must supply
+  ///     it
+  /// @param needsRebuild whether SQLite cannot add it without rewriting existing rows: it is
+  ///     required, unique or a stored generated column, or its default is not constant
+  record Column(String definition, boolean mayBeNull, boolean isRequired, boolean needsRebuild) {
     private static Column of(ColumnDefinition column) {
       List<Constraint> constraints = column.constraints();
       boolean mayBeNull = constraints.stream().noneMatch(Constraint.NotNull.class::isInstance);
@@ -65,9 +71,9 @@ record ParsedSchema(Map<String, Table> tables) {
                   .noneMatch(
                       constraint ->
                           constraint instanceof Constraint.Generated
-                              || constraint instanceof Constraint.Default byDefault
-                                  && !byDefault.value().isNull());
-      boolean isInEachRow =
+                              || constraint instanceof Constraint.Default declared
+                                  && !declared.value().isNull());
+      boolean needsRebuild =
           isRequired
               || constraints.stream()
                   .anyMatch(
@@ -78,10 +84,10 @@ record ParsedSchema(Map<String, Table> tables) {
                                   && generated.stored()
                               || constraint instanceof Constraint.Default other
                                   && !isConstant(other.value()));
-      return new Column(column.sql(), mayBeNull, isRequired, isInEachRow);
+      return new Column(column.sql(), mayBeNull, isRequired, needsRebuild);
     }
 
-    /// Of a key, which is never NULL, whether that is said or not.
+    /// Ignores `NOT NULL`, since a key column is never NULL whether or not it is declared so.
     private static Column ofKey(ColumnDefinition column) {
       return of(
           new ColumnDefinition(
@@ -89,13 +95,13 @@ record ParsedSchema(Map<String, Table> tables) {
               column.type(),
               column.constraints().stream()
                   .filter(constraint -> !(constraint instanceof Constraint.NotNull))
-                  .map(Column::picked)
+                  .map(Column::withoutAutoincrement)
                   .toList(),
               column.span()));
     }
 
-    /// Whether it says `AUTOINCREMENT` makes no difference for a replicated table.
-    private static Constraint picked(Constraint constraint) {
+    /// Removes `AUTOINCREMENT`, which has no effect on a replicated table.
+    private static Constraint withoutAutoincrement(Constraint constraint) {
       return constraint instanceof Constraint.PrimaryKey key
           ? new Constraint.PrimaryKey(
               key.columns(), key.descending(), false, key.conflict(), key.span())
@@ -109,22 +115,22 @@ record ParsedSchema(Map<String, Table> tables) {
     }
   }
 
-  /// Whether SQLite cannot add a column without writing it into the rows that are there.
-  static boolean isInEachRow(ColumnDefinition column) {
-    return Column.of(column).isInEachRow()
+  /// Returns whether SQLite cannot add the column without rewriting existing rows.
+  static boolean needsRebuild(ColumnDefinition column) {
+    return Column.of(column).needsRebuild()
         || column.constraints().stream().anyMatch(Constraint.PrimaryKey.class::isInstance);
   }
 
-  /// All that a database has.
+  /// Reads all tables of a database.
   static ParsedSchema of(Connection connection) {
     return of(connection, _ -> true);
   }
 
-  /// What a database has of some tables.
+  /// Reads some tables of a database. This scans `sqlite_schema`, which has no index, so request
+  /// many tables in one call.
   ///
-  /// @param wanted asked with the name of each. SQLite has no index for them, so whoever wants
-  ///     many asks for all at once
-  static ParsedSchema of(Connection connection, Predicate<String> wanted) {
+  /// @param filter selects tables by name
+  static ParsedSchema of(Connection connection, Predicate<String> filter) {
     Map<String, Map<String, String>> indexes = indexes(connection);
     var tables = new TreeMap<String, Table>();
     try (Statement rows =
@@ -135,7 +141,7 @@ record ParsedSchema(Map<String, Table> tables) {
             """)) {
       while (rows.step()) {
         String name = Objects.requireNonNull(rows.columnText(0));
-        if (wanted.test(name)) {
+        if (filter.test(name)) {
           tables.put(
               name,
               table(
@@ -171,18 +177,20 @@ record ParsedSchema(Map<String, Table> tables) {
                       keys.contains(column.name().text())
                           ? Column.ofKey(column)
                           : Column.of(column)));
-      create.constraints().forEach(constraint -> constraints.add(Column.picked(constraint).sql()));
+      create
+          .constraints()
+          .forEach(constraint -> constraints.add(Column.withoutAutoincrement(constraint).sql()));
       constraints.add(create.withoutRowid() ? "WITHOUT ROWID" : "");
       constraints.add(create.strict() ? "STRICT" : "");
       constraints.removeIf(String::isEmpty);
-    } else { // a virtual table, which is like no other
+    } else { // a virtual table is compared by its full SQL
       constraints.add(sql);
     }
     return new Table(
         name, sql, keys, keyCollations(connection, name, keys), columns, constraints, indexes);
   }
 
-  /// A key that is the row's number has no index, and never holds text.
+  /// A rowid key has no index and never holds text, so it counts as BINARY.
   private static Map<String, String> keyCollations(
       Connection connection, String table, Collection<String> keys) {
     var collations = new TreeMap<String, String>();
@@ -201,7 +209,8 @@ record ParsedSchema(Map<String, Table> tables) {
     return collations;
   }
 
-  /// All names that nothing else can have, [folded][Name#folded()].
+  /// Returns the [folded][Name#folded()] names of all tables, views and indexes, which share one
+  /// namespace.
   static Set<String> names(Connection connection) {
     try (Statement rows =
         connection.prepare("SELECT name FROM sqlite_schema WHERE type <> 'trigger'")) {
@@ -213,7 +222,7 @@ record ParsedSchema(Map<String, Table> tables) {
     }
   }
 
-  /// By table.
+  /// Returns the `CREATE INDEX` statements, by table and index name.
   static Map<String, Map<String, String>> indexes(Connection connection) {
     try (Statement rows =
         connection.prepare(

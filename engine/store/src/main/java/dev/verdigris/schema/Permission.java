@@ -1,10 +1,11 @@
 package dev.verdigris.schema;
 
-/// What a schema may do to tables that are there.
+/// Determines what applying a schema may do to existing tables.
 public enum Permission {
-  /// Add tables and columns; make, change and drop indexes. Tables that it does not name stay.
+  /// Allows adding tables and columns, and creating, changing and dropping indexes. Tables that the
+  /// schema omits are kept.
   ADDITIVE,
-  /// Also remove and change columns, change keys, and drop every replicated table that it does
-  /// not name.
+  /// Also allows removing and changing columns and changing keys. Replicated tables that the schema
+  /// omits are dropped.
   DESTRUCTIVE
 }

@@ -12,27 +12,28 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What PostgreSQL's clients say of tables and indexes in one statement, and SQLite in several:
-/// `DROP TABLE a, b CASCADE` and `ALTER INDEX … RENAME`.
+/// Translates the PostgreSQL statements that need several SQLite statements: `DROP TABLE a, b
+/// CASCADE` and `ALTER INDEX ... RENAME`.
 ///
-/// @param statements for SQLite, in this order
-/// @param leavesReferences whether rows that refer to those of a dropped table stay as they are
+/// @param statements the SQLite statements, in execution order
+/// @param ignoresForeignKeys whether rows that reference a dropped table are left unchanged
 public record PostgresSteps(List<String> statements, boolean leavesReferences) {
-  private static final Pattern WORDS =
+  private static final Pattern STATEMENT_PREFIX =
       Pattern.compile(
           "\\s*+(?:DROP\\s++TABLE|ALTER\\s++INDEX)\\b.*+",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-  /// What PostgreSQL calls the indexes of keys and unique columns, which have no names here.
-  private static final Pattern OF_CONSTRAINT = Pattern.compile(".+_(?:pkey|key)");
+  /// Matches PostgreSQL's names for the indexes of primary key and unique constraints, which are
+  /// unnamed in SQLite.
+  private static final Pattern CONSTRAINT_INDEX_NAME = Pattern.compile(".+_(?:pkey|key)");
 
   public PostgresSteps {
     statements = List.copyOf(statements);
   }
 
-  /// Null if it is another statement.
+  /// Translates a statement, or returns null if it is of another kind.
   public static @Nullable PostgresSteps of(Connection connection, String sql) {
-    if (!WORDS.matcher(sql).matches()) {
+    if (!STATEMENT_PREFIX.matcher(sql).matches()) {
       return null;
     }
     try {
@@ -44,33 +45,35 @@ public record PostgresSteps(List<String> statements, boolean leavesReferences) {
             case Command.DropTables drops ->
                 new PostgresSteps(childrenFirst(connection, drops), drops.cascade());
             case Command.RenameIndex rename ->
-                new PostgresSteps(renamed(connection, rename), false);
+                new PostgresSteps(renameIndex(connection, rename), false);
             default -> null;
           };
     } catch (MalformedSql _) {
-      return null; // SQLite says what is wrong
+      return null; // let SQLite report the error
     }
   }
 
   private static List<String> childrenFirst(Connection connection, Command.DropTables drops) {
-    var left = new ArrayList<>(drops.drops());
+    var remaining = new ArrayList<>(drops.drops());
     var statements = new ArrayList<String>();
-    while (!left.isEmpty()) {
+    while (!remaining.isEmpty()) {
       Command.Drop next =
-          left.stream()
+          remaining.stream()
               .filter(
                   parent ->
-                      left.stream()
-                          .noneMatch(child -> child != parent && refers(connection, child, parent)))
+                      remaining.stream()
+                          .noneMatch(
+                              child -> child != parent && references(connection, child, parent)))
               .findFirst()
-              .orElse(left.getFirst());
-      left.remove(next);
+              .orElse(remaining.getFirst());
+      remaining.remove(next);
       statements.add(next.sql());
     }
     return statements;
   }
 
-  private static boolean refers(Connection connection, Command.Drop child, Command.Drop parent) {
+  private static boolean references(
+      Connection connection, Command.Drop child, Command.Drop parent) {
     try (Statement row =
         connection.prepare(
             "SELECT 1 FROM pragma_foreign_key_list(?1) " + "WHERE \"table\" = ?2 COLLATE NOCASE")) {
@@ -78,7 +81,7 @@ public record PostgresSteps(List<String> statements, boolean leavesReferences) {
     }
   }
 
-  private static List<String> renamed(Connection connection, Command.RenameIndex rename) {
+  private static List<String> renameIndex(Connection connection, Command.RenameIndex rename) {
     String drop = "DROP INDEX " + rename.index().sql();
     try (Statement row =
         connection.prepare(
@@ -100,7 +103,8 @@ public record PostgresSteps(List<String> statements, boolean leavesReferences) {
                 .sql());
       }
     }
-    boolean isNone = rename.ifExists() || OF_CONSTRAINT.matcher(rename.index().text()).matches();
-    return isNone ? List.of() : List.of(drop); // SQLite says what is wrong
+    boolean isNoOp =
+        rename.ifExists() || CONSTRAINT_INDEX_NAME.matcher(rename.index().text()).matches();
+    return isNoOp ? List.of() : List.of(drop); // let SQLite report the error
   }
 }

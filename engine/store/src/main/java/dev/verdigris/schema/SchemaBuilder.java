@@ -18,35 +18,38 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// A schema on its way from text to a [ParsedSchema]: SQLite builds what the statements describe, in
-/// an empty database that is thrown away.
+/// Turns schema text into a [ParsedSchema] by running its statements in an empty scratch database.
 final class SchemaBuilder implements AutoCloseable {
   private final Connection scratch = Connection.openMemory();
   private final Map<String, SourceLocation> tables = new TreeMap<>();
   private final List<IndexDrop> indexDrops = new ArrayList<>();
 
-  private record IndexDrop(String index, SourceLocation place) {}
+  private record IndexDrop(String index, SourceLocation location) {}
 
-  /// @param places of the tables, by name
-  record Drawn(ParsedSchema blueprint, Map<String, SourceLocation> places) {}
+  /// A validated schema.
+  ///
+  /// @param locations where each table is defined, by name
+  record Result(ParsedSchema schema, Map<String, SourceLocation> locations) {}
 
   private SchemaBuilder() {}
 
-  /// @throws SchemaRefused if there is anything but replicable tables and their indexes
-  static Drawn draw(List<SchemaText> texts) {
-    try (var draft = new SchemaBuilder()) {
-      texts.forEach(draft::read);
-      draft.indexDrops.forEach(draft::requireNoSuchIndex);
-      ParsedSchema drawn = ParsedSchema.of(draft.scratch);
-      for (ParsedSchema.Table table : drawn.tables().values()) {
-        SourceLocation place = draft.tables.get(table.name());
+  /// Builds and validates a schema.
+  ///
+  /// @throws SchemaException if it contains anything other than replicable tables and their indexes
+  static Result build(List<SchemaText> texts) {
+    try (var builder = new SchemaBuilder()) {
+      texts.forEach(builder::read);
+      builder.indexDrops.forEach(builder::requireNoSuchIndex);
+      ParsedSchema parsed = ParsedSchema.of(builder.scratch);
+      for (ParsedSchema.Table table : parsed.tables().values()) {
+        SourceLocation location = builder.tables.get(table.name());
         try {
-          TableRules.check(draft.scratch, table);
+          TableRules.check(builder.scratch, table);
         } catch (SchemaRefused refused) {
-          throw refused.at(place);
+          throw refused.at(location);
         }
       }
-      return new Drawn(drawn, draft.tables);
+      return new Result(parsed, builder.tables);
     }
   }
 
@@ -58,69 +61,70 @@ final class SchemaBuilder implements AutoCloseable {
       throw new SchemaRefused(Code.SYNTAX, e.message(), SourceLocation.of(text, 0, text.sql()));
     }
     while (script.hasNext()) {
-      SourceLocation place = SourceLocation.of(text, script.offset(), script.statement());
+      SourceLocation location = SourceLocation.of(text, script.offset(), script.statement());
       try {
-        run(script.next(), place);
+        run(script.next(), location);
       } catch (MalformedSql e) {
-        throw new SchemaRefused(Code.SYNTAX, e.message(), place);
+        throw new SchemaRefused(Code.SYNTAX, e.message(), location);
       } catch (SchemaRefused refused) {
-        throw refused.at(place);
+        throw refused.at(location);
       }
     }
   }
 
-  private void run(Command command, SourceLocation place) {
+  private void run(Command command, SourceLocation location) {
     if (command instanceof Command.Drop drop && drop.what() == Command.Drop.What.INDEX) {
-      dropIndex(drop, place);
+      dropIndex(drop, location);
     } else if (command instanceof CreateTable create && create.temporary()) {
       throw new SchemaRefused(
           Code.UNSUPPORTED_STATEMENT,
-          "temporary tables are not " + "supported: " + place.statement());
+          "temporary tables are not " + "supported: " + location.statement());
     } else if (command instanceof CreateTable create && create.select() == null
         || command instanceof Command.CreateIndex) {
-      create(command, place);
+      create(command, location);
     } else {
-      boolean isOfNode = command instanceof Command.CreateView || command instanceof CreateTrigger;
+      boolean isViewOrTrigger =
+          command instanceof Command.CreateView || command instanceof CreateTrigger;
       throw new SchemaRefused(
           Code.UNSUPPORTED_STATEMENT,
           "unsupported command: "
-              + place.statement()
+              + location.statement()
               + "; a schema consists of CREATE TABLE and CREATE INDEX"
-              + (isOfNode
-                  ? ". Views and triggers are made by a transaction, on each node "
-                      + "that shall have them"
+              + (isViewOrTrigger
+                  ? ". Create views and triggers in a transaction on each node that needs them"
                   : ""));
     }
   }
 
-  /// Creates a table or an index. `IF NOT EXISTS` is not about the node's database, but about
-  /// this schema: it may be said twice, in the same way.
-  private void create(Command command, SourceLocation place) {
+  /// Creates a table or index. `IF NOT EXISTS` refers to this schema, not to the node's database: it
+  /// allows repeating an identical definition.
+  private void create(Command command, SourceLocation location) {
     String sql = command.span().text();
     long before = schemaVersion();
     try {
       if (command instanceof CreateTable create) {
-        create.columns().forEach(SchemaBuilder::requireOrdinaryBlanks);
+        create.columns().forEach(SchemaBuilder::rejectUnicodeSpaces);
         TableRules.create(scratch, sql);
       } else {
         scratch.exec(sql);
       }
     } catch (SqliteException e) {
-      throw explained(e, command);
+      throw explain(e, command);
     }
     if (command instanceof CreateTable) {
       if (schemaVersion() == before) {
-        requireSame(sql, place);
+        requireSame(sql, location);
       } else {
-        tables.put(newestTable(), place);
+        tables.put(newestTable(), location);
       }
     } else if (command instanceof Command.CreateIndex create && create.unique()) {
       TableRules.checkUniqueKeys(scratch, create.table().text());
     }
   }
 
-  /// Else the column would get a name that nobody can type, and the one that is meant would go.
-  private static void requireOrdinaryBlanks(ColumnDefinition column) {
+  /// Rejects Unicode spaces, which would give the column a name that cannot be typed and remove the
+  /// intended column.
+  private static void rejectUnicodeSpaces(ColumnDefinition column) {
     boolean isQuoted = column.name().quotes() != Name.Quotes.NONE;
     String advice = UnicodeSpaceHint.advice((isQuoted ? "" : column.name().text()) + column.type());
     if (!advice.isEmpty()) {
@@ -130,11 +134,11 @@ final class SchemaBuilder implements AutoCloseable {
               + column.name().text().strip()
               + "': "
               + advice
-              + ", or put the name in quotes if it is meant");
+              + ", or quote the name if this is intended");
     }
   }
 
-  private void requireSame(String sql, SourceLocation place) {
+  private void requireSame(String sql, SourceLocation location) {
     try (Connection other = Connection.openMemory()) {
       TableRules.create(other, sql);
       ParsedSchema.of(other)
@@ -143,22 +147,21 @@ final class SchemaBuilder implements AutoCloseable {
               (name, table) -> {
                 ParsedSchema.Table first =
                     ParsedSchema.of(scratch, name::equals).tables().get(name);
-                if (first == null || !first.hasShapeOf(table)) {
+                if (first == null || !first.hasSameDefinitionAs(table)) {
                   throw new SchemaRefused(
                       Code.DEFINED_TWICE,
                       "table '"
                           + name
-                          + "' is defined "
-                          + "otherwise at "
+                          + "' is defined differently at "
                           + tables.get(name)
                           + "; remove one of the two",
-                      place);
+                      location);
                 }
               });
     }
   }
 
-  /// Another one after each statement that has made something.
+  /// Returns a number that changes whenever a statement creates something.
   private long schemaVersion() {
     try (Statement row = scratch.prepare("PRAGMA schema_version")) {
       row.step();
@@ -176,7 +179,7 @@ final class SchemaBuilder implements AutoCloseable {
     }
   }
 
-  private static SchemaRefused explained(SqliteException e, Command command) {
+  private static SchemaRefused explain(SqliteException e, Command command) {
     if (command instanceof Command.CreateIndex && e.message().contains("no such table")) {
       return new SchemaRefused(
           Code.SYNTAX,
@@ -191,15 +194,16 @@ final class SchemaBuilder implements AutoCloseable {
     return new SchemaRefused(Code.SYNTAX, e.message());
   }
 
-  /// That an index is not in the schema drops it; saying so does no harm.
-  private void dropIndex(Command.Drop drop, SourceLocation place) {
+  /// Accepts `DROP INDEX IF EXISTS`, which is redundant but harmless: omitting an index already
+  /// drops it.
+  private void dropIndex(Command.Drop drop, SourceLocation location) {
     if (!drop.ifExists()) {
       throw new SchemaRefused(
           Code.UNSUPPORTED_STATEMENT,
-          "DROP INDEX without IF EXISTS is "
-              + "not supported; use 'DROP INDEX IF EXISTS', or only remove the index");
+          "DROP INDEX without IF EXISTS is not supported; use 'DROP INDEX IF EXISTS', or just"
+              + " remove the index from the schema");
     }
-    indexDrops.add(new IndexDrop(drop.name().text(), place));
+    indexDrops.add(new IndexDrop(drop.name().text(), location));
   }
 
   private void requireNoSuchIndex(IndexDrop drop) {
@@ -214,7 +218,7 @@ final class SchemaBuilder implements AutoCloseable {
                 + "CREATE INDEX in the same schema for '"
                 + row.columnText(0)
                 + "' (would cause create/destroy loop); remove one of the two",
-            drop.place());
+            drop.location());
       }
     }
   }

@@ -1,8 +1,8 @@
 package dev.verdigris.schema;
 
+import dev.verdigris.crr.AlterationException;
 import dev.verdigris.crr.Alterations;
 import dev.verdigris.crr.Engine;
-import dev.verdigris.crr.AlterationException;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.UniqueKeys;
@@ -25,42 +25,44 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a database's replicated tables what a schema says, within the transaction under way.
+/// Migrates a database's replicated tables to a schema, within the current transaction.
 ///
-/// First all tables are looked at, and whatever would take data away is gathered; unless that is
-/// permitted, nothing is done. Then each table is changed.
+/// It first plans all tables and collects the destructive changes. If there are any and they are not
+/// permitted, nothing is changed. Otherwise it runs the planned steps.
 public final class SchemaChange {
   private final Engine engine;
   private final Connection connection;
   private final Alterations alterations;
-  private final SchemaBuilder.Drawn wanted;
-  private final DestructiveChanges losses;
-  private final ParsedSchema there;
+  private final SchemaBuilder.Result desired;
+  private final DestructiveChanges destructiveChanges;
+  private final ParsedSchema existing;
   private final List<Step> steps = new ArrayList<>();
   private final Set<String> changed = new LinkedHashSet<>();
-  private boolean beginsAnew; // a table whose key is another one
+  private boolean recreatesOnKeyChange; // instead of rejecting a key change
 
-  /// What is to be done to one table.
+  /// One planned operation on a table.
   private record Step(String table, Runnable work) {}
 
-  private SchemaChange(Engine engine, SchemaBuilder.Drawn wanted) {
+  private SchemaChange(Engine engine, SchemaBuilder.Result desired) {
     this.engine = engine;
     this.connection = engine.sql().connection();
     this.alterations = engine.alterations();
-    this.wanted = wanted;
-    this.losses = new DestructiveChanges(connection);
+    this.desired = desired;
+    this.destructiveChanges = new DestructiveChanges(connection);
     var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    names.addAll(wanted.blueprint().tables().keySet());
-    this.there = ParsedSchema.of(connection, names::contains);
+    names.addAll(desired.schema().tables().keySet());
+    this.existing = ParsedSchema.of(connection, names::contains);
   }
 
-  /// What has been done.
+  /// The result of a schema change.
   ///
-  /// @param changed the tables that are new, gone, or have other columns, keys or indexes
-  /// @param unnamed the replicated tables that the schema does not name and that stayed
-  /// @param places where the schema defines its tables
-  /// @param refused tables of the cluster that cannot be here what they are to be, and why
-  /// @param overruled definitions that lost against others made at the same time, for people
+  /// @param changed the tables that were created or dropped, or whose columns, keys or indexes
+  ///     changed
+  /// @param unnamed the replicated tables that the schema omits and that were kept
+  /// @param locations where the schema defines each table
+  /// @param failures the cluster tables whose definition could not be applied on this node, with the
+  ///     reason
+  /// @param overruled descriptions of the definitions that lost to concurrent ones
   public record Outcome(
       List<String> changed,
       List<String> unnamed,
@@ -80,81 +82,87 @@ public final class SchemaChange {
     }
   }
 
-  /// @param others tables that are not the schema's to name or drop
-  /// @throws SchemaRefused if it is not possible; the transaction must be rolled back
+  /// Applies a schema.
+  ///
+  /// @param others tables that are managed elsewhere and must not be reported or dropped
+  /// @throws SchemaException if the schema cannot be applied. The transaction must then be rolled
+  ///     back
   public static Outcome apply(
       Engine engine, List<SchemaText> texts, Permission permission, Collection<String> others) {
-    var change = new SchemaChange(engine, SchemaBuilder.draw(texts));
-    ReferenceRules.check(change.wanted);
-    change.wanted.blueprint().tables().values().forEach(change::plan);
+    var change = new SchemaChange(engine, SchemaBuilder.build(texts));
+    ForeignKeyRules.check(change.desired);
+    change.desired.schema().tables().values().forEach(change::plan);
     List<String> unnamed =
         engine.tables().present().stream()
             .map(ReplicatedTable::name)
             .filter(table -> !Names.isInternal(table) && !others.contains(table))
-            .filter(table -> !change.wanted.blueprint().tables().containsKey(table))
+            .filter(table -> !change.desired.schema().tables().containsKey(table))
             .toList();
     switch (permission) {
-      case ADDITIVE -> change.losses.refuseIfAny();
+      case ADDITIVE -> change.destructiveChanges.rejectIfAny();
       case DESTRUCTIVE -> unnamed.forEach(change::planDrop);
     }
-    var duplicates = new Duplicates(engine, change.there.tables().keySet());
-    change.carryOut();
+    var duplicates = new DuplicateCheck(engine, change.existing.tables().keySet());
+    change.execute();
     if (!change.changed.isEmpty()) {
       change.alterations.finish();
     }
-    duplicates.refuseNew();
+    duplicates.rejectNew();
     return new Outcome(
         List.copyOf(change.changed),
         permission == Permission.DESTRUCTIVE ? List.of() : unnamed,
-        change.wanted.places(),
+        change.desired.locations(),
         Map.of(),
         List.of());
   }
 
-  /// Makes one table what the cluster's schema says, whatever that takes away. If its key is
-  /// another one, the rows under the old key are kept out of sight, as those of a dropped table.
-  /// Its caller [finishes][Alterations#finish] once for all tables.
+  /// Applies one table definition from the cluster schema, even if that is destructive. If the key
+  /// changes, the rows under the old key move to shadow storage, as for a dropped table. The caller
+  /// must call [Alterations#finish] after the last table.
   ///
-  /// @return whether anything has changed
-  /// @throws SchemaRefused if it is not possible; what was done since must be undone
-  static boolean follow(Engine engine, List<SchemaText> texts) {
-    var change = new SchemaChange(engine, SchemaBuilder.draw(texts));
-    change.beginsAnew = true;
-    change.wanted.blueprint().tables().values().forEach(change::plan);
-    change.carryOut();
+  /// @return whether anything changed
+  /// @throws SchemaException if the definition cannot be applied. The caller must roll back its
+  ///     effects
+  static boolean applyClusterTable(Engine engine, List<SchemaText> texts) {
+    var change = new SchemaChange(engine, SchemaBuilder.build(texts));
+    change.recreatesOnKeyChange = true;
+    change.desired.schema().tables().values().forEach(change::plan);
+    change.execute();
     return !change.changed.isEmpty();
   }
 
-  /// Drops a table, as [#follow].
+  /// Drops a table, under the same conditions as [#applyClusterTable].
   static void drop(Engine engine, String table) {
-    var change = new SchemaChange(engine, SchemaBuilder.draw(List.of()));
+    var change = new SchemaChange(engine, SchemaBuilder.build(List.of()));
     change.planDrop(table);
-    change.carryOut();
+    change.execute();
   }
 
-  /// Drops those indexes of a table that are there, as [#follow].
+  /// Drops those of the given indexes that exist, under the same conditions as [#applyClusterTable].
   static void dropIndexes(Engine engine, String table, Collection<String> indexes) {
-    var change = new SchemaChange(engine, SchemaBuilder.draw(List.of()));
-    ParsedSchema.Table there =
+    var change = new SchemaChange(engine, SchemaBuilder.build(List.of()));
+    ParsedSchema.Table existing =
         ParsedSchema.of(change.connection, table::equals).tables().get(table);
-    if (there != null && engine.tables().find(table) != null) {
+    if (existing != null && engine.tables().find(table) != null) {
       indexes.stream()
-          .filter(there.indexes()::containsKey)
+          .filter(existing.indexes()::containsKey)
           .forEach(
               index ->
                   change.add(
                       table,
-                      () -> change.alterations.changeIndex(table, "DROP INDEX " + Names.quoted(index))));
-      change.carryOut();
+                      () ->
+                          change.alterations.changeIndex(
+                              table, "DROP INDEX " + Names.quoted(index))));
+      change.execute();
     }
   }
 
-  private void carryOut() {
+  private void execute() {
     boolean mayBreak = engine.tables().haveUserTriggers();
-    Map<String, String> broken = mayBreak ? Triggers.broken(connection) : Map.of();
+    Map<String, String> broken = mayBreak ? UserTriggers.broken(connection) : Map.of();
     steps.forEach(this::run);
     if (mayBreak) {
-      requireNoMoreBroken(broken);
+      rejectNewlyBrokenTriggers(broken);
     }
     if (!steps.isEmpty()) {
       alterations.reloadTables();
@@ -165,10 +173,10 @@ public final class SchemaChange {
     try {
       step.work().run();
     } catch (AlterationException e) {
-      throw new SchemaRefused(Code.ROWS_DO_NOT_FIT, e.message(), place(step.table()));
+      throw new SchemaRefused(Code.ROWS_DO_NOT_FIT, e.message(), location(step.table()));
     } catch (UniqueKeys.UnsupportedUniqueKeyException e) {
       throw new SchemaRefused(
-          Code.UNIQUE_CONSTRAINT, String.valueOf(e.getMessage()), place(step.table()));
+          Code.UNIQUE_CONSTRAINT, String.valueOf(e.getMessage()), location(step.table()));
     } catch (SqliteException e) {
       if (e.isFatal() || e.isInterrupted()) {
         throw e;
@@ -179,15 +187,15 @@ public final class SchemaChange {
               + step.table()
               + "' cannot be changed: "
               + e.message().replace(Alterations.REBUILT, step.table())
-              + "; change the rows, or the definition",
-          place(step.table()),
+              + "; fix the rows or change the definition",
+          location(step.table()),
           e.extendedCode());
     }
     changed.add(step.table());
   }
 
-  private void requireNoMoreBroken(Map<String, String> before) {
-    Triggers.broken(connection)
+  private void rejectNewlyBrokenTriggers(Map<String, String> before) {
+    UserTriggers.broken(connection)
         .forEach(
             (table, problem) -> {
               if (!before.containsKey(table)) {
@@ -195,16 +203,17 @@ public final class SchemaChange {
                     Code.TRIGGER_BREAKS,
                     "triggers of table '"
                         + table
-                        + "' would not work any more, and no write to it succeed ("
+                        + "' would break, and every write to it would fail ("
                         + problem
-                        + "): drop them on this node, or make them anew so that they fit both",
-                    place(table));
+                        + "); drop them on this node, or recreate them to work with both the old"
+                        + " and the new schema",
+                    location(table));
               }
             });
   }
 
-  private @Nullable SourceLocation place(String table) {
-    return wanted.places().get(table);
+  private @Nullable SourceLocation location(String table) {
+    return desired.locations().get(table);
   }
 
   private void add(String table, Runnable work) {
@@ -212,24 +221,24 @@ public final class SchemaChange {
   }
 
   private void plan(ParsedSchema.Table table) {
-    requireSpelling(table, "table", table.name(), there.tables().keySet());
-    ParsedSchema.Table present = there.tables().get(table.name());
-    if (beginsAnew && present != null && isSpelledOtherwise(table, present)) {
-      planAnew(table);
+    requireSameCase(table, "table", table.name(), existing.tables().keySet());
+    ParsedSchema.Table present = existing.tables().get(table.name());
+    if (recreatesOnKeyChange && present != null && hasColumnDifferingInCase(table, present)) {
+      planRecreation(table);
       return;
     }
     if (present != null) {
       table
           .columns()
           .keySet()
-          .forEach(column -> requireSpelling(table, "column", column, present.columns().keySet()));
+          .forEach(column -> requireSameCase(table, "column", column, present.columns().keySet()));
     }
     ReplicatedTable replicated = engine.tables().find(table.name());
     if (present == null) {
       planCreation(table);
     } else if (replicated == null) {
       planAdoption(table, present);
-    } else if (!present.hasKeyOf(table)) {
+    } else if (!present.hasSameKeyAs(table)) {
       planRekey(table, present, replicated);
       return;
     } else if (!planColumns(table, present, replicated)) {
@@ -238,15 +247,16 @@ public final class SchemaChange {
     planIndexes(table, present == null ? Map.of() : present.indexes());
   }
 
-  /// What the new table has of the old one's columns comes back with its rows, if the key has the
-  /// same length.
-  private void planAnew(ParsedSchema.Table table) {
+  /// Plans to drop and recreate a table. If the key length is unchanged, the rows are restored with
+  /// the columns that remain.
+  private void planRecreation(ParsedSchema.Table table) {
     planDrop(table.name());
     planCreation(table);
     planIndexes(table, Map.of());
   }
 
-  private static boolean isSpelledOtherwise(ParsedSchema.Table table, ParsedSchema.Table present) {
+  private static boolean hasColumnDifferingInCase(
+      ParsedSchema.Table table, ParsedSchema.Table present) {
     return table.columns().keySet().stream()
         .filter(column -> !present.columns().containsKey(column))
         .anyMatch(column -> present.columns().keySet().stream().anyMatch(column::equalsIgnoreCase));
@@ -261,36 +271,34 @@ public final class SchemaChange {
         });
   }
 
-  /// SQLite takes `a` and `A` for one name, but nodes tell each other names as they are written.
-  private void requireSpelling(
-      ParsedSchema.Table table, String what, String name, Set<String> there) {
-    for (String other : there) {
-      if (name.equalsIgnoreCase(other) && !there.contains(name)) {
+  /// SQLite treats `a` and `A` as the same name, but replication compares names case-sensitively.
+  private void requireSameCase(
+      ParsedSchema.Table table, String kind, String name, Set<String> existing) {
+    for (String other : existing) {
+      if (name.equalsIgnoreCase(other) && !existing.contains(name)) {
         throw new SchemaRefused(
             Code.SPELLED_OTHERWISE,
-            what
+            kind
                 + " '"
                 + name
-                + "' of the"
-                + " schema is there as '"
+                + "' in the schema already exists as '"
                 + other
-                + "': nodes know it by that name; write"
-                + " it so",
-            place(table.name()));
+                + "'; replication is case-sensitive, so use the existing spelling",
+            location(table.name()));
       }
     }
   }
 
   private void planAdoption(ParsedSchema.Table table, ParsedSchema.Table present) {
-    if (!present.hasShapeOf(table)) {
+    if (!present.hasSameDefinitionAs(table)) {
       throw new SchemaRefused(
           Code.TABLE_DIFFERS,
           "table '"
               + table.name()
-              + "' exists, is not replicated, and is not the same: "
+              + "' already exists as a local table with a different definition: "
               + present.sql()
-              + "; write the schema as the table is, or rename one of the two",
-          place(table.name()));
+              + "; make the schema match the table, or rename one of the two",
+          location(table.name()));
     }
     add(
         table.name(),
@@ -302,8 +310,8 @@ public final class SchemaChange {
 
   private void planRekey(
       ParsedSchema.Table table, ParsedSchema.Table present, ReplicatedTable replicated) {
-    if (beginsAnew) {
-      planAnew(table);
+    if (recreatesOnKeyChange) {
+      planRecreation(table);
       return;
     }
     if (table.keys().size() == present.keys().size()) {
@@ -314,48 +322,50 @@ public final class SchemaChange {
               + table.name()
               + "' ("
               + String.join(", ", present.keys())
-              + ") or its "
-              + "collation: peers name rows by the values of the key, and could not tell old "
-              + "keys from new ones. Instead, leave this table as it was and add one of "
-              + "another name with the new key; reload all nodes; on one of them, INSERT "
-              + "INTO "
+              + ") or its collation: peers identify rows by their key values and could not"
+              + " distinguish old keys from new ones. Instead, leave this table unchanged and add a"
+              + " table with another name and the new key; reload all nodes; on one of them, run"
+              + " INSERT INTO "
               + other
               + " SELECT … FROM "
               + Names.quoted(table.name())
-              + "; then "
-              + "remove this one from the files and reload with --allow-destructive",
-          place(table.name()));
+              + "; then remove the old table from the schema files and reload with"
+              + " --allow-destructive",
+          location(table.name()));
     }
-    losses.key(table, present, place(table.name()));
-    add(table.name(), () -> alterations.rekey(replicated, naming(table)));
+    destructiveChanges.addKeyChange(table, present, location(table.name()));
+    add(table.name(), () -> alterations.rekey(replicated, createSqlForName(table)));
     planIndexes(table, Map.of());
   }
 
-  /// @return whether the table stays, so that its indexes are still there
+  /// Plans the column changes of a table.
+  ///
+  /// @return false if the table is rebuilt, in which case its indexes have been planned too
   private boolean planColumns(
       ParsedSchema.Table table, ParsedSchema.Table present, ReplicatedTable replicated) {
-    if (present.hasShapeOf(table)) {
+    if (present.hasSameDefinitionAs(table)) {
       return true;
     }
-    boolean isInEachRow = false;
+    boolean needsRebuild = false;
     var added = new ArrayList<String>();
     for (Map.Entry<String, ParsedSchema.Column> column : table.columns().entrySet()) {
       if (!present.columns().containsKey(column.getKey())) {
         added.add(column.getValue().definition());
-        isInEachRow |= column.getValue().isInEachRow();
+        needsRebuild |= column.getValue().needsRebuild();
       }
     }
-    boolean loses = losses.columns(table, present, place(table.name()));
+    boolean isDestructive =
+        destructiveChanges.addColumnChanges(table, present, location(table.name()));
     boolean changes =
         !present.constraints().equals(table.constraints())
             || present.columns().entrySet().stream()
                 .anyMatch(
                     column -> !column.getValue().equals(table.columns().get(column.getKey())));
-    if (loses || changes || isInEachRow) {
-      if (!beginsAnew) {
+    if (isDestructive || changes || needsRebuild) {
+      if (!recreatesOnKeyChange) {
         add(table.name(), () -> requireValues(present, table));
       }
-      add(table.name(), () -> alterations.rebuild(replicated, naming(table)));
+      add(table.name(), () -> alterations.rebuild(replicated, createSqlForName(table)));
       planIndexes(table, Map.of());
       return false;
     }
@@ -373,13 +383,13 @@ public final class SchemaChange {
 
   private void requireValues(ParsedSchema.Table before, ParsedSchema.Table after) {
     try {
-      RequiredValues.check(connection, before, after);
-    } catch (SchemaRefused refused) {
-      throw refused.at(place(after.name()));
+      NotNullCheck.check(connection, before, after);
+    } catch (SchemaRefused e) {
+      throw e.at(location(after.name()));
     }
   }
 
-  private static Function<String, String> naming(ParsedSchema.Table table) {
+  private static Function<String, String> createSqlForName(ParsedSchema.Table table) {
     Span name = ((CreateTable) Sql.parse(table.sql())).name().span();
     return other ->
         table.sql().substring(0, name.start())
@@ -387,13 +397,15 @@ public final class SchemaChange {
             + table.sql().substring(name.end());
   }
 
-  /// Drops what the schema no longer has, and creates what is new or differs.
+  /// Plans to drop the indexes that the schema no longer has, and to create new or changed ones.
   private void planIndexes(ParsedSchema.Table table, Map<String, String> before) {
     for (Map.Entry<String, String> index : before.entrySet()) {
       if (!isSame(index.getValue(), table.indexes().get(index.getKey()))) {
         add(
             table.name(),
-            () -> alterations.changeIndex(table.name(), "DROP INDEX " + Names.quoted(index.getKey())));
+            () ->
+                alterations.changeIndex(
+                    table.name(), "DROP INDEX " + Names.quoted(index.getKey())));
       }
     }
     for (Map.Entry<String, String> index : table.indexes().entrySet()) {
@@ -403,7 +415,7 @@ public final class SchemaChange {
     }
   }
 
-  /// An index is not built anew for spaces or comments.
+  /// Compares canonical SQL, so that whitespace and comments do not cause a rebuild.
   private static boolean isSame(String index, @Nullable String other) {
     return other != null && Sql.parse(index).sql().equals(Sql.parse(other).sql());
   }

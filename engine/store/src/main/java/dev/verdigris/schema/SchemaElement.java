@@ -2,24 +2,24 @@ package dev.verdigris.schema;
 
 import org.jspecify.annotations.Nullable;
 
-/// A piece of the cluster's schema that is merged as one: what a table is but for its columns, a
-/// column, or an index.
+/// The unit in which the cluster schema is merged: a table without its non-key columns, a column, or
+/// an index.
 ///
-/// @param name of the column or index; empty for the table
-/// @param position orders the columns of a table
-/// @param definition as SQL that is written in one way; null if it was dropped
+/// @param name the column or index name, or an empty string for the table
+/// @param position the sort position of a column within its table
+/// @param definition the definition as canonical SQL, or null if the element was dropped
 record SchemaElement(
     String table, Kind kind, String name, long position, @Nullable String definition) {
-  /// In the order in which they are read back.
+  /// The kinds of element. Their names are stored and replicated.
   enum Kind {
-    /// `CREATE TABLE` with the columns of its key and what stands behind the columns.
+    /// A `CREATE TABLE` statement with the key columns, table constraints and options.
     TABLE,
-    /// A column of the key is defined by the table, and has only its position here.
+    /// A column. A key column has only its position here, because the table element defines it.
     COLUMN,
     INDEX
   }
 
-  /// What it is called, whatever becomes of it.
+  /// Identifies an element within its table, across all its definitions.
   record Id(Kind kind, String name) {
     @Override
     public String toString() {
@@ -35,8 +35,8 @@ record SchemaElement(
     return new Id(kind, name);
   }
 
-  SchemaElement at(long place) {
-    return new SchemaElement(table, kind, name, place, definition);
+  SchemaElement withPosition(long newPosition) {
+    return new SchemaElement(table, kind, name, newPosition, definition);
   }
 
   SchemaElement dropped() {

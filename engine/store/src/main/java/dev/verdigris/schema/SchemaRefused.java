@@ -3,42 +3,42 @@ package dev.verdigris.schema;
 import dev.verdigris.sqlite.ResultCode;
 import org.jspecify.annotations.Nullable;
 
-/// A schema that cannot be applied. Nothing was changed; the message says where, why, and what to
-/// change. `docs/schema.md` lists the codes.
+/// Thrown when a schema cannot be applied. Nothing was changed. The message gives the location, the
+/// reason and the remedy. `docs/schema.md` lists the codes.
 public final class SchemaRefused extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /// What is wrong.
+  /// The kind of error. The names appear in logs and JSON output.
   public enum Code {
-    /// A statement that SQLite cannot read.
+    /// SQLite cannot parse a statement.
     SYNTAX,
-    /// Something else than tables and their indexes.
+    /// A statement defines something other than a table or index.
     UNSUPPORTED_STATEMENT,
-    /// Two definitions of one name that differ.
+    /// One name has two different definitions.
     DEFINED_TWICE,
-    /// An index that is both made and dropped.
+    /// The schema both creates and drops an index.
     INDEX_MADE_AND_DROPPED,
     RESERVED_NAME,
     NAME_TOO_LONG,
     NO_PRIMARY_KEY,
     KEY_COLLATION,
-    /// A key of more columns than can be told apart from the one before it.
+    /// The key has too many columns for the trigger that captures key changes.
     KEY_TOO_LONG,
     UNIQUE_CONSTRAINT,
     FOREIGN_KEY,
-    /// A plain table of that name is there, and is not the same.
+    /// A local table with the same name has a different definition.
     TABLE_DIFFERS,
-    /// A name that is there in other capitals.
+    /// A name differs from an existing one only in case.
     SPELLED_OTHERWISE,
-    /// It would take data away, and was not told to.
+    /// The change would remove data, and destructive changes were not allowed.
     DESTRUCTIVE,
-    /// A key that peers with the old one could not be told from.
+    /// Peers could not distinguish values of the new key from those of the old one.
     KEY_REPLACED,
-    /// Rows that are there do not fit.
+    /// Existing rows violate the new definition.
     ROWS_DO_NOT_FIT,
-    /// A trigger that somebody has made would not work any more.
+    /// A user-defined trigger would stop working.
     TRIGGER_BREAKS,
-    /// A file or folder of the schema that cannot be read.
+    /// A schema file or directory cannot be read.
     UNREADABLE
   }
 
@@ -55,6 +55,8 @@ public final class SchemaRefused extends RuntimeException {
     this(code, problem, place, ResultCode.CONSTRAINT);
   }
 
+  /// Creates an exception for rows that violate a constraint.
+  ///
   /// @param constraint see [#constraint]
   SchemaRefused(Code code, String problem, @Nullable SourceLocation place, int constraint) {
     super((place == null ? "" : place + ": ") + problem);
@@ -64,26 +66,27 @@ public final class SchemaRefused extends RuntimeException {
     this.constraint = constraint;
   }
 
-  /// The same, found at a place; a place that is known already stays.
-  SchemaRefused at(@Nullable SourceLocation where) {
-    return place != null ? this : new SchemaRefused(code, problem, where, constraint);
+  /// Returns this error with the given location, unless it already has one.
+  SchemaRefused at(@Nullable SourceLocation fallbackLocation) {
+    return place != null ? this : new SchemaRefused(code, problem, fallbackLocation, constraint);
   }
 
   public Code code() {
     return code;
   }
 
-  /// What SQLite's extended [ResultCode] is for rows that do not fit, as far as it is known.
+  /// Returns SQLite's extended [ResultCode] for the violated constraint, or the generic one if
+  /// unknown.
   public int constraint() {
     return constraint;
   }
 
-  /// Where it was found; null if it is nowhere in the schema.
+  /// Returns the location of the error, or null if it is not tied to a statement of the schema.
   public @Nullable SourceLocation place() {
     return place;
   }
 
-  /// What is wrong and what to change, without the place.
+  /// Returns the reason and the remedy, without the location.
   public String problem() {
     return problem;
   }

@@ -2,12 +2,12 @@ package dev.verdigris.schema;
 
 import java.util.List;
 
-/// A piece of a schema: statements, and where they come from.
+/// A fragment of a schema and its origin.
 ///
-/// @param origin what people call it: the path of a file, or what sent it
+/// @param origin the source shown in messages, such as a file path or the sender of the statements
 public record SchemaText(String origin, String sql) {
-  /// Pieces that come from one place.
-  public static List<SchemaText> all(String origin, List<String> pieces) {
-    return pieces.stream().map(sql -> new SchemaText(origin, sql)).toList();
+  /// Wraps several fragments that have the same origin.
+  public static List<SchemaText> all(String origin, List<String> fragments) {
+    return fragments.stream().map(sql -> new SchemaText(origin, sql)).toList();
   }
 }

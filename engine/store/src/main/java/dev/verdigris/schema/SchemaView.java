@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The replicated tables as they are defined here, and what differs from the cluster's.
+/// The local definitions of the replicated tables, and their differences from the cluster schema.
 ///
-/// @param tables by their names
-/// @param refused tables of the cluster that cannot be here what they are elsewhere, and why
-/// @param overruled definitions that stood here and lost against others made at the same time, as
-///     `t: x INTEGER`, until the same is defined anew
+/// @param tables the tables, sorted by name
+/// @param failures the cluster tables whose definition could not be applied on this node, with the
+///     reason
+/// @param overruled the local definitions that lost to concurrent ones, such as `t: x INTEGER`. Each
+///     is listed until its element is redefined
 public record SchemaView(List<Table> tables, Map<String, String> refused, List<String> overruled) {
   public SchemaView {
     tables = List.copyOf(tables);
@@ -24,42 +25,45 @@ public record SchemaView(List<Table> tables, Map<String, String> refused, List<S
     overruled = List.copyOf(overruled);
   }
 
-  /// @param statements that make it: `CREATE TABLE` and its indexes
-  /// @param isOfCluster whether clients of some node have made it
+  /// A replicated table.
+  ///
+  /// @param statements its `CREATE TABLE` and `CREATE INDEX` statements
+  /// @param isClusterTable whether a client of some node created it with DDL
   public record Table(String name, List<String> statements, boolean isOfCluster) {
     public Table {
       statements = List.copyOf(statements);
     }
   }
 
-  /// Reads it in one transaction.
+  /// Reads the view in one transaction.
   public static SchemaView read(EngineSql sql) {
     sql.control("BEGIN");
     try {
-      var known = new Tables(sql);
-      known.refresh();
-      List<String> ofCluster =
-          ClusterTable.isPresent(known)
-              ? column(
+      var replicated = new Tables(sql);
+      replicated.refresh();
+      List<String> clusterTables =
+          ClusterTable.isPresent(replicated)
+              ? queryStrings(
                   sql,
                   "SELECT tbl FROM "
                       + ClusterTable.NAME
                       + " WHERE kind = 'TABLE' AND definition IS NOT NULL")
               : List.of();
       var tables = new ArrayList<Table>();
-      ParsedSchema.of(sql.connection(), name -> !Names.isInternal(name) && known.find(name) != null)
+      ParsedSchema.of(
+              sql.connection(), name -> !Names.isInternal(name) && replicated.find(name) != null)
           .tables()
           .forEach(
               (name, table) -> {
                 var statements = new ArrayList<String>(List.of(table.sql()));
                 statements.addAll(table.indexes().values());
-                tables.add(new Table(name, statements, ofCluster.contains(name)));
+                tables.add(new Table(name, statements, clusterTables.contains(name)));
               });
-      return ClusterTable.isPresent(known)
+      return ClusterTable.isPresent(replicated)
           ? new SchemaView(
               tables,
-              refused(sql),
-              column(
+              readFailures(sql),
+              queryStrings(
                   sql,
                   "SELECT tbl || ': ' || "
                       + "overruled FROM __vg_followed WHERE overruled IS NOT NULL"))
@@ -69,7 +73,7 @@ public record SchemaView(List<Table> tables, Map<String, String> refused, List<S
     }
   }
 
-  private static Map<String, String> refused(EngineSql sql) {
+  private static Map<String, String> readFailures(EngineSql sql) {
     var refused = new TreeMap<String, String>();
     Statement rows = sql.get("SELECT tbl, refused FROM __vg_followed WHERE refused IS NOT NULL");
     while (rows.step()) {
@@ -80,7 +84,7 @@ public record SchemaView(List<Table> tables, Map<String, String> refused, List<S
     return refused;
   }
 
-  private static List<String> column(EngineSql sql, String query) {
+  private static List<String> queryStrings(EngineSql sql, String query) {
     var values = new ArrayList<String>();
     Statement rows = sql.get(query);
     while (rows.step()) {

@@ -1,15 +1,17 @@
 package dev.verdigris.schema;
 
-/// Where a statement of a schema stands.
+/// The location of a statement in a schema.
 ///
 /// @param origin see [SchemaText#origin]
-/// @param line from 1
-/// @param statement how it begins, in one line
+/// @param line the line number, starting at 1
+/// @param statement the beginning of the statement, on one line
 public record SourceLocation(String origin, int line, String statement) {
   private static final int STATEMENT_CHARS_MAX = 80;
 
-  /// @param text where the statement is
-  /// @param offset in characters
+  /// Locates a statement.
+  ///
+  /// @param text the fragment that contains it
+  /// @param offset its offset in the fragment, in characters
   static SourceLocation of(SchemaText text, int offset, String statement) {
     int line = 1 + (int) text.sql().substring(0, offset).chars().filter(c -> c == '\n').count();
     String inOneLine = statement.replaceAll("\\s+", " ").strip();

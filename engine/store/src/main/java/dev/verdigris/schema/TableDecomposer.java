@@ -17,68 +17,71 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a table apart into what is merged by itself, and puts it together again.
+/// Decomposes a table into independently merged [elements][SchemaElement], and composes a table from
+/// them.
 ///
-/// Pieces that were made on different nodes may not fit together: a generated column of one that
-/// was dropped, an index on it, a type that a `STRICT` table does not know, one name in two ways of
-/// writing. What does not fit is left out, by a rule that looks at nothing but the pieces, so that
-/// all nodes leave out the same.
+/// Elements from different nodes may be incompatible: a generated column or index that uses a
+/// dropped column, a type that a `STRICT` table rejects, or two names that differ only in case.
+/// Incompatible elements are omitted by a rule that depends only on the elements, so all nodes omit
+/// the same ones.
 final class TableDecomposer {
   private TableDecomposer() {}
 
-  /// A table that was put together.
+  /// A composed table.
   ///
-  /// @param statements `CREATE TABLE` and its indexes
-  /// @param leftOut what does not fit
-  record Composed(List<String> statements, List<SchemaElement.Id> leftOut) {}
+  /// @param statements its `CREATE TABLE` and `CREATE INDEX` statements
+  /// @param omitted the elements that were incompatible
+  record Composed(List<String> statements, List<SchemaElement.Id> omitted) {}
 
-  /// @param table as a database has it
-  static List<SchemaElement> takeApart(ParsedSchema.Table table) {
-    var whole = (CreateTable) Sql.parse(table.sql());
+  /// Decomposes a table that was read from a database.
+  static List<SchemaElement> decompose(ParsedSchema.Table table) {
+    var create = (CreateTable) Sql.parse(table.sql());
     var keys = new ArrayList<ColumnDefinition>();
-    var parts = new ArrayList<SchemaElement>();
-    for (ColumnDefinition column : whole.columns()) {
+    var elements = new ArrayList<SchemaElement>();
+    for (ColumnDefinition column : create.columns()) {
       String name = column.name().text();
       boolean isKey = table.keys().contains(name);
       if (isKey) {
         keys.add(column);
       }
-      parts.add(
+      elements.add(
           new SchemaElement(
               table.name(),
               SchemaElement.Kind.COLUMN,
               name,
-              parts.size() + 1L,
+              elements.size() + 1L,
               isKey ? "" : column.sql()));
     }
-    parts.addFirst(
+    elements.addFirst(
         new SchemaElement(
             table.name(),
             SchemaElement.Kind.TABLE,
             "",
             0,
-            with(table.name(), whole, keys, whole.constraints()).sql()));
+            with(table.name(), create, keys, create.constraints()).sql()));
     table
         .indexes()
         .forEach(
             (name, sql) ->
-                parts.add(
+                elements.add(
                     new SchemaElement(
                         table.name(), SchemaElement.Kind.INDEX, name, 0, Sql.parse(sql).sql())));
-    return parts;
+    return elements;
   }
 
-  /// @throws SchemaRefused if a node has written there what this one cannot read
+  /// Parses a stored table definition.
+  ///
+  /// @throws SchemaException if another node wrote a definition that this node cannot parse
   private static CreateTable table(String definition) {
     try {
       if (Sql.parse(definition) instanceof CreateTable table) {
         return table;
       }
-    } catch (MalformedSql _) { // said below
+    } catch (MalformedSql _) { // Reported below.
     }
     throw new SchemaRefused(
         SchemaRefused.Code.SYNTAX,
-        "a node has defined it in a way that" + " this one cannot read: " + definition);
+        "another node wrote a definition that this node cannot parse: " + definition);
   }
 
   private static CreateTable with(
@@ -99,50 +102,50 @@ final class TableDecomposer {
         Span.MADE);
   }
 
-  /// Puts together what is not dropped.
+  /// Composes a table from the elements that are not dropped.
   ///
-  /// @param parts of one table
-  /// @param mayHave whether an index of that name is this table's, and not another's
+  /// @param elements the elements of one table
+  /// @param ownsIndexName tests whether an index name belongs to this table and not to another
   /// @return null if the table is dropped
-  static @Nullable Composed compose(List<SchemaElement> parts, Predicate<String> mayHave) {
+  static @Nullable Composed compose(List<SchemaElement> elements, Predicate<String> ownsIndexName) {
     SchemaElement head =
-        parts.stream()
-            .filter(part -> part.kind() == SchemaElement.Kind.TABLE)
+        elements.stream()
+            .filter(element -> element.kind() == SchemaElement.Kind.TABLE)
             .findFirst()
             .orElse(null);
     if (head == null || head.definition() == null) {
       return null;
     }
-    var attempt = new Attempt(head.table(), table(head.definition()));
-    attempt.addColumns(
-        parts.stream()
-            .filter(part -> part.kind() == SchemaElement.Kind.COLUMN)
-            .filter(part -> part.definition() != null || attempt.isKey(part.name()))
+    var composer = new Composer(head.table(), table(head.definition()));
+    composer.addColumns(
+        elements.stream()
+            .filter(element -> element.kind() == SchemaElement.Kind.COLUMN)
+            .filter(element -> element.definition() != null || composer.isKey(element.name()))
             .sorted(
                 Comparator.comparingLong(SchemaElement::position)
                     .thenComparing(SchemaElement::name))
             .toList());
-    attempt.addIndexes(
-        parts.stream()
-            .filter(part -> part.kind() == SchemaElement.Kind.INDEX)
-            .filter(part -> part.definition() != null)
+    composer.addIndexes(
+        elements.stream()
+            .filter(element -> element.kind() == SchemaElement.Kind.INDEX)
+            .filter(element -> element.definition() != null)
             .sorted(Comparator.comparing(SchemaElement::name))
             .toList(),
-        mayHave);
-    return new Composed(attempt.statements(), attempt.leftOut);
+        ownsIndexName);
+    return new Composed(composer.statements(), composer.omitted);
   }
 
-  /// A table that grows as long as it can be drawn.
-  private static final class Attempt {
+  /// Adds elements to a table as long as the result stays valid.
+  private static final class Composer {
     private final String name;
     private final CreateTable head;
     private final Map<String, ColumnDefinition> keys = new TreeMap<>();
     private List<ColumnDefinition> columns = new ArrayList<>();
     private List<Constraint> constraints;
     private final List<String> indexes = new ArrayList<>();
-    private final List<SchemaElement.Id> leftOut = new ArrayList<>();
+    private final List<SchemaElement.Id> omitted = new ArrayList<>();
 
-    Attempt(String name, CreateTable head) {
+    Composer(String name, CreateTable head) {
       this.name = name;
       this.head = head;
       this.constraints = head.constraints();
@@ -153,11 +156,11 @@ final class TableDecomposer {
       return keys.containsKey(column);
     }
 
-    /// All at once, as nearly always they fit; else one by one, again and again, since one may
-    /// need another that stands behind it.
-    void addColumns(List<SchemaElement> parts) {
-      List<ColumnDefinition> all = definitions(parts);
-      if (isSound(all)) {
+    /// Tries all columns at once, which nearly always works. Otherwise adds them one by one until no
+    /// more fit, because a column may depend on a later one.
+    void addColumns(List<SchemaElement> elements) {
+      List<ColumnDefinition> all = definitions(elements);
+      if (isValid(all)) {
         columns = all;
         return;
       }
@@ -168,24 +171,27 @@ final class TableDecomposer {
                       constraint instanceof Constraint.PrimaryKey
                           || constraint instanceof Constraint.Unique)
               .toList();
-      List<SchemaElement> fitting = parts.stream().filter(part -> isKey(part.name())).toList();
+      List<SchemaElement> fitting =
+          elements.stream().filter(element -> isKey(element.name())).toList();
       boolean grows = true;
       while (grows) {
         grows = false;
-        for (SchemaElement part : parts) {
+        for (SchemaElement element : elements) {
           List<SchemaElement> before = fitting;
-          List<SchemaElement> more =
-              parts.stream().filter(other -> other == part || before.contains(other)).toList();
-          if (more.size() > before.size() && isSound(definitions(more))) {
-            fitting = more;
+          List<SchemaElement> extended =
+              elements.stream()
+                  .filter(other -> other == element || before.contains(other))
+                  .toList();
+          if (extended.size() > before.size() && isValid(definitions(extended))) {
+            fitting = extended;
             grows = true;
           }
         }
       }
       columns = definitions(fitting);
-      parts.stream()
+      elements.stream()
           .filter(Predicate.not(fitting::contains))
-          .forEach(part -> leftOut.add(part.id()));
+          .forEach(element -> omitted.add(element.id()));
       for (int i = 0; i < head.constraints().size(); i++) {
         List<Constraint> rest = head.constraints().subList(i, head.constraints().size());
         if (rest.getFirst() instanceof Constraint.Check
@@ -199,59 +205,60 @@ final class TableDecomposer {
     private void addConstraint(List<Constraint> constraint) {
       List<Constraint> before = constraints;
       constraints = Stream.concat(before.stream(), constraint.stream()).toList();
-      if (!isSound(columns)) {
+      if (!isValid(columns)) {
         constraints = before;
-        leftOut.add(new SchemaElement.Id(SchemaElement.Kind.TABLE, ""));
+        omitted.add(new SchemaElement.Id(SchemaElement.Kind.TABLE, ""));
       }
     }
 
-    /// Keys that nobody has given a place come first.
-    private List<ColumnDefinition> definitions(List<SchemaElement> parts) {
+    /// Returns the column definitions. Key columns without a position come first.
+    private List<ColumnDefinition> definitions(List<SchemaElement> elements) {
       var definitions = new ArrayList<ColumnDefinition>();
       keys.forEach(
           (column, key) -> {
-            if (parts.stream().noneMatch(part -> part.name().equals(column))) {
+            if (elements.stream().noneMatch(element -> element.name().equals(column))) {
               definitions.add(key);
             }
           });
-      for (SchemaElement part : parts) {
-        ColumnDefinition key = keys.get(part.name());
+      for (SchemaElement element : elements) {
+        ColumnDefinition key = keys.get(element.name());
         if (key != null) {
           definitions.add(key);
-        } else if (!Objects.requireNonNull(part.definition()).isEmpty()) {
-          definitions.add(table("CREATE TABLE t(" + part.definition() + ")").columns().getFirst());
+        } else if (!Objects.requireNonNull(element.definition()).isEmpty()) {
+          definitions.add(
+              table("CREATE TABLE t(" + element.definition() + ")").columns().getFirst());
         }
       }
       return definitions;
     }
 
-    private boolean isSound(List<ColumnDefinition> some) {
-      return canBeDrawn(List.of(with(name, head, some, constraints).sql()));
+    private boolean isValid(List<ColumnDefinition> candidates) {
+      return canBeBuilt(List.of(with(name, head, candidates, constraints).sql()));
     }
 
-    private static boolean canBeDrawn(List<String> statements) {
+    private static boolean canBeBuilt(List<String> statements) {
       try {
-        SchemaBuilder.draw(SchemaText.all("", statements));
+        SchemaBuilder.build(SchemaText.all("", statements));
         return true;
       } catch (SchemaRefused _) {
         return false;
       }
     }
 
-    /// As the columns.
-    void addIndexes(List<SchemaElement> parts, Predicate<String> mayHave) {
-      parts.forEach(part -> indexes.add(Objects.requireNonNull(part.definition())));
-      if (parts.isEmpty()
-          || parts.stream().map(SchemaElement::name).allMatch(mayHave)
-              && canBeDrawn(statements())) {
+    /// Tries all indexes at once, and otherwise adds them one by one.
+    void addIndexes(List<SchemaElement> elements, Predicate<String> ownsIndexName) {
+      elements.forEach(element -> indexes.add(Objects.requireNonNull(element.definition())));
+      if (elements.isEmpty()
+          || elements.stream().map(SchemaElement::name).allMatch(ownsIndexName)
+              && canBeBuilt(statements())) {
         return;
       }
       indexes.clear();
-      for (SchemaElement part : parts) {
-        indexes.add(Objects.requireNonNull(part.definition()));
-        if (!mayHave.test(part.name()) || !canBeDrawn(statements())) {
+      for (SchemaElement element : elements) {
+        indexes.add(Objects.requireNonNull(element.definition()));
+        if (!ownsIndexName.test(element.name()) || !canBeBuilt(statements())) {
           indexes.removeLast();
-          leftOut.add(part.id());
+          omitted.add(element.id());
         }
       }
     }

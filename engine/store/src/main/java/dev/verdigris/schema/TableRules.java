@@ -21,20 +21,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// What a table must be like so that it can be replicated.
+/// Validates that a table can be replicated.
 public final class TableRules {
   private static final List<String> KEY_COLLATIONS = List.of("BINARY", "NOCASE", "RTRIM");
 
   private TableRules() {}
 
-  /// Makes a table so that it can be replicated where published schemas leave that open. Its key
-  /// is never NULL, as in all databases but SQLite. `AUTOINCREMENT` is left out: keys are
-  /// [picked][dev.verdigris.crr.keys.KeyGenerator], rise, and do not come back.
+  /// Creates a table, adjusting common schemas so that they can be replicated. The key becomes `NOT
+  /// NULL`, as in every database except SQLite. `AUTOINCREMENT` is removed, because [generated
+  /// keys][dev.verdigris.crr.keys.KeyGenerator] already increase and are never reused.
   ///
-  /// @param sql `CREATE TABLE` that SQLite understands, as far as this can be said before
+  /// @param sql a syntactically valid `CREATE TABLE` statement
   public static void create(Connection connection, String sql) {
     var table = (CreateTable) Sql.parse(sql);
-    String picked =
+    String adjustedSql =
         Stream.concat(
                 table.constraints().stream(),
                 table.columns().stream().flatMap(column -> column.constraints().stream()))
@@ -51,18 +51,20 @@ public final class TableRules {
                             .sql()
                         + sql.substring(key.span().end()))
             .orElse(sql);
-    connection.exec(picked);
+    connection.exec(adjustedSql);
     forbidNullKeys(connection, table.name().text());
   }
 
-  /// @throws dev.verdigris.sqlite.SqliteException if the table has a row whose key is NULL
+  /// Makes the key columns `NOT NULL`.
+  ///
+  /// @throws dev.verdigris.sqlite.SqliteException if a row has a NULL key
   static void forbidNullKeys(Connection connection, String table) {
     var nullable = new ArrayList<String>();
     try (Statement rows =
         connection.prepare(
             "SELECT name FROM pragma_table_xinfo(?1) "
                 + "WHERE pk > 0 AND NOT \"notnull\" AND EXISTS(SELECT 1 FROM pragma_index_list(?1) "
-                + "WHERE origin = 'pk')")) { // a key without an index is the row's number
+                + "WHERE origin = 'pk')")) { // a key without an index is the rowid
       rows.bindText(1, table);
       while (rows.step()) {
         nullable.add(Objects.requireNonNull(rows.columnText(0)));
@@ -78,59 +80,58 @@ public final class TableRules {
                     + " SET NOT NULL"));
   }
 
-  /// Checks a table that stands for itself.
+  /// Validates a standalone table, which must not have foreign keys.
   ///
-  /// @param connection where the table is
-  /// @throws SchemaRefused if it breaks a rule
+  /// @param connection the database that contains the table
+  /// @throws SchemaException if the table violates a rule
   public static void check(Connection connection, String table) {
-    check(connection, drawn(connection, table));
+    check(connection, parse(connection, table));
     if (exists(connection, "SELECT 1 FROM pragma_foreign_key_list(?1)", table)) {
       throw new SchemaRefused(
           Code.FOREIGN_KEY,
           "table '"
               + table
-              + "' refers to another, "
-              + "which is not supported here: remove REFERENCES");
+              + "' has a foreign key, which is not supported here; remove REFERENCES");
     }
   }
 
-  private static ParsedSchema.Table drawn(Connection connection, String table) {
+  private static ParsedSchema.Table parse(Connection connection, String table) {
     return Objects.requireNonNull(ParsedSchema.of(connection, table::equals).tables().get(table));
   }
 
-  static void check(Connection connection, ParsedSchema.Table drawn) {
-    String table = drawn.name();
+  static void check(Connection connection, ParsedSchema.Table parsed) {
+    String table = parsed.name();
     checkName("table", table);
-    checkKeyAndColumns(connection, drawn);
-    checkIndexes(connection, drawn);
-    checkUniqueKeys(connection, drawn);
-    checkKeyLength(drawn);
+    checkKeyAndColumns(connection, parsed);
+    checkIndexes(connection, parsed);
+    checkUniqueKeys(connection, parsed);
+    checkKeyLength(parsed);
   }
 
-  /// By what each column of a table's key is compared.
+  /// Returns the collation of each key column.
   public static Map<String, String> keyCollations(Connection connection, String table) {
-    return drawn(connection, table).keyCollations();
+    return parse(connection, table).keyCollations();
   }
 
-  private static void checkName(String what, String name) {
+  private static void checkName(String kind, String name) {
     if (Names.isInternal(name) || name.equals(Change.ROW)) {
       throw new SchemaRefused(
-          Code.RESERVED_NAME, "the name " + name + " is reserved; rename the " + what);
+          Code.RESERVED_NAME, "the name " + name + " is reserved; rename the " + kind);
     }
     if (name.getBytes(StandardCharsets.UTF_8).length > WireFormat.NAME_BYTES_MAX) {
       throw new SchemaRefused(
           Code.NAME_TOO_LONG,
-          "a name of more than "
+          "a name must have at most "
               + WireFormat.NAME_BYTES_MAX
               + " bytes; shorten the name of the "
-              + what
+              + kind
               + " "
               + name);
     }
   }
 
-  private static void checkKeyAndColumns(Connection connection, ParsedSchema.Table drawn) {
-    String table = drawn.name();
+  private static void checkKeyAndColumns(Connection connection, ParsedSchema.Table parsed) {
+    String table = parsed.name();
     boolean hasKey = false;
     try (Statement rows = connection.prepare("SELECT name, pk FROM pragma_table_xinfo(?1)")) {
       rows.bindText(1, table);
@@ -145,44 +146,43 @@ public final class TableRules {
           Code.NO_PRIMARY_KEY,
           "table '"
               + table
-              + "' has no primary key, by which nodes know its rows: say PRIMARY KEY in "
-              + "CREATE TABLE itself, for instance id INTEGER PRIMARY KEY, or PRIMARY KEY "
-              + "(a, b) where it joins two tables");
+              + "' has no primary key, which replication needs to identify rows; declare one in"
+              + " CREATE TABLE, for example id INTEGER PRIMARY KEY, or PRIMARY KEY (a, b) for a"
+              + " join table");
     }
   }
 
-  private static void checkKeyLength(ParsedSchema.Table drawn) {
-    int keys = drawn.keys().size();
-    long spelled =
-        drawn.keyCollations().values().stream()
+  private static void checkKeyLength(ParsedSchema.Table parsed) {
+    int keys = parsed.keys().size();
+    long collatedKeys =
+        parsed.keyCollations().values().stream()
             .filter(collation -> !collation.equals("BINARY"))
             .count();
-    int max = Alterations.keyColumnsMax(drawn.columns().size() - keys + (int) spelled);
+    int max = Alterations.keyColumnsMax(parsed.columns().size() - keys + (int) collatedKeys);
     if (keys > max) {
       throw new SchemaRefused(
           Code.KEY_TOO_LONG,
           "the primary key of table '"
-              + drawn.name()
+              + parsed.name()
               + "' has "
               + keys
-              + " columns, and may have "
+              + " columns, but the limit is "
               + max
-              + ": name the rows by "
-              + "fewer, for instance by a UUID, and make the others plain columns");
+              + "; use a shorter key, such as a UUID, and make the others ordinary columns");
     }
   }
 
-  private static void checkIndexes(Connection connection, ParsedSchema.Table drawn) {
-    String table = drawn.name();
+  private static void checkIndexes(Connection connection, ParsedSchema.Table parsed) {
+    String table = parsed.name();
     try (Statement rows =
         connection.prepare("SELECT name, origin FROM " + "pragma_index_list(?1)")) {
       rows.bindText(1, table);
       while (rows.step()) {
         String index = Objects.requireNonNull(rows.columnText(0));
         if ("pk".equals(rows.columnText(1))) {
-          drawn
+          parsed
               .keyCollations()
-              .forEach((column, collation) -> checkCollation(drawn, column, collation));
+              .forEach((column, collation) -> checkCollation(parsed, column, collation));
         } else if ("c".equals(rows.columnText(1))) {
           checkName("index", index);
         }
@@ -190,21 +190,20 @@ public final class TableRules {
     }
   }
 
-  private static void checkUniqueKeys(Connection connection, ParsedSchema.Table drawn) {
-    if (Sql.parse(drawn.sql()) instanceof CreateTable create
+  private static void checkUniqueKeys(Connection connection, ParsedSchema.Table parsed) {
+    if (Sql.parse(parsed.sql()) instanceof CreateTable create
         && Stream.concat(
                 create.constraints().stream(),
                 create.columns().stream().flatMap(column -> column.constraints().stream()))
-            .anyMatch(TableRules::undoesOtherwise)) {
+            .anyMatch(TableRules::hasRollbackOrFailClause)) {
       throw new SchemaRefused(
           Code.UNIQUE_CONSTRAINT,
           "table '"
-              + drawn.name()
-              + "' has "
-              + "UNIQUE ON CONFLICT ROLLBACK or FAIL, which undo more or less than their "
-              + "statement: leave it out, or say IGNORE or REPLACE");
+              + parsed.name()
+              + "' has UNIQUE ON CONFLICT ROLLBACK or FAIL, which do not roll back exactly one"
+              + " statement; remove the clause, or use IGNORE or REPLACE");
     }
-    checkUniqueKeys(connection, drawn.name());
+    checkUniqueKeys(connection, parsed.name());
   }
 
   static void checkUniqueKeys(Connection connection, String table) {
@@ -215,34 +214,37 @@ public final class TableRules {
     }
   }
 
-  private static boolean undoesOtherwise(Constraint constraint) {
+  private static boolean hasRollbackOrFailClause(Constraint constraint) {
     return constraint instanceof Constraint.Unique unique
         && (unique.conflict() == Conflict.ROLLBACK || unique.conflict() == Conflict.FAIL);
   }
 
-  /// Rows are looked up by the column's collation, and told apart by the key's.
-  private static void checkCollation(ParsedSchema.Table drawn, String column, String collation) {
-    String ofColumn =
-        ((CreateTable) Sql.parse(drawn.sql()))
+  /// The collations must match: rows are looked up by the column's collation but are unique under
+  /// the key's.
+  private static void checkCollation(ParsedSchema.Table parsed, String column, String collation) {
+    String columnCollation =
+        ((CreateTable) Sql.parse(parsed.sql()))
             .columns().stream()
                 .filter(definition -> definition.name().is(column))
                 .flatMap(definition -> definition.constraints().stream())
                 .filter(Constraint.Collation.class::isInstance)
-                .map(said -> ((Constraint.Collation) said).name().text().toUpperCase(Locale.ROOT))
+                .map(
+                    constraint ->
+                        ((Constraint.Collation) constraint).name().text().toUpperCase(Locale.ROOT))
                 .reduce("BINARY", (_, last) -> last);
-    if (!ofColumn.equals(collation) || !KEY_COLLATIONS.contains(collation)) {
+    if (!columnCollation.equals(collation) || !KEY_COLLATIONS.contains(collation)) {
       throw new SchemaRefused(
           Code.KEY_COLLATION,
           "the primary key of table '"
-              + drawn.name()
+              + parsed.name()
               + "' compares column '"
               + column
-              + "' by "
+              + "' with collation "
               + collation
-              + ", the column itself by "
-              + ofColumn
-              + "; say COLLATE in the definition of "
-              + "the column and not in PRIMARY KEY (…), with NOCASE, RTRIM or BINARY");
+              + ", but the column uses "
+              + columnCollation
+              + "; put COLLATE in the column definition and not in PRIMARY KEY (…), with NOCASE,"
+              + " RTRIM or BINARY");
     }
   }
 

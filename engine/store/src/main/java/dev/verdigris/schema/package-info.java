@@ -1,12 +1,10 @@
-/// Which tables can be replicated, and how a schema becomes another.
+/// Decides which tables can be replicated, and migrates a database from one schema to another. Clock
+/// tables and capture triggers are in `dev.verdigris.crr`.
 ///
-/// - Not here: clock tables and triggers (`verdigris.crr`).
-/// - Imports: crr, sql, sqlite. Imported by: store, adopt, config, agent, postgres.
-/// - Thread: everything belongs to the owner of its connection.
-/// - Start at: `SchemaChange.apply`, then `SchemaBuilder` and `crr.Alterations`; for what clients make,
-///   `ClusterSchema`.
-/// - Sources: cr-sqlite's conditions for a replicated table; `docs/adr/0016` and `0046`,
-///   `docs/schema.md`.
+/// Start with `SchemaChange.apply`, then read `SchemaBuilder`. For tables that clients create with
+/// DDL, start with `ClusterSchema`. Every object is confined to the thread that owns its connection.
+/// The rules follow cr-sqlite's conditions for a replicated table; see also `docs/schema.md` and
+/// ADRs 0016 and 0046.
 @NullMarked
 package dev.verdigris.schema;
 

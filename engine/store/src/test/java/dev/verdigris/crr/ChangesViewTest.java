@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ChangesViewTest {
   @Test
-  void aSchemaMayHaveMoreTablesThanSqliteTakesQueriesInOneUnion() {
+  void createsViewsForMoreTablesThanSqliteAllowsInOneUnion() {
     List<ReplicatedTable> tables =
         IntStream.range(0, 1_200)
             .mapToObj(

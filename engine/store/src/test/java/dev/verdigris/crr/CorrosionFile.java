@@ -17,8 +17,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a database as Corrosion 1.x with cr-sqlite 0.17 leaves it, table by table, without
-/// either.
+/// Writes a database in the format of Corrosion 1.x with cr-sqlite 0.17, without using either.
 public final class CorrosionFile implements AutoCloseable {
   private static final String BASE =
       """
@@ -52,12 +51,12 @@ public final class CorrosionFile implements AutoCloseable {
 
   public CorrosionFile(Path file) {
     connection = Connection.open(file, OpenMode.READ_WRITE_CREATE);
-    connection.set(Setting.TRIGGERS, false); // theirs call what only the extension has
+    connection.set(Setting.TRIGGERS, false); // the triggers call functions of the extension
     connection.exec("PRAGMA synchronous = OFF; BEGIN");
     connection.exec(BASE);
   }
 
-  /// Names the actors: the first is the database's own.
+  /// Registers the actors. The first one owns the database.
   public void sites(String... hex) {
     for (int i = 0; i < hex.length; i++) {
       site(i, hex[i]);
@@ -77,8 +76,9 @@ public final class CorrosionFile implements AutoCloseable {
         "__corro_bookkeeping_gaps", List.of(blob(siteHex), SqlValue.of(first), SqlValue.of(last)));
   }
 
-  /// Positions `first` to `last` of a version have come and wait for the rest.
-  public void piece(String siteHex, long version, long first, long last, long lastOfAll) {
+  /// Records that the sequence numbers `first` to `last` of a version have been received.
+  public void receivedRange(
+      String siteHex, long version, long first, long last, long lastOfVersion) {
     insert(
         "__corro_seq_bookkeeping",
         List.of(
@@ -86,12 +86,12 @@ public final class CorrosionFile implements AutoCloseable {
             SqlValue.of(version),
             SqlValue.of(first),
             SqlValue.of(last),
-            SqlValue.of(lastOfAll),
+            SqlValue.of(lastOfVersion),
             SqlValue.of("7")));
   }
 
-  /// A change that waits, of the first life of a row.
-  public void waiting(
+  /// Adds a buffered change with causal length 1.
+  public void bufferedChange(
       String siteHex,
       long version,
       long seq,
@@ -100,11 +100,11 @@ public final class CorrosionFile implements AutoCloseable {
       String column,
       SqlValue value,
       long columnVersion) {
-    waiting(siteHex, version, seq, table, key, column, value, columnVersion, 1);
+    bufferedChange(siteHex, version, seq, table, key, column, value, columnVersion, 1);
   }
 
-  /// A change that waits.
-  public void waiting(
+  /// Adds a buffered change.
+  public void bufferedChange(
       String siteHex,
       long version,
       long seq,
@@ -133,7 +133,7 @@ public final class CorrosionFile implements AutoCloseable {
     connection.exec(sql);
   }
 
-  /// What `crsql_as_crr` adds to a table.
+  /// Creates the objects that `crsql_as_crr` adds to a table.
   public void replicate(String table, List<String> keys) {
     String clock = Names.quoted(table + "__crsql_clock");
     String pks = Names.quoted(table + "__crsql_pks");
@@ -180,7 +180,7 @@ public final class CorrosionFile implements AutoCloseable {
     }
   }
 
-  /// One clock row: `cell` is the column's name, or `-1` for the sentinel.
+  /// Adds a clock row. `cell` is the column name, or `-1` for the sentinel.
   public void clock(
       String table,
       long key,
@@ -233,9 +233,9 @@ public final class CorrosionFile implements AutoCloseable {
     }
   }
 
-  /// Writes what a recorded scenario expects of a node.
+  /// Writes the expected state of a node in a recorded scenario.
   ///
-  /// @param statements what made and altered its tables
+  /// @param statements the statements that created and altered its tables
   static void ofDump(Path path, Map<String, Object> dump, List<String> statements) {
     try (var file = new CorrosionFile(path)) {
       statements.forEach(file::exec);

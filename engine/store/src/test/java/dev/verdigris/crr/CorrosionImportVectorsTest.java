@@ -31,15 +31,15 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Imports databases as recorded scenarios leave them, and expects exactly their rows and clocks.
+/// Imports the final databases of recorded scenarios and expects exactly their rows and clocks.
 @Order(1)
 class CorrosionImportVectorsTest {
-  /// Where something else comes out on purpose. These must differ, or they do not belong here.
+  /// The scenarios that differ on purpose, by reason. The test fails if one of them does not differ.
   private static final Map<String, Set<String>> DEVIATIONS =
       Map.of(
-          "clocks of version 0, which cr-sqlite never sends, count as written by us",
+          "clocks of version 0, which cr-sqlite never sends, are attributed to this node",
           Set.of("0354-alter", "0501-inconsistent-records"),
-          "a row that its clock says is there, and is not, is made",
+          "a missing row whose clock marks it as live is created",
           Set.of(
               "0502-inconsistent-records",
               "0503-inconsistent-records",
@@ -49,10 +49,10 @@ class CorrosionImportVectorsTest {
               "0509-inconsistent-records",
               "0510-inconsistent-records"));
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void rowsAndClocksComeOutAsTheyWere() throws IOException {
+  void importPreservesRowsAndClocks() throws IOException {
     Set<String> listed =
         DEVIATIONS.values().stream()
             .flatMap(Set::stream)
@@ -80,8 +80,8 @@ class CorrosionImportVectorsTest {
 
   private @Nullable String compare(Map<String, Object> scenario, int node, Map<String, Object> dump)
       throws IOException {
-    Path from = folder.resolve("corrosion.db");
-    Path to = folder.resolve("verdigris.db");
+    Path from = directory.resolve("corrosion.db");
+    Path to = directory.resolve("verdigris.db");
     Files.deleteIfExists(from);
     Files.deleteIfExists(to);
     CorrosionFile.ofDump(from, dump, statements(scenario, node));
@@ -92,16 +92,17 @@ class CorrosionImportVectorsTest {
               new CorrosionImport.Request(from, to, null, ActorId.NIL, Timestamp.ZERO),
               ImportProgress.NONE);
     } catch (ImportRefused e) {
-      return "refused: " + e.getMessage();
+      return "rejected: " + e.getMessage();
     }
     try (Connection imported = Connection.open(to, OpenMode.READ_WRITE)) {
       ViewFunctions.register(imported);
       for (Map.Entry<String, Object> table : Json.map(dump.get("tables")).entrySet()) {
-        var wanted = new TreeSet<String>();
+        var expected = new TreeSet<String>();
         Json.list(Json.map(table.getValue()).get("rows"))
             .forEach(
                 row ->
-                    wanted.add(Json.list(row).stream().map(VectorValues::of).toList().toString()));
+                    expected.add(
+                        Json.list(row).stream().map(VectorValues::of).toList().toString()));
         List<String> columns = Json.strings(Json.map(table.getValue()).get("columns"));
         var found =
             new TreeSet<>(
@@ -111,21 +112,21 @@ class CorrosionImportVectorsTest {
                         + String.join(", ", columns.stream().map(Names::quoted).toList())
                         + " FROM "
                         + Names.quoted(table.getKey())));
-        if (!wanted.equals(found)) {
+        if (!expected.equals(found)) {
           return "table "
               + table.getKey()
-              + ": wanted "
-              + wanted
+              + ": expected "
+              + expected
               + ", found "
               + found
               + report.notes();
         }
       }
-      var wanted = new TreeSet<String>();
+      var expected = new TreeSet<String>();
       for (Object json : Json.list(dump.get("changes"))) {
         List<Object> change = Json.list(json);
         if (Json.string(change.get(2)).equals("-1") || Json.number(change.get(4)) > 0) {
-          wanted.add(change(change).toString());
+          expected.add(change(change).toString());
         }
       }
       var found =
@@ -134,10 +135,10 @@ class CorrosionImportVectorsTest {
                   imported,
                   "SELECT \"table\", lower(hex(pk)), cid, val, "
                       + "col_version, db_version, lower(hex(site_id)), cl FROM crsql_changes"));
-      if (!wanted.equals(found)) {
-        var missing = new TreeSet<>(wanted);
+      if (!expected.equals(found)) {
+        var missing = new TreeSet<>(expected);
         missing.removeAll(found);
-        found.removeAll(wanted);
+        found.removeAll(expected);
         return "changes: missing " + missing + ", new " + found + report.notes();
       }
     }

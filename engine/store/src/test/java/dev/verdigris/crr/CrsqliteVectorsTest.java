@@ -20,15 +20,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Plays what was recorded from cr-sqlite and compares what comes out: rows, which merges changed
-/// one, and what `crsql_changes` shows of them.
+/// Replays scenarios recorded from cr-sqlite and compares the results: the rows, which merges
+/// changed a row, and the contents of `crsql_changes`.
 class CrsqliteVectorsTest {
-  /// Where we differ on purpose. Every other scenario must come out equal, and these must not, or
-  /// they do not belong here. In other sets than the one that comes with this test, scenarios of
-  /// the same categories may differ.
+  /// The scenarios in which Verdigris differs on purpose, by reason. These must differ and all
+  /// others must match. With an external scenario set, any scenario in the same categories may
+  /// differ.
   private static final Map<String, Set<String>> DEVIATIONS =
       Map.of(
-          "a new life that arrives over a live row shows defaults, not values of the old life",
+          "a reinsertion merged over a live row shows defaults instead of the old values",
           Set.of(
               "0254-crafted-changes",
               "0256-crafted-changes",
@@ -37,21 +37,21 @@ class CrsqliteVectorsTest {
               "0277-crafted-changes",
               "0280-crafted-changes",
               "0284-crafted-changes"),
-          "a record whose column version contradicts its causal length is taken by the latter",
+          "the causal length wins if a row record's column version contradicts it",
           Set.of(
               "0501-inconsistent-records",
               "0503-inconsistent-records",
               "0504-inconsistent-records",
               "0510-inconsistent-records"),
-          "rows deleted while a table is altered are not forgotten but deleted everywhere",
+          "deletions made while a table is altered are replicated instead of lost",
           Set.of("0341-alter", "0357-alter", "0358-alter", "0366-alter", "0371-alter"),
-          "every connection of ours has recursive triggers, so a replaced row always dies first",
+          "recursive triggers are always enabled, so REPLACE always records a deletion first",
           Set.of(
               "0393-recursive-triggers-off",
               "0398-recursive-triggers-off",
               "0402-recursive-triggers-off"),
-          "of two writes at the same time the greater one stands as it was written, not as the "
-              + "type of the column here has altered it",
+          "concurrent writes are compared by original value, not after conversion to the local"
+              + " column type",
           Set.of(
               "0243-equal-version-ties",
               "0244-equal-version-ties",
@@ -59,20 +59,21 @@ class CrsqliteVectorsTest {
               "0295-merge-errors",
               "0299-merge-errors",
               "0300-merge-errors"),
-          "a NULL that is forbidden here is kept and shows the default, and refuses nothing",
+          "a NULL for a NOT NULL column is accepted and shown as the default",
           Set.of("0293-merge-errors", "0296-merge-errors", "0297-merge-errors", "0339-alter"));
 
-  /// `[table, pk, cid, val, col_version, db_version, site, cl]`
+  /// The compared fields: `[table, pk, cid, val, col_version, db_version, site, cl]`.
   private static final int CLOCK_FIELDS = 8;
 
-  /// Of scenarios whose rows are the same, what of the clocks is not; see the list of reasons.
+  /// The kinds of clock difference in each scenario whose rows match. `crsqlite-clocks.txt` gives
+  /// the reasons.
   private final Map<String, Set<String>> clocksDiffer = new TreeMap<>();
 
-  private final Map<VectorNode.Beginning, byte[]> beginnings = new HashMap<>();
+  private final Map<VectorNode.InitialState, byte[]> initialImages = new HashMap<>();
 
   @Test
-  void rowsAndClocksComeOutAsInCrsqlite() throws IOException {
-    boolean ownSet = System.getProperty("verdigris.vectors") == null;
+  void rowsAndClocksMatchCrsqlite() throws IOException {
+    boolean isBundledSet = System.getProperty("verdigris.vectors") == null;
     Set<String> listed =
         DEVIATIONS.values().stream()
             .flatMap(Set::stream)
@@ -85,7 +86,7 @@ class CrsqliteVectorsTest {
       if (file.getKey().matches("\\d{4}-.*\\.json")) {
         total++;
         var clocks = new TreeSet<String>();
-        String difference = play(Json.object(file.getValue()), clocks);
+        String difference = replay(Json.object(file.getValue()), clocks);
         if (difference != null) {
           differing.put(file.getKey().replace(".json", ""), difference);
         } else if (!clocks.isEmpty()) {
@@ -98,7 +99,7 @@ class CrsqliteVectorsTest {
         .keySet()
         .removeIf(
             scenario ->
-                ownSet ? listed.contains(scenario) : categories.contains(category(scenario)));
+                isBundledSet ? listed.contains(scenario) : categories.contains(category(scenario)));
     System.out.println(
         total
             + " scenarios, "
@@ -112,7 +113,7 @@ class CrsqliteVectorsTest {
             + " of the equal ones");
     assertThat(failed).isEmpty();
     assertThat(total).isPositive();
-    if (ownSet) {
+    if (isBundledSet) {
       assertThat(total).isEqualTo(512);
       assertThat(differing.keySet()).isEqualTo(listed);
       assertThat(clocksDiffer).isEqualTo(listedClocks());
@@ -121,7 +122,7 @@ class CrsqliteVectorsTest {
     }
   }
 
-  /// @param scenario `0254-crafted-changes`
+  /// Returns the category of a scenario name such as `0254-crafted-changes`.
   private static String category(String scenario) {
     return scenario.substring(scenario.indexOf('-') + 1);
   }
@@ -145,25 +146,28 @@ class CrsqliteVectorsTest {
     return listed;
   }
 
-  /// @param clocks gets what of the clocks differs, if the rows do not
-  private @Nullable String play(Map<String, Object> scenario, Set<String> clocks) {
+  /// Replays a scenario and returns its first row difference, or null.
+  ///
+  /// @param clocks receives the kinds of clock difference
+  private @Nullable String replay(Map<String, Object> scenario, Set<String> clocks) {
     var nodes = new ArrayList<VectorNode>();
     try {
       boolean recursive =
           Boolean.TRUE.equals(Json.map(scenario.get("config")).get("recursive_triggers"));
       for (String site : Json.strings(scenario.get("sites"))) {
-        var beginning =
-            new VectorNode.Beginning(
+        var initialState =
+            new VectorNode.InitialState(
                 ActorId.parse(site),
                 recursive,
                 Json.strings(scenario.get("schema")),
                 Json.strings(scenario.get("crrs")));
         nodes.add(
             new VectorNode(
-                beginning, beginnings.computeIfAbsent(beginning, VectorNode.Beginning::image)));
+                initialState,
+                initialImages.computeIfAbsent(initialState, VectorNode.InitialState::image)));
       }
       for (Object op : Json.list(scenario.get("ops"))) {
-        play(Json.map(op), nodes, clocks);
+        replay(Json.map(op), nodes, clocks);
       }
       List<Object> expected = Json.list(scenario.get("expected"));
       for (int i = 0; i < nodes.size(); i++) {
@@ -179,36 +183,36 @@ class CrsqliteVectorsTest {
     }
   }
 
-  private static void play(
+  private static void replay(
       Map<String, Object> op, List<VectorNode> nodes, Set<String> differences) {
     VectorNode node = nodes.get((int) Json.number(op.get("node")));
     switch (Json.string(op.get("op"))) {
       case "tx" -> {
         boolean ok = node.transact(Json.list(op.get("sql")));
         if (ok != Boolean.TRUE.equals(Json.map(op.get("expect")).get("ok"))) {
-          throw new IllegalStateException("transaction went otherwise: " + op);
+          throw new IllegalStateException("unexpected transaction outcome: " + op);
         }
       }
       case "merge" -> {
-        if (!changesAsMuch(op, node)) {
+        if (!changesAtLeastRecordedRows(op, node)) {
           differences.add("impact");
         }
       }
       case "alter" -> node.alter(Json.string(op.get("table")), Json.list(op.get("sql")));
-      case "set_db_version" -> {} // the book's matter
+      case "set_db_version" -> {} // affects only the version vector
       default -> throw new IllegalArgumentException("unknown step: " + op);
     }
   }
 
-  /// Merges, and tells whether as many changes as recorded have changed a row. It may be more: a
-  /// row is touched here also if only the author of an equal write is another.
-  private static boolean changesAsMuch(Map<String, Object> op, VectorNode node) {
-    boolean together = "one".equals(op.get("mode"));
-    int changed = node.merge(Json.list(op.get("changes")), together);
+  /// Merges changes and returns whether at least as many changed a row as recorded. More may do so,
+  /// because Verdigris also counts a row when only the author of an equal value changes.
+  private static boolean changesAtLeastRecordedRows(Map<String, Object> op, VectorNode node) {
+    boolean atomic = "one".equals(op.get("mode"));
+    int changed = node.merge(Json.list(op.get("changes")), atomic);
     Object impact = Json.map(op.get("expect")).get("impact");
     long recorded =
         impact == null ? 0 : Json.list(impact).stream().filter(Long.valueOf(1)::equals).count();
-    return changed >= (together ? Math.min(recorded, 1) : recorded);
+    return changed >= (atomic ? Math.min(recorded, 1) : recorded);
   }
 
   private static @Nullable String compare(List<Object> expected, List<VectorNode> nodes) {
@@ -216,23 +220,23 @@ class CrsqliteVectorsTest {
       for (Map.Entry<String, Object> table :
           Json.map(Json.map(expected.get(i)).get("tables")).entrySet()) {
         List<String> columns = Json.strings(Json.map(table.getValue()).get("columns"));
-        List<String> wanted =
+        List<String> expectedRows =
             Json.list(Json.map(table.getValue()).get("rows")).stream()
-                .map(row -> shown(Json.list(row).stream().map(VectorValues::of).toList()))
+                .map(row -> format(Json.list(row).stream().map(VectorValues::of).toList()))
                 .sorted()
                 .toList();
         List<String> found =
             nodes.get(i).rows(table.getKey(), columns).stream()
-                .map(CrsqliteVectorsTest::shown)
+                .map(CrsqliteVectorsTest::format)
                 .sorted()
                 .toList();
-        if (!wanted.equals(found)) {
+        if (!expectedRows.equals(found)) {
           return "node "
               + i
               + ", table "
               + table.getKey()
-              + ": wanted "
-              + wanted
+              + ": expected "
+              + expectedRows
               + ", found "
               + found;
         }
@@ -241,22 +245,24 @@ class CrsqliteVectorsTest {
     return null;
   }
 
-  /// @param recorded changes with their positions and times, which are ours
+  /// Returns the kinds of difference between two sets of clocks.
+  ///
+  /// @param recorded the recorded changes, whose sequence numbers and timestamps are ignored
   private static Set<String> compareClocks(List<Object> recorded, List<List<SqlValue>> found) {
-    var wanted = new HashMap<List<SqlValue>, List<SqlValue>>();
+    var expectedRows = new HashMap<List<SqlValue>, List<SqlValue>>();
     for (Object json : recorded) {
       List<SqlValue> change =
           Json.list(json).stream().limit(CLOCK_FIELDS).map(VectorValues::of).toList();
-      wanted.put(change.subList(0, 3), change);
+      expectedRows.put(change.subList(0, 3), change);
     }
     var differences = new TreeSet<String>();
     for (List<SqlValue> change : found) {
-      List<SqlValue> other = wanted.remove(change.subList(0, 3));
+      List<SqlValue> other = expectedRows.remove(change.subList(0, 3));
       if (other == null) {
-        boolean birth =
+        boolean isFirstInsert =
             change.get(2).equals(SqlValue.of("-1"))
                 && change.get(CLOCK_FIELDS - 1).equals(SqlValue.of(1));
-        differences.add(birth ? "birth" : "clock");
+        differences.add(isFirstInsert ? "birth" : "clock");
       } else if (!other.equals(change)) {
         boolean sameValue = other.get(3).equals(change.get(3));
         boolean sameClock =
@@ -264,13 +270,13 @@ class CrsqliteVectorsTest {
         differences.add(!sameClock ? "clock" : sameValue ? "stamp" : "value");
       }
     }
-    if (!wanted.isEmpty()) {
+    if (!expectedRows.isEmpty()) {
       differences.add("clock");
     }
     return differences;
   }
 
-  private static String shown(List<SqlValue> row) {
+  private static String format(List<SqlValue> row) {
     return row.stream().map(SqlValue::toString).collect(Collectors.joining(", ", "(", ")"));
   }
 }

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/// The scenarios recorded from cr-sqlite, by file name: from the directory that the system property
-/// `verdigris.vectors` names, or the packed set.
+/// Loads the scenarios recorded from cr-sqlite, by file name. They come from the directory in the
+/// system property `verdigris.vectors` or, by default, from the bundled archive.
 final class VectorFiles {
   private static final int TAR_BLOCK = 512;
   private static final int TAR_NAME_BYTES = 100;
@@ -22,10 +22,10 @@ final class VectorFiles {
 
   static Map<String, byte[]> read() throws IOException {
     String directory = System.getProperty("verdigris.vectors");
-    return directory == null ? packed() : unpacked(Path.of(directory));
+    return directory == null ? readArchive() : readDirectory(Path.of(directory));
   }
 
-  private static Map<String, byte[]> unpacked(Path directory) throws IOException {
+  private static Map<String, byte[]> readDirectory(Path directory) throws IOException {
     var files = new TreeMap<String, byte[]>();
     try (Stream<Path> paths = Files.list(directory)) {
       for (Path path : paths.toList()) {
@@ -35,10 +35,10 @@ final class VectorFiles {
     return files;
   }
 
-  private static Map<String, byte[]> packed() throws IOException {
+  private static Map<String, byte[]> readArchive() throws IOException {
     InputStream resource = VectorFiles.class.getResourceAsStream("/crsqlite-vectors.tar.gz");
     if (resource == null) {
-      throw new IOException("the packed scenarios are missing");
+      throw new IOException("the bundled scenario archive is missing");
     }
     var files = new TreeMap<String, byte[]>();
     try (var in = new GZIPInputStream(resource)) {

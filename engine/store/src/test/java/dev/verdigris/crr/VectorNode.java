@@ -29,11 +29,11 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One node of a recorded scenario, played on our engine without its book of others' versions: the
-/// scenarios deliver changes one by one, in any order.
+/// One node of a recorded scenario, run on the engine. It does not track remote versions, because
+/// the scenarios deliver individual changes in any order.
 final class VectorNode implements AutoCloseable {
-  /// What it has before anything happens to it. Many scenarios begin with the same.
-  record Beginning(
+  /// The initial state of a node, which many scenarios share.
+  record InitialState(
       ActorId actor, boolean recursiveTriggers, List<String> schema, List<String> replicated) {
     byte[] image() {
       try (var node = new VectorNode(this, null)) {
@@ -46,22 +46,24 @@ final class VectorNode implements AutoCloseable {
 
   private final Connection connection;
   private final Engine engine;
-  private final VersionVector book;
+  private final VersionVector versionVector;
   private Sites sites;
   private Merger merger;
   private int impact;
 
-  /// @param image of this beginning; null before there is one
-  VectorNode(Beginning beginning, byte @Nullable [] image) {
-    ActorId actor = beginning.actor();
+  /// Creates a node.
+  ///
+  /// @param image the serialized initial database, or null when building it
+  VectorNode(InitialState initialState, byte @Nullable [] image) {
+    ActorId actor = initialState.actor();
     connection = Connection.openMemory();
     if (image != null) {
       connection.deserialize(image);
     }
-    connection.exec("PRAGMA recursive_triggers = " + beginning.recursiveTriggers());
+    connection.exec("PRAGMA recursive_triggers = " + initialState.recursiveTriggers());
     ViewFunctions.register(connection);
     engine = Engine.open(connection, actor);
-    book = engine.loadBook();
+    versionVector = engine.loadBook();
     sites = new Sites(engine.sql());
     merger = merger();
   }
@@ -83,7 +85,7 @@ final class VectorNode implements AutoCloseable {
         });
   }
 
-  /// @return false if a statement failed, which undoes all of them
+  /// Runs statements in one transaction. Returns false if one fails, which rolls back all of them.
   boolean transact(List<Object> statements) {
     return write(
         () -> {
@@ -111,21 +113,21 @@ final class VectorNode implements AutoCloseable {
   }
 
   private boolean write(Runnable work) {
-    DbVersion version = book.get(engine.actor()).head().next();
+    DbVersion version = versionVector.get(engine.actor()).head().next();
     connection.exec("BEGIN IMMEDIATE");
     try {
       engine.beginCapture(version);
       work.run();
       engine.endCapture();
       engine.refresh();
-      PendingVersionVector draft = book.draft();
+      PendingVersionVector pending = versionVector.draft();
       if (engine.hasCaptured()) {
         engine.record(version, Timestamp.ZERO);
-        draft.ownStored(engine.actor(), version);
-        engine.save(draft);
+        pending.ownStored(engine.actor(), version);
+        engine.save(pending);
       }
       connection.exec("COMMIT");
-      book.publish(draft);
+      versionVector.publish(pending);
       return true;
     } catch (SqliteException e) {
       engine.endCapture();
@@ -144,11 +146,11 @@ final class VectorNode implements AutoCloseable {
     }
   }
 
-  /// A change as it is recorded.
+  /// A recorded change.
   ///
-  /// @param refused whether it claims to be a version of ours that we never wrote, or its site is
-  ///     none
-  private record Recorded(ActorId actor, DbVersion version, Change change, boolean refused) {
+  /// @param rejected whether it claims a local version that was never written, or has an invalid
+  ///     site ID
+  private record Recorded(ActorId actor, DbVersion version, Change change, boolean rejected) {
     boolean isSameRow(Recorded other) {
       return actor.equals(other.actor)
           && version.equals(other.version)
@@ -157,41 +159,43 @@ final class VectorNode implements AutoCloseable {
     }
   }
 
-  /// @param together whether one failure undoes the batch; neighbours of one row and version are
-  ///     then merged as one
-  /// @return how many of those groups, or else changes, have changed a row
-  int merge(List<Object> changes, boolean together) {
+  /// Merges recorded changes.
+  ///
+  /// @param atomic whether one failure rolls back the batch. If so, adjacent changes of the same row
+  ///     and version are merged as a group
+  /// @return the number of groups or individual changes that changed a row
+  int merge(List<Object> changes, boolean atomic) {
     impact = 0;
-    learnAnew();
+    resetCaches();
     connection.exec("BEGIN IMMEDIATE");
     var group = new ArrayList<Recorded>();
     boolean failed = false;
     for (Object json : changes) {
       Recorded recorded = recorded(Json.list(json));
-      if (!group.isEmpty() && !(together && group.getLast().isSameRow(recorded))) {
+      if (!group.isEmpty() && !(atomic && group.getLast().isSameRow(recorded))) {
         failed |= !merge(group);
         group.clear();
       }
       group.add(recorded);
     }
     failed |= !group.isEmpty() && !merge(group);
-    connection.exec(failed && together ? "ROLLBACK" : "COMMIT");
+    connection.exec(failed && atomic ? "ROLLBACK" : "COMMIT");
     if (failed) {
       engine.undone();
     }
     return impact;
   }
 
-  /// What the merger knows of tables and sites may have been altered or undone.
-  private void learnAnew() {
+  /// Discards cached tables and sites, which may have been altered or rolled back.
+  private void resetCaches() {
     sites = new Sites(engine.sql());
     merger = merger();
   }
 
-  /// A version of ours that we never wrote is an error in cr-sqlite; for us it is a matter of the
-  /// book, which this test leaves out. A site that is none cannot be said in our types.
+  /// cr-sqlite rejects a local version that was never written. Verdigris handles that in the version
+  /// vector, which this test bypasses. An invalid site ID cannot be represented at all.
   private boolean merge(List<Recorded> group) {
-    if (group.stream().anyMatch(Recorded::refused)) {
+    if (group.stream().anyMatch(Recorded::rejected)) {
       return false;
     }
     connection.exec("SAVEPOINT change");
@@ -209,12 +213,12 @@ final class VectorNode implements AutoCloseable {
       return true;
     } catch (UnmergeableException | SqliteException e) {
       connection.exec("ROLLBACK TO change; RELEASE change");
-      learnAnew();
+      resetCaches();
       return false;
     }
   }
 
-  /// As [dev.verdigris.crr.merge.RemoteWrites] does.
+  /// Resolves changes in the same way as [dev.verdigris.crr.merge.RemoteWrites].
   private void resolve(List<Change> changes) throws UnmergeableException {
     try {
       merger.resolve(changes);
@@ -230,21 +234,24 @@ final class VectorNode implements AutoCloseable {
     }
   }
 
-  /// Of other columns cr-sqlite takes nothing.
+  /// cr-sqlite rejects changes to unknown columns.
   private boolean isOfKnownColumn(Change change) {
     ReplicatedTable table = engine.tables().find(change.table(), change.key().valueCount());
     return table != null && (change.isRow() || table.columns().contains(change.column()));
   }
 
-  /// `[table, pk, cid, val, col_version, db_version, site, cl, seq, ts]`; no site means our own.
+  /// Parses `[table, pk, cid, val, col_version, db_version, site, cl, seq, ts]`. A missing site
+  /// means the local actor.
   private Recorded recorded(List<Object> change) {
     Object site = change.get(6);
-    boolean named = site instanceof String hex && hex.length() == 2 * ActorId.BYTES;
-    ActorId actor = named ? ActorId.parse((String) site) : engine.actor();
+    boolean hasSite = site instanceof String hex && hex.length() == 2 * ActorId.BYTES;
+    ActorId actor = hasSite ? ActorId.parse((String) site) : engine.actor();
     var version = new DbVersion(number(change.get(5)));
-    boolean refused =
+    boolean rejected =
         site instanceof String hex && hex.length() > 2 * ActorId.BYTES
-            || named && actor.equals(engine.actor()) && version.isAfter(book.get(actor).head());
+            || hasSite
+                && actor.equals(engine.actor())
+                && version.isAfter(versionVector.get(actor).head());
     byte[] key = HexFormat.of().parseHex(Json.string(change.get(1)));
     return new Recorded(
         actor,
@@ -257,15 +264,16 @@ final class VectorNode implements AutoCloseable {
             number(change.get(4)),
             number(change.get(7)),
             new Seq(number(change.get(8)))),
-        refused);
+        rejected);
   }
 
-  /// A number that a careless peer may have sent as something else; what is none counts as zero.
+  /// Reads a number that a faulty peer may have sent with another type, in which case it counts as
+  /// zero.
   private static long number(Object json) {
     return json instanceof Long number ? Math.max(number, 0) : 0;
   }
 
-  /// The table's rows, in any order.
+  /// Returns the table's rows in unspecified order.
   List<List<SqlValue>> rows(String table, List<String> columns) {
     return query(
         "SELECT "
@@ -274,7 +282,7 @@ final class VectorNode implements AutoCloseable {
             + Names.quoted(table));
   }
 
-  /// What is known of rows and cells, as recorded but for the positions and times.
+  /// Returns the clocks in the recorded format, without sequence numbers and timestamps.
   List<List<SqlValue>> clocks() {
     return query(
         "SELECT \"table\", lower(hex(pk)), cid, val, col_version, db_version, "

@@ -5,7 +5,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Values as the recorded scenarios write them.
+/// Parses the values of recorded scenarios.
 final class VectorValues {
   private VectorValues() {}
 
@@ -15,7 +15,7 @@ final class VectorValues {
       case Long number -> SqlValue.of(number);
       case String text -> SqlValue.of(text);
       case Map<?, ?> typed -> typed(Json.map(typed));
-      default -> throw new IllegalArgumentException("no value: " + json);
+      default -> throw new IllegalArgumentException("unsupported value: " + json);
     };
   }
 
@@ -26,7 +26,7 @@ final class VectorValues {
       case "i" -> SqlValue.of(Long.parseLong(text));
       case "r" -> SqlValue.of(Double.longBitsToDouble(Long.parseUnsignedLong(text, 16)));
       case "x" -> SqlValue.ofBlob(HexFormat.of().parseHex(text));
-      default -> throw new IllegalArgumentException("no value: " + typed);
+      default -> throw new IllegalArgumentException("unsupported value: " + typed);
     };
   }
 }

@@ -40,14 +40,14 @@ class CorrosionImportTest {
   private static final HybridClock CLOCK = new HybridClock(() -> 1_700_000_000_000_000_000L);
   private static final ActorId NEW = new ActorId(7, 7);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private Path from() {
-    return folder.resolve("corrosion.db");
+    return directory.resolve("corrosion.db");
   }
 
   private Path to() {
-    return folder.resolve("verdigris.db");
+    return directory.resolve("verdigris.db");
   }
 
   private ImportReport run(String actor) throws IOException {
@@ -61,7 +61,7 @@ class CorrosionImportTest {
     return Replica.open(ReplicaConfig.file(file, null), CLOCK);
   }
 
-  private static ActorVersions book(Replica replica, ActorId actor) {
+  private static ActorVersions versionsOf(Replica replica, ActorId actor) {
     return replica.books().getOrDefault(actor, ActorVersions.EMPTY);
   }
 
@@ -80,13 +80,13 @@ class CorrosionImportTest {
     return String.join(" ", text);
   }
 
-  /// Two rows of one version of actor one, the first updated by actor two.
-  private CorrosionFile twoRows(Path path, String own, String other) {
+  /// Writes two rows from one version of actor one. Actor two has updated the first.
+  private CorrosionFile twoRows(Path path, String owner, String other) {
     var file = new CorrosionFile(path);
     file.exec(SCHEMA);
     file.replicate("t", List.of("id"));
-    file.sites(own, other);
-    long one = own.equals(ONE) ? 0 : 1;
+    file.sites(owner, other);
+    long one = owner.equals(ONE) ? 0 : 1;
     for (long id = 1; id <= 2; id++) {
       file.insert("t", List.of(SqlValue.of(id), SqlValue.of("a" + id), SqlValue.of(id)));
       file.key("t", id, SqlValue.of(id));
@@ -99,20 +99,21 @@ class CorrosionImportTest {
   }
 
   @Test
-  void headsGapsAndPartialsBecomeTheBook() throws IOException {
+  void importsHeadsGapsAndPartialsIntoVersionVector() throws IOException {
     try (var file = twoRows(from(), ONE, TWO)) {
       file.exec("UPDATE crsql_db_versions SET db_version = 9 WHERE site_id = x'" + TWO + "'");
       file.gap(TWO, 3, 4);
-      file.piece(TWO, 6, 0, 3, 8);
-      file.piece(TWO, 6, 5, 5, 8);
-      file.piece(TWO, 9, 0, 3, 8);
+      file.receivedRange(TWO, 6, 0, 3, 8);
+      file.receivedRange(TWO, 6, 5, 5, 8);
+      file.receivedRange(TWO, 9, 0, 3, 8);
     }
     ImportReport report = run("");
     assertThat(report.partials()).isEqualTo(2);
     assertThat(report.missing()).isEqualTo(2);
-    assertThat(report.notes()).anyMatch(note -> note.contains("2 versions had come in part"));
+    assertThat(report.notes())
+        .anyMatch(note -> note.contains("2 versions were partially received"));
     try (Replica replica = open(to())) {
-      ActorVersions other = book(replica, ActorId.parse(TWO));
+      ActorVersions other = versionsOf(replica, ActorId.parse(TWO));
       assertThat(other)
           .isEqualTo(
               new ActorVersions(
@@ -124,52 +125,54 @@ class CorrosionImportTest {
                           new Partial(RangeSet.of(0, 3).plus(5, 5), new Seq(8)),
                           new DbVersion(9),
                           new Partial(RangeSet.of(0, 3), new Seq(8))))));
-      assertThat(book(replica, ActorId.parse(ONE)).head()).isEqualTo(new DbVersion(1));
+      assertThat(versionsOf(replica, ActorId.parse(ONE)).head()).isEqualTo(new DbVersion(1));
     }
   }
 
-  /// Version 1 of actor one has come in part, all but the end of the second row.
-  private void aPart(long lastHere) throws IOException {
+  /// Writes a source that has received version 1 of actor one up to the given sequence number.
+  private void writePartialSource(long lastReceived) throws IOException {
     Files.deleteIfExists(from());
     try (var file = new CorrosionFile(from())) {
       file.exec(SCHEMA);
       file.replicate("t", List.of("id"));
       file.sites(TWO, ONE);
-      file.waiting(ONE, 1, 0, "t", SqlValue.of(1), "a", SqlValue.of("a1"), 2);
-      file.waiting(ONE, 1, 1, "t", SqlValue.of(1), "b", SqlValue.of(1), 1);
-      file.waiting(ONE, 1, 2, "t", SqlValue.of(2), "a", SqlValue.of("a2"), 1);
-      file.waiting(ONE, 1, 3, "t", SqlValue.of(2), "b", SqlValue.of(2), 1);
-      file.piece(ONE, 1, 0, lastHere, 3);
+      file.bufferedChange(ONE, 1, 0, "t", SqlValue.of(1), "a", SqlValue.of("a1"), 2);
+      file.bufferedChange(ONE, 1, 1, "t", SqlValue.of(1), "b", SqlValue.of(1), 1);
+      file.bufferedChange(ONE, 1, 2, "t", SqlValue.of(2), "a", SqlValue.of("a2"), 1);
+      file.bufferedChange(ONE, 1, 3, "t", SqlValue.of(2), "b", SqlValue.of(2), 1);
+      file.receivedRange(ONE, 1, 0, lastReceived, 3);
     }
   }
 
-  /// Imports the source, then a node that has only a part of its first version.
-  private void aPeerCompletesAPart() throws IOException {
+  /// Imports the source as a peer, then imports a node that has only part of the first version, and
+  /// syncs the two.
+  private void completePartialVersionFromPeer() throws IOException {
     run("");
-    Path peer = folder.resolve("second.db");
+    Path peer = directory.resolve("second.db");
     Files.move(to(), peer);
-    aPart(2);
+    writePartialSource(2);
     run("");
-    try (Replica whole = open(peer);
-        Replica part = open(to())) {
+    try (Replica complete = open(peer);
+        Replica partial = open(to())) {
       var rest = new ArrayList<Changeset>();
-      whole.read(new Need.Part(ActorId.parse(ONE), new DbVersion(1), RangeSet.of(3, 3)), rest::add);
-      part.apply(rest);
-      assertThat(book(part, ActorId.parse(ONE)).isComplete()).isTrue();
-      pass(whole, part);
-      assertThat(part.digest()).isEqualTo(whole.digest());
+      complete.read(
+          new Need.Part(ActorId.parse(ONE), new DbVersion(1), RangeSet.of(3, 3)), rest::add);
+      partial.apply(rest);
+      assertThat(versionsOf(partial, ActorId.parse(ONE)).isComplete()).isTrue();
+      sync(complete, partial);
+      assertThat(partial.digest()).isEqualTo(complete.digest());
     }
   }
 
   @Test
-  void thePiecesOfAVersionAreCompletedByAPeer() throws IOException {
+  void peerCompletesPartialVersion() throws IOException {
     twoRows(from(), ONE, TWO).close();
-    aPeerCompletesAPart();
+    completePartialVersionFromPeer();
     assertThat(rows(to(), "SELECT * FROM t")).isEqualTo("1,a1,1 2,a2,2");
   }
 
   @Test
-  void aVersionIsAlsoCompletedByAPeerWhereItsEndIsOverwritten() throws IOException {
+  void peerCompletesPartialVersionWhoseEndWasOverwritten() throws IOException {
     try (var file = twoRows(from(), ONE, TWO)) {
       file.exec(
           "UPDATE t__crsql_clock SET col_version = 2, db_version = 2, site_id = 1, "
@@ -178,37 +181,37 @@ class CorrosionImportTest {
               + TWO
               + "'");
     }
-    aPeerCompletesAPart();
+    completePartialVersionFromPeer();
     assertThat(rows(to(), "SELECT * FROM t")).isEqualTo("1,a1,1 2,a2,9");
   }
 
   @Test
-  void theFolderOfTheNewDatabaseIsMade() throws IOException {
+  void createsMissingTargetDirectory() throws IOException {
     twoRows(from(), ONE, TWO).close();
-    Path to = folder.resolve("new").resolve("folder").resolve("state.db");
+    Path to = directory.resolve("new").resolve("directory").resolve("state.db");
     CorrosionImport.run(
         new CorrosionImport.Request(from(), to, null, NEW, new Timestamp(5)), ImportProgress.NONE);
     assertThat(to).exists();
   }
 
   @Test
-  void aVersionOfWhichAllPiecesHadComeIsMerged() throws IOException {
-    aPart(3);
+  void mergesFullyBufferedVersion() throws IOException {
+    writePartialSource(3);
     ImportReport report = run("");
     assertThat(report.partials()).isZero();
     assertThat(rows(to(), "SELECT * FROM t")).isEqualTo("1,a1,1 2,a2,2");
     assertThat(rows(to(), "SELECT count(*) FROM __vg_buffer")).isEqualTo("0");
   }
 
-  /// Cr-sqlite's clocks of a key with a collation: `Solo` alone, `old` renamed to `OLD`, and
-  /// `Two` written beside `two`.
-  private void spellings(String own, String other, String valueOfTwo) throws IOException {
+  /// Writes cr-sqlite clocks for a case-insensitive key: `Solo` has one spelling, `old` was renamed
+  /// to `OLD`, and both `two` and `Two` were written.
+  private void writeKeySpellings(String owner, String other, String valueOfTwo) throws IOException {
     Files.deleteIfExists(from());
     try (var file = new CorrosionFile(from())) {
       file.exec("CREATE TABLE n(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, a)");
       file.replicate("n", List.of("id"));
-      file.sites(own, other);
-      long one = own.equals(ONE) ? 0 : 1;
+      file.sites(owner, other);
+      long one = owner.equals(ONE) ? 0 : 1;
       long key = 0;
       for (String spelling : List.of("Solo", "old", "two", "OLD", "Two")) {
         file.key("n", ++key, SqlValue.of(spelling));
@@ -221,36 +224,36 @@ class CorrosionImportTest {
   }
 
   @Test
-  void rowsThatDifferInSpellingOnlyBecomeOneOnAllNodes() throws IOException {
-    spellings(ONE, TWO, "'one'");
+  void keysDifferingOnlyInCaseConvergeToOneRow() throws IOException {
+    writeKeySpellings(ONE, TWO, "'one'");
     ImportReport report = run("");
     assertThat(report.tables()).containsExactly(new ImportReport.Table("n", 3, 0));
     assertThat(report.notes())
-        .anyMatch(note -> note.contains("2 spellings of the key ('OLD') as rows of their own"));
-    Path second = folder.resolve("second.db");
+        .anyMatch(note -> note.contains("2 spellings of the key ('OLD') as separate rows"));
+    Path second = directory.resolve("second.db");
     Files.move(to(), second);
-    spellings(TWO, ONE, "'two'"); // where the other spelling's value came last
+    writeKeySpellings(TWO, ONE, "'two'"); // the other spelling's value arrived last
     run("");
     try (Replica one = open(second);
         Replica two = open(to());
         Replica late = Replica.open(ReplicaConfig.memory(NEW), CLOCK)) {
       late.applySchema(List.of("CREATE TABLE n(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, a)"));
-      pass(one, two);
-      pass(two, one);
-      pass(two, late);
+      sync(one, two);
+      sync(two, one);
+      sync(two, late);
       assertThat(two.digest()).isEqualTo(one.digest()).isEqualTo(late.digest());
     }
     assertThat(rows(to(), "SELECT id, a FROM n ORDER BY id")).isEqualTo("OLD,2 Solo,1 Two,two");
   }
 
   @Test
-  void nodesImportedFromTheirOwnCopiesFindEachOther() throws IOException {
+  void separatelyImportedNodesConverge() throws IOException {
     twoRows(from(), ONE, TWO).close();
     run("");
-    Path second = folder.resolve("second.db");
+    Path second = directory.resolve("second.db");
     Files.move(to(), second);
     Files.delete(from());
-    try (var file = twoRows(from(), TWO, ONE)) { // has not heard of the second row's version
+    try (var file = twoRows(from(), TWO, ONE)) { // has not received the second row's version
       file.exec("DELETE FROM t; DELETE FROM t__crsql_pks; DELETE FROM t__crsql_clock");
       file.gap(ONE, 1, 1);
       file.exec("DELETE FROM crsql_db_versions");
@@ -263,9 +266,9 @@ class CorrosionImportTest {
     try (Replica one = open(second);
         Replica two = open(to())) {
       write(one, "INSERT INTO t VALUES (3, 'three', 3)");
-      pass(one, two);
+      sync(one, two);
       write(two, "UPDATE t SET b = 'from two' WHERE id = 1");
-      pass(two, one);
+      sync(two, one);
       assertThat(two.digest()).isEqualTo(one.digest());
     }
     assertThat(rows(to(), "SELECT * FROM t")).isEqualTo("1,a1,from two 2,a2,2 3,three,3");
@@ -276,7 +279,7 @@ class CorrosionImportTest {
     replica.transact(session -> session.execute(statement));
   }
 
-  private static void pass(Replica from, Replica to) {
+  private static void sync(Replica from, Replica to) {
     for (ActorId actor : from.books().keySet()) {
       var changesets = new ArrayList<Changeset>();
       from.read(new Need.Whole(actor, VersionRange.of(1, 100)), changesets::add);
@@ -285,16 +288,16 @@ class CorrosionImportTest {
   }
 
   @Test
-  void aPartOfAVersionHasTheRowAtEachPlaceWhereItsCellsWereCounted() throws IOException {
+  void everyImportedSequenceNumberReturnsItsRow() throws IOException {
     twoRows(from(), ONE, TWO).close();
     run("");
     try (Replica replica = open(to())) {
       for (long position : List.of(1L, 2L, 3L)) {
-        var told = new ArrayList<Changeset>();
+        var changesets = new ArrayList<Changeset>();
         replica.read(
             new Need.Part(ActorId.parse(ONE), new DbVersion(1), RangeSet.of(position, position)),
-            told::add);
-        assertThat(told)
+            changesets::add);
+        assertThat(changesets)
             .singleElement()
             .isInstanceOfSatisfying(
                 Changeset.Full.class, chunk -> assertThat(chunk.changes()).isNotEmpty());
@@ -303,7 +306,7 @@ class CorrosionImportTest {
   }
 
   @Test
-  void aBackupNamesNobodyUnlessItIsTold() throws IOException {
+  void backupGetsNewActorUnlessOneIsSpecified() throws IOException {
     try (var file = twoRows(from(), ONE, TWO)) {
       file.exec(
           "UPDATE t__crsql_clock SET site_id = 2 WHERE site_id = 0; "
@@ -320,40 +323,40 @@ class CorrosionImportTest {
     try (Replica replica = open(to())) {
       assertThat(replica.actor()).isEqualTo(ActorId.parse(ONE));
       write(replica, "INSERT INTO t VALUES (9, 9, 9)");
-      assertThat(book(replica, replica.actor()).head()).isEqualTo(new DbVersion(2));
+      assertThat(versionsOf(replica, replica.actor()).head()).isEqualTo(new DbVersion(2));
     }
   }
 
   @Test
-  void theSourceStaysAsItIsAlsoWithALogBesideIt() throws IOException {
+  void readsWalWithoutModifyingSource() throws IOException {
     twoRows(from(), ONE, TWO).close();
     try (Connection agent = Connection.open(from(), OpenMode.READ_WRITE)) {
       agent.exec(
           "PRAGMA journal_mode = WAL; DROP TRIGGER t__crsql_utrig; "
               + "UPDATE t SET a = 'only in the log' WHERE id = 2");
-      Map<String, Long> before = contents();
+      Map<String, Long> before = fileHashes();
       run("");
-      Map<String, Long> after = contents();
+      Map<String, Long> after = fileHashes();
       assertThat(after.remove("verdigris.db")).isNotNull();
       assertThat(after).isEqualTo(before).containsKey("corrosion.db-wal");
     }
     assertThat(rows(to(), "SELECT a FROM t WHERE id = 2")).isEqualTo("only in the log");
   }
 
-  /// Hashes of all files in the folder, but of the index of the log, which readers use.
-  private Map<String, Long> contents() throws IOException {
-    var contents = new TreeMap<String, Long>();
-    try (Stream<Path> files = Files.list(folder)) {
+  /// Returns a hash of each file in the directory.
+  private Map<String, Long> fileHashes() throws IOException {
+    var fileHashes = new TreeMap<String, Long>();
+    try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        contents.put(
+        fileHashes.put(
             String.valueOf(file.getFileName()), (long) Arrays.hashCode(Files.readAllBytes(file)));
       }
     }
-    return contents;
+    return fileHashes;
   }
 
   @Test
-  void oddShapesAndPlainThingsComeAlong() throws IOException {
+  void importsUnusualTablesLocalTablesIndexesAndViews() throws IOException {
     try (var file = twoRows(from(), ONE, TWO)) {
       file.exec(
           "CREATE TABLE \"odd \"\"name\"(x TEXT NOT NULL, \"y z\" NOT NULL, g AS (x), "
@@ -364,7 +367,7 @@ class CorrosionImportTest {
       file.clock("odd \"name", 1, "-1", 1, 1, 0, 9, "1");
       file.key("odd \"name", 2, SqlValue.of(3), SqlValue.of("dead"));
       file.clock("odd \"name", 2, "-1", 2, 1, 1, 7, "1");
-      file.key("odd \"name", 3, SqlValue.of(4), SqlValue.of("left behind"));
+      file.key("odd \"name", 3, SqlValue.of(4), SqlValue.of("unused"));
       file.exec(
           "CREATE TABLE plain(a, b); INSERT INTO plain VALUES (1, x'00'); "
               + "CREATE INDEX plain_a ON plain(a); CREATE INDEX t_a ON t(a); "
@@ -387,38 +390,38 @@ class CorrosionImportTest {
                     + " ORDER BY 1"))
         .isEqualTo("plain_a t_a v");
     try (Replica replica = open(to())) {
-      assertThat(book(replica, replica.actor()).head()).isEqualTo(new DbVersion(2));
+      assertThat(versionsOf(replica, replica.actor()).head()).isEqualTo(new DbVersion(2));
     }
   }
 
   @Test
-  void whatCannotBeTakenOverIsRefusedAndLeavesNothing() throws IOException {
+  void rejectsInvalidSourcesWithoutLeavingFiles() throws IOException {
     Connection.open(from(), OpenMode.READ_WRITE_CREATE).close();
-    assertRefused("is none of Corrosion");
+    assertRejected("is not a Corrosion database");
     Files.delete(from());
-    assertRefused("there is no database");
+    assertRejected("database file not found");
     Files.writeString(from(), "x".repeat(5_000));
-    assertRefused("file is not a database");
+    assertRejected("file is not a database");
     Files.delete(from());
     try (var file = twoRows(from(), ONE, TWO)) {
       file.exec("UPDATE crsql_master SET value = 160300");
     }
-    assertRefused("open it once with the last Corrosion 1.x");
+    assertRejected("open it once with the latest Corrosion 1.x");
     Files.delete(from());
     try (var file = twoRows(from(), ONE, TWO)) {
       file.exec("UPDATE t SET a = zeroblob(9000000) WHERE id = 2");
     }
-    assertRefused("1 rows are too large to be sent to peers", "\"t\" (2)");
+    assertRejected("1 rows are too large to be sent to peers", "\"t\" (2)");
     Files.writeString(to(), "mine");
-    assertRefused("exists, and an import replaces nothing");
+    assertRejected("already exists, and an import never overwrites");
     assertThat(Files.readString(to())).isEqualTo("mine");
   }
 
-  private void assertRefused(String... parts) throws IOException {
+  private void assertRejected(String... parts) throws IOException {
     assertThatThrownBy(() -> run(""))
         .isInstanceOf(ImportRefused.class)
         .hasMessageContainingAll(parts);
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       assertThat(files).allMatch(file -> file.equals(from()) || file.equals(to()));
     }
   }

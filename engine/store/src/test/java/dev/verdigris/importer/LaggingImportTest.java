@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Nodes of Corrosion of which each lacks versions of the others, whole or in part, when it is
-/// imported from its own file.
+/// Imports Corrosion nodes from their own files while each is missing some of the others' versions,
+/// entirely or in part.
 class LaggingImportTest {
   private static final List<String> SITES =
       List.of(
@@ -38,19 +38,20 @@ class LaggingImportTest {
   private static final int VERSIONS = 120;
   private static final int ROWS = 25;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
-  /// One change as cr-sqlite tells it; column `-1` is the row's own record.
-  private record Told(long row, String column, long value, long writes, long length, long seq) {}
+  /// One cr-sqlite change. Column `-1` is the row record.
+  private record SourceChange(
+      long row, String column, long value, long writes, long length, long seq) {}
 
-  private record Version(int site, long number, List<Told> changes) {
+  private record Version(int site, long number, List<SourceChange> changes) {
     long lastSeq() {
       return changes.getLast().seq();
     }
   }
 
-  /// What stands in a clock row.
-  private record Clock(Told told, Version version) {}
+  /// The contents of a clock row.
+  private record Clock(SourceChange change, Version version) {}
 
   private static List<Version> history(Random random) {
     var heads = new long[SITES.size()];
@@ -59,27 +60,27 @@ class LaggingImportTest {
     var history = new ArrayList<Version>();
     for (int i = 0; i < VERSIONS; i++) {
       int site = random.nextInt(SITES.size());
-      var changes = new ArrayList<Told>();
+      var changes = new ArrayList<SourceChange>();
       random
           .longs(1 + random.nextInt(4), 0, ROWS)
           .distinct()
           .forEach(
               row -> {
                 long length = lengths.getOrDefault(row, 0L);
-                boolean dies = length % 2 == 1 && random.nextInt(4) == 0;
-                boolean isBorn = length % 2 == 0;
-                if (dies || isBorn) {
+                boolean isDeleted = length % 2 == 1 && random.nextInt(4) == 0;
+                boolean isInserted = length % 2 == 0;
+                if (isDeleted || isInserted) {
                   lengths.put(row, ++length);
                 }
-                if (dies || isBorn && length > 1) {
-                  changes.add(new Told(row, "-1", 0, length, length, changes.size()));
+                if (isDeleted || isInserted && length > 1) {
+                  changes.add(new SourceChange(row, "-1", 0, length, length, changes.size()));
                 }
-                for (String column : dies ? List.<String>of() : COLUMNS) {
-                  if (isBorn || random.nextBoolean()) {
-                    long count = isBorn ? 1 : writes.getOrDefault(row + column, 0L) + 1;
+                for (String column : isDeleted ? List.<String>of() : COLUMNS) {
+                  if (isInserted || random.nextBoolean()) {
+                    long count = isInserted ? 1 : writes.getOrDefault(row + column, 0L) + 1;
                     writes.put(row + column, count);
                     changes.add(
-                        new Told(
+                        new SourceChange(
                             row, column, random.nextInt(1_000), count, length, changes.size()));
                   }
                 }
@@ -91,33 +92,33 @@ class LaggingImportTest {
     return history;
   }
 
-  /// Imports a node that lacks some versions of others.
-  private Path node(int own, List<Version> history, Random random) throws IOException {
+  /// Imports a node that is missing some remote versions.
+  private Path importNode(int owner, List<Version> history, Random random) throws IOException {
     var clocks = new TreeMap<Long, Map<String, Clock>>();
-    Path from = folder.resolve(own + ".corrosion");
+    Path from = directory.resolve(owner + ".corrosion");
     try (var file = new CorrosionFile(from)) {
       file.exec(SCHEMA);
       file.replicate("t", List.of("id"));
       for (int site = 0; site < SITES.size(); site++) {
-        file.site((site - own + SITES.size()) % SITES.size(), SITES.get(site));
+        file.site((site - owner + SITES.size()) % SITES.size(), SITES.get(site));
       }
       var heads = new long[SITES.size()];
       for (Version version : history) {
         heads[version.site()] = version.number();
-        if (version.site() == own || random.nextInt(5) > 0) {
-          version.changes().forEach(told -> merge(clocks, new Clock(told, version)));
+        if (version.site() == owner || random.nextInt(5) > 0) {
+          version.changes().forEach(change -> merge(clocks, new Clock(change, version)));
         } else if (version.lastSeq() == 0 || random.nextBoolean()) {
           file.gap(SITES.get(version.site()), version.number(), version.number());
         } else {
-          writePiece(file, version, random);
+          writePartialVersion(file, version, random);
         }
       }
       for (int site = 0; site < SITES.size(); site++) {
         file.head(SITES.get(site), heads[site]);
       }
-      clocks.forEach((row, cells) -> writeRow(file, own, row, cells));
+      clocks.forEach((row, cells) -> writeRow(file, owner, row, cells));
     }
-    Path to = folder.resolve(own + ".db");
+    Path to = directory.resolve(owner + ".db");
     CorrosionImport.run(
         new CorrosionImport.Request(from, to, null, ActorId.NIL, new Timestamp(5)),
         ImportProgress.NONE);
@@ -125,50 +126,51 @@ class LaggingImportTest {
   }
 
   private static void merge(Map<Long, Map<String, Clock>> clocks, Clock clock) {
-    Told told = clock.told();
-    Map<String, Clock> cells = clocks.computeIfAbsent(told.row(), _ -> new TreeMap<>());
-    long length = cells.values().stream().mapToLong(cell -> cell.told().length()).max().orElse(0);
-    if (told.length() > length) {
+    SourceChange change = clock.change();
+    Map<String, Clock> cells = clocks.computeIfAbsent(change.row(), _ -> new TreeMap<>());
+    long length = cells.values().stream().mapToLong(cell -> cell.change().length()).max().orElse(0);
+    if (change.length() > length) {
       cells.clear();
-      if (told.length() > 1) { // a cell of a life nobody has told of tells of it
+      if (change.length() > 1) { // a cell with a higher causal length implies a row record
         cells.put(
             "-1",
             new Clock(
-                new Told(told.row(), "-1", 0, told.length(), told.length(), told.seq()),
+                new SourceChange(
+                    change.row(), "-1", 0, change.length(), change.length(), change.seq()),
                 clock.version()));
       }
     }
-    if (told.length() >= length) {
+    if (change.length() >= length) {
       cells.merge(
-          told.column(),
+          change.column(),
           clock,
-          (before, after) -> after.told().writes() > before.told().writes() ? after : before);
+          (before, after) -> after.change().writes() > before.change().writes() ? after : before);
     }
   }
 
-  private static void writePiece(CorrosionFile file, Version version, Random random) {
+  private static void writePartialVersion(CorrosionFile file, Version version, Random random) {
     long first = random.nextLong(version.lastSeq() + 1);
     long last =
         first == 0
             ? random.nextLong(version.lastSeq())
             : random.nextLong(first, version.lastSeq() + 1);
     String site = SITES.get(version.site());
-    file.piece(site, version.number(), first, last, version.lastSeq());
-    for (Told told : version.changes().subList((int) first, (int) last + 1)) {
-      file.waiting(
+    file.receivedRange(site, version.number(), first, last, version.lastSeq());
+    for (SourceChange change : version.changes().subList((int) first, (int) last + 1)) {
+      file.bufferedChange(
           site,
           version.number(),
-          told.seq(),
+          change.seq(),
           "t",
-          SqlValue.of(told.row()),
-          told.column(),
-          SqlValue.of(told.value()),
-          told.writes(),
-          told.length());
+          SqlValue.of(change.row()),
+          change.column(),
+          SqlValue.of(change.value()),
+          change.writes(),
+          change.length());
     }
   }
 
-  private static void writeRow(CorrosionFile file, int own, long row, Map<String, Clock> cells) {
+  private static void writeRow(CorrosionFile file, int owner, long row, Map<String, Clock> cells) {
     file.key("t", row + 1, SqlValue.of(row));
     var values = new ArrayList<SqlValue>(List.of(SqlValue.of(row)));
     cells.forEach(
@@ -177,22 +179,22 @@ class LaggingImportTest {
                 "t",
                 row + 1,
                 column,
-                clock.told().writes(),
+                clock.change().writes(),
                 clock.version().number(),
-                (clock.version().site() - own + SITES.size()) % SITES.size(),
-                clock.told().seq(),
+                (clock.version().site() - owner + SITES.size()) % SITES.size(),
+                clock.change().seq(),
                 "7"));
     for (String column : COLUMNS) {
       Clock clock = cells.get(column);
-      values.add(clock == null ? SqlValue.NULL : SqlValue.of(clock.told().value()));
+      values.add(clock == null ? SqlValue.NULL : SqlValue.of(clock.change().value()));
     }
-    if (cells.values().stream().allMatch(clock -> clock.told().length() % 2 == 1)) {
+    if (cells.values().stream().allMatch(clock -> clock.change().length() % 2 == 1)) {
       file.insert("t", values);
     }
   }
 
-  /// Lets one of them write, forget what is overwritten, or hear of another.
-  private static void live(List<Replica> replicas, Random random) {
+  /// Makes a random replica write, prune its log or sync with another.
+  private static void randomStep(List<Replica> replicas, Random random) {
     Replica one = replicas.get(random.nextInt(replicas.size()));
     long row = random.nextInt(ROWS);
     switch (random.nextInt(5)) {
@@ -210,10 +212,10 @@ class LaggingImportTest {
   }
 
   private static void sync(Replica from, Replica to) {
-    var told = new ArrayList<Changeset>();
+    var changesets = new ArrayList<Changeset>();
     Needs.between(new SyncState(to.books()), new SyncState(from.books()), to.actor())
-        .forEach(need -> from.read(need, told::add));
-    to.apply(told);
+        .forEach(need -> from.read(need, changesets::add));
+    to.apply(changesets);
   }
 
   static LongStream seeds() {
@@ -222,20 +224,21 @@ class LaggingImportTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void nodesThatLackVersionsOfEachOtherMeet(long seed) throws IOException {
+  void nodesImportedWithMissingVersionsConverge(long seed) throws IOException {
     var random = new Random(seed);
     var clock = new HybridClock(() -> 1_700_000_000_000_000_000L);
     List<Version> history = history(random);
     var replicas = new ArrayList<Replica>();
     try {
       for (int site = 0; site < SITES.size(); site++) {
-        replicas.add(Replica.open(ReplicaConfig.file(node(site, history, random), null), clock));
+        replicas.add(
+            Replica.open(ReplicaConfig.file(importNode(site, history, random), null), clock));
       }
       Replica late = Replica.open(ReplicaConfig.memory(new ActorId(9, 9)), clock);
       replicas.add(late);
       late.applySchema(List.of(SCHEMA));
       for (int step = 0; step < 40; step++) {
-        live(replicas, random);
+        randomStep(replicas, random);
       }
       for (int round = 0; round < 3; round++) {
         for (Replica from : replicas) {
@@ -245,7 +248,8 @@ class LaggingImportTest {
       assertThat(replicas)
           .as("seed %d", seed)
           .allSatisfy(
-              replica -> assertThat(replica.books().values()).allMatch(book -> book.isComplete()));
+              replica ->
+                  assertThat(replica.books().values()).allMatch(versions -> versions.isComplete()));
       assertThat(replicas)
           .as("seed %d", seed)
           .extracting(replica -> replica.digest().rows())

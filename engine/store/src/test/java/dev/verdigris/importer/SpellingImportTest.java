@@ -25,9 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nodes of Corrosion with a key that has a collation, each imported from its own file: some lag,
-/// and some show other rows and values than the rest, as happens there when changes of one spelling
-/// meet the row of another.
+/// Imports Corrosion nodes whose key has a collation from their own files. Some lag behind, and some
+/// have diverged, as happens in Corrosion when changes to one spelling of a key hit the row of
+/// another.
 class SpellingImportTest {
   private static final String WRITER = "11111111111141118111111111111111";
   private static final List<String> OTHERS =
@@ -35,10 +35,10 @@ class SpellingImportTest {
   private static final List<String> SPELLINGS = List.of("a", "A", "bb", "bB", "BB", "C");
   private static final int VERSIONS = 25;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
-  /// What cr-sqlite knows of one spelling: the sentinel, if it has one, and the cell of the one
-  /// column, if it is alive.
+  /// The cr-sqlite clocks of one spelling: the sentinel, if any, and the only cell, if the row is
+  /// live.
   private record Clock(long length, long sentinelVersion, long writes, long cellVersion) {
     boolean isAlive() {
       return length % 2 == 1;
@@ -47,8 +47,8 @@ class SpellingImportTest {
 
   private record Row(String spelling, long value) {}
 
-  /// The writer's table after some versions, with cr-sqlite's rules for local writes.
-  private static final class Upstream {
+  /// Models the writer's table under cr-sqlite's rules for local writes.
+  private static final class CrsqliteModel {
     final Map<String, Clock> clocks = new TreeMap<>();
     final Map<String, Row> rows = new TreeMap<>();
 
@@ -58,10 +58,10 @@ class SpellingImportTest {
       Row row = rows.get(name);
       long value = random.nextLong(1_000);
       if (row == null) {
-        born(spelling, version, 1);
+        insert(spelling, version, 1);
         rows.put(name, new Row(spelling, value));
       } else if (random.nextInt(3) == 0) {
-        die(row.spelling(), version);
+        delete(row.spelling(), version);
         rows.remove(name);
       } else if (row.spelling().equals(spelling)) {
         clocks.computeIfPresent(
@@ -69,15 +69,15 @@ class SpellingImportTest {
             (_, clock) ->
                 new Clock(clock.length(), clock.sentinelVersion(), clock.writes() + 1, version));
         rows.put(name, new Row(spelling, value));
-      } else { // UPDATE … SET id = spelling
+      } else { // models UPDATE n SET id = spelling
         long writes = Objects.requireNonNull(clocks.get(row.spelling())).writes();
-        die(row.spelling(), version);
-        born(spelling, version, writes + 1);
+        delete(row.spelling(), version);
+        insert(spelling, version, writes + 1);
         rows.put(name, new Row(spelling, row.value()));
       }
     }
 
-    private void born(String spelling, long version, long writes) {
+    private void insert(String spelling, long version, long writes) {
       Clock before = clocks.get(spelling);
       clocks.put(
           spelling,
@@ -86,29 +86,30 @@ class SpellingImportTest {
               : new Clock(before.length() + 1, version, writes, version));
     }
 
-    private void die(String spelling, long version) {
+    private void delete(String spelling, long version) {
       clocks.computeIfPresent(spelling, (_, clock) -> new Clock(clock.length() + 1, version, 0, 0));
     }
   }
 
-  private Path node(String own, List<String> others, long versions, long seed, boolean differs)
+  private Path importNode(
+      String owner, List<String> others, long versions, long seed, boolean differs)
       throws IOException {
-    var upstream = new Upstream();
+    var model = new CrsqliteModel();
     var random = new Random(seed);
     for (long version = 1; version <= versions; version++) {
-      upstream.write(version, random);
+      model.write(version, random);
     }
-    Path from = folder.resolve(own + ".corrosion");
+    Path from = directory.resolve(owner + ".corrosion");
     try (var file = new CorrosionFile(from)) {
       file.exec("CREATE TABLE n(id TEXT COLLATE NOCASE PRIMARY KEY NOT NULL, a)");
       file.replicate("n", List.of("id"));
-      file.site(0, own);
+      file.site(0, owner);
       for (int i = 0; i < others.size(); i++) {
         file.site(i + 1L, others.get(i));
       }
-      long writer = own.equals(WRITER) ? 0 : 1;
+      long writer = owner.equals(WRITER) ? 0 : 1;
       long key = 0;
-      for (Map.Entry<String, Clock> entry : upstream.clocks.entrySet()) {
+      for (Map.Entry<String, Clock> entry : model.clocks.entrySet()) {
         Clock clock = entry.getValue();
         file.key("n", ++key, SqlValue.of(entry.getKey()));
         if (clock.sentinelVersion() > 0) {
@@ -118,9 +119,9 @@ class SpellingImportTest {
           file.clock("n", key, "a", clock.writes(), clock.cellVersion(), writer, 1, "1");
         }
       }
-      for (Row row : upstream.rows.values()) {
+      for (Row row : model.rows.values()) {
         boolean hasOtherSpelling =
-            upstream.clocks.keySet().stream()
+            model.clocks.keySet().stream()
                 .anyMatch(
                     other ->
                         other.equalsIgnoreCase(row.spelling()) && !other.equals(row.spelling()));
@@ -136,7 +137,7 @@ class SpellingImportTest {
       }
       file.head(WRITER, versions);
     }
-    Path to = folder.resolve(own + ".db");
+    Path to = directory.resolve(owner + ".db");
     CorrosionImport.run(
         new CorrosionImport.Request(from, to, null, ActorId.NIL, new Timestamp(5)),
         ImportProgress.NONE);
@@ -146,19 +147,20 @@ class SpellingImportTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void nodesThatImportTheirOwnFilesMeet(long seed) throws IOException {
+  void nodesImportedWithDivergentSpellingsConverge(long seed) throws IOException {
     var random = new Random(seed);
     var clock = new HybridClock(() -> 1_700_000_000_000_000_000L);
     var replicas = new ArrayList<Replica>();
     try {
       replicas.add(
           Replica.open(
-              ReplicaConfig.file(node(WRITER, OTHERS, VERSIONS, seed, false), null), clock));
-      for (String own : OTHERS) {
+              ReplicaConfig.file(importNode(WRITER, OTHERS, VERSIONS, seed, false), null), clock));
+      for (String owner : OTHERS) {
         long versions = random.nextBoolean() ? VERSIONS : random.nextLong(1, VERSIONS);
         replicas.add(
             Replica.open(
-                ReplicaConfig.file(node(own, List.of(WRITER), versions, seed, true), null), clock));
+                ReplicaConfig.file(importNode(owner, List.of(WRITER), versions, seed, true), null),
+                clock));
       }
       Replica late = Replica.open(ReplicaConfig.memory(new ActorId(9, 9)), clock);
       replicas.add(late);

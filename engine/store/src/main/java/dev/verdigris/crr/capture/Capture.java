@@ -123,7 +123,8 @@ public final class Capture {
 
   /// The functions are innocuous because triggers of an untrusted schema can call no others. The
   /// authorizer stops clients from calling them.
-  private static void create(Connection target, String name, int arguments, ScalarFunction function) {
+  private static void create(
+      Connection target, String name, int arguments, ScalarFunction function) {
     target.createFunction(name, arguments, Set.of(FunctionFlag.INNOCUOUS), function);
   }
 
@@ -286,7 +287,8 @@ public final class Capture {
     result.setError(
         "a primary key value of table "
             + tables.byId(table).name()
-            + " is an integer written as a REAL, such as 1.0, in an untyped column, where SQLite treats it as the same key as 1; write the integer, or declare the column as REAL");
+            + " is an integer written as a REAL, such as 1.0, in an untyped column, where SQLite"
+            + " treats it as the same key as 1; write the integer, or declare the column as REAL");
     return -1;
   }
 
@@ -401,7 +403,8 @@ public final class Capture {
     key.pack(arguments, 1, arguments.count() - 1);
     boolean isAllowed =
         allowedDeleteTable == arguments.longAt(0)
-            && Arrays.equals(allowedDeleteKey, 0, allowedDeleteKey.length, key.bytes(), 0, key.length());
+            && Arrays.equals(
+                allowedDeleteKey, 0, allowedDeleteKey.length, key.bytes(), 0, key.length());
     allowedDeleteTable = isAllowed ? NO_TABLE : allowedDeleteTable;
     result.setLong(isAllowed ? 0 : 1);
   }

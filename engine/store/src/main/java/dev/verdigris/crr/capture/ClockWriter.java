@@ -117,7 +117,8 @@ final class ClockWriter {
       insert.bindLong(1, version).run();
     }
     if (row < run.end()) {
-      runEach(sql.get(statements.inserted).bindLong(statements.keys() + 1, version), row, run.end());
+      runEach(
+          sql.get(statements.inserted).bindLong(statements.keys() + 1, version), row, run.end());
     }
   }
 
@@ -148,7 +149,10 @@ final class ClockWriter {
 
   private void rekey(TableStatements statements, Run run, long version) {
     int next = statements.keys() + 1;
-    KeyBinder.of(sql.get(statements.oldKey), 1).bind(touched, run.old).bindLong(next, version).run();
+    KeyBinder.of(sql.get(statements.oldKey), 1)
+        .bind(touched, run.old)
+        .bindLong(next, version)
+        .run();
     KeyBinder.of(sql.get(statements.newKey), 1)
         .bind(touched, run.first)
         .bindLong(next, version)
@@ -163,7 +167,8 @@ final class ClockWriter {
 
   /// Removes the shadow values of the updated columns, since the table now has their current values.
   private void dropOriginals(TableStatements statements, Run run, ChangedColumns changed) {
-    if (statements.table.hasAltered() && statements.table.altered().stream().anyMatch(changed::contains)) {
+    if (statements.table.hasAltered()
+        && statements.table.altered().stream().anyMatch(changed::contains)) {
       runEach(sql.get(statements.deleteOverwrittenShadowValues), run.first, run.end());
     }
   }

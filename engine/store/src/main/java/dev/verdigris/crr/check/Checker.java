@@ -140,7 +140,8 @@ public final class Checker {
       } else {
         findings.add(
             Finding.Part.SITE,
-            "site ordinal " + ordinal
+            "site ordinal "
+                + ordinal
                 + " has an actor ID of "
                 + (id == null ? 0 : id.length)
                 + " bytes instead of "

@@ -94,7 +94,11 @@ final class ClockCheck {
     private long seenVersion;
 
     TablePass(
-        ReplicatedTable table, VersionVectorCheck versionVector, LoggedWrites logged, int pass, int passes) {
+        ReplicatedTable table,
+        VersionVectorCheck versionVector,
+        LoggedWrites logged,
+        int pass,
+        int passes) {
       this.table = table;
       this.versionVector = versionVector;
       this.logged = logged;
@@ -121,7 +125,8 @@ final class ClockCheck {
         if (pass == 0 && table.isPresent()) {
           checkExistence(cl, exists);
         }
-        checkStamps(cl, row.columnLong(keys + 1), row.columnLong(keys + 2), row.columnBlob(keys + 3));
+        checkStamps(
+            cl, row.columnLong(keys + 1), row.columnLong(keys + 2), row.columnBlob(keys + 3));
       }
       row.reset();
     }
@@ -147,9 +152,7 @@ final class ClockCheck {
             Finding.Part.ROW,
             table.name(),
             key,
-            "the clock marks the row as deleted (causal length "
-                + cl
-                + "), but the row exists");
+            "the clock marks the row as deleted (causal length " + cl + "), but the row exists");
       }
     }
 

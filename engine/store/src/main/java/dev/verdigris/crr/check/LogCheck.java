@@ -98,11 +98,15 @@ final class LogCheck {
     return logged;
   }
 
-  private void checkChunk(Chunk chunk, @Nullable Chunk previous, long next, VersionVectorCheck versionVector) {
+  private void checkChunk(
+      Chunk chunk, @Nullable Chunk previous, long next, VersionVectorCheck versionVector) {
     boolean isContinuation = chunk.hasSameVersionAs(previous);
     if (isContinuation && previous != null) {
       if (chunk.last() != previous.last() || chunk.timestamp() != previous.timestamp()) {
-        report(chunk, versionVector, "the log chunks differ in their last sequence number or timestamp");
+        report(
+            chunk,
+            versionVector,
+            "the log chunks differ in their last sequence number or timestamp");
       }
       if (chunk.first() < next) {
         report(
@@ -117,7 +121,8 @@ final class LogCheck {
           Finding.Part.LOG,
           "the log of version "
               + chunk.version()
-              + " refers to unknown site ordinal " + chunk.site());
+              + " refers to unknown site ordinal "
+              + chunk.site());
     }
     String reason = versionVector.whyNotMerged(chunk.site(), chunk.version());
     if (reason != null) {
@@ -180,7 +185,9 @@ final class LogCheck {
               + ", whose key has "
               + table.keys().size()
               + " columns");
-    } else if (!owners.contains(chunk.site()) && table.initialCausalLength() == 1 && !hasClock(table, key)) {
+    } else if (!owners.contains(chunk.site())
+        && table.initialCausalLength() == 1
+        && !hasClock(table, key)) {
       // A local version may list a row without a clock if the statement that wrote it was rolled
       // back. With tombstone GC, log entries also outlive their clocks.
       findings.addForWrite(
@@ -204,6 +211,7 @@ final class LogCheck {
   }
 
   private void report(Chunk chunk, VersionVectorCheck versionVector, String message) {
-    findings.addForSite(Finding.Part.LOG, versionVector.name(chunk.site()), chunk.version(), message);
+    findings.addForSite(
+        Finding.Part.LOG, versionVector.name(chunk.site()), chunk.version(), message);
   }
 }

@@ -100,9 +100,13 @@ final class SchemaCheck {
     for (int i = 0; i < names.size(); i++) {
       String trigger = sqlOf("trigger", names.get(i));
       if (trigger == null) {
-        report(table, "trigger " + Names.quoted(names.get(i)) + " is missing, so writes are not replicated");
+        report(
+            table,
+            "trigger " + Names.quoted(names.get(i)) + " is missing, so writes are not replicated");
       } else if (!trigger.equals(expected.get(i))) {
-        report(table, "trigger " + Names.quoted(names.get(i)) + " differs from the expected definition");
+        report(
+            table,
+            "trigger " + Names.quoted(names.get(i)) + " differs from the expected definition");
       }
     }
   }

@@ -91,9 +91,7 @@ final class ShadowValueCheck {
     hasClock = false;
     if (!isValidKey(table, key)) {
       findings.addForTable(
-          Finding.Part.ROW,
-          table.name(),
-          "shadow storage has values for a malformed key: " + key);
+          Finding.Part.ROW, table.name(), "shadow storage has values for a malformed key: " + key);
       return;
     }
     Statement row = KeyBinder.bind(sql.get(selectClock), key);

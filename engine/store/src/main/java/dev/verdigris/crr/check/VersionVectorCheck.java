@@ -97,7 +97,8 @@ final class VersionVectorCheck {
             gap + " does not end below the head " + versions.head);
       }
       if (versions.gaps.intersects(first - 1, last)) {
-        findings.addForSite(Finding.Part.BOOK, name(site), null, gap + " overlaps or adjoins the previous gap");
+        findings.addForSite(
+            Finding.Part.BOOK, name(site), null, gap + " overlaps or adjoins the previous gap");
       }
       versions.gaps = versions.gaps.plus(first, last);
     }
@@ -136,7 +137,8 @@ final class VersionVectorCheck {
       if (error != null) {
         report(site, version, chunk + " cannot be decoded: " + error);
       }
-      BufferedChunks chunks = versionsOf(site).buffered.computeIfAbsent(version, _ -> new BufferedChunks());
+      BufferedChunks chunks =
+          versionsOf(site).buffered.computeIfAbsent(version, _ -> new BufferedChunks());
       chunks.received = chunks.received.plus(first, last);
       chunks.last = Math.min(chunks.last, lastOfVersion);
     }
@@ -164,7 +166,8 @@ final class VersionVectorCheck {
     versions.buffered.forEach(
         (version, chunks) -> {
           if (version < 1 || version > versions.head) {
-            report(site, version, "the version has buffered chunks, but the head is " + versions.head);
+            report(
+                site, version, "the version has buffered chunks, but the head is " + versions.head);
           }
           if (versions.gaps.contains(Math.max(version, 0))) {
             report(site, version, "the version has buffered chunks but is in a gap");

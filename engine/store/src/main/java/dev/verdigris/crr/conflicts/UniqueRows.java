@@ -269,7 +269,8 @@ final class UniqueRows {
   void setPlaceholder(UniqueKey unique, Claim claim, int attempt) {
     int column = table.columns().indexOf(unique.placeholderColumn());
     SqlValue value = originalValue(unique, claim);
-    Statement put = bindAfterKey(mergeSql.putShadowValueIfAbsent(), claim.row(), SqlValue.of(column));
+    Statement put =
+        bindAfterKey(mergeSql.putShadowValueIfAbsent(), claim.row(), SqlValue.of(column));
     SqlValues.bind(put, table.keys().size() + 2, value).run();
     int[] next = {attempt};
     PlaceholderRowWriter.run(

@@ -65,7 +65,9 @@ public final class Uniqueness implements CrossRowConstraint {
     if (conflicts.isEmpty()) {
       return List.of();
     }
-    return resolve(affectedConflicts(touched.count(),
+    return resolve(
+        affectedConflicts(
+            touched.count(),
             row -> {
               ReplicatedTable table = tables.find(row.table());
               return table != null && touched.contains(table.id(), row.key().bytes());
@@ -121,7 +123,8 @@ public final class Uniqueness implements CrossRowConstraint {
     for (Conflict conflict : conflicts.ofTable(Kind.UNIQUE, table)) {
       UniqueKey oldKey = former.uniques().get(conflict.columns());
       UniqueKey newKey = current.uniques().get(conflict.columns());
-      if (oldKey == null || newKey != null && oldKey.placeholderColumn().equals(newKey.placeholderColumn())) {
+      if (oldKey == null
+          || newKey != null && oldKey.placeholderColumn().equals(newKey.placeholderColumn())) {
         continue;
       }
       Claim claim = Objects.requireNonNull(former.claim(oldKey, conflict.row().key()));
@@ -144,7 +147,8 @@ public final class Uniqueness implements CrossRowConstraint {
 
   /// Returns the conflicts that involve a modified row. It scans whichever is smaller, the conflicts
   /// or the rows.
-  private Collection<Conflict> affectedConflicts(int touched, Predicate<RowKey> isTouched, Supplier<List<RowKey>> rows) {
+  private Collection<Conflict> affectedConflicts(
+      int touched, Predicate<RowKey> isTouched, Supplier<List<RowKey>> rows) {
     if (conflicts.count(Kind.UNIQUE, touched + 1L) <= touched) {
       return conflicts.all(Kind.UNIQUE).stream()
           .filter(conflict -> isTouched.test(conflict.row()) || isTouched.test(conflict.other()))
@@ -184,7 +188,9 @@ public final class Uniqueness implements CrossRowConstraint {
     return rows != null
         && rows.uniques().values().stream()
             .anyMatch(
-                unique -> columns.contains(unique.placeholderColumn()) && rows.hasPlaceholder(unique, row.key()));
+                unique ->
+                    columns.contains(unique.placeholderColumn())
+                        && rows.hasPlaceholder(unique, row.key()));
   }
 
   /// Handles a row that shows a placeholder but was listed under its previous key.
@@ -195,7 +201,8 @@ public final class Uniqueness implements CrossRowConstraint {
           .forEach(
               (columns, unique) -> {
                 if (rows.hasPlaceholder(unique, row.key())) {
-                  rows.setPlaceholder(unique, Objects.requireNonNull(rows.claim(unique, row.key())), 0);
+                  rows.setPlaceholder(
+                      unique, Objects.requireNonNull(rows.claim(unique, row.key())), 0);
                   resolve(new Conflict(Kind.UNIQUE, row, columns, row));
                 }
               });
@@ -317,7 +324,8 @@ public final class Uniqueness implements CrossRowConstraint {
   }
 
   private void put(RowKey row, String columns, RowKey other, Claim claim) {
-    conflicts.put(new Conflict(Kind.UNIQUE, row, columns, other), claim.values(), claim.writtenAt());
+    conflicts.put(
+        new Conflict(Kind.UNIQUE, row, columns, other), claim.values(), claim.writtenAt());
   }
 
   /// Returns null if the schema does not have the table.

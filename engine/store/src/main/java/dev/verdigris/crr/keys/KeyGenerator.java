@@ -153,7 +153,8 @@ public final class KeyGenerator {
         String complete = KeylessInserts.complete(text, this::target).sql();
         if (!complete.equals(text) || changed.contains(table)) {
           changed.add(table);
-          recreations.add(() -> sql.connection().exec("DROP TRIGGER " + quoted(name) + "; " + complete));
+          recreations.add(
+              () -> sql.connection().exec("DROP TRIGGER " + quoted(name) + "; " + complete));
         }
       }
     }
@@ -306,7 +307,9 @@ public final class KeyGenerator {
     }
     long second = last >> KeySlots.BITS << KeySlots.BITS;
     long next = Math.max(last + 1, second | slot);
-    return next < (second | slot) + KeySlots.SLOT_SIZE ? next : second + (1L << KeySlots.BITS) | slot;
+    return next < (second | slot) + KeySlots.SLOT_SIZE
+        ? next
+        : second + (1L << KeySlots.BITS) | slot;
   }
 
   /// Returns whether a row already has the key, for example because a client inserted the largest

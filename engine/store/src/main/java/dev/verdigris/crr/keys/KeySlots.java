@@ -45,7 +45,8 @@ final class KeySlots {
     return slot < 0 ? ~slot : slot;
   }
 
-  private static long findFreeSlot(ActorId actor, NavigableSet<Long> taken, int bits, int slotSize) {
+  private static long findFreeSlot(
+      ActorId actor, NavigableSet<Long> taken, int bits, int slotSize) {
     long random = actor.high() ^ mix(actor.low());
     long slot = 0;
     for (int tries = 0; tries < TRIES_MAX; tries++) {

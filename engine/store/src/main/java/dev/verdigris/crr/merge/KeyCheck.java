@@ -39,13 +39,15 @@ final class KeyCheck implements PackedKey.Visitor {
       throw new UnmergeableException(
           "a key of table "
               + table.name()
-              + " is not normalized for the local collation; the primary key has a different collation on the node that wrote the change");
+              + " is not normalized for the local collation; the primary key has a different"
+              + " collation on the node that wrote the change");
     }
     if (!isStoredUnchanged) {
       throw new UnmergeableException(
           "a key of table "
               + table.name()
-              + " would be converted to a different value; the primary key has a different type on the node that wrote the change");
+              + " would be converted to a different value; the primary key has a different type on"
+              + " the node that wrote the change");
     }
   }
 

@@ -56,7 +56,9 @@ public final class Merger {
     for (int i = 0; i < changes.size(); i++) {
       Change change = changes.get(i);
       boolean sameRow =
-          previous != null && change.key() == previous.key() && change.table().equals(previous.table());
+          previous != null
+              && change.key() == previous.key()
+              && change.table().equals(previous.table());
       tableOf[i] = sameRow ? tableOf[i - 1] : rows(change.table(), change.key().valueCount());
       if (!sameRow) {
         tableOf[i].requireKey(change.key());
@@ -83,7 +85,8 @@ public final class Merger {
     }
     ReplicatedTable found = tables.find(table, keyColumns);
     if (found == null) {
-      throw UnmergeableException.unknownName("no table " + table + " with a key of " + keyColumns + " columns");
+      throw UnmergeableException.unknownName(
+          "no table " + table + " with a key of " + keyColumns + " columns");
     }
     var rows = new TableRows(sql, sites, found, deletions.appliesTo(found) ? deletions : null);
     rowsByTable.put(table, rows);

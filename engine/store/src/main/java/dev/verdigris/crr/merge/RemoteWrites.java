@@ -6,8 +6,8 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.versions.ChunkBuffer;
 import dev.verdigris.crr.versions.Chunks;
-import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.crr.versions.CompleteVersion;
+import dev.verdigris.crr.versions.VersionLog;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.model.Change;
 import dev.verdigris.model.Changeset;
@@ -54,7 +54,8 @@ public final class RemoteWrites {
   /// The results of a merge attempt so far.
   ///
   /// @param parked the versions that could not be merged
-  public record Effects(MergeRetryPolicy retryPolicy, MergedRows touched, List<ParkedVersion> parked) {}
+  public record Effects(
+      MergeRetryPolicy retryPolicy, MergedRows touched, List<ParkedVersion> parked) {}
 
   /// Starts a merge attempt.
   public Effects begin(MergeRetryPolicy retryPolicy) {
@@ -133,7 +134,8 @@ public final class RemoteWrites {
     REJECTED
   }
 
-  private Outcome mergeOrPark(long site, CompleteVersion version, Effects effects) throws AttemptFailed {
+  private Outcome mergeOrPark(long site, CompleteVersion version, Effects effects)
+      throws AttemptFailed {
     String reason = effects.retryPolicy().reasonToPark(version.actor(), version.number());
     if (reason == null) {
       reason = merge(site, version, effects);
@@ -300,7 +302,8 @@ public final class RemoteWrites {
   public void retryParked(Effects effects) throws AttemptFailed {
     for (ChunkBuffer.Parked parked : buffer.parked()) {
       long site = parked.site();
-      var version = CompleteVersion.of(buffer, site, sites.actor(site), parked.version(), List.of());
+      var version =
+          CompleteVersion.of(buffer, site, sites.actor(site), parked.version(), List.of());
       buffer.unpark(site, parked.version()); // frees a slot in case it is parked again
       if (mergeOrPark(site, version, effects) == Outcome.MERGED) {
         buffer.drop(site, parked.version());

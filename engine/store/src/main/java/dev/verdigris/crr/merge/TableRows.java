@@ -174,7 +174,8 @@ public final class TableRows implements RowMerge.TieBreak {
     }
     Integer column = columnIds.get(change.column());
     if (column == null) {
-      throw UnmergeableException.unknownName("no column " + change.column() + " in table " + table.name());
+      throw UnmergeableException.unknownName(
+          "no column " + change.column() + " in table " + table.name());
     }
     if (storages[column].alters(change.value()) && !table.isAltered(column)) {
       throw UnmergeableException.unknownName(
@@ -291,7 +292,9 @@ public final class TableRows implements RowMerge.TieBreak {
       KeyBinder.bind(insert, rowKey);
       for (int column = 0; column < width; column++) {
         SqlValues.bind(
-            insert, rowKey.valueCount() + 1 + column, visibleValue(column, changes.get(i + column).value()));
+            insert,
+            rowKey.valueCount() + 1 + column,
+            visibleValue(column, changes.get(i + column).value()));
       }
       if (!placeholders.tryRun(insert)) {
         insertConflicting(changes, i);
@@ -325,7 +328,8 @@ public final class TableRows implements RowMerge.TieBreak {
   }
 
   /// Returns whether the changes look like the first write to the row.
-  private static boolean isFirstWrite(List<Change> changes, long initialCausalLength, int from, int to) {
+  private static boolean isFirstWrite(
+      List<Change> changes, long initialCausalLength, int from, int to) {
     for (int i = from; i < to; i++) {
       Change change = changes.get(i);
       if (change.causalLength() != 1 && change.causalLength() != initialCausalLength
@@ -634,7 +638,8 @@ public final class TableRows implements RowMerge.TieBreak {
   /// @param columns the source column of each column of this table, or a negative number if there is
   ///     none
   /// @param values the values, by source column
-  public void copyRow(PackedKey rowKey, ClockRow from, int[] columns, IntFunction<SqlValue> values) {
+  public void copyRow(
+      PackedKey rowKey, ClockRow from, int[] columns, IntFunction<SqlValue> values) {
     selectRow(rowKey, from.site(), from.version());
     long length = from.causalLength();
     row.begin(table.columns().size());
@@ -662,7 +667,8 @@ public final class TableRows implements RowMerge.TieBreak {
   ///
   /// @param hasClock the cells that were written
   /// @param values the values, by column
-  public void insertWithoutClock(PackedKey rowKey, PackedCells known, IntFunction<SqlValue> values) {
+  public void insertWithoutClock(
+      PackedKey rowKey, PackedCells known, IntFunction<SqlValue> values) {
     key = rowKey;
     row.begin(table.columns().size());
     for (int column = 0; column < known.columns(); column++) {

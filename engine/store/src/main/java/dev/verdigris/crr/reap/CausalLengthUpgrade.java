@@ -42,7 +42,9 @@ public final class CausalLengthUpgrade {
             from,
             clocksMax,
             (table, clock, key) -> {
-              if (clock.isAlive() && clock.causalLength() < table.initialCausalLength() && isWrittenOnlyLocally(clock)) {
+              if (clock.isAlive()
+                  && clock.causalLength() < table.initialCausalLength()
+                  && isWrittenOnlyLocally(clock)) {
                 rows.add(row(table, clock, key.get()));
               }
             });
@@ -75,7 +77,11 @@ public final class CausalLengthUpgrade {
   private void upgrade(Row row) {
     long causalLength = row.table().initialCausalLength();
     int next = row.key().valueCount() + 1;
-    Statement update = KeyBinder.bind(sql.get(new TableSql(row.table()).rewriteClockAsLocal()), row.key());
-    update.bindLong(next, row.hasCells() ? -causalLength : causalLength).bindBlob(next + 1, row.cells()).run();
+    Statement update =
+        KeyBinder.bind(sql.get(new TableSql(row.table()).rewriteClockAsLocal()), row.key());
+    update
+        .bindLong(next, row.hasCells() ? -causalLength : causalLength)
+        .bindBlob(next + 1, row.cells())
+        .run();
   }
 }

@@ -104,12 +104,19 @@ public final class Reaper {
                   if (rule.filter() == null || matchesFilter(table, rowKey, rule.filter())) {
                     removable.add(
                         new Tombstone(
-                            table.id(), rowKey, clock.causalLength(), clock.site(), clock.version()));
+                            table.id(),
+                            rowKey,
+                            clock.causalLength(),
+                            clock.site(),
+                            clock.version()));
                   }
                 }
               });
       return new Found(
-          removable, seen[0], removable.stream().mapToLong(Tombstone::causalLength).max().orElse(0), next);
+          removable,
+          seen[0],
+          removable.stream().mapToLong(Tombstone::causalLength).max().orElse(0),
+          next);
     } finally {
       sql.control("COMMIT");
     }

@@ -33,7 +33,9 @@ public final class Deletions {
   ///     deletion
   public void run(ReplicatedTable table, PackedKey key, Runnable deletion) {
     List<Referrer> withChildren =
-        references.referrers(table).stream().filter(referrer -> hasChildren(referrer, key)).toList();
+        references.referrers(table).stream()
+            .filter(referrer -> hasChildren(referrer, key))
+            .toList();
     List<Referrer> local = withChildren.stream().filter(Referrer::isLocal).toList();
     if (local.isEmpty()) {
       if (!withChildren.isEmpty()) {
@@ -67,7 +69,8 @@ public final class Deletions {
 
   private void runAction(Referrer referrer, PackedKey key) {
     KeyBinder.bind(
-            sql.get(referrer.actionSql(references.defaults(referrer.child(), referrer.columns()))), key)
+            sql.get(referrer.actionSql(references.defaults(referrer.child(), referrer.columns()))),
+            key)
         .run();
   }
 }

@@ -306,7 +306,8 @@ public final class Orphans implements CrossRowConstraint {
           && (!localOnly || isWrittenLocally(reference, orphan.row().key()))) {
         actions.add(
             new Due(
-                reference.actionSql(references.defaults(reference.child().name(), reference.columns())),
+                reference.actionSql(
+                    references.defaults(reference.child().name(), reference.columns())),
                 orphan.row().key()));
       }
     }

@@ -147,7 +147,10 @@ public final class References {
     }
     rows.reset();
     List<Reference> replicated =
-        referrers.stream().filter(referrer -> !referrer.isLocal()).map(this::inParentKeyOrder).toList();
+        referrers.stream()
+            .filter(referrer -> !referrer.isLocal())
+            .map(this::inParentKeyOrder)
+            .toList();
     return new Cache(
         replicated,
         replicated.stream().collect(Collectors.groupingBy(reference -> reference.child().name())),

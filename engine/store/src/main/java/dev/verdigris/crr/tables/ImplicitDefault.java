@@ -72,14 +72,16 @@ public record ImplicitDefault(String value, boolean isDefault) {
             after.type(),
             Stream.concat(
                     constraints.stream(),
-                    Stream.of(new Constraint.Called(Name.of(MARKER_PREFIX + previousValue), Span.MADE)))
+                    Stream.of(
+                        new Constraint.Called(Name.of(MARKER_PREFIX + previousValue), Span.MADE)))
                 .toList(),
             after.span());
   }
 
   /// Returns whether the constraint is the marker added by [#preserve].
   public static boolean isMarker(Constraint constraint) {
-    return constraint instanceof Constraint.Called called && called.name().text().startsWith(MARKER_PREFIX);
+    return constraint instanceof Constraint.Called called
+        && called.name().text().startsWith(MARKER_PREFIX);
   }
 
   private static ImplicitDefault of(ColumnDefinition column) {
@@ -100,7 +102,9 @@ public record ImplicitDefault(String value, boolean isDefault) {
     // `DEFAULT word` is a string literal, except for `true` and `false`.
     boolean isBareWord = value instanceof Expression.Column word && !isBooleanLiteral(word.name());
     return new ImplicitDefault(
-        isBareWord ? Names.literal(((Expression.Column) value).name().text()) : "(" + value.sql() + ")",
+        isBareWord
+            ? Names.literal(((Expression.Column) value).name().text())
+            : "(" + value.sql() + ")",
         true);
   }
 

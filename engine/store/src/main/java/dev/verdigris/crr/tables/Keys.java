@@ -14,7 +14,8 @@ public final class Keys {
     try {
       return key.unpack();
     } catch (MalformedMessage e) {
-      throw new InvariantViolation("a key in the version log must be well-formed: " + e.getMessage());
+      throw new InvariantViolation(
+          "a key in the version log must be well-formed: " + e.getMessage());
     }
   }
 }

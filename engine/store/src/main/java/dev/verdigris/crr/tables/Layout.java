@@ -66,7 +66,7 @@ public final class Layout {
           rtt_min_nanos INTEGER) WITHOUT ROWID;
       """;
 
-  /// What scripts and programs that were written for Corrosion look at, by its names.
+  /// Compatibility views for scripts and programs that query Corrosion's internal tables.
   private static final String CREATE_VIEWS =
       """
       CREATE VIEW crsql_db_versions(site_id, db_version) AS SELECT * FROM (
@@ -114,7 +114,8 @@ public final class Layout {
   public static void rejectCorrosionDatabase(Connection connection) {
     if (isOfCorrosion(connection)) {
       throw new ForeignDatabase(
-          "the file is a Corrosion database; convert it with `verdigris import --from FILE --to NEW_FILE`");
+          "the file is a Corrosion database; convert it with `verdigris import --from FILE --to"
+              + " NEW_FILE`");
     }
   }
 
@@ -195,7 +196,12 @@ public final class Layout {
   /// @throws IncompatibleDatabaseException if this program does not support it
   public static void check(Connection connection) {
     long format = format(connection);
-    long newest = FORMAT + WITH_ALTERED_COLUMNS + WITH_TOMBSTONE_GC + WITH_CROSS_ROW_CONSTRAINTS + WITH_SHADOW_NULLS;
+    long newest =
+        FORMAT
+            + WITH_ALTERED_COLUMNS
+            + WITH_TOMBSTONE_GC
+            + WITH_CROSS_ROW_CONSTRAINTS
+            + WITH_SHADOW_NULLS;
     if (format < LEGACY_TRIGGER_FORMAT || format > newest) {
       throw new ForeignDatabase(
           "the database has format "
@@ -206,7 +212,8 @@ public final class Layout {
               + newest
               + (format > newest
                   ? "; it was created by a newer version of Verdigris, so run that version"
-                  : "; it was created by an older version of Verdigris. Move the file away, and the node will start empty and sync from its peers"));
+                  : "; it was created by an older version of Verdigris. Move the file away, and the"
+                        + " node will start empty and sync from its peers"));
     }
   }
 

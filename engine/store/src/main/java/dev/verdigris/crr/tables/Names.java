@@ -14,7 +14,8 @@ public final class Names {
   /// The table maintained by [dev.verdigris.crr.conflicts.Conflicts], which clients may read.
   public static final String CONFLICTS = "verdigris_conflicts";
 
-  // The suffix of the functions that triggers call first. A program that writes to the file directly
+  // The suffix of the functions that triggers call first. A program that writes to the file
+  // directly
   // lacks these functions, and SQLite's error quotes the missing name, so the name itself explains
   // what to do. It is stored in trigger definitions and must not change.
   private static final String USAGE_HINT =

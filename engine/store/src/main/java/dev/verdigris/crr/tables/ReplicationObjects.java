@@ -191,7 +191,8 @@ public final class ReplicationObjects {
     }
     for (ReplicatedTable table : tables.present()) {
       String name = Names.lowerAscii(table.name());
-      if (withNewerUserTriggers.contains(name) || tables.haveUserTriggers() && !withDeleteGuard.contains(name)) {
+      if (withNewerUserTriggers.contains(name)
+          || tables.haveUserTriggers() && !withDeleteGuard.contains(name)) {
         dropTriggers(table);
         createTriggers(table);
       }

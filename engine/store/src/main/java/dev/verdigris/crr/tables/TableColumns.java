@@ -53,7 +53,8 @@ public record TableColumns(
       storages.put(
           name, new Storage(affinity(sql, table, type), key == 0 && rows.columnLong(4) != 0));
       boolean isNormalized =
-          normalizationByColumn.getOrDefault(name, KeyNormalization.EXACT) != KeyNormalization.EXACT;
+          normalizationByColumn.getOrDefault(name, KeyNormalization.EXACT)
+              != KeyNormalization.EXACT;
       boolean isGenerated = rows.columnLong(2) != 0; // 2: virtual, 3: stored
       if (isNormalized || key == 0 && !isGenerated) {
         columns.add(name);
@@ -64,7 +65,8 @@ public record TableColumns(
         keys.values().stream()
             .map(key -> normalizationByColumn.getOrDefault(key, KeyNormalization.EXACT))
             .toList();
-    return new TableColumns(List.copyOf(keys.values()), normalizations, columns, storages, untypedKeys);
+    return new TableColumns(
+        List.copyOf(keys.values()), normalizations, columns, storages, untypedKeys);
   }
 
   private static boolean isReal(String type) {

@@ -51,7 +51,6 @@ public final class TableSql {
     return (ARGUMENTS_MAX - 2 - Math.ceilDiv(columns, MASK_BITS)) / 2;
   }
 
-
   public String createClock() {
     return "CREATE TABLE "
         + quoted(table.clock())
@@ -122,7 +121,8 @@ public final class TableSql {
 
   /// The causal length after an insert: plus 1 for a deleted row, and plus 2 for a live row, which
   /// was replaced without firing the delete trigger.
-  private static final String LENGTH_AFTER_INSERT = CAUSAL_LENGTH + " + 1 + (" + CAUSAL_LENGTH + " & 1)";
+  private static final String LENGTH_AFTER_INSERT =
+      CAUSAL_LENGTH + " + 1 + (" + CAUSAL_LENGTH + " & 1)";
 
   private static final String ON_CONFLICT_REINSERT =
       " ON CONFLICT DO UPDATE SET "
@@ -187,7 +187,11 @@ public final class TableSql {
             + clockOfNewKey(row("+NEW"), "vg_version()")
             + ";"
             + (table.usesShadowStorage()
-                ? " " + deleteShadowValuesOf(row("+NEW")) + "; " + moveShadowValues(row("+OLD"), row("+NEW")) + ";"
+                ? " "
+                    + deleteShadowValuesOf(row("+NEW"))
+                    + "; "
+                    + moveShadowValues(row("+OLD"), row("+NEW"))
+                    + ";"
                 : "")
             + dropOriginals());
   }
@@ -481,11 +485,13 @@ public final class TableSql {
         + " OR "
         + cellIsPresent(other)
         + " THEN "
-        + captureCall(Names.CHANGED, "0, " + list(table.keys(), key -> "c." + quoted(key)) + ", " + masks)
+        + captureCall(
+            Names.CHANGED, "0, " + list(table.keys(), key -> "c." + quoted(key)) + ", " + masks)
         + " END";
   }
 
-  // This and the following statements write the clocks that triggers have deferred. Their parameters
+  // This and the following statements write the clocks that triggers have deferred. Their
+  // parameters
   // are the key values, followed by the version.
 
   public String clockOfInserted() {
@@ -620,7 +626,8 @@ public final class TableSql {
   ///
   /// @param implicitDefaults the values of the remaining columns
   /// @param orFail see [dev.verdigris.crr.merge.TableRows]
-  public String insertRow(BitSet columns, Map<String, ImplicitDefault> implicitDefaults, boolean orFail) {
+  public String insertRow(
+      BitSet columns, Map<String, ImplicitDefault> implicitDefaults, boolean orFail) {
     // For a normalized key column, the original key text replaces the normalized value.
     var values = new LinkedHashMap<String, String>();
     table.keys().forEach(key -> values.put(key, "?" + (table.keys().indexOf(key) + 1)));
@@ -758,7 +765,10 @@ public final class TableSql {
   /// @param implicitDefaults the implicit defaults of the target table
   /// @param isUnique whether to skip rows that violate a constraint of the target table
   public String copyRows(
-      String to, TableColumns targetColumns, Map<String, ImplicitDefault> implicitDefaults, boolean isUnique) {
+      String to,
+      TableColumns targetColumns,
+      Map<String, ImplicitDefault> implicitDefaults,
+      boolean isUnique) {
     var values = new LinkedHashMap<String, String>();
     table.keys().forEach(key -> values.put(key, "t." + quoted(key)));
     for (String name : targetColumns.columns()) {
@@ -824,7 +834,6 @@ public final class TableSql {
         + ") IS NOT NULL";
   }
 
-
   /// Selects a row's clock, as [#selectClock] does, followed by all its columns.
   public String selectRowAndClock() {
     return selectClockAndRow()
@@ -851,7 +860,6 @@ public final class TableSql {
         + ", "
         + selectClockAndRow().substring("SELECT ".length());
   }
-
 
   /// Selects the key, cl, site, ver and cells in key order. The last parameter is the row limit.
   ///
@@ -947,7 +955,6 @@ public final class TableSql {
         + " WHERE "
         + keyIsBound();
   }
-
 
   /// Selects the key and clock of every row, including deleted ones, and whether the row exists.
   public String selectClocksWithRows() {

@@ -184,7 +184,8 @@ public final class TouchedRows {
   private void append(int table, byte[] key, int length) {
     int start = count == 0 ? 0 : ends[count - 1];
     if (keys.length - start < length) {
-      keys = Arrays.copyOf(keys, Math.max(grownCapacity(keys.length), Math.addExact(start, length)));
+      keys =
+          Arrays.copyOf(keys, Math.max(grownCapacity(keys.length), Math.addExact(start, length)));
     }
     if (count == ends.length) {
       ends = Arrays.copyOf(ends, grownCapacity(count));

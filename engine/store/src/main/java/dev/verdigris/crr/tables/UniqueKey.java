@@ -66,7 +66,8 @@ public record UniqueKey(
     }
     boolean isText = written instanceof SqlValue.Text && !affinity.alters(written);
     if (!isText && affinity != Affinity.TEXT) {
-      // Use a negative number, which rarely collides with real data, that is also exact as a double.
+      // Use a negative number, which rarely collides with real data, that is also exact as a
+      // double.
       return SqlValue.of(-1 - (hash(row, written, attempt) & (1L << 52) - 1));
     }
     byte[] suffix =

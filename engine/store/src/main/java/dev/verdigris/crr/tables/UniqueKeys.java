@@ -87,12 +87,21 @@ public final class UniqueKeys {
     return essential.stream()
         .map(
             index ->
-                of(table, index, essential, columns, resolutions.getOrDefault(index.columns, Resolution.LIST)))
+                of(
+                    table,
+                    index,
+                    essential,
+                    columns,
+                    resolutions.getOrDefault(index.columns, Resolution.LIST)))
         .toList();
   }
 
   private static UniqueKey of(
-      String table, Index index, List<Index> all, Map<String, Column> columns, Resolution resolution) {
+      String table,
+      Index index,
+      List<Index> all,
+      Map<String, Column> columns,
+      Resolution resolution) {
     String placeholderColumn = null;
     for (String name : index.columns) {
       Column column = Objects.requireNonNull(columns.get(name));
@@ -122,11 +131,18 @@ public final class UniqueKeys {
               + String.join(", ", index.columns)
               + ") in table '"
               + table
-              + "' has no column of its own: each is also in the primary key or in another UNIQUE constraint; remove one of the constraints, or make these columns the primary key");
+              + "' has no column of its own: each is also in the primary key or in another UNIQUE"
+              + " constraint; remove one of the constraints, or make these columns the primary"
+              + " key");
     }
     Column column = Objects.requireNonNull(columns.get(placeholderColumn));
     return new UniqueKey(
-        index.columns, index.collations, placeholderColumn, column.mayBeNull, column.affinity, resolution);
+        index.columns,
+        index.collations,
+        placeholderColumn,
+        column.mayBeNull,
+        column.affinity,
+        resolution);
   }
 
   /// Returns the resolutions declared with `ON CONFLICT`, keyed by the constraint's columns.
@@ -143,7 +159,9 @@ public final class UniqueKeys {
               column ->
                   column
                       .constraints()
-                      .forEach(constraint -> addResolution(constraint, resolutions, column.name().text())));
+                      .forEach(
+                          constraint ->
+                              addResolution(constraint, resolutions, column.name().text())));
     }
     row.reset();
     return resolutions;
@@ -192,8 +210,10 @@ public final class UniqueKeys {
                   + name
                   + " is on "
                   + (column == null
-                      ? "an expression; index plain columns instead, with COLLATE NOCASE for case-insensitive uniqueness"
-                      : "a subset of the rows; remove the WHERE clause, and store NULL in an indexed column of the rows that may be duplicates"));
+                      ? "an expression; index plain columns instead, with COLLATE NOCASE for"
+                            + " case-insensitive uniqueness"
+                      : "a subset of the rows; remove the WHERE clause, and store NULL in an"
+                            + " indexed column of the rows that may be duplicates"));
         }
         if (isPrimary && primary.isEmpty()) {
           primary.add(new Index(new ArrayList<>(), new ArrayList<>()));

@@ -37,9 +37,15 @@ public final class Chunks {
     return chunks;
   }
 
-  private static Changeset.Full chunk(Changeset.Full changeset, List<Change> changes, SeqRange seqs) {
+  private static Changeset.Full chunk(
+      Changeset.Full changeset, List<Change> changes, SeqRange seqs) {
     return new Changeset.Full(
-        changeset.actor(), changeset.version(), changes, seqs, changeset.lastSeq(), changeset.timestamp());
+        changeset.actor(),
+        changeset.version(),
+        changes,
+        seqs,
+        changeset.lastSeq(),
+        changeset.timestamp());
   }
 
   /// Joins each version whose chunks are all adjacent in the batch, so that it can bypass the
@@ -79,7 +85,8 @@ public final class Chunks {
   /// Joins the chunks of a version in sequence order.
   public static Changeset.Full join(List<Changeset.Full> chunks) {
     Changeset.Full any = chunks.getFirst();
-    // The lowest last sequence number wins: on its sender, later versions have overwritten the rest.
+    // The lowest last sequence number wins: on its sender, later versions have overwritten the
+    // rest.
     Seq last =
         chunks.stream().map(Changeset.Full::lastSeq).min(Comparator.naturalOrder()).orElseThrow();
     // The sort must be stable: overlapping chunks may hold different remaining changes of one row.

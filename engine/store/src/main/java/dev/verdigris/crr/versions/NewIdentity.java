@@ -51,7 +51,8 @@ public final class NewIdentity {
   /// to the number of clocks.
   ///
   /// @param lastOldActorVersion the last local version that stays with the previous actor
-  public static void assign(EngineSql sql, Tables tables, ActorId newActor, long lastOldActorVersion) {
+  public static void assign(
+      EngineSql sql, Tables tables, ActorId newActor, long lastOldActorVersion) {
     var sites = new Sites(sql);
     ActorId former = sites.actor(Sites.OWN);
     long head = new BookTables(sql, sites).load(Sites.OWN).head().value();
@@ -67,7 +68,11 @@ public final class NewIdentity {
     }
     if (Math.min(head, lastOldActorVersion) > 0) {
       sql.run(
-          "INSERT INTO __vg_book VALUES (" + ordinal + ", " + Math.min(head, lastOldActorVersion) + ")");
+          "INSERT INTO __vg_book VALUES ("
+              + ordinal
+              + ", "
+              + Math.min(head, lastOldActorVersion)
+              + ")");
     }
     new NewIdentity(sql, Sites.OWN, ordinal, lastOldActorVersion).reassign(tables);
   }

@@ -143,7 +143,8 @@ public final class VersionLog {
 
   /// Starts a remote version. Nothing else may be written to the log until it ends.
   public RemoteVersion beginRemote(long site, CompleteVersion version) {
-    return new RemoteVersion(site, version.number().value(), version.timestamp(), version.lastSeq());
+    return new RemoteVersion(
+        site, version.number().value(), version.timestamp(), version.lastSeq());
   }
 
   private void begin(long seq) {
@@ -311,7 +312,8 @@ public final class VersionLog {
       int rest = (int) in.next();
       int from = in.position();
       in.skip(rest);
-      InvariantViolation.check(shared <= key.length, "a shared prefix must fit in the previous key");
+      InvariantViolation.check(
+          shared <= key.length, "a shared prefix must fit in the previous key");
       byte[] next = Arrays.copyOf(key, shared + rest);
       System.arraycopy(packed, from, next, shared, rest);
       key = next;

@@ -58,7 +58,10 @@ public final class ViewFunctions {
         CELL_ARGUMENTS,
         (arguments, result) ->
             functions.cell(
-                arguments, result, Math.abs(storedCausalLength(arguments)), functions.cells::columnVersion));
+                arguments,
+                result,
+                Math.abs(storedCausalLength(arguments)),
+                functions.cells::columnVersion));
     create(
         connection,
         "vg_cell_version",
@@ -87,7 +90,8 @@ public final class ViewFunctions {
   private static ScalarFunction normalizer(KeyNormalization normalization) {
     return (arguments, result) -> {
       if (arguments.type(0) == ValueType.TEXT) {
-        result.setTextUtf8(normalization.normalize(Objects.requireNonNull(arguments.textUtf8At(0))));
+        result.setTextUtf8(
+            normalization.normalize(Objects.requireNonNull(arguments.textUtf8At(0))));
       } else {
         result.setArgument(arguments, 0);
       }

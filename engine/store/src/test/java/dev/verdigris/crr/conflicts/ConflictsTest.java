@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ConflictsTest {
-  private static final Timestamp AT = Timestamp.ofUnixNanos(1_700_000_000_250_000_000L);
+  private static final Timestamp WRITE_TIME = Timestamp.ofUnixNanos(1_700_000_000_250_000_000L);
 
   private final Connection connection = Connection.openMemory();
   private final EngineSql sql = new EngineSql(connection);
@@ -31,7 +31,7 @@ class ConflictsTest {
     return new RowKey(table, PackedKey.pack(List.of(key)));
   }
 
-  private static final Conflict TWICE =
+  private static final Conflict DUPLICATE =
       new Conflict(
           Kind.UNIQUE, row("person", SqlValue.of(17)), "email", row("person", SqlValue.of(3)));
   private static final Conflict ORPHAN =
@@ -42,7 +42,7 @@ class ConflictsTest {
           row("person", SqlValue.of(3)));
 
   @BeforeEach
-  void begin() {
+  void setUp() {
     ViewFunctions.register(connection);
     Layout.create(connection, new ActorId(0, 1));
     tables.refresh();
@@ -55,7 +55,7 @@ class ConflictsTest {
   }
 
   @Test
-  void theListIsThereFromTheFirstPromiseOn() {
+  void createIsIdempotentAndFlagsTheFileFormat() {
     assertThat(tables.haveConflicts()).isFalse();
     assertThat(conflicts.isEmpty()).isTrue();
     conflicts.create();
@@ -66,26 +66,27 @@ class ConflictsTest {
   }
 
   @Test
-  void aConflictIsFoundByItsRowAndByTheRowThatItWaitsFor() {
+  void findsConflictByEitherRow() {
     conflicts.create();
-    conflicts.put(TWICE, List.of(SqlValue.of("ida@example.org")), AT);
-    conflicts.put(ORPHAN, List.of(SqlValue.of(3)), AT);
-    assertThat(conflicts.of(Kind.UNIQUE, TWICE.row())).containsExactly(TWICE);
-    assertThat(conflicts.of(Kind.REFERENCE, TWICE.row())).isEmpty();
-    assertThat(conflicts.conflictingWith(Kind.REFERENCE, TWICE.other())).containsExactly(ORPHAN);
-    assertThat(conflicts.ofTable(Kind.UNIQUE, "person")).containsExactly(TWICE);
+    conflicts.put(DUPLICATE, List.of(SqlValue.of("ida@example.org")), WRITE_TIME);
+    conflicts.put(ORPHAN, List.of(SqlValue.of(3)), WRITE_TIME);
+    assertThat(conflicts.of(Kind.UNIQUE, DUPLICATE.row())).containsExactly(DUPLICATE);
+    assertThat(conflicts.of(Kind.REFERENCE, DUPLICATE.row())).isEmpty();
+    assertThat(conflicts.conflictingWith(Kind.REFERENCE, DUPLICATE.other()))
+        .containsExactly(ORPHAN);
+    assertThat(conflicts.ofTable(Kind.UNIQUE, "person")).containsExactly(DUPLICATE);
 
-    conflicts.remove(TWICE);
-    assertThat(conflicts.of(Kind.UNIQUE, TWICE.row())).isEmpty();
+    conflicts.remove(DUPLICATE);
+    assertThat(conflicts.of(Kind.UNIQUE, DUPLICATE.row())).isEmpty();
     assertThat(conflicts.isEmpty()).isFalse();
     assertThat(conflicts.takeTouched()).hasSize(3);
   }
 
   @Test
-  void peopleReadKeysAndValues() {
+  void conflictsTableShowsReadableKeysAndValues() {
     conflicts.create();
-    conflicts.put(TWICE, List.of(SqlValue.of("ida@example.org")), AT);
-    conflicts.put(ORPHAN, List.of(SqlValue.of(3)), AT);
+    conflicts.put(DUPLICATE, List.of(SqlValue.of("ida@example.org")), WRITE_TIME);
+    conflicts.put(ORPHAN, List.of(SqlValue.of(3)), WRITE_TIME);
     try (Statement row =
         connection.prepare(
             "SELECT group_concat(concat_ws('|', kind, "

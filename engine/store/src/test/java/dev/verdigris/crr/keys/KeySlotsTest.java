@@ -18,7 +18,7 @@ class KeySlotsTest {
   }
 
   @Test
-  void actorsWhoKnowEachOtherHaveRoomForTheirKeys() {
+  void actorsThatKnowEachOtherGetDisjointSlots() {
     TreeSet<ActorId> actors = actors(1_000);
     int end = 0;
     for (int slot :
@@ -30,15 +30,16 @@ class KeySlotsTest {
   }
 
   @Test
-  void whoFindsNoRoomIsTold() {
+  void returnsNegativeSlotWhenKeySpaceIsFull() {
     TreeSet<ActorId> actors = actors(200);
     assertThat(
-            actors.stream().filter(actor -> KeySlots.slotOf(actor, actors, 15, KeySlots.SLOT_SIZE) < 0))
+            actors.stream()
+                .filter(actor -> KeySlots.slotOf(actor, actors, 15, KeySlots.SLOT_SIZE) < 0))
         .hasSizeBetween(72, 150);
   }
 
   @Test
-  void idsThatAreAlikeHaveSlotsThatAreNot() {
+  void similarActorIdsGetWidelySpreadSlots() {
     var none = new TreeSet<ActorId>();
     var slots = new TreeSet<Integer>();
     for (int id = 1; id <= 100; id++) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Against SQLite itself.
+/// Compares [Affinity] with SQLite's actual behaviour.
 class AffinityTest {
   private static final List<String> TEXTS =
       List.of(
@@ -59,7 +59,7 @@ class AffinityTest {
           "7\000x",
           "٣");
 
-  private static final String PARTS = "0123456789++--...eEE  \t\0x";
+  private static final String NUMBER_CHARACTERS = "0123456789++--...eEE  \t\0x";
 
   private static final List<SqlValue> NUMBERS =
       List.of(
@@ -107,7 +107,7 @@ class AffinityTest {
         "STRICT INTEGER",
         "STRICT REAL"
       })
-  void whatATypeAltersIsKnownBefore(String type) {
+  void predictsSqliteConversions(String type) {
     boolean strict = type.startsWith("STRICT ");
     String name = strict ? type.substring("STRICT ".length()) : type;
     Affinity affinity = Affinity.of(name, strict);
@@ -118,8 +118,8 @@ class AffinityTest {
       values.add(
           SqlValue.of(
               random
-                  .ints(1 + random.nextInt(6), 0, PARTS.length())
-                  .mapToObj(at -> PARTS.substring(at, at + 1))
+                  .ints(1 + random.nextInt(6), 0, NUMBER_CHARACTERS.length())
+                  .mapToObj(at -> NUMBER_CHARACTERS.substring(at, at + 1))
                   .collect(Collectors.joining())));
     }
     try (var connection = Connection.openMemory();
@@ -128,7 +128,7 @@ class AffinityTest {
       for (SqlValue value : values) {
         SqlValue stored = stored(connection, value);
         if (stored == null) {
-          continue; // refused by the type
+          continue; // rejected by a STRICT type
         }
         assertThat(affinity.alters(value))
             .as("%s becomes %s", value, stored)
@@ -144,7 +144,7 @@ class AffinityTest {
         Statement row = connection.prepare("SELECT v FROM t")) {
       try {
         SqlValues.bind(insert, 1, value).run();
-      } catch (SqliteException refused) {
+      } catch (SqliteException rejected) {
         return null;
       }
       return row.step() ? SqlValues.read(row, 0) : null;

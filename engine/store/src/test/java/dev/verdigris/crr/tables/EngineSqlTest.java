@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class EngineSqlTest {
   @Test
-  void aStatementThatRunsOutlivesAnyNumberOfOthers() {
+  void runningStatementIsNeverEvicted() {
     try (var connection = Connection.openMemory();
         var sql = new EngineSql(connection)) {
       Statement running = sql.get("VALUES (1), (2)");

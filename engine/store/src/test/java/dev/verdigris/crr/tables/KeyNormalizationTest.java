@@ -12,11 +12,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 class KeyNormalizationTest {
   private static final byte[] ALPHABET = {'a', 'A', 'z', 'Z', '[', '@', '`', ' ', 0, (byte) 0xc3};
 
-  /// The form must hold for equal what SQLite does, or one row would have two clocks.
+  /// Normalization must agree with SQLite's equality, or one row could have two clocks.
   @ParameterizedTest
   @EnumSource(KeyNormalization.class)
-  void textsHaveOneFormIfTheCollationHoldsThemForEqual(KeyNormalization form) {
-    String collation = form == KeyNormalization.EXACT ? "BINARY" : form.name();
+  void normalizedKeysAreEqualExactlyWhenCollationSaysSo(KeyNormalization normalization) {
+    String collation = normalization == KeyNormalization.EXACT ? "BINARY" : normalization.name();
     var random = new Random(7);
     try (Connection connection = Connection.openMemory();
         Statement row = connection.prepare("SELECT ?1 = ?2 COLLATE " + collation)) {
@@ -25,10 +25,11 @@ class KeyNormalizationTest {
         byte[] other = text(random);
         row.bindTextUtf8(1, one, 0, one.length).bindTextUtf8(2, other, 0, other.length);
         row.step();
-        assertThat(Arrays.equals(form.normalize(one), form.normalize(other)))
+        assertThat(Arrays.equals(normalization.normalize(one), normalization.normalize(other)))
             .as("%s and %s", Arrays.toString(one), Arrays.toString(other))
             .isEqualTo(row.columnLong(0) != 0);
-        assertThat(form.normalize(form.normalize(one))).isEqualTo(form.normalize(one));
+        assertThat(normalization.normalize(normalization.normalize(one)))
+            .isEqualTo(normalization.normalize(one));
         row.reset();
       }
     }

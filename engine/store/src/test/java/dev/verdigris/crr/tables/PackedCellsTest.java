@@ -10,16 +10,16 @@ class PackedCellsTest {
   private static final long ROW_VERSION = 1_000_000;
 
   @Test
-  void whatIsPackedIsUnpacked() {
+  void randomCellsSurviveRoundTrip() {
     for (long seed = 0; seed < 2_000; seed++) {
       var random = new SplittableRandom(seed);
       int columns = 1 + random.nextInt(12);
-      int originals = random.nextInt(columns + 1);
+      int initialColumns = random.nextInt(columns + 1);
       var cells = new PackedCells();
-      cells.unpack(columns, originals, ROW_SITE, ROW_VERSION, null);
+      cells.unpack(columns, initialColumns, ROW_SITE, ROW_VERSION, null);
       var expected = new long[columns][];
       for (int column = 0; column < columns; column++) {
-        // Few different values, so that neighbours are often alike.
+        // Use few distinct values, so that adjacent columns often have the same clock.
         long columnVersion = random.nextInt(3);
         long site = ROW_SITE - random.nextInt(2);
         long version = ROW_VERSION + random.nextInt(2);
@@ -29,7 +29,7 @@ class PackedCellsTest {
       byte[] packed = cells.pack(ROW_SITE, ROW_VERSION);
 
       var read = new PackedCells();
-      read.unpack(columns, originals, ROW_SITE, ROW_VERSION, packed);
+      read.unpack(columns, initialColumns, ROW_SITE, ROW_VERSION, packed);
       for (int column = 0; column < columns; column++) {
         assertThat(read.columnVersion(column))
             .as("seed %s, column %s", seed, column)
@@ -45,7 +45,7 @@ class PackedCellsTest {
   }
 
   @Test
-  void aRowThatIsUpdatedAsAWholeTakesFewBytesHoweverWideItIs() {
+  void wholeRowUpdateOfWideTableEncodesInFewBytes() {
     var cells = new PackedCells();
     cells.unpack(100, 100, ROW_SITE, ROW_VERSION, null);
     for (int column = 0; column < 100; column++) {
@@ -55,7 +55,7 @@ class PackedCellsTest {
   }
 
   @Test
-  void aRowThatWasWrittenOnceTakesNone() {
+  void rowWrittenOnceEncodesAsNull() {
     var cells = new PackedCells();
     cells.unpack(5, 5, ROW_SITE, ROW_VERSION, null);
     assertThat(cells.pack(ROW_SITE, ROW_VERSION)).isNull();

@@ -11,16 +11,16 @@ import org.junit.jupiter.api.Test;
 
 class TouchedRowsTest {
   @Test
-  void eachRowStandsOnceInTheOrderOfItsFirstTouchThatWasNotUndone() {
+  void listsEachRowOnceInInsertionOrderAcrossTruncations() {
     var rows = new TouchedRows();
     for (long seed = 0; seed < 200; seed++) {
       var random = new Random(seed);
       var expected = new ArrayList<String>();
-      int risingFirst = random.nextInt(100);
+      int sortedPrefix = random.nextInt(100);
       for (int i = 0; i < 300; i++) {
-        int table = i < risingFirst ? 1 : 1 + random.nextInt(2);
+        int table = i < sortedPrefix ? 1 : 1 + random.nextInt(2);
         byte[] key =
-            i < risingFirst
+            i < sortedPrefix
                 ? new byte[] {1, (byte) i}
                 : new byte[] {(byte) random.nextInt(2), (byte) random.nextInt(100)};
         String row = table + Arrays.toString(key);
@@ -36,12 +36,12 @@ class TouchedRowsTest {
           rows.truncate(kept);
         }
       }
-      assertThat(shown(rows)).as("seed %d", seed).isEqualTo(List.copyOf(expected));
+      assertThat(format(rows)).as("seed %d", seed).isEqualTo(List.copyOf(expected));
       rows.clear();
     }
   }
 
-  private static List<String> shown(TouchedRows rows) {
+  private static List<String> format(TouchedRows rows) {
     return IntStream.range(0, rows.count())
         .mapToObj(
             row ->

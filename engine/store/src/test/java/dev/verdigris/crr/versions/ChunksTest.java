@@ -22,45 +22,45 @@ class ChunksTest {
   private static final long LAST = 5;
 
   @Test
-  void piecesThatFollowEachOtherFromFirstToLastBecomeOne() {
+  void joinsAdjacentChunksThatCoverAVersion() {
     Changeset cleared = new Changeset.Cleared(ONE, VersionRange.single(new DbVersion(9)));
     assertThat(
             Chunks.joinCompleteVersions(
                 List.of(
-                    piece(1, 0, 1),
-                    piece(2, 0, 1),
-                    piece(2, 2, 2),
-                    piece(2, 3, LAST),
+                    chunk(1, 0, 1),
+                    chunk(2, 0, 1),
+                    chunk(2, 2, 2),
+                    chunk(2, 3, LAST),
                     cleared,
-                    piece(3, 0, 4),
-                    piece(3, LAST, LAST),
-                    piece(4, 0, 3))))
+                    chunk(3, 0, 4),
+                    chunk(3, LAST, LAST),
+                    chunk(4, 0, 3))))
         .containsExactly(
-            piece(1, 0, 1), piece(2, 0, LAST), cleared, piece(3, 0, LAST), piece(4, 0, 3));
+            chunk(1, 0, 1), chunk(2, 0, LAST), cleared, chunk(3, 0, LAST), chunk(4, 0, 3));
   }
 
   @Test
-  void allOthersStayAsTheyAre() {
+  void leavesIncompleteOrUnorderedChunksUnchanged() {
     List<List<Changeset>> batches =
         List.of(
-            List.of(piece(1, 0, 1), piece(1, 3, LAST)),
-            List.of(piece(1, 1, 2), piece(1, 3, LAST)),
-            List.of(piece(1, 3, LAST), piece(1, 0, 2)),
-            List.of(piece(1, 0, 3), piece(1, 3, LAST)),
-            List.of(piece(1, 0, 2), piece(2, 3, LAST)),
-            List.of(piece(1, 0, 2), piece(2, 0, LAST), piece(1, 3, LAST)),
-            List.of(piece(1, 0, 2), piece(OTHER, 1, 3, LAST, LAST)),
-            List.of(piece(1, 0, 2), piece(ONE, 1, 3, LAST - 1, LAST - 1)));
+            List.of(chunk(1, 0, 1), chunk(1, 3, LAST)),
+            List.of(chunk(1, 1, 2), chunk(1, 3, LAST)),
+            List.of(chunk(1, 3, LAST), chunk(1, 0, 2)),
+            List.of(chunk(1, 0, 3), chunk(1, 3, LAST)),
+            List.of(chunk(1, 0, 2), chunk(2, 3, LAST)),
+            List.of(chunk(1, 0, 2), chunk(2, 0, LAST), chunk(1, 3, LAST)),
+            List.of(chunk(1, 0, 2), chunk(OTHER, 1, 3, LAST, LAST)),
+            List.of(chunk(1, 0, 2), chunk(ONE, 1, 3, LAST - 1, LAST - 1)));
     for (List<Changeset> batch : batches) {
       assertThat(Chunks.joinCompleteVersions(batch)).isEqualTo(batch);
     }
   }
 
-  private static Changeset piece(long version, long from, long to) {
-    return piece(ONE, version, from, to, LAST);
+  private static Changeset chunk(long version, long from, long to) {
+    return chunk(ONE, version, from, to, LAST);
   }
 
-  private static Changeset piece(ActorId actor, long version, long from, long to, long last) {
+  private static Changeset chunk(ActorId actor, long version, long from, long to, long last) {
     List<Change> changes =
         LongStream.rangeClosed(from, to)
             .mapToObj(

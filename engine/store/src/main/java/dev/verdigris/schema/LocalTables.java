@@ -16,48 +16,48 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Tables that are on this node only, as those without a primary key: nobody could say on another
-/// node which row is meant.
+/// Alters local tables, which exist on this node only. Tables without a primary key are always
+/// local, because other nodes could not identify their rows.
 ///
-/// SQLite changes them where it can. What only PostgreSQL's clients say has the table made anew.
-final class PlainTables {
-  /// The name of a table while its rows go into the one that takes its place.
-  private static final String FORMER = Names.TABLE_PREFIX + "former";
+/// SQLite performs the changes that it supports. PostgreSQL-only changes rebuild the table.
+final class LocalTables {
+  /// The temporary name of a table while its rows are copied to its replacement.
+  private static final String OLD_TABLE = Names.TABLE_PREFIX + "former";
 
-  private static final String FORMER_KEY = FORMER + "_key";
+  private static final String OLD_TABLE_KEY_INDEX = OLD_TABLE + "_key";
 
   private final Engine engine;
   private final Connection connection;
 
-  PlainTables(Engine engine) {
+  LocalTables(Engine engine) {
     this.engine = engine;
     this.connection = engine.sql().connection();
   }
 
-  /// Has SQLite change a plain table, if it can without looking at each row.
+  /// Alters a local table with SQLite's own `ALTER TABLE`, if that needs no rebuild.
   ///
-  /// @return whether it was done
-  boolean isDone(AlterTable alter) {
+  /// @return whether the table was altered
+  boolean tryAlterNatively(AlterTable alter) {
     if (alter.changes().getFirst() instanceof AlterTable.RenameTo(Name name, var _)
         && Names.isInternal(name.text())) {
       throw new SchemaRefused(Code.RESERVED_NAME, "the name " + name.text() + " is reserved");
     }
-    boolean isOfSqlite = isOfSqlite(alter);
-    if (isOfSqlite) {
+    boolean isNativelySupported = isNativelySupported(alter);
+    if (isNativelySupported) {
       exec(
           new AlterTable(false, alter.schema(), alter.table(), alter.changes(), alter.span())
               .sql());
     }
-    return isOfSqlite;
+    return isNativelySupported;
   }
 
-  static boolean isOfSqlite(AlterTable alter) {
+  static boolean isNativelySupported(AlterTable alter) {
     return alter.changes().size() == 1
         && switch (alter.changes().getFirst()) {
           case AlterTable.RenameTo _, AlterTable.RenameColumn _ -> true;
           case AlterTable.DropColumn drop -> !drop.ifExists();
           case AlterTable.AddColumn add ->
-              !add.ifNotExists() && !ParsedSchema.isInEachRow(add.column());
+              !add.ifNotExists() && !ParsedSchema.needsRebuild(add.column());
           case AlterTable.AddConstraint _,
               AlterTable.DropConstraint _,
               AlterTable.RenameConstraint _,
@@ -68,7 +68,7 @@ final class PlainTables {
         };
   }
 
-  /// Makes a table anew, with its rows.
+  /// Rebuilds a table with a new definition, keeping its rows.
   void replace(ParsedSchema.Table before, ParsedSchema.Table after) {
     replace(
         before,
@@ -79,26 +79,27 @@ final class PlainTables {
         });
   }
 
-  /// Puts another table into the place of a plain one, with its rows. Triggers do not fire, and
-  /// are there again afterwards.
+  /// Replaces a local table with another table, keeping its rows. Its triggers do not fire and are
+  /// recreated afterwards.
   ///
-  /// @param after what the table is to be
-  /// @param create makes it; it may have rows then, which the former ones change and add to
-  /// @throws SchemaRefused if there are two rows of one key, or some without
+  /// @param after the new definition
+  /// @param create creates the new table. If that already has rows, the old rows are upserted into
+  ///     it
+  /// @throws SchemaException if the old rows have duplicate or NULL keys
   void replace(ParsedSchema.Table before, ParsedSchema.Table after, Runnable create) {
     String name = Names.quoted(before.name());
     List<String> triggers = triggers(before.name());
     before.indexes().keySet().forEach(index -> exec("DROP INDEX " + Names.quoted(index)));
-    engine.alterations().rename(before.name(), FORMER);
-    List<String> former = columns(FORMER);
+    engine.alterations().rename(before.name(), OLD_TABLE);
+    List<String> oldColumns = columns(OLD_TABLE);
     List<String> keys = after.keys();
-    boolean hasKeys = former.containsAll(keys);
+    boolean hasKeys = oldColumns.containsAll(keys);
     if (hasKeys && !keys.isEmpty()) {
       requireKeys(before.name(), keys);
     }
     create.run();
-    List<String> common = columns(before.name()).stream().filter(former::contains).toList();
-    String isSame =
+    List<String> common = columns(before.name()).stream().filter(oldColumns::contains).toList();
+    String sameKey =
         hasKeys && !keys.isEmpty()
             ? list(keys, key -> "f." + key + " = t." + key, " AND ")
             : "false";
@@ -110,30 +111,30 @@ final class PlainTables {
               + " AS t SET "
               + list(others, column -> column + " = f." + column, ", ")
               + " FROM "
-              + FORMER
+              + OLD_TABLE
               + " f WHERE "
-              + isSame);
+              + sameKey);
     }
-    boolean isPicked = !hasKeys && keys.size() == 1;
+    boolean generatesKey = !hasKeys && keys.size() == 1;
     exec(
         "INSERT INTO "
             + name
             + "("
             + list(common, column -> column, ", ")
-            + (isPicked ? ", " + Names.quoted(keys.getFirst()) : "")
+            + (generatesKey ? ", " + Names.quoted(keys.getFirst()) : "")
             + ") SELECT "
             + list(common, column -> column, ", ")
-            + (isPicked
+            + (generatesKey
                 ? ", " + GeneratedDefault.FUNCTION + "(" + Names.literal(before.name()) + ")"
                 : "")
             + " FROM "
-            + FORMER
+            + OLD_TABLE
             + " f WHERE NOT EXISTS (SELECT 1 FROM "
             + name
             + " t WHERE "
-            + isSame
+            + sameKey
             + ")");
-    exec("DROP TABLE " + FORMER);
+    exec("DROP TABLE " + OLD_TABLE);
     triggers.forEach(this::exec);
   }
 
@@ -142,7 +143,7 @@ final class PlainTables {
     try (Statement row =
         connection.prepare(
             "SELECT 1 FROM "
-                + FORMER
+                + OLD_TABLE
                 + " WHERE "
                 + list(keys, key -> key + " IS NULL", " OR ")
                 + " LIMIT 1")) {
@@ -151,11 +152,9 @@ final class PlainTables {
             Code.ROWS_DO_NOT_FIT,
             "table '"
                 + table
-                + "' has rows"
-                + " without a value for its key ("
+                + "' has rows with NULL in the primary key ("
                 + names
-                + "): UPDATE or delete them"
-                + " first",
+                + "); update or delete them first",
             null,
             ResultCode.CONSTRAINT_NOTNULL);
       }
@@ -163,9 +162,9 @@ final class PlainTables {
     try {
       exec(
           "CREATE UNIQUE INDEX "
-              + FORMER_KEY
+              + OLD_TABLE_KEY_INDEX
               + " ON "
-              + FORMER
+              + OLD_TABLE
               + "("
               + list(keys, key -> key, ", ")
               + ")");
@@ -177,28 +176,27 @@ final class PlainTables {
           Code.ROWS_DO_NOT_FIT,
           "table '"
               + table
-              + "' has several rows"
-              + " with the same key ("
+              + "' has several rows with the same primary key ("
               + names
-              + "): change or delete them first",
+              + "); update or delete them first",
           null,
           ResultCode.CONSTRAINT_UNIQUE);
     }
   }
 
   private List<String> triggers(String table) {
-    return texts(
+    return queryStrings(
         "SELECT sql FROM sqlite_schema WHERE type = 'trigger' "
             + "AND tbl_name = ?1 COLLATE NOCASE ORDER BY rowid",
         table);
   }
 
-  /// Those that can be written.
+  /// Returns the writable columns.
   private List<String> columns(String table) {
-    return texts("SELECT name FROM pragma_table_info(?1) ORDER BY cid", table);
+    return queryStrings("SELECT name FROM pragma_table_info(?1) ORDER BY cid", table);
   }
 
-  private List<String> texts(String query, String table) {
+  private List<String> queryStrings(String query, String table) {
     var texts = new ArrayList<String>();
     try (Statement rows = connection.prepare(query)) {
       rows.bindText(1, table);
@@ -209,9 +207,12 @@ final class PlainTables {
     return texts;
   }
 
-  /// @param term what is said of each, by its quoted name
-  private static String list(List<String> columns, Function<String, String> term, String between) {
-    return columns.stream().map(Names::quoted).map(term).collect(Collectors.joining(between));
+  /// Joins one term per column.
+  ///
+  /// @param term maps a quoted column name to its term
+  private static String list(
+      List<String> columns, Function<String, String> term, String separator) {
+    return columns.stream().map(Names::quoted).map(term).collect(Collectors.joining(separator));
   }
 
   private void exec(String statement) {

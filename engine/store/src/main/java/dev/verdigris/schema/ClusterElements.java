@@ -10,48 +10,51 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What the cluster says of its tables at one moment: the parts of each, dropped ones too.
-record ClusterParts(SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stored>> byTable) {
-  private static final SchemaElement.Id HEAD = new SchemaElement.Id(SchemaElement.Kind.TABLE, "");
+/// A point-in-time view of the cluster schema: the elements of each table, including dropped ones.
+record ClusterElements(SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stored>> byTable) {
+  private static final SchemaElement.Id TABLE_ELEMENT =
+      new SchemaElement.Id(SchemaElement.Kind.TABLE, "");
 
-  /// Those that were dropped too, by name.
+  /// Returns the sorted names of all tables, including dropped ones.
   Set<String> tables() {
     return byTable.keySet();
   }
 
-  /// None if the cluster has never had the table.
+  /// Returns a table's elements, or an empty map if the cluster never had the table.
   Map<SchemaElement.Id, ClusterTable.Stored> of(String table) {
     return byTable.getOrDefault(table, Map.of());
   }
 
-  /// Whether the table is not dropped.
+  /// Returns whether the table is defined and not dropped.
   boolean isLive(String table) {
-    ClusterTable.Stored head = of(table).get(HEAD);
-    return head != null && head.part().definition() != null;
+    ClusterTable.Stored tableElement = of(table).get(TABLE_ELEMENT);
+    return tableElement != null && tableElement.element().definition() != null;
   }
 
-  /// Whether there is to be such a table: of two whose names differ only by capitals, there is
-  /// the first.
-  boolean isWanted(String table) {
+  /// Returns whether the table should exist. If two live names differ only in case, the one that
+  /// sorts first wins.
+  boolean shouldExist(String table) {
     return isLive(table)
         && byTable.headMap(table).keySet().stream()
             .noneMatch(other -> Name.of(other).is(table) && isLive(other));
   }
 
-  /// The names that the table and its indexes are to have.
+  /// Returns the names of the table and its indexes.
   Stream<String> names(String table) {
     return Stream.concat(Stream.of(table), indexes(table));
   }
 
   Stream<String> indexes(String table) {
     return of(table).values().stream()
-        .map(ClusterTable.Stored::part)
-        .filter(part -> part.kind() == SchemaElement.Kind.INDEX && part.definition() != null)
+        .map(ClusterTable.Stored::element)
+        .filter(
+            element -> element.kind() == SchemaElement.Kind.INDEX && element.definition() != null)
         .map(SchemaElement::name);
   }
 
-  /// Names of a table's indexes that another table has, or an index of one that comes first.
-  Set<String> namesOfOthers(String table) {
+  /// Returns the table's index names that are taken by a table, or by an index of a table that sorts
+  /// earlier.
+  Set<String> takenIndexNames(String table) {
     return indexes(table)
         .filter(
             index ->
@@ -65,10 +68,11 @@ record ClusterParts(SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stored>
         .collect(Collectors.toSet());
   }
 
-  /// The tables that have a name, of their own or of an index, which another has as well.
-  Set<String> rivals() {
+  /// Returns the tables whose name, or one of whose index names, is also used by another table or
+  /// index.
+  Set<String> tablesWithNameClash() {
     var first = new HashMap<String, String>();
-    var rivals = new HashSet<String>();
+    var clashing = new HashSet<String>();
     tables().stream()
         .filter(this::isLive)
         .forEach(
@@ -78,21 +82,21 @@ record ClusterParts(SortedMap<String, Map<SchemaElement.Id, ClusterTable.Stored>
                         name -> {
                           String other = first.putIfAbsent(Name.of(name).folded(), table);
                           if (other != null) {
-                            rivals.addAll(List.of(other, table));
+                            clashing.addAll(List.of(other, table));
                           }
                         }));
-    return rivals;
+    return clashing;
   }
 
-  /// The tables to which one refers, whether they are there or not.
+  /// Returns the tables that this table references, whether or not they exist.
   List<Name> parents(String table) {
     return of(table).values().stream()
-        .map(ClusterTable.Stored::part)
-        .flatMap(part -> ReferenceRules.parents(part).stream())
+        .map(ClusterTable.Stored::element)
+        .flatMap(element -> ForeignKeyRules.parents(element).stream())
         .toList();
   }
 
-  boolean refersToAny(String table, Set<String> others) {
+  boolean referencesAny(String table, Set<String> others) {
     return parents(table).stream().anyMatch(parent -> others.stream().anyMatch(parent::is));
   }
 }

@@ -11,20 +11,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// The triggers that users have made. One that uses a column or table that is gone lets no write to
-/// its table through, not even those of peers.
-final class Triggers {
-  private Triggers() {}
+/// Inspects and updates user-defined triggers. A trigger that uses a dropped column or table makes
+/// every write to its table fail, including merges.
+final class UserTriggers {
+  private UserTriggers() {}
 
-  /// What is wrong with the triggers of each table; nothing of the tables where they work.
+  /// Returns an error description for each table whose triggers do not compile.
   static Map<String, String> broken(Connection connection) {
     var broken = new TreeMap<String, String>();
-    ofUsers(connection)
+    userTriggers(connection)
         .forEach(
             (table, names) -> {
               try {
                 for (String write : writes(connection, table)) {
-                  connection.prepare(write).close(); // compiles the triggers too
+                  connection.prepare(write).close(); // also compiles the triggers
                 }
               } catch (SqliteException e) {
                 broken.put(table, names + ": " + e.message());
@@ -33,28 +33,28 @@ final class Triggers {
     return broken;
   }
 
-  /// Has those that pick keys for a table do so under its new name.
-  static void pickFor(Connection connection, String former, String name) {
-    String pick = GeneratedDefault.FUNCTION + "(" + Names.literal(former) + ")";
-    var anew = new TreeMap<String, String>();
+  /// Updates the triggers that generate keys for a table after it was renamed.
+  static void renameKeyTarget(Connection connection, String oldName, String name) {
+    String keyCall = GeneratedDefault.FUNCTION + "(" + Names.literal(oldName) + ")";
+    var rewritten = new TreeMap<String, String>();
     try (Statement rows =
         connection.prepare(
             "SELECT name, sql FROM sqlite_schema "
                 + "WHERE type = 'trigger' AND instr(sql, ?1) > 0")) {
-      rows.bindText(1, pick);
+      rows.bindText(1, keyCall);
       while (rows.step()) {
-        anew.put(
+        rewritten.put(
             Objects.requireNonNull(rows.columnText(0)),
             Objects.requireNonNull(rows.columnText(1))
-                .replace(pick, GeneratedDefault.FUNCTION + "(" + Names.literal(name) + ")"));
+                .replace(keyCall, GeneratedDefault.FUNCTION + "(" + Names.literal(name) + ")"));
       }
     }
-    anew.forEach(
+    rewritten.forEach(
         (trigger, sql) -> connection.exec("DROP TRIGGER " + Names.quoted(trigger) + "; " + sql));
   }
 
-  /// Their names by table, for people.
-  private static Map<String, String> ofUsers(Connection connection) {
+  /// Returns the comma-separated names of each table's user triggers.
+  private static Map<String, String> userTriggers(Connection connection) {
     var names = new TreeMap<String, String>();
     try (Statement rows =
         connection.prepare(
@@ -78,15 +78,15 @@ final class Triggers {
     String quoted = Names.quoted(table);
     try (Statement row = connection.prepare("SELECT name FROM pragma_table_info(?1)")) {
       row.bindText(1, table);
-      var same = new ArrayList<String>();
+      var assignments = new ArrayList<String>();
       while (row.step()) {
         String column = Names.quoted(Objects.requireNonNull(row.columnText(0)));
-        same.add(column + " = " + column);
+        assignments.add(column + " = " + column);
       }
       return List.of(
           "INSERT INTO " + quoted + " DEFAULT VALUES",
           "DELETE FROM " + quoted,
-          "UPDATE " + quoted + " SET " + String.join(", ", same));
+          "UPDATE " + quoted + " SET " + String.join(", ", assignments));
     }
   }
 }

@@ -12,14 +12,16 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Rows with the same values in tables that are to have them only once. A node that follows others
-/// lists them as conflicts; whoever says `UNIQUE` here has to change them first.
-final class Duplicates {
+/// Detects existing rows that violate a new `UNIQUE` constraint. A node that applies a remote schema
+/// change lists them as conflicts, but a local change is rejected until they are fixed.
+final class DuplicateCheck {
   private final Engine engine;
   private final Map<String, Set<Conflict>> before = new HashMap<>();
 
-  /// @param tables that are replicated now
-  Duplicates(Engine engine, Collection<String> tables) {
+  /// Records the existing conflicts before the schema change.
+  ///
+  /// @param tables the currently replicated tables
+  DuplicateCheck(Engine engine, Collection<String> tables) {
     this.engine = engine;
     tables.forEach(table -> before.put(table, conflicts(table)));
   }
@@ -28,41 +30,41 @@ final class Duplicates {
     return new HashSet<>(engine.conflicts().ofTable(Conflict.Kind.UNIQUE, table));
   }
 
-  /// @throws SchemaRefused if there are some that were no conflict before
-  void refuseNew() {
+  /// Checks the tables after the schema change.
+  ///
+  /// @throws SchemaException if there are new conflicts
+  void rejectNew() {
     before.forEach(
-        (table, known) -> {
-          Set<Conflict> now = conflicts(table);
-          now.removeIf(
+        (table, existing) -> {
+          Set<Conflict> added = conflicts(table);
+          added.removeIf(
               conflict ->
-                  known.stream()
+                  existing.stream()
                       .anyMatch(
-                          was ->
-                              was.row().equals(conflict.row())
-                                  && was.columns().equals(conflict.columns())));
-          if (!now.isEmpty()) {
-            Conflict first = now.iterator().next();
+                          old ->
+                              old.row().equals(conflict.row())
+                                  && old.columns().equals(conflict.columns())));
+          if (!added.isEmpty()) {
+            Conflict first = added.iterator().next();
             throw new SchemaRefused(
                 Code.ROWS_DO_NOT_FIT,
                 "table '"
                     + table
                     + "' has "
-                    + now.size()
+                    + added.size()
                     + " rows with the same "
                     + first.columns()
-                    + " as another, "
-                    + "such as those with the keys "
+                    + " as another row, for example the rows with keys "
                     + Keys.values(first.row().key())
                     + " and "
                     + Keys.values(first.other().key())
-                    + ": change or delete them first. "
-                    + "SELECT "
+                    + "; update or delete them first. To list them, run: SELECT "
                     + first.columns()
                     + ", count(*) FROM "
                     + Names.quoted(table)
                     + " GROUP BY "
                     + first.columns()
-                    + " HAVING count(*) > 1 shows them all",
+                    + " HAVING count(*) > 1",
                 null,
                 ResultCode.CONSTRAINT_UNIQUE);
           }

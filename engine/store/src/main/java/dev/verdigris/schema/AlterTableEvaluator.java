@@ -22,54 +22,56 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What `ALTER TABLE` makes of a table, in a database without rows that is thrown away.
+/// Computes the result of `ALTER TABLE` in an empty scratch database.
 ///
-/// SQLite itself adds, drops and renames columns. For all else, of which PostgreSQL's clients want
-/// more than it can do, the table is made anew as it is to be.
-final class Alteration {
+/// SQLite adds, drops and renames columns itself. For the other changes that PostgreSQL clients
+/// expect, the table is recreated with the new definition.
+final class AlterTableEvaluator {
   private final Connection scratch;
   private final String table;
   private final boolean isReplicated;
 
-  private Alteration(Connection scratch, String table, boolean isReplicated) {
+  private AlterTableEvaluator(Connection scratch, String table, boolean isReplicated) {
     this.scratch = scratch;
     this.table = table;
     this.isReplicated = isReplicated;
   }
 
-  /// @param isReplicated whether peers know its rows by its key, and have not written all that
-  ///     they show
-  /// @throws dev.verdigris.sqlite.SqliteException if SQLite cannot make it so, or there is no
-  ///     such column or constraint
-  /// @throws SchemaRefused if it takes away the key of a replicated table
+  /// Applies the changes to the table in `scratch`.
+  ///
+  /// @param isReplicated whether the table is replicated, so that it must keep its primary key and
+  ///     its implicit defaults
+  /// @throws dev.verdigris.sqlite.SqliteException if SQLite rejects the result, or the column or
+  ///     constraint does not exist
+  /// @throws SchemaException if the change drops the primary key of a replicated table
   static void run(Connection scratch, String table, boolean isReplicated, AlterTable alter) {
-    alter.changes().forEach(new Alteration(scratch, table, isReplicated)::run);
+    alter.changes().forEach(new AlterTableEvaluator(scratch, table, isReplicated)::run);
   }
 
   private void run(AlterTable.Change change) {
     switch (change) {
-      case AlterTable.RenameTo _, AlterTable.RenameColumn _ -> askSqlite(change);
+      case AlterTable.RenameTo _, AlterTable.RenameColumn _ -> runInSqlite(change);
       case AlterTable.AddColumn add
           when add.column().constraints().stream()
               .anyMatch(Constraint.PrimaryKey.class::isInstance) ->
-          remake(
+          recreate(
               before ->
                   with(
                       before,
                       Stream.concat(before.columns().stream(), Stream.of(add.column())).toList(),
                       before.constraints()));
       case AlterTable.AddColumn add -> {
-        if (!add.ifNotExists() || !has(add.column().name())) {
-          askSqlite(new AlterTable.AddColumn(false, add.column(), add.span()));
+        if (!add.ifNotExists() || !hasColumn(add.column().name())) {
+          runInSqlite(new AlterTable.AddColumn(false, add.column(), add.span()));
         }
       }
       case AlterTable.DropColumn drop -> {
-        if (!drop.ifExists() || has(drop.column())) {
-          askSqlite(new AlterTable.DropColumn(false, drop.column(), drop.span()));
+        if (!drop.ifExists() || hasColumn(drop.column())) {
+          runInSqlite(new AlterTable.DropColumn(false, drop.column(), drop.span()));
         }
       }
       case AlterTable.AddConstraint add ->
-          remake(
+          recreate(
               before ->
                   with(
                       before,
@@ -78,34 +80,32 @@ final class Alteration {
                           .toList()));
       case AlterTable.DropConstraint drop -> {
         CreateTable before = definition();
-        CreateTable after = called(before, drop.name(), null);
+        CreateTable after = renameConstraint(before, drop.name(), null);
         boolean dropsKey = isReplicated && hasKey(before) && !hasKey(after);
         if (dropsKey && !drop.ifExists()) {
           throw new SchemaRefused(
               SchemaRefused.Code.UNSUPPORTED_STATEMENT,
-              "nodes know"
-                  + " the rows of table '"
+              "cannot drop the primary key of table '"
                   + table
-                  + "' by its primary key, which"
-                  + " cannot be dropped: create a table of another name, and INSERT"
-                  + " INTO it SELECT the rows");
+                  + "' because replication identifies rows by it; create a table with another name,"
+                  + " and copy the rows with INSERT INTO ... SELECT");
         }
         if (!after.equals(before) && !dropsKey) {
-          remake(_ -> after);
+          recreate(_ -> after);
         } else if (!drop.ifExists()) {
-          askSqlite(drop); // it says what is wrong
+          runInSqlite(drop); // let SQLite report the error
         }
       }
       case AlterTable.RenameConstraint rename -> {
         CreateTable before = definition();
-        CreateTable after = called(before, rename.constraint(), rename.name());
-        if (after.equals(before)) { // SQLite says what is wrong
-          askSqlite(new AlterTable.DropConstraint(false, rename.constraint(), rename.span()));
+        CreateTable after = renameConstraint(before, rename.constraint(), rename.name());
+        if (after.equals(before)) { // let SQLite report the error
+          runInSqlite(new AlterTable.DropConstraint(false, rename.constraint(), rename.span()));
         }
-        remake(_ -> after);
+        recreate(_ -> after);
       }
       case AlterTable.SetNotNull set ->
-          alter(
+          alterColumn(
               set.column(),
               column -> {
                 ColumnDefinition nullable =
@@ -116,7 +116,7 @@ final class Alteration {
                 return set.notNull() == null ? nullable : with(nullable, set.notNull());
               });
       case AlterTable.SetDefault set ->
-          alter(
+          alterColumn(
               set.column(),
               column -> {
                 ColumnDefinition plain =
@@ -133,52 +133,55 @@ final class Alteration {
                             : set.value());
               });
       case AlterTable.SetType set ->
-          alter(set.column(), column -> with(column, set.type(), column.constraints()));
+          alterColumn(set.column(), column -> with(column, set.type(), column.constraints()));
     }
   }
 
-  private void askSqlite(AlterTable.Change change) {
+  private void runInSqlite(AlterTable.Change change) {
     scratch.exec(new AlterTable(false, null, Name.of(table), List.of(change), Span.MADE).sql());
   }
 
   private CreateTable definition() {
-    return (CreateTable) Sql.parse(drawn().sql());
+    return (CreateTable) Sql.parse(parsed().sql());
   }
 
-  private ParsedSchema.Table drawn() {
+  private ParsedSchema.Table parsed() {
     return Objects.requireNonNull(ParsedSchema.of(scratch, table::equals).tables().get(table));
   }
 
-  private boolean has(Name column) {
+  private boolean hasColumn(Name column) {
     return definition().columns().stream().anyMatch(other -> other.name().is(column));
   }
 
-  private void remake(UnaryOperator<CreateTable> change) {
-    Map<String, String> indexes = drawn().indexes();
+  private void recreate(UnaryOperator<CreateTable> change) {
+    Map<String, String> indexes = parsed().indexes();
     CreateTable before = definition();
-    String after = withPickedKey(change.apply(before), hasKey(before)).sql();
+    String after = withGeneratedKey(change.apply(before), hasKey(before)).sql();
     scratch.exec("DROP TABLE " + Name.of(table).sql());
     scratch.exec(after);
     indexes.values().forEach(scratch::exec);
   }
 
-  private void alter(Name name, UnaryOperator<ColumnDefinition> change) {
-    if (!has(name)) {
-      askSqlite(new AlterTable.DropColumn(false, name, Span.MADE)); // it says what is wrong
+  private void alterColumn(Name name, UnaryOperator<ColumnDefinition> change) {
+    if (!hasColumn(name)) {
+      runInSqlite(new AlterTable.DropColumn(false, name, Span.MADE)); // let SQLite report the error
     }
-    remake(
+    recreate(
         before ->
             with(
                 before,
                 before.columns().stream()
                     .map(
                         column ->
-                            column.name().is(name) ? changed(column, change.apply(column)) : column)
+                            column.name().is(name)
+                                ? preserveImplicitDefault(column, change.apply(column))
+                                : column)
                     .toList(),
                 before.constraints()));
   }
 
-  private ColumnDefinition changed(ColumnDefinition before, ColumnDefinition after) {
+  private ColumnDefinition preserveImplicitDefault(
+      ColumnDefinition before, ColumnDefinition after) {
     return isReplicated ? ImplicitDefault.preserve(before, after) : after;
   }
 
@@ -189,10 +192,11 @@ final class Alteration {
         .anyMatch(Constraint.PrimaryKey.class::isInstance);
   }
 
-  /// Of a key that is one `INTEGER` nodes pick the values that are left out, without a default.
+  /// Removes the generated default from a single `INTEGER` primary key, for which nodes generate
+  /// missing values anyway.
   ///
-  /// @param isKnown whether the key was that of the table before
-  private static CreateTable withPickedKey(CreateTable table, boolean isKnown) {
+  /// @param hadKey whether the table already had a primary key
+  private static CreateTable withGeneratedKey(CreateTable table, boolean hadKey) {
     List<Name> keys =
         table.constraints().stream()
             .filter(Constraint.PrimaryKey.class::isInstance)
@@ -217,7 +221,7 @@ final class Alteration {
                     return column;
                   }
                   List<Constraint> others = without(column.constraints(), Constraint.Default.class);
-                  return isKnown && column.type().equalsIgnoreCase("INTEGER")
+                  return hadKey && column.type().equalsIgnoreCase("INTEGER")
                       ? with(column, column.type(), others)
                       : GeneratedDefault.key(column, others);
                 })
@@ -230,11 +234,11 @@ final class Alteration {
     return new ColumnDefinition(column.name(), type, constraints, column.span());
   }
 
-  private static ColumnDefinition with(ColumnDefinition column, Constraint more) {
+  private static ColumnDefinition with(ColumnDefinition column, Constraint added) {
     return with(
         column,
         column.type(),
-        Stream.concat(column.constraints().stream(), Stream.of(more)).toList());
+        Stream.concat(column.constraints().stream(), Stream.of(added)).toList());
   }
 
   private static CreateTable with(
@@ -252,24 +256,25 @@ final class Alteration {
         Span.MADE);
   }
 
-  /// Without the constraints of one kind and what they are called.
+  /// Removes the constraints of one kind, together with their names.
   private static List<Constraint> without(
       List<Constraint> constraints, Class<? extends Constraint> kind) {
-    var left = new ArrayList<Constraint>();
+    var remaining = new ArrayList<Constraint>();
     for (Constraint constraint : constraints) {
       if (!kind.isInstance(constraint)) {
-        left.add(constraint);
-      } else if (!left.isEmpty() && left.getLast() instanceof Constraint.Called) {
-        left.removeLast();
+        remaining.add(constraint);
+      } else if (!remaining.isEmpty() && remaining.getLast() instanceof Constraint.Called) {
+        remaining.removeLast();
       }
     }
-    return left;
+    return remaining;
   }
 
-  /// With another name for a constraint.
+  /// Renames or drops a constraint.
   ///
-  /// @param now null if the constraint is to go
-  private static CreateTable called(CreateTable table, Name constraint, @Nullable Name now) {
+  /// @param newName the new name, or null to drop the constraint
+  private static CreateTable renameConstraint(
+      CreateTable table, Name constraint, @Nullable Name newName) {
     String name = table.name().text();
     return with(
         table,
@@ -279,15 +284,23 @@ final class Alteration {
                     with(
                         column,
                         column.type(),
-                        called(column.constraints(), constraint, now, name, column.name().text())))
+                        renameConstraint(
+                            column.constraints(), constraint, newName, name, column.name().text())))
             .toList(),
-        called(table.constraints(), constraint, now, name, ""));
+        renameConstraint(table.constraints(), constraint, newName, name, ""));
   }
 
-  /// @param column the one whose constraints these are; empty for those of the table
-  private static List<Constraint> called(
-      List<Constraint> constraints, Name name, @Nullable Name now, String table, String column) {
-    var left = new ArrayList<Constraint>();
+  /// Renames or drops a constraint in a list.
+  ///
+  /// @param column the column that the constraints belong to, or an empty string for table
+  ///     constraints
+  private static List<Constraint> renameConstraint(
+      List<Constraint> constraints,
+      Name name,
+      @Nullable Name newName,
+      String table,
+      String column) {
+    var remaining = new ArrayList<Constraint>();
     for (int i = 0; i < constraints.size(); i++) {
       Constraint constraint = constraints.get(i);
       boolean isNamed =
@@ -296,10 +309,10 @@ final class Alteration {
               && i + 1 < constraints.size();
       boolean isUnnamed = i == 0 || !(constraints.get(i - 1) instanceof Constraint.Called);
       if (!isNamed && !(isUnnamed && name.is(impliedName(constraint, table, column)))) {
-        left.add(constraint);
-      } else if (now != null) {
-        left.add(new Constraint.Called(now, Span.MADE));
-        left.addAll(isNamed ? List.of() : List.of(constraint));
+        remaining.add(constraint);
+      } else if (newName != null) {
+        remaining.add(new Constraint.Called(newName, Span.MADE));
+        remaining.addAll(isNamed ? List.of() : List.of(constraint));
       } else {
         i += isNamed ? 1 : 0;
         boolean isDeferred =
@@ -307,35 +320,35 @@ final class Alteration {
         i += isDeferred ? 1 : 0;
       }
     }
-    return left;
+    return remaining;
   }
 
-  /// What PostgreSQL calls a constraint that has no name.
+  /// Returns the name that PostgreSQL gives to an unnamed constraint.
   private static Name impliedName(Constraint constraint, String table, String column) {
     return Name.of(
         switch (constraint) {
           case Constraint.Unique unique ->
-              named(
+              joinName(
                   table,
                   column.isEmpty()
                       ? unique.columns().stream().map(OrderTerm::sql).toList()
                       : List.of(column),
                   "key");
           case Constraint.Reference reference ->
-              named(
+              joinName(
                   table,
                   column.isEmpty()
                       ? reference.columns().stream().map(Name::text).toList()
                       : List.of(column),
                   "fkey");
-          case Constraint.PrimaryKey _ -> named(table, List.of(), "pkey");
+          case Constraint.PrimaryKey _ -> joinName(table, List.of(), "pkey");
           case Constraint.Check _ ->
-              named(table, column.isEmpty() ? List.of() : List.of(column), "check");
+              joinName(table, column.isEmpty() ? List.of() : List.of(column), "check");
           default -> "";
         });
   }
 
-  private static String named(String table, List<String> columns, String kind) {
+  private static String joinName(String table, List<String> columns, String kind) {
     return (table
             + '_'
             + columns.stream().map(column -> column + '_').collect(Collectors.joining())

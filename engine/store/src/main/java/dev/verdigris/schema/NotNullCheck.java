@@ -6,26 +6,30 @@ import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.ResultCode;
 import dev.verdigris.sqlite.Statement;
 
-/// Rows that are there have nothing in a column that must have something from now on. A node that
-/// follows others gives them an empty value, but whoever asks for it here can say what it is to be.
-final class RequiredValues {
-  private RequiredValues() {}
+/// Detects existing rows that violate a new `NOT NULL` constraint. A node that applies a remote
+/// schema change shows an empty value for them, but a local change is rejected so that the user can
+/// choose the value.
+final class NotNullCheck {
+  private NotNullCheck() {}
 
-  /// @param before the table as it is here
-  /// @throws SchemaRefused if it has rows with NULL where that is forbidden from now on
+  /// Checks the columns that become `NOT NULL`.
+  ///
+  /// @param before the current definition
+  /// @throws SchemaException if such a column contains NULL
   static void check(Connection connection, ParsedSchema.Table before, ParsedSchema.Table after) {
     after
         .columns()
         .forEach(
             (name, column) -> {
-              ParsedSchema.Column was = before.columns().get(name);
-              if (was != null && was.mayBeNull() && !column.mayBeNull()) {
+              ParsedSchema.Column old = before.columns().get(name);
+              if (old != null && old.mayBeNull() && !column.mayBeNull()) {
                 require(connection, before.name(), name, Names.quoted(name));
               }
             });
   }
 
-  /// @throws SchemaRefused as [#check], and if there are rows and a new column has no default
+  /// Like [#check], and also rejects a new `NOT NULL` column without a default if the table has
+  /// rows.
   static void checkAll(Connection connection, ParsedSchema.Table before, ParsedSchema.Table after) {
     after
         .columns()
@@ -47,11 +51,10 @@ final class RequiredValues {
             Code.ROWS_DO_NOT_FIT,
             "column '"
                 + column
-                + "' is NOT NULL,"
-                + " and table '"
+                + "' is NOT NULL, but table '"
                 + table
-                + "' has rows without a value for it: say "
-                + "DEFAULT, or UPDATE them before ALTER COLUMN … SET NOT NULL",
+                + "' has rows without a value for it; add a DEFAULT, or update the rows before"
+                + " ALTER COLUMN … SET NOT NULL",
             null,
             ResultCode.CONSTRAINT_NOTNULL);
       }

@@ -1,0 +1,303 @@
+package dev.verdigris.schema;
+
+import dev.verdigris.crr.references.References;
+import dev.verdigris.crr.tables.Affinity;
+import dev.verdigris.schema.SchemaRefused.Code;
+import dev.verdigris.sql.ColumnDefinition;
+import dev.verdigris.sql.Constraint;
+import dev.verdigris.sql.CreateTable;
+import dev.verdigris.sql.Name;
+import dev.verdigris.sql.Span;
+import dev.verdigris.sql.Sql;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Validates and rewrites foreign keys. For nodes to detect missing parents, a foreign key must
+/// reference the whole primary key of a replicated table through columns of the same affinity.
+final class ForeignKeyRules {
+  private ForeignKeyRules() {}
+
+  /// Looks up a table case-insensitively, and returns null if there is none.
+  @FunctionalInterface
+  interface TableLookup {
+    ParsedSchema.@Nullable Table find(Name name);
+  }
+
+  /// A foreign key declaration with its child columns.
+  private record ForeignKey(List<Name> columns, Constraint.Reference reference) {}
+
+  /// Validates all foreign keys of a schema.
+  ///
+  /// @throws SchemaException if one is not supported
+  static void check(SchemaBuilder.Result schema) {
+    ParsedSchema parsedSchema = schema.schema();
+    TableLookup parents =
+        name ->
+            parsedSchema.tables().values().stream()
+                .filter(table -> name.is(table.name()))
+                .findFirst()
+                .orElse(null);
+    for (ParsedSchema.Table table : parsedSchema.tables().values()) {
+      CreateTable child = parsed(table);
+      var columns = new HashSet<List<String>>();
+      for (ForeignKey declaration : foreignKeys(child)) {
+        String problem = problem(child, declaration, parents);
+        if (problem == null
+            && !columns.add(declaration.columns().stream().map(Name::text).sorted().toList())) {
+          problem = "has two foreign keys on the same columns; remove one of them";
+        }
+        if (problem != null) {
+          throw unsupported(table.name(), problem).at(schema.locations().get(table.name()));
+        }
+      }
+    }
+  }
+
+  /// Validates the foreign keys whose parent tables exist.
+  ///
+  /// @throws SchemaException if one is not supported
+  static void checkExistingParents(ParsedSchema.Table table, TableLookup parents) {
+    CreateTable child = parsed(table);
+    for (ForeignKey declaration : foreignKeys(child)) {
+      String problem =
+          parents.find(declaration.reference().table()) == null
+              ? null
+              : problem(child, declaration, parents);
+      if (problem != null) {
+        throw unsupported(table.name(), problem);
+      }
+    }
+  }
+
+  private static SchemaRefused unsupported(String table, String problem) {
+    return new SchemaRefused(Code.FOREIGN_KEY, "table '" + table + "' " + problem);
+  }
+
+  /// Returns the tables that a table references.
+  static List<Name> parents(CreateTable table) {
+    return foreignKeys(table).stream().map(declaration -> declaration.reference().table()).toList();
+  }
+
+  /// Returns the tables that a schema element references.
+  static List<Name> parents(SchemaElement element) {
+    String definition = element.definition();
+    if (definition == null || !definition.contains("REFERENCES")) {
+      return List.of();
+    }
+    return switch (element.kind()) {
+      case TABLE -> parents((CreateTable) Sql.parse(definition));
+      case COLUMN -> parents((CreateTable) Sql.parse("CREATE TABLE t(" + definition + ")"));
+      case INDEX -> List.of();
+    };
+  }
+
+  /// Returns the element with `change` applied to each of its foreign keys.
+  static SchemaElement rewrite(SchemaElement element, UnaryOperator<Constraint.Reference> change) {
+    boolean isColumn = element.kind() == SchemaElement.Kind.COLUMN;
+    var before =
+        (CreateTable)
+            Sql.parse(
+                isColumn
+                    ? "CREATE TABLE t(" + element.definition() + ")"
+                    : Objects.requireNonNull(element.definition()));
+    UnaryOperator<List<Constraint>> all =
+        constraints ->
+            constraints.stream()
+                .map(
+                    constraint ->
+                        constraint instanceof Constraint.Reference reference
+                            ? change.apply(reference)
+                            : constraint)
+                .toList();
+    var after =
+        new CreateTable(
+            before.temporary(),
+            before.ifNotExists(),
+            before.schema(),
+            before.name(),
+            before.columns().stream()
+                .map(
+                    column ->
+                        new ColumnDefinition(
+                            column.name(),
+                            column.type(),
+                            all.apply(column.constraints()),
+                            column.span()))
+                .toList(),
+            all.apply(before.constraints()),
+            before.withoutRowid(),
+            before.strict(),
+            before.select(),
+            Span.MADE);
+    return new SchemaElement(
+        element.table(),
+        element.kind(),
+        element.name(),
+        element.position(),
+        isColumn ? after.columns().getFirst().sql() : after.sql());
+  }
+
+  private static CreateTable parsed(ParsedSchema.Table table) {
+    return (CreateTable) Sql.parse(table.sql());
+  }
+
+  private static List<ForeignKey> foreignKeys(CreateTable table) {
+    var all = new ArrayList<ForeignKey>();
+    for (ColumnDefinition column : table.columns()) {
+      for (Constraint constraint : column.constraints()) {
+        if (constraint instanceof Constraint.Reference reference) {
+          all.add(new ForeignKey(List.of(column.name()), reference));
+        }
+      }
+    }
+    for (Constraint constraint : table.constraints()) {
+      if (constraint instanceof Constraint.Reference reference) {
+        all.add(new ForeignKey(reference.columns(), reference));
+      }
+    }
+    return all;
+  }
+
+  /// Returns why a foreign key is not supported, or null if it is.
+  private static @Nullable String problem(
+      CreateTable child, ForeignKey declaration, TableLookup parents) {
+    Name name = declaration.reference().table();
+    ParsedSchema.Table parent = parents.find(name);
+    if (parent == null) {
+      return "references table '"
+          + name.text()
+          + "', which the schema does not define; define that table, or remove the foreign key";
+    }
+    List<Name> keys =
+        declaration.reference().keys().isEmpty()
+            ? parent.keys().stream().map(Name::of).toList()
+            : declaration.reference().keys();
+    if (!isKey(keys, parent) || keys.size() != declaration.columns().size()) {
+      return "references columns of table '"
+          + parent.name()
+          + "' other than its whole primary key, which is how replication identifies rows;"
+          + " reference ("
+          + String.join(", ", parent.keys())
+          + ")";
+    }
+    if (keys.size() > References.COLUMNS_MAX) {
+      return "references a key of "
+          + keys.size()
+          + " columns, but the limit is "
+          + References.COLUMNS_MAX
+          + "; remove the foreign key";
+    }
+    CreateTable parentTable = parsed(parent);
+    for (int i = 0; i < keys.size(); i++) {
+      ColumnDefinition column = column(child, declaration.columns().get(i));
+      ColumnDefinition key = column(parentTable, keys.get(i));
+      if (column.constraints().stream().anyMatch(Constraint.Generated.class::isInstance)) {
+        return "has a foreign key on the generated column '"
+            + column.name().text()
+            + "'; use an ordinary column";
+      }
+      if (Affinity.of(column.type(), child.strict())
+          != Affinity.of(key.type(), parentTable.strict())) {
+        return "has a foreign key from column '"
+            + column.name().text()
+            + "' to '"
+            + key.name().text()
+            + "' of table '"
+            + parent.name()
+            + "', which has a different type; declare the column as "
+            + (key.type().isEmpty() ? "BLOB" : key.type());
+      }
+    }
+    return null;
+  }
+
+  private static boolean isKey(List<Name> columns, ParsedSchema.Table parent) {
+    return columns.size() == parent.keys().size()
+        && parent.keys().stream()
+            .allMatch(key -> columns.stream().anyMatch(column -> column.is(key)));
+  }
+
+  private static ColumnDefinition column(CreateTable table, Name name) {
+    return table.columns().stream()
+        .filter(column -> column.name().is(name))
+        .findFirst()
+        .orElseThrow(); // SQLite has already validated the column names
+  }
+
+  /// Returns a column definition without its foreign key.
+  static String withoutForeignKeys(String definition) {
+    return definition.contains("REFERENCES")
+        ? withSupportedForeignKeys(
+                (CreateTable) Sql.parse("CREATE TABLE t(" + definition + ")"), _ -> null)
+            .columns()
+            .getFirst()
+            .sql()
+        : definition;
+  }
+
+  /// Returns a table's constraints and options without foreign keys and constraint names.
+  static List<String> withoutForeignKeys(List<String> constraints) {
+    return constraints.stream()
+        .filter(
+            declaration ->
+                !declaration.startsWith("FOREIGN KEY")
+                    && !declaration.contains("DEFERRABLE")
+                    && !declaration.startsWith("CONSTRAINT"))
+        .toList();
+  }
+
+  /// Returns the table without the foreign keys that are not supported.
+  static CreateTable withSupportedForeignKeys(CreateTable table, TableLookup parents) {
+    Function<List<Name>, Predicate<Constraint.Reference>> keeps =
+        columns -> reference -> problem(table, new ForeignKey(columns, reference), parents) == null;
+    return new CreateTable(
+        table.temporary(),
+        table.ifNotExists(),
+        table.schema(),
+        table.name(),
+        table.columns().stream()
+            .map(
+                column ->
+                    new ColumnDefinition(
+                        column.name(),
+                        column.type(),
+                        withoutForeignKeys(
+                            column.constraints(), keeps.apply(List.of(column.name()))),
+                        column.span()))
+            .toList(),
+        withoutForeignKeys(
+            table.constraints(), reference -> keeps.apply(reference.columns()).test(reference)),
+        table.withoutRowid(),
+        table.strict(),
+        table.select(),
+        Span.MADE);
+  }
+
+  /// Removing a foreign key also removes the name in front of it and the `DEFERRABLE` clause after
+  /// it.
+  private static List<Constraint> withoutForeignKeys(
+      List<Constraint> constraints, Predicate<Constraint.Reference> keeps) {
+    var remaining = new ArrayList<Constraint>();
+    boolean isRemoved = false;
+    for (Constraint constraint : constraints) {
+      if (constraint instanceof Constraint.Reference reference) {
+        isRemoved = !keeps.test(reference);
+        if (isRemoved && !remaining.isEmpty() && remaining.getLast() instanceof Constraint.Called) {
+          remaining.removeLast();
+        }
+      } else if (!(constraint instanceof Constraint.Deferrable)) {
+        isRemoved = false;
+      }
+      if (!isRemoved) {
+        remaining.add(constraint);
+      }
+    }
+    return remaining;
+  }
+}
