@@ -5,6 +5,7 @@ import static dev.verdigris.crr.tables.Names.quoted;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.conflicts.Uniqueness;
 import dev.verdigris.crr.tables.Affinity;
+import dev.verdigris.crr.tables.AlterationSql;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyNormalization;
@@ -15,6 +16,7 @@ import dev.verdigris.crr.tables.Sites;
 import dev.verdigris.crr.tables.TableColumns;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.crr.tables.UniqueKey;
 import dev.verdigris.crr.tables.UniqueKeys;
 import dev.verdigris.sqlite.Connection;
@@ -44,7 +46,7 @@ public final class Alterations {
   ///
   /// @param columns the number of non-key columns plus key columns that have a collation
   public static int keyColumnsMax(int columns) {
-    return TableSql.keyColumnsMax(columns);
+    return TriggerSql.keyColumnsMax(columns);
   }
 
   private final EngineSql sql;
@@ -100,9 +102,8 @@ public final class Alterations {
     updateAlteredColumns(id, name);
     tables.load(id);
     ReplicatedTable table = tables.byId(id);
-    var tableSql = new TableSql(table);
-    exec(tableSql.createClock());
-    exec(tableSql.backfill());
+    exec(new TableSql(table).createClock());
+    exec(new AlterationSql(table).backfill());
     objects.createTriggers(table);
   }
 
@@ -159,7 +160,7 @@ public final class Alterations {
     }
     updateAlteredColumns(table.id(), table.name());
     if (hasRow(table.name()) && !hasRow(table.clock())) {
-      exec(new TableSql(table).backfill());
+      exec(new AlterationSql(table).backfill());
     }
     tables.load(table.id());
     uniqueness.resolve(table.name());
@@ -342,13 +343,13 @@ public final class Alterations {
     for (int column = 0; column < table.columns().size(); column++) {
       if (table.hasColumn(column)
           && !tableColumns.columns().contains(table.columns().get(column))) {
-        exec(new TableSql(table).copyToShadowStorage(column));
+        exec(new AlterationSql(table).copyToShadowStorage(column));
       }
     }
     boolean isUnique = !prepareUniqueKeys(REBUILT).isEmpty();
     uniqueness.clearConflicts(table.name());
     exec(
-        new TableSql(table)
+        new AlterationSql(table)
             .copyRows(REBUILT, tableColumns, ImplicitDefault.of(sql, REBUILT), isUnique));
     if (isUnique) {
       shadowValues.copyConflictingRows(table, REBUILT, tableColumns);
@@ -428,7 +429,7 @@ public final class Alterations {
     int former = table.columns().indexOf(from);
     int existing = table.columns().indexOf(to);
     if (former >= 0) {
-      exec(new TableSql(table).copyToShadowStorage(former));
+      exec(new AlterationSql(table).copyToShadowStorage(former));
     }
     if (existing >= 0) { // its values are about to be overwritten
       exec("DELETE FROM __vg_attic WHERE tbl = " + table.id() + " AND col = " + existing);
@@ -448,7 +449,7 @@ public final class Alterations {
     syncColumns(table);
     ReplicatedTable renamed = tables.byId(table.id());
     if (former >= 0) {
-      exec(new TableSql(renamed).writeColumn(renamed.columns().indexOf(to), former));
+      exec(new AlterationSql(renamed).writeColumn(renamed.columns().indexOf(to), former));
     }
     objects.createTriggers(renamed);
   }
@@ -458,7 +459,7 @@ public final class Alterations {
     uniqueness.clearConflicts(table.name());
     for (int column = 0; column < table.columns().size(); column++) {
       if (table.hasColumn(column)) {
-        exec(new TableSql(table).copyToShadowStorage(column));
+        exec(new AlterationSql(table).copyToShadowStorage(column));
       }
     }
     markAbsent(table);
@@ -469,7 +470,7 @@ public final class Alterations {
   /// them for peers.
   public void makeLocal(ReplicatedTable table) {
     uniqueness.clearConflicts(table.name());
-    exec(new TableSql(table).markAllDeleted());
+    exec(new AlterationSql(table).markAllDeleted());
     exec("DELETE FROM __vg_attic WHERE tbl = " + table.id());
     markAbsent(table);
   }

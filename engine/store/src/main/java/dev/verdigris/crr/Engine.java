@@ -21,11 +21,11 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ForeignDatabase;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.MemberTable;
+import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicationObjects;
 import dev.verdigris.crr.tables.RowKey;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TombstoneGcStateTable;
 import dev.verdigris.crr.tables.TouchedRows;
@@ -228,7 +228,7 @@ public final class Engine implements AutoCloseable {
                 .map(
                     row ->
                         new Orphans.Due(
-                            new TableSql(Objects.requireNonNull(tables.find(row.table())))
+                            new MergeSql(Objects.requireNonNull(tables.find(row.table())))
                                 .deleteRow(false),
                             row.key())))
         .toList();

@@ -3,6 +3,7 @@ package dev.verdigris.crr;
 import dev.verdigris.crr.conflicts.Conflicts;
 import dev.verdigris.crr.merge.TableRows;
 import dev.verdigris.crr.tables.Affinity;
+import dev.verdigris.crr.tables.AlterationSql;
 import dev.verdigris.crr.tables.ClockRow;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Keys;
@@ -76,7 +77,7 @@ final class ShadowValueRestorer {
   /// new type would convert.
   void retype(ReplicatedTable table, int column, Storage next) {
     if (table.isAltered(column) || !table.storages().get(column).equals(next)) {
-      sql.connection().exec(new TableSql(table).saveOriginals(column, next));
+      sql.connection().exec(new AlterationSql(table).saveOriginals(column, next));
       if (next.isRequired() && sql.connection().changes() > 0) {
         Layout.flagShadowNulls(sql);
       }
@@ -87,7 +88,7 @@ final class ShadowValueRestorer {
   private void dropOriginals(ReplicatedTable table, int column, Storage next) {
     sql.connection()
         .exec(
-            new TableSql(table).dropOriginals(column, next)
+            new AlterationSql(table).dropOriginals(column, next)
                 + conflicts.excludeUniqueConflictsSql(table.name(), "key"));
   }
 
@@ -126,7 +127,7 @@ final class ShadowValueRestorer {
                 table.initialCausalLength()));
     int keys = table.keys().size();
     var clock = new ClockRow();
-    try (Statement all = sql.connection().prepare(new TableSql(table).selectMissing(other))) {
+    try (Statement all = sql.connection().prepare(new AlterationSql(table).selectMissing(other))) {
       while (all.step()) {
         var key = new ArrayList<SqlValue>();
         for (int i = 0; i < keys; i++) {

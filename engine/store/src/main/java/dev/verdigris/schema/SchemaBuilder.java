@@ -45,8 +45,8 @@ final class SchemaBuilder implements AutoCloseable {
         SourceLocation location = builder.tables.get(table.name());
         try {
           TableRules.check(builder.scratch, table);
-        } catch (SchemaRefused refused) {
-          throw refused.at(location);
+        } catch (SchemaRefused failure) {
+          throw failure.at(location);
         }
       }
       return new Result(parsed, builder.tables);
@@ -66,8 +66,8 @@ final class SchemaBuilder implements AutoCloseable {
         run(script.next(), location);
       } catch (MalformedSql e) {
         throw new SchemaRefused(Code.SYNTAX, e.message(), location);
-      } catch (SchemaRefused refused) {
-        throw refused.at(location);
+      } catch (SchemaRefused failure) {
+        throw failure.at(location);
       }
     }
   }

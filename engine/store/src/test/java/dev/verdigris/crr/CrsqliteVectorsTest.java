@@ -118,7 +118,7 @@ class CrsqliteVectorsTest {
       assertThat(differing.keySet()).isEqualTo(listed);
       assertThat(clocksDiffer).isEqualTo(listedClocks());
     } else {
-      differing.forEach((scenario, how) -> System.out.println(scenario + ": " + how));
+      differing.forEach((scenario, detail) -> System.out.println(scenario + ": " + detail));
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.verdigris.crr.capture;
 
-import dev.verdigris.crr.tables.TableSql;
+import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.sqlite.Arguments;
 import java.util.Arrays;
 
@@ -26,8 +26,8 @@ final class ChangedColumns {
   }
 
   boolean contains(int column) {
-    int word = column / TableSql.MASK_BITS;
-    return word < words.length && (words[word] >>> column % TableSql.MASK_BITS & 1) != 0;
+    int word = column / TriggerSql.MASK_BITS;
+    return word < words.length && (words[word] >>> column % TriggerSql.MASK_BITS & 1) != 0;
   }
 
   long[] copy() {

@@ -8,6 +8,7 @@ import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.crr.tables.TouchedRows;
+import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.sqlite.Statement;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,7 +44,7 @@ final class ClockWriter {
       String deleteShadowValues,
       String moveShadowValues,
       String deleteOverwrittenShadowValues) {
-    TableStatements(ReplicatedTable table, TableSql triggerSql) {
+    TableStatements(ReplicatedTable table, TriggerSql triggerSql) {
       this(
           table,
           triggerSql.clockOfInserted(),
@@ -55,7 +56,7 @@ final class ClockWriter {
           triggerSql.clocksOfDeleted(),
           triggerSql.clockOfOldKey(),
           triggerSql.clockOfNewKey(),
-          triggerSql.deleteShadowValues(),
+          new TableSql(table).deleteShadowValues(),
           triggerSql.moveShadowValues(),
           triggerSql.deleteOverwrittenShadowValues());
     }
@@ -99,7 +100,7 @@ final class ClockWriter {
     ReplicatedTable table = tables.byId(id);
     TableStatements cached = statementsByTable.get(id);
     if (cached == null || cached.table != table) {
-      cached = new TableStatements(table, new TableSql(table));
+      cached = new TableStatements(table, new TriggerSql(table));
       statementsByTable.put(id, cached);
     }
     return cached;

@@ -5,8 +5,8 @@ import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.TableColumns;
-import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
+import dev.verdigris.crr.tables.TriggerSql;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -96,7 +96,7 @@ final class SchemaCheck {
     if (Layout.hasLegacyTriggers(sql.connection())) {
       return; // the node recreates them at startup
     }
-    List<String> expected = new TableSql(table).createTriggers();
+    List<String> expected = new TriggerSql(table).createTriggers();
     for (int i = 0; i < names.size(); i++) {
       String trigger = sqlOf("trigger", names.get(i));
       if (trigger == null) {

@@ -5,6 +5,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Keys;
+import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.PlaceholderRowWriter;
@@ -36,7 +37,8 @@ final class UniqueRows {
   private final EngineSql sql;
   private final Sites sites;
   private final ReplicatedTable table;
-  private final TableSql mergeSql;
+  private final TableSql tableSql;
+  private final MergeSql mergeSql;
   private final Map<String, UniqueKey> uniques = new TreeMap<>();
   private final ClockRow clock = new ClockRow();
 
@@ -47,7 +49,8 @@ final class UniqueRows {
     this.sql = sql;
     this.sites = sites;
     this.table = table;
-    this.mergeSql = new TableSql(table);
+    this.tableSql = new TableSql(table);
+    this.mergeSql = new MergeSql(table);
     this.orFail = keys.stream().anyMatch(unique -> unique.resolution() != Resolution.LIST);
     keys.forEach(unique -> uniques.put(Conflicts.columns(unique.columns()), unique));
   }
@@ -88,7 +91,7 @@ final class UniqueRows {
 
   /// Returns a row's claim, or null if the row does not exist.
   @Nullable Claim claim(UniqueKey unique, PackedKey key) {
-    Statement row = KeyBinder.bind(sql.get(mergeSql.selectRowAndClock()), key);
+    Statement row = KeyBinder.bind(sql.get(tableSql.selectRowAndClock()), key);
     List<SqlValue> keyValues = Keys.values(key);
     try {
       if (!row.step()) {
@@ -231,7 +234,7 @@ final class UniqueRows {
   /// Removes a row's shadow value if it is only the default of a cell that was never written.
   void dropShadowDefault(UniqueKey unique, PackedKey key) {
     int column = table.columns().indexOf(unique.placeholderColumn());
-    Statement row = KeyBinder.bind(sql.get(mergeSql.selectClock()), key);
+    Statement row = KeyBinder.bind(sql.get(tableSql.selectClock()), key);
     boolean isWritten = false;
     if (row.step()) {
       clock.read(table, row, 0);

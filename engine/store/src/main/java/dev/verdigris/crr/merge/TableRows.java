@@ -11,6 +11,7 @@ import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.ImplicitDefault;
 import dev.verdigris.crr.tables.KeyBinder;
 import dev.verdigris.crr.tables.Layout;
+import dev.verdigris.crr.tables.MergeSql;
 import dev.verdigris.crr.tables.Names;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
@@ -59,7 +60,8 @@ public final class TableRows implements RowMerge.TieBreak {
   private final EngineSql sql;
   private final Sites sites;
   private final ReplicatedTable table;
-  private final TableSql mergeSql;
+  private final TableSql tableSql;
+  private final MergeSql mergeSql;
   private final Map<String, ImplicitDefault> implicitDefaults;
   private final UniquePlaceholders placeholders;
   private final boolean orFail;
@@ -105,7 +107,8 @@ public final class TableRows implements RowMerge.TieBreak {
     this.sql = sql;
     this.sites = sites;
     this.table = table;
-    this.mergeSql = new TableSql(table);
+    this.tableSql = new TableSql(table);
+    this.mergeSql = new MergeSql(table);
     this.implicitDefaults = ImplicitDefault.of(sql, table.name());
     this.placeholders = new UniquePlaceholders(sql, table);
     Set<String> triggers = triggers();
@@ -116,7 +119,7 @@ public final class TableRows implements RowMerge.TieBreak {
             && table.hasAllColumns()
             && table.initialColumns() == table.columns().size()
             && table.initialColumns() > 0;
-    this.selectClock = mergeSql.selectClock();
+    this.selectClock = tableSql.selectClock();
     this.insertClock = mergeSql.insertClock();
     this.insertFewClocks = mergeSql.insertClocks(ClockBatchSize.FEW);
     this.insertManyClocks = mergeSql.insertClocks(ClockBatchSize.MANY);
@@ -489,7 +492,7 @@ public final class TableRows implements RowMerge.TieBreak {
       requireNotIgnored();
     }
     if (table.usesShadowStorage()) {
-      withKey(mergeSql.deleteShadowValues()).run();
+      withKey(tableSql.deleteShadowValues()).run();
     }
   }
 
@@ -502,7 +505,7 @@ public final class TableRows implements RowMerge.TieBreak {
   /// Throws if an update or deletion was ignored although the row exists.
   private void requireNotIgnored() {
     if (!orFail && sql.connection().changes() == 0) {
-      Statement found = withKey(mergeSql.selectPresence());
+      Statement found = withKey(tableSql.selectPresence());
       boolean exists = found.step();
       found.reset();
       if (exists) {

@@ -213,7 +213,7 @@ public final class Layout {
               + (format > newest
                   ? "; it was created by a newer version of Verdigris, so run that version"
                   : "; it was created by an older version of Verdigris. Move the file away, and the"
-                        + " node will start empty and sync from its peers"));
+                      + " node will start empty and sync from its peers"));
     }
   }
 

@@ -149,7 +149,7 @@ public final class ReplicationObjects {
 
   /// Creates the triggers that maintain the clocks.
   public void createTriggers(ReplicatedTable table) {
-    var triggerSql = new TableSql(table);
+    var triggerSql = new TriggerSql(table);
     triggerSql.createTriggers().forEach(sql.connection()::exec);
     if (tables.haveUserTriggers()) {
       sql.connection().exec(triggerSql.createDeleteGuard());

@@ -211,9 +211,9 @@ public final class UniqueKeys {
                   + " is on "
                   + (column == null
                       ? "an expression; index plain columns instead, with COLLATE NOCASE for"
-                            + " case-insensitive uniqueness"
+                          + " case-insensitive uniqueness"
                       : "a subset of the rows; remove the WHERE clause, and store NULL in an"
-                            + " indexed column of the rows that may be duplicates"));
+                          + " indexed column of the rows that may be duplicates"));
         }
         if (isPrimary && primary.isEmpty()) {
           primary.add(new Index(new ArrayList<>(), new ArrayList<>()));

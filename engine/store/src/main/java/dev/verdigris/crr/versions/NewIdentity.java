@@ -1,11 +1,11 @@
 package dev.verdigris.crr.versions;
 
+import dev.verdigris.crr.tables.AlterationSql;
 import dev.verdigris.crr.tables.EngineSql;
 import dev.verdigris.crr.tables.Layout;
 import dev.verdigris.crr.tables.PackedCells;
 import dev.verdigris.crr.tables.ReplicatedTable;
 import dev.verdigris.crr.tables.Sites;
-import dev.verdigris.crr.tables.TableSql;
 import dev.verdigris.crr.tables.Tables;
 import dev.verdigris.model.ActorId;
 import dev.verdigris.sqlite.Arguments;
@@ -117,7 +117,7 @@ public final class NewIdentity {
     Connection connection = sql.connection();
     connection.createFunction(FUNCTION, 5, Set.of(), this::reassignCells);
     for (ReplicatedTable table : tables.all()) {
-      connection.exec(new TableSql(table).reassignWriter(from, to, lastVersion, FUNCTION));
+      connection.exec(new AlterationSql(table).reassignWriter(from, to, lastVersion, FUNCTION));
     }
   }
 

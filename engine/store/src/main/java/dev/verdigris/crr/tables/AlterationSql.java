@@ -1,0 +1,238 @@
+package dev.verdigris.crr.tables;
+
+import static dev.verdigris.crr.tables.Names.quoted;
+import static dev.verdigris.crr.tables.TableSql.CELLS;
+import static dev.verdigris.crr.tables.TableSql.CL;
+import static dev.verdigris.crr.tables.TableSql.SITE;
+import static dev.verdigris.crr.tables.TableSql.VER;
+import static dev.verdigris.crr.tables.TableSql.list;
+import static dev.verdigris.crr.tables.TriggerSql.LENGTH_AFTER_DELETE;
+import static dev.verdigris.crr.tables.TriggerSql.MASK_BITS;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Generates the bulk statements that update all rows or clocks of a replicated table when its
+/// definition or the database's owner changes.
+public final class AlterationSql {
+  private final ReplicatedTable table;
+  private final TableSql tableSql;
+  private final TriggerSql triggerSql;
+
+  public AlterationSql(ReplicatedTable table) {
+    this.table = table;
+    this.tableSql = new TableSql(table);
+    this.triggerSql = new TriggerSql(table);
+  }
+
+  /// Creates clocks for the rows that existed before the table became replicated.
+  public String backfill() {
+    return "INSERT INTO "
+        + quoted(table.clock())
+        + " SELECT "
+        + list(table.keys(), key -> table.normalizedKeySql(key, "+" + quoted(key)))
+        + ", "
+        + triggerSql.initialStoredLength()
+        + ", 0, vg_touched("
+        + table.id()
+        + ", "
+        + list(table.keys(), key -> table.normalizedKeySql(key, quoted(key)))
+        + "), "
+        + triggerSql.insertedCells()
+        + " FROM "
+        + quoted(table.name())
+        + " ORDER BY "
+        + list(table.keys(), Names::quoted);
+  }
+
+  /// Reassigns one actor's writes, up to a version, to another actor.
+  ///
+  /// @param from the ordinal of the old writer
+  /// @param to the ordinal of the new writer
+  /// @param function see [dev.verdigris.crr.versions.NewIdentity]
+  public String reassignWriter(long from, long to, long lastVersion, String function) {
+    return "UPDATE "
+        + quoted(table.clock())
+        + " SET "
+        + CELLS
+        + " = CASE WHEN "
+        + CELLS
+        + " IS NULL THEN NULL ELSE "
+        + function
+        + "("
+        + table.columns().size()
+        + ", "
+        + table.initialColumns()
+        + ", "
+        + SITE
+        + ", "
+        + VER
+        + ", "
+        + CELLS
+        + ") END, "
+        + SITE
+        + " = CASE WHEN "
+        + SITE
+        + " = "
+        + from
+        + " AND "
+        + VER
+        + " <= "
+        + lastVersion
+        + " THEN "
+        + to
+        + " ELSE "
+        + SITE
+        + " END WHERE "
+        + SITE
+        + " = "
+        + from
+        + " OR "
+        + CELLS
+        + " IS NOT NULL";
+  }
+
+  /// Marks all rows as deleted in their clocks, so that peers delete them, and keeps the local rows.
+  public String markAllDeleted() {
+    return "UPDATE "
+        + quoted(table.clock())
+        + " AS c SET "
+        + CL
+        + " = "
+        + LENGTH_AFTER_DELETE
+        + ", "
+        + SITE
+        + " = 0, "
+        + VER
+        + " = vg_touched("
+        + table.id()
+        + ", "
+        + list(table.keys(), key -> "c." + quoted(key))
+        + "), "
+        + CELLS
+        + " = NULL WHERE EXISTS(SELECT 1 FROM "
+        + quoted(table.name())
+        + " t WHERE "
+        + tableSql.and(key -> "t." + quoted(key) + " = c." + quoted(key))
+        + ")";
+  }
+
+  /// Records a write to `column` in every row where it or `other` has a clock.
+  public String writeColumn(int column, int other) {
+    String masks =
+        IntStream.rangeClosed(0, column / MASK_BITS)
+            .mapToObj(
+                word -> Long.toString(word < column / MASK_BITS ? 0 : 1L << column % MASK_BITS))
+            .collect(Collectors.joining(", "));
+    return "UPDATE "
+        + quoted(table.clock())
+        + " AS c SET "
+        + CELLS
+        + " = vg_bump("
+        + table.id()
+        + ", "
+        + SITE
+        + ", "
+        + VER
+        + ", "
+        + CELLS
+        + ") WHERE CASE WHEN "
+        + tableSql.cellIsPresent(column)
+        + " OR "
+        + tableSql.cellIsPresent(other)
+        + " THEN "
+        + triggerSql.captureCall(
+            Names.CHANGED, "0, " + list(table.keys(), key -> "c." + quoted(key)) + ", " + masks)
+        + " END";
+  }
+
+  /// Copies the cells of a column that have clocks to shadow storage.
+  public String copyToShadowStorage(int column) {
+    return "INSERT OR REPLACE INTO __vg_attic SELECT "
+        + table.id()
+        + ", vg_pack("
+        + list(table.keys(), key -> "c." + quoted(key))
+        + "), "
+        + column
+        + ", "
+        + tableSql.value(column)
+        + tableSql.fromClockAndRow()
+        + " WHERE "
+        + tableSql.cellIsPresent(column);
+  }
+
+  /// Copies to shadow storage the values of a column that `next` would convert.
+  public String saveOriginals(int column, Storage next) {
+    return copyToShadowStorage(column) + " AND " + next.alters(tableSql.value(column));
+  }
+
+  /// Removes from shadow storage the values that `next` stores unchanged.
+  public String dropOriginals(int column, Storage next) {
+    return "DELETE FROM __vg_attic WHERE tbl = "
+        + table.id()
+        + " AND col = "
+        + column
+        + " AND NOT "
+        + next.alters("value");
+  }
+
+  /// Copies the live rows into a table with the same key.
+  ///
+  /// @param targetColumns the columns of the target table
+  /// @param implicitDefaults the implicit defaults of the target table
+  /// @param isUnique whether to skip rows that violate a constraint of the target table
+  public String copyRows(
+      String to,
+      TableColumns targetColumns,
+      Map<String, ImplicitDefault> implicitDefaults,
+      boolean isUnique) {
+    var values = new LinkedHashMap<String, String>();
+    table.keys().forEach(key -> values.put(key, "t." + quoted(key)));
+    for (String name : targetColumns.columns()) {
+      String fallback = Objects.requireNonNull(implicitDefaults.get(name)).value();
+      int column = table.columns().indexOf(name);
+      values.putIfAbsent(
+          name,
+          column < 0 || !table.hasColumn(column)
+              ? fallback
+              : "CASE WHEN "
+                  + tableSql.cellIsPresent(column)
+                  + " THEN "
+                  + (targetColumns.storage(name).isRequired()
+                      ? "ifnull(" + tableSql.value(column) + ", " + fallback + ")"
+                      : tableSql.value(column))
+                  + " ELSE "
+                  + fallback
+                  + " END");
+    }
+    return "INSERT "
+        + (isUnique ? "OR IGNORE " : "")
+        + "INTO "
+        + quoted(to)
+        + "("
+        + list(List.copyOf(values.keySet()), Names::quoted)
+        + ") SELECT "
+        + String.join(", ", values.values())
+        + tableSql.fromClockAndRow()
+        + " WHERE t."
+        + quoted(table.keys().getFirst())
+        + " IS NOT NULL";
+  }
+
+  /// Like [TableSql#selectAll], but only for the live rows that are missing from another table.
+  public String selectMissing(String other) {
+    return tableSql.selectAll()
+        + " WHERE t."
+        + quoted(table.keys().getFirst())
+        + " IS NOT NULL "
+        + "AND NOT EXISTS (SELECT 1 FROM "
+        + quoted(other)
+        + " o WHERE "
+        + tableSql.and(key -> "o." + quoted(key) + " = t." + quoted(key))
+        + ")";
+  }
+}
