@@ -13,7 +13,7 @@
 
   <artifactId>verdigris-documentation-tests</artifactId>
   <name>Verdigris documentation tests</name>
-  <description>Tests of the manual: shell blocks and links.</description>
+  <description>Tests of the manual: shell blocks, examples, links and charts.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
