@@ -1,4 +1,4 @@
-# What the alerts do with made-up figures: `promtool test rules docs/monitoring/alerts-test.yml`.
+# Tests the alerts with synthetic samples: `promtool test rules docs/monitoring/alerts-test.yml`.
 rule_files:
   - alerts.yml
 evaluation_interval: 1m

@@ -1,4 +1,4 @@
-# Alerts for Prometheus. Name this file in `rule_files`; `docs/reference/metrics.md` says what each metric is.
+# Alert rules for Prometheus. Add this file to `rule_files`. docs/reference/metrics.md describes the metrics.
 groups:
   - name: verdigris
     rules:
@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} cannot write to its disk"
-          description: "The node refuses writes until the disk takes them again. Look for a full or failing disk; `verdigris doctor` on its host says more."
+          description: "The node rejects writes until the disk recovers. Check for a full or failing disk with `verdigris doctor`."
 
       - alert: VerdigrisDiskNearlyFull
         expr: verdigris_disk_free_bytes and verdigris_disk_nearly_full == 1
@@ -17,8 +17,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left on the disk of its database"
-          description: "Writes fail when it is full. Free some room or enlarge the disk; the node goes on by itself."
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free on its database disk"
+          description: "Writes fail when the disk is full. Free some space or enlarge the disk. No restart is needed."
 
       - alert: VerdigrisBackupFails
         expr: verdigris_backup_failing == 1
@@ -26,8 +26,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot back itself up"
-          description: "It is tried again by itself. `verdigris doctor` on its host says why it fails and when the latest backup was made."
+          summary: "Scheduled backups of {{ $labels.instance }} are failing"
+          description: "The node retries automatically. `verdigris doctor` shows the cause and the time of the last successful backup."
 
       - alert: VerdigrisTemplateFails
         expr: verdigris_templates_failing > 0
@@ -35,8 +35,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} files of {{ $labels.instance }} are not kept from their templates"
-          description: "Programs that read them go on with old rows. `verdigris template status` on its host says what is wrong."
+          summary: "{{ $value }} templates are failing on {{ $labels.instance }}"
+          description: "Their files may be out of date. `verdigris template status` shows the errors."
 
       - alert: VerdigrisAlone
         expr: corro_gossip_members == 0 and on () count(corro_build_info) > 1
@@ -44,8 +44,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} sees no other node"
-          description: "It takes writes that nobody else gets. Look at its network and certificates; `verdigris doctor` on its host says who cannot be reached and why."
+          summary: "{{ $labels.instance }} has no reachable peers"
+          description: "Its writes are not replicating. Check its network and certificates. `verdigris doctor` lists the unreachable peers and the cause."
 
       - alert: VerdigrisBehind
         expr: verdigris_lag_seconds > 60
@@ -53,8 +53,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has been without some changes for {{ $value | humanizeDuration }}"
-          description: "Its clients read old rows. `verdigris cluster lag` says whose changes are missing."
+          summary: "{{ $labels.instance }} has been missing changes for {{ $value | humanizeDuration }}"
+          description: "Its clients read stale data. `verdigris cluster lag` shows what is missing."
 
       - alert: VerdigrisReplicationSlow
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(corro_agent_changes_commit_lag_seconds_bucket[5m]))) > 5
@@ -63,7 +63,7 @@ groups:
           severity: warning
         annotations:
           summary: "Changes take {{ $value | humanizeDuration }} to reach {{ $labels.instance }}"
-          description: "One of a hundred changes takes longer than that. The node or its network has too much to do, or clocks differ."
+          description: "This is the 99th percentile. The node or its network is overloaded, or clocks differ."
 
       - alert: VerdigrisChangesDropped
         expr: rate(corro_agent_changes_dropped[5m]) > 0
@@ -71,8 +71,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} drops changes of other nodes"
-          description: "It gets more than it can write. Nothing is lost, as syncs bring it later, but the node falls behind."
+          summary: "{{ $labels.instance }} is dropping changes from its peers"
+          description: "Changes arrive faster than the node can apply them. Sync fetches them later, so nothing is lost, but the node falls behind."
 
       - alert: VerdigrisLogHindered
         expr: verdigris_wal_long_readers > 0 and corro_db_wal_size > 1e9
@@ -80,16 +80,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A long query makes the write-ahead log of {{ $labels.instance }} grow"
-          description: "It takes disk until the query ends or is ended. The node's log names it."
+          summary: "A long query is making the write-ahead log of {{ $labels.instance }} grow"
+          description: "The log uses disk space until the query finishes or is canceled. The node logs the query."
 
       - alert: VerdigrisStandsStill
         expr: increase(verdigris_gossip_pauses_total[30m]) > 3
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} stood still {{ $value | humanize }} times within half an hour"
-          description: "Other nodes take it for down meanwhile. The host may be swapping or have too few processors."
+          summary: "{{ $labels.instance }} paused {{ $value | humanize }} times in 30 minutes"
+          description: "Peers may declare it down during a pause. The host may be swapping or short of CPU."
 
       - alert: VerdigrisFilesRunOut
         expr: process_files_open_files / process_files_max_files > 0.8 and on (instance, job) corro_build_info
@@ -97,8 +97,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the files open that it may"
-          description: "At the limit clients are refused. Raise `LimitNOFILE` of the service or `ulimit -n`."
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptor limit"
+          description: "At the limit, the node rejects new connections. Raise the service's `LimitNOFILE` or `ulimit -n`."
 
       - alert: VerdigrisVersionsDiffer
         expr: count(count by (version) (corro_build_info)) > 1
@@ -106,5 +106,5 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "Nodes have run {{ $value }} versions side by side for a day"
-          description: "An update may have stopped half way."
+          summary: "The cluster has run {{ $value }} different versions for a day"
+          description: "A rolling upgrade may be incomplete."

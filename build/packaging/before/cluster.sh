@@ -1,4 +1,4 @@
-# A cluster of two, whose other node runs on the same host; and certificates that are not to be used.
+# A cluster of two nodes, both on this host.
 mkdir other
 cat >other.toml <<END
 db = { path = "/root/other/state.db", schema_paths = ["/etc/corrosion/schema"] }
@@ -8,8 +8,3 @@ gossip = { bind_addr = "127.0.0.1:8788", bootstrap = ["127.0.0.1:8787"], plainte
 END
 systemd-run --quiet --service-type=notify --unit=other verdigris agent --config /root/other.toml
 sed -i 's/^plaintext = true/&\nbootstrap = ["127.0.0.1:8788"]/' /etc/corrosion/config.toml
-
-mkdir old
-verdigris tls ca generate
-verdigris tls server generate 127.0.0.1 --out old
-verdigris tls client generate --out old
