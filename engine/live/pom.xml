@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-live</artifactId>
   <name>Verdigris live</name>
-  <description>Live queries.</description>
+  <description>Live queries: incrementally maintained results and their change streams.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-http</artifactId>
   <name>Verdigris http</name>
-  <description>The HTTP API.</description>
+  <description>The HTTP API: transactions, queries and subscriptions.</description>
 
   <dependencies>
     <dependency>

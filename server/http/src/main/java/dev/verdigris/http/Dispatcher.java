@@ -145,12 +145,12 @@ final class Dispatcher {
     return found;
   }
 
-  private static void sendError(Exchange exchange, Response answer) {
+  private static void sendError(Exchange exchange, Response response) {
     try {
       if (exchange.isStarted()) {
         exchange.abort(); // The client must not mistake a partial response for a complete one.
       } else {
-        exchange.send(answer);
+        exchange.send(response);
       }
     } catch (ClientDisconnectedException disconnected) {
       LOG.log(Level.DEBUG, "HTTP client disconnected reason={0}", disconnected.getMessage());

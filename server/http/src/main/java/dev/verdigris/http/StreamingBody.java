@@ -40,8 +40,8 @@ final class StreamingBody extends InputStream implements RequestBody {
   }
 
   @Override
-  public JsonParser parser(JsonFactory factory, RequestMemory.Reservation share) {
-    memory = share;
+  public JsonParser parser(JsonFactory factory, RequestMemory.Reservation reservation) {
+    memory = reservation;
     return factory.createParser(ObjectReadContext.empty(), this);
   }
 

@@ -90,7 +90,7 @@ class AccessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "nobody", "ANNA"})
+  @ValueSource(strings = {"", "unknown", "ANNA"})
   void rejectsMissingOrUnknownToken(String token) {
     assertThat(post(token, QueryHandler.PATH, "\"SELECT 1\"").statusCode()).isEqualTo(401);
   }

@@ -54,7 +54,7 @@ class ReturnedRowsTest {
                 "[\"INSERT INTO wide(id1, id2, float) VALUES (x'01ff', 'é\\\"', 2)"
                     + ", (x'', 'b', 0.5) RETURNING *, int + 1 AS more\","
                     + "\"UPDATE wide SET int = 7 WHERE id2 = 'b'\","
-                    + "\"DELETE FROM wide WHERE id2 = 'nobody' RETURNING id2\"]"))
+                    + "\"DELETE FROM wide WHERE id2 = 'absent' RETURNING id2\"]"))
         .isEqualTo(
             "{\"results\":[{\"rows_affected\":2,T,"
                 + "\"columns\":[\"id1\",\"id2\",\"int\",\"float\",\"blob\",\"more\"],"

@@ -95,8 +95,8 @@ class StatementReaderTest {
 
   private static List<SqlStatement> read(byte[] body) {
     var memory = new RequestMemory(256L << 20, 256L << 20, Duration.ofSeconds(10));
-    try (RequestMemory.Reservation share = memory.newReservation(body.length)) {
-      return StatementReader.readList(new RequestBody.Buffered(body), share);
+    try (RequestMemory.Reservation reservation = memory.newReservation(body.length)) {
+      return StatementReader.readList(new RequestBody.Buffered(body), reservation);
     }
   }
 

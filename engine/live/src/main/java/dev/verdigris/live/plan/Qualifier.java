@@ -288,14 +288,14 @@ final class Qualifier extends Rewriter {
         }
       }
     }
-    Catalog.Table known = catalog.find(table.name().text());
-    if (known == null) {
+    Catalog.Table definition = catalog.find(table.name().text());
+    if (definition == null) {
       throw new IllegalStateException("resolved table is missing from the catalog: " + table.sql());
     }
     String alias = assignAlias(table);
-    tables.put(alias, known);
-    columns.put(alias, known.columns().stream().map(one -> Name.of(one.name())).toList());
-    return new Source.Table(null, Name.of(known.name()), Name.of(alias));
+    tables.put(alias, definition);
+    columns.put(alias, definition.columns().stream().map(one -> Name.of(one.name())).toList());
+    return new Source.Table(null, Name.of(definition.name()), Name.of(alias));
   }
 
   private Source inlineCte(With.Table cte, CteScope where, Source.Table use) {
@@ -400,8 +400,8 @@ final class Qualifier extends Rewriter {
       return Terms.column(alias, use.name());
     }
     if (column.table() == null) {
-      for (Map<String, Expression> known : results) {
-        Expression result = known.get(column.name().folded());
+      for (Map<String, Expression> resultColumns : results) {
+        Expression result = resultColumns.get(column.name().folded());
         if (result != null) {
           return result;
         }
