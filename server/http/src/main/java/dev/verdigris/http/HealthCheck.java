@@ -1,5 +1,12 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.message.QueryString;
+import dev.verdigris.http.message.RequestMemory;
+import dev.verdigris.http.message.Response;
+import dev.verdigris.http.result.RowJson;
+import dev.verdigris.http.transport.Exchange;
+import dev.verdigris.http.transport.Route;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.store.Health;
 import java.time.Duration;

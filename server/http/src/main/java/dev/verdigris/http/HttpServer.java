@@ -1,6 +1,15 @@
 package dev.verdigris.http;
 
 import dev.verdigris.access.Role;
+import dev.verdigris.http.message.RequestMemory;
+import dev.verdigris.http.result.SpillSpace;
+import dev.verdigris.http.transport.ConnectionRegistry;
+import dev.verdigris.http.transport.ConnectionSetup;
+import dev.verdigris.http.transport.Dispatcher;
+import dev.verdigris.http.transport.RequestAuthenticator;
+import dev.verdigris.http.transport.Route;
+import dev.verdigris.http.transport.TransportLimits;
+import dev.verdigris.http.transport.WriteBacklog;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.store.ClientSql;
 import io.netty.bootstrap.ServerBootstrap;

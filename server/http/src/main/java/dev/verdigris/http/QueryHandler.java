@@ -1,5 +1,23 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.ApiPaths;
+import dev.verdigris.http.message.ClientDisconnectedException;
+import dev.verdigris.http.message.ErrorFormat;
+import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.message.QueryString;
+import dev.verdigris.http.message.RequestMemory;
+import dev.verdigris.http.message.Response;
+import dev.verdigris.http.result.LineSink;
+import dev.verdigris.http.result.RowJson;
+import dev.verdigris.http.result.ShortResult;
+import dev.verdigris.http.result.SpillSpace;
+import dev.verdigris.http.result.Spool;
+import dev.verdigris.http.statement.ParameterBinder;
+import dev.verdigris.http.statement.SqlFailureException;
+import dev.verdigris.http.statement.SqlStatement;
+import dev.verdigris.http.statement.StatementReader;
+import dev.verdigris.http.transport.Exchange;
+import dev.verdigris.http.transport.Route;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;
 import dev.verdigris.store.ClientSql;

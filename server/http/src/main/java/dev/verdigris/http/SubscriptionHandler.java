@@ -1,5 +1,18 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.ErrorFormat;
+import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.message.PathParameter;
+import dev.verdigris.http.message.QueryString;
+import dev.verdigris.http.message.RequestMemory;
+import dev.verdigris.http.message.Response;
+import dev.verdigris.http.result.RowJson;
+import dev.verdigris.http.statement.ExpandedQuery;
+import dev.verdigris.http.statement.SqlFailureException;
+import dev.verdigris.http.statement.SqlStatement;
+import dev.verdigris.http.statement.StatementReader;
+import dev.verdigris.http.transport.Exchange;
+import dev.verdigris.http.transport.Route;
 import dev.verdigris.live.LiveQueries;
 import dev.verdigris.live.Start;
 import dev.verdigris.live.Subscription;

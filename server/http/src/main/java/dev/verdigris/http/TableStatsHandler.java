@@ -1,5 +1,10 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.RequestMemory;
+import dev.verdigris.http.message.Response;
+import dev.verdigris.http.statement.StatementReader;
+import dev.verdigris.http.transport.Exchange;
+import dev.verdigris.http.transport.Route;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;

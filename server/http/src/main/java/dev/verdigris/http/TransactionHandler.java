@@ -1,5 +1,20 @@
 package dev.verdigris.http;
 
+import dev.verdigris.http.message.ApiPaths;
+import dev.verdigris.http.message.ErrorFormat;
+import dev.verdigris.http.message.HttpStatusException;
+import dev.verdigris.http.message.QueryString;
+import dev.verdigris.http.message.RequestHead;
+import dev.verdigris.http.message.RequestMemory;
+import dev.verdigris.http.message.RequestPrincipal;
+import dev.verdigris.http.message.Response;
+import dev.verdigris.http.result.ReturnedRows;
+import dev.verdigris.http.statement.ParameterBinder;
+import dev.verdigris.http.statement.SqlFailureException;
+import dev.verdigris.http.statement.SqlStatement;
+import dev.verdigris.http.statement.StatementReader;
+import dev.verdigris.http.transport.Exchange;
+import dev.verdigris.http.transport.Route;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.sqlite.Statement;

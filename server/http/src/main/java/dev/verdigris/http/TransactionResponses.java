@@ -1,6 +1,7 @@
 package dev.verdigris.http;
 
 import dev.verdigris.http.TransactionHandler.StatementResult;
+import dev.verdigris.http.message.Response;
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.store.Commit;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.verdigris.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.http.message.RequestHead;
+import dev.verdigris.http.result.ReturnedRows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /// A socket client that sends raw HTTP/1.1 and reads only on demand.
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
   private final Socket socket = new Socket();
   private final InputStream in;
 
@@ -20,7 +20,7 @@ final class RawClient implements AutoCloseable {
     in = new BufferedInputStream(socket.getInputStream());
   }
 
-  static String post(String target, String body, String... headers) {
+  public static String post(String target, String body, String... headers) {
     var head = new StringBuilder("POST " + target + " HTTP/1.1\r\nhost: x\r\n");
     for (String header : headers) {
       head.append(header).append("\r\n");

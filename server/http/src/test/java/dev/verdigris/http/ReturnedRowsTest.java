@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.verdigris.http.HttpLimits.Requests;
 import dev.verdigris.http.HttpLimits.Results;
+import dev.verdigris.http.result.ReturnedRows;
 import dev.verdigris.store.Deadline;
 import java.io.IOException;
 import java.net.http.HttpResponse;

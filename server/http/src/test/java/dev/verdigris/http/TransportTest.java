@@ -2,6 +2,8 @@ package dev.verdigris.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.verdigris.http.message.RequestHead;
+import dev.verdigris.http.transport.ConnectionSetup;
 import dev.verdigris.store.Deadline;
 import java.io.IOException;
 import java.net.http.HttpRequest;

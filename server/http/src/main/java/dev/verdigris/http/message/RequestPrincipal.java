@@ -1,0 +1,40 @@
+package dev.verdigris.http.message;
+
+import dev.verdigris.access.Identity;
+import dev.verdigris.access.Role;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The user that a request was authenticated as.
+///
+/// @param isAuthorized whether the credential is still valid; may be called from any thread
+public record RequestPrincipal(Identity identity, BooleanSupplier isAuthorized) {
+  public boolean hasRole(Role needed) {
+    return identity.may(needed);
+  }
+
+  /// Returns the error message for a schema change by this user, or null if the user may change the
+  /// schema.
+  public @Nullable String schemaChangeDenial() {
+    return hasRole(Role.ADMIN) ? null : denialMessage("changing the schema", Role.ADMIN);
+  }
+
+  /// Returns the error message for an action that the user's role does not allow.
+  public String denialMessage(String action, Role needed) {
+    return action
+        + " needs the role "
+        + roleName(needed)
+        + ", and "
+        + identity.name()
+        + " has "
+        + roleName(identity.role());
+  }
+
+  private static String roleName(Role role) {
+    return switch (role) {
+      case READ -> "read";
+      case WRITE -> "write";
+      case ADMIN -> "admin";
+    };
+  }
+}

@@ -1,0 +1,60 @@
+package dev.verdigris.http.statement;
+
+import dev.verdigris.http.statement.SqlStatement.NamedValue;
+import dev.verdigris.http.statement.SqlStatement.Parameters;
+import dev.verdigris.model.SqlValue;
+import dev.verdigris.sqlite.Statement;
+import java.util.List;
+
+/// Binds parameter values to a prepared statement.
+public final class ParameterBinder {
+  private ParameterBinder() {}
+
+  /// Binds all parameters. The number of positional values must equal the number of parameters. Each
+  /// named value must match a parameter, and a named parameter without a value is NULL.
+  ///
+  /// @throws SqlFailureException if the values do not match the parameters
+  public static void bind(Statement statement, Parameters parameters) {
+    switch (parameters) {
+      case Parameters.Positional(var values) -> bindPositional(statement, values);
+      case Parameters.Named(var values) -> bindNamed(statement, values);
+    }
+  }
+
+  private static void bindPositional(Statement statement, List<SqlValue> values) {
+    int needed = statement.parameterCount();
+    if (values.size() != needed) {
+      int got = Math.min(values.size(), needed + 1); // Corrosion stops counting at this point.
+      throw SqlFailureException.parameters(
+          "Wrong number of parameters passed to query. Got " + got + ", needed " + needed);
+    }
+    for (int i = 0; i < needed; i++) {
+      bind(statement, i + 1, values.get(i));
+    }
+  }
+
+  private static void bindNamed(Statement statement, List<NamedValue> values) {
+    for (NamedValue named : values) {
+      int parameter = index(statement, named.name());
+      if (parameter == 0) {
+        throw SqlFailureException.parameters("Invalid parameter name: " + named.name());
+      }
+      bind(statement, parameter, named.value());
+    }
+  }
+
+  /// Returns the index of the named parameter, or 0 if the statement has no such parameter.
+  static int index(Statement statement, String name) {
+    return name.indexOf('\0') >= 0 ? 0 : statement.parameterIndex(name);
+  }
+
+  static void bind(Statement statement, int parameter, SqlValue value) {
+    switch (value) {
+      case SqlValue.Null _ -> statement.bindNull(parameter);
+      case SqlValue.Int(long number) -> statement.bindLong(parameter, number);
+      case SqlValue.Real(double number) -> statement.bindDouble(parameter, number);
+      case SqlValue.Text(byte[] utf8) -> statement.bindTextUtf8(parameter, utf8);
+      case SqlValue.Blob(byte[] bytes) -> statement.bindBlob(parameter, bytes);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.verdigris.http.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
+import io.netty.handler.flow.FlowControlHandler;
+
+/// Sets up the pipeline of a new connection, so that HTTP/1.1 and HTTP/2 deliver the same message
+/// types to [ExchangeHandler].
+public final class ConnectionSetup extends ChannelInitializer<Channel> {
+  /// The size limit of the request line, including the query string.
+  public static final int LINE_BYTES_MAX = 8 * 1024;
+
+  public static final int HEADER_BYTES_MAX = 32 * 1024;
+
+  /// The largest body chunk that is decoded at once.
+  private static final int CHUNK_BYTES_MAX = 64 * 1024;
+
+  /// The limit on concurrent streams per HTTP/2 connection. At the limit, a client waits for a
+  /// stream to end before it opens another.
+  static final int STREAMS_PER_CONNECTION_MAX = 256;
+
+  private final ConnectionRegistry connections;
+  private final Dispatcher dispatcher;
+  private final TransportLimits limits;
+
+  public ConnectionSetup(
+      ConnectionRegistry connections, Dispatcher dispatcher, TransportLimits limits) {
+    this.connections = connections;
+    this.dispatcher = dispatcher;
+    this.limits = limits;
+  }
+
+  @Override
+  protected void initChannel(Channel connection) {
+    if (!connections.admit(connection)) {
+      var _ = connection.close();
+      return;
+    }
+    connection
+        .pipeline()
+        .addLast(
+            new ProtocolSniffer(
+                (ctx, isHttp2) -> {
+                  if (isHttp2) {
+                    addHttp2(ctx);
+                  } else {
+                    addHttp1(ctx);
+                  }
+                }));
+  }
+
+  private void addHttp1(ChannelHandlerContext ctx) {
+    // Only HTTP/1.1 needs TCP half-closure; HTTP/2 signals the end of each stream itself.
+    ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    var config =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(LINE_BYTES_MAX)
+            .setMaxHeaderSize(HEADER_BYTES_MAX)
+            .setMaxChunkSize(CHUNK_BYTES_MAX);
+    ctx.pipeline()
+        .addLast(new RequestDecoder(config))
+        .addLast(new ResponseEncoder())
+        .addLast(new FlowControlHandler())
+        .addLast(new ExchangeHandler(connections, dispatcher, limits));
+  }
+
+  private void addHttp2(ChannelHandlerContext ctx) {
+    var codec =
+        Http2FrameCodecBuilder.forServer()
+            .initialSettings(
+                Http2Settings.defaultSettings()
+                    .maxConcurrentStreams(STREAMS_PER_CONNECTION_MAX)
+                    .maxHeaderListSize(HEADER_BYTES_MAX))
+            .gracefulShutdownTimeoutMillis(limits.drainTimeout().toMillis())
+            .build();
+    var streams =
+        new Http2MultiplexHandler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel stream) {
+                stream
+                    .pipeline()
+                    .addLast(new Http2StreamFrameToHttpObjectCodec(true))
+                    .addLast(new ExchangeHandler(connections, dispatcher, limits));
+              }
+            });
+    ctx.pipeline().addLast(codec).addLast(streams);
+  }
+}

@@ -1,0 +1,159 @@
+package dev.verdigris.http.transport;
+
+import dev.verdigris.http.message.ClientDisconnectedException;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Writes to one client with backpressure: the writer blocks while the client is slow.
+///
+/// One thread writes. [#onClientDisconnected], [#isDisconnected] and [#abort] may be called from any
+/// thread.
+final class ResponseStream {
+  /// The stall timeout while the write backlog of all clients exceeds its limit.
+  private static final Duration STALL_TIMEOUT_IF_FULL = Duration.ofSeconds(5);
+
+  /// How often a blocked writer checks the write backlog.
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  private final Channel channel;
+  private final Duration stallTimeout;
+  private final WriteBacklog backlog;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition progressed = lock.newCondition();
+  private long outstandingBytes;
+  private long writesDone;
+  private volatile boolean disconnected;
+  private @Nullable Runnable onDisconnect;
+
+  /// @param stallTimeout how long the client may read nothing before it is disconnected
+  ResponseStream(Channel channel, Duration stallTimeout, WriteBacklog backlog) {
+    this.channel = channel;
+    this.stallTimeout = stallTimeout;
+    this.backlog = backlog;
+  }
+
+  /// Returns whether the client has disconnected.
+  boolean isDisconnected() {
+    return disconnected;
+  }
+
+  /// Runs `action` when the client disconnects, or immediately if it already has. The action must
+  /// not block.
+  void onDisconnect(Runnable action) {
+    lock.lock();
+    try {
+      onDisconnect = action;
+      if (disconnected) {
+        action.run();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void onClientDisconnected() {
+    lock.lock();
+    try {
+      disconnected = true;
+      if (onDisconnect != null) {
+        onDisconnect.run();
+      }
+      progressed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Closes the connection or HTTP/2 stream.
+  void abort() {
+    onClientDisconnected();
+    var _ = channel.close();
+  }
+
+  /// Returns whether more than `outstandingMax` bytes are still unsent. Thread-safe.
+  boolean hasMoreUnsentThan(int outstandingMax) {
+    lock.lock();
+    try {
+      return outstandingBytes > outstandingMax;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Runs a task, which must not block, on the connection's event loop. Thread-safe.
+  ///
+  /// @throws RejectedExecutionException if the server has shut down
+  void execute(Runnable action) {
+    channel.eventLoop().execute(action);
+  }
+
+  /// Passes a message to the transport without blocking.
+  void write(Object message, int bytes) {
+    backlog.add(bytes);
+    lock.lock();
+    try {
+      outstandingBytes += bytes + 1; // The extra byte makes empty messages count.
+    } finally {
+      lock.unlock();
+    }
+    var _ = channel.writeAndFlush(message).addListener(done -> onWritten(bytes, done.isSuccess()));
+  }
+
+  private void onWritten(int bytes, boolean success) {
+    backlog.add(-bytes);
+    lock.lock();
+    try {
+      outstandingBytes -= bytes + 1;
+      writesDone++;
+      progressed.signalAll();
+      if (!success) {
+        onClientDisconnected();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Duration effectiveStallTimeout() {
+    return backlog.isFull() && stallTimeout.compareTo(STALL_TIMEOUT_IF_FULL) > 0
+        ? STALL_TIMEOUT_IF_FULL
+        : stallTimeout;
+  }
+
+  /// Blocks until at most `outstandingMax` bytes are unsent.
+  ///
+  /// @throws ClientDisconnectedException if the client reads nothing for the stall timeout; the
+  ///     connection is then closed
+  void awaitWritten(int outstandingMax) {
+    lock.lock();
+    try {
+      long before = writesDone;
+      long stalledSince = System.nanoTime();
+      while (outstandingBytes > outstandingMax && !disconnected) {
+        Duration timeout = effectiveStallTimeout();
+        var _ = progressed.awaitNanos(Math.min(timeout.toNanos(), CHECK_INTERVAL.toNanos()));
+        long now = System.nanoTime();
+        if (writesDone != before) {
+          before = writesDone;
+          stalledSince = now;
+        } else if (now - stalledSince >= timeout.toNanos()) {
+          abort();
+          throw new ClientDisconnectedException("read nothing for " + timeout.toSeconds() + " s");
+        }
+      }
+      if (disconnected) {
+        throw new ClientDisconnectedException("closed");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      abort();
+      throw new ClientDisconnectedException("the server is shutting down");
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,12 @@
+/// Serves HTTP/1.1 and cleartext HTTP/2 with Netty: connections, authentication, routing and
+/// backpressure. Start with `ExchangeHandler`, which creates an `Exchange` for each request, and
+/// `Dispatcher`, which passes it to the handler of its `Route`.
+///
+/// Netty event loops perform the I/O and must not block. A request that may block gets a virtual
+/// thread. An idle event stream has no thread.
+///
+/// Sources: RFC 9110, RFC 9112 and RFC 9113; `docs/adr/0007-http-on-netty.md`.
+@NullMarked
+package dev.verdigris.http.transport;
+
+import org.jspecify.annotations.NullMarked;
