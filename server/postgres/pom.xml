@@ -12,7 +12,7 @@
 
   <artifactId>verdigris-postgres</artifactId>
   <name>Verdigris postgres</name>
-  <description>PostgreSQL's protocol.</description>
+  <description>Serves a node's database over the PostgreSQL wire protocol.</description>
 
   <dependencies>
     <dependency>

@@ -1,4 +1,4 @@
--- what there is
+-- relations
 SELECT nspname, relname, relkind, relnatts, relchecks, relhasindex, relhastriggers,
     pg_get_userbyid(relowner)
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
@@ -18,7 +18,7 @@ SELECT indrelid::regclass AS table, indexrelid::regclass AS index, indisprimary,
     indkey, indoption, pg_get_expr(indpred, indrelid) AS condition, pg_get_indexdef(indexrelid)
 FROM pg_index ORDER BY indrelid::regclass::text, indexrelid::regclass::text;
 
--- parts of indexes
+-- index columns
 SELECT c.relname, ord, pg_get_indexdef(indexrelid, ord + 1, true) AS part
 FROM (SELECT indexrelid, unnest(indkey) AS attnum, generate_subscripts(indkey, 1) AS ord
     FROM pg_index) i JOIN pg_class c ON c.oid = indexrelid
@@ -30,7 +30,7 @@ SELECT conrelid::regclass AS table, conname, contype, conkey, confrelid::regclas
 FROM pg_constraint con LEFT JOIN pg_class i ON i.oid = conindid
 ORDER BY conrelid::regclass::text, conname;
 
--- columns of keys
+-- key columns
 SELECT t.relname, a.attname, (keys).n
 FROM (SELECT indrelid, information_schema._pg_expandarray(indkey) AS keys FROM pg_index
     WHERE indisprimary) k
@@ -43,18 +43,18 @@ SELECT tgrelid::regclass AS table, tgname AS name, tgtype::text AS what,
     pg_get_triggerdef(oid) AS definition FROM pg_trigger
 UNION ALL SELECT NULL, viewname, NULL, definition FROM pg_views WHERE schemaname = 'public';
 
--- names and numbers
+-- names and OIDs
 SELECT 'customers'::regclass::oid = c.oid AS same, 'public.customers'::regclass AS plain,
     '"Order Lines"'::regclass AS odd, 'information_schema.tables'::regclass AS elsewhere,
     'pg_class'::regclass::oid AS class, to_regclass('nothing') AS nothing, 'int4'::regtype AS type,
     'text[]'::regtype::oid AS array, 'array_in'::regproc::oid AS function
 FROM pg_class c WHERE relname = 'customers';
 
--- names of types
+-- type names
 SELECT format_type(1043, 44), format_type(1700, 655366), format_type(1114, 3), format_type(1007, -1),
     format_type(0, NULL), format_type(99999, NULL);
 
--- who asks
+-- session information
 SELECT current_database(), current_schema(), current_schemas(true), current_user,
     current_setting('server_version_num')::int / 100 AS version, pg_backend_pid(),
     (SELECT datname FROM pg_database) AS listed, (SELECT rolname FROM pg_roles WHERE rolcanlogin),
@@ -95,6 +95,6 @@ FROM information_schema.triggers
 UNION ALL SELECT table_name, view_definition FROM information_schema.views
 WHERE table_schema = 'public';
 
--- catalogs know themselves
+-- the catalogs describe themselves
 SELECT relname, attname, format_type(atttypid, NULL) FROM pg_attribute
 JOIN pg_class c ON c.oid = attrelid WHERE relname = 'pg_namespace' ORDER BY attnum;

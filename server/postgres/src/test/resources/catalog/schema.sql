@@ -39,6 +39,6 @@ CREATE TRIGGER stamp AFTER INSERT ON notes BEGIN
     UPDATE notes SET seen = CURRENT_TIMESTAMP WHERE rowid = new.rowid;
 END;
 
--- What the engine keeps for a replicated table; nobody sees it.
+-- Internal objects of a replicated table, which the catalogs must hide.
 CREATE TABLE customers__vg_clock(id INTEGER PRIMARY KEY, version INTEGER);
 CREATE INDEX customers__vg_clock_version ON customers__vg_clock(version);

@@ -11,15 +11,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/// Locks on numbers, which clients give a meaning: migration tools take one, so that of two only
-/// one works. Each node has its own; who has locked something here has not locked it elsewhere.
+/// PostgreSQL advisory locks: locks on numeric keys whose meaning the clients define. Migration
+/// tools use them so that only one instance runs at a time. The locks are local to this node; a lock
+/// acquired here is not held on other nodes.
 final class AdvisoryLocks {
-  /// How long a wait goes on before it looks whether it is to end.
-  private static final long LOOK_MILLIS = 50;
+  /// How often a waiting session checks whether its statement was interrupted.
+  private static final long POLL_MILLIS = 50;
 
-  private final Map<Key, Holder> owners = new HashMap<>();
+  private final Map<Key, SessionLocks> owners = new HashMap<>();
 
-  /// One number, or two that are a key together.
+  /// A lock key, which consists of one number or of two.
   private record Key(long first, long second) {
     static Key of(Arguments arguments) {
       return arguments.count() == 1
@@ -28,21 +29,21 @@ final class AdvisoryLocks {
     }
   }
 
-  /// @param isDue whether what the session does now is to end
-  Holder session(BooleanSupplier isDue) {
-    return new Holder(isDue);
+  /// @param isInterrupted whether the session's current statement must stop
+  SessionLocks forSession(BooleanSupplier isInterrupted) {
+    return new SessionLocks(isInterrupted);
   }
 
-  private synchronized boolean take(Key key, Holder by) {
-    return owners.computeIfAbsent(key, _ -> by) == by;
+  private synchronized boolean tryAcquire(Key key, SessionLocks holder) {
+    return owners.computeIfAbsent(key, _ -> holder) == holder;
   }
 
-  private synchronized boolean await(Key key, Holder by) throws InterruptedException {
-    while (!take(key, by)) {
-      if (by.isDue.getAsBoolean()) {
+  private synchronized boolean await(Key key, SessionLocks holder) throws InterruptedException {
+    while (!tryAcquire(key, holder)) {
+      if (holder.isInterrupted.getAsBoolean()) {
         return false;
       }
-      wait(LOOK_MILLIS);
+      wait(POLL_MILLIS);
     }
     return true;
   }
@@ -52,67 +53,70 @@ final class AdvisoryLocks {
     notifyAll();
   }
 
-  /// What one session has locked. For its thread.
-  final class Holder {
-    private final BooleanSupplier isDue;
+  /// The locks of one session. Confined to the session's thread.
+  final class SessionLocks {
+    private final BooleanSupplier isInterrupted;
 
-    /// How often each was taken.
+    /// How many times each session-level lock was acquired.
     private final Map<Key, Integer> counts = new HashMap<>();
 
-    private final Set<Key> ofTransaction = new HashSet<>();
+    private final Set<Key> transactionLocks = new HashSet<>();
 
-    private Holder(BooleanSupplier isDue) {
-      this.isDue = isDue;
+    private SessionLocks(BooleanSupplier isInterrupted) {
+      this.isInterrupted = isInterrupted;
     }
 
     void register(Connection connection) {
       Set<FunctionFlag> flags = Set.of(FunctionFlag.DIRECTONLY);
       for (int arguments = 1; arguments <= 2; arguments++) {
         for (String kind : List.of("", "_xact")) {
-          boolean isOfTransaction = !kind.isEmpty();
+          boolean isTransactionScoped = !kind.isEmpty();
           connection.createFunction(
               "pg_try_advisory" + kind + "_lock",
               arguments,
               flags,
-              (given, result) ->
-                  result.setLong(note(Key.of(given), isOfTransaction, take(given)) ? 1 : 0));
+              (args, result) ->
+                  result.setLong(
+                      recordIfAcquired(Key.of(args), isTransactionScoped, tryAcquire(args))
+                          ? 1
+                          : 0));
           connection.createFunction(
               "pg_advisory" + kind + "_lock",
               arguments,
               flags,
-              (given, result) -> lock(given, isOfTransaction, result));
+              (args, result) -> lock(args, isTransactionScoped, result));
         }
         connection.createFunction(
             "pg_advisory_unlock",
             arguments,
             flags,
-            (given, result) -> result.setLong(unlock(Key.of(given)) ? 1 : 0));
+            (args, result) -> result.setLong(unlock(Key.of(args)) ? 1 : 0));
       }
     }
 
-    private boolean take(Arguments given) {
-      return AdvisoryLocks.this.take(Key.of(given), this);
+    private boolean tryAcquire(Arguments args) {
+      return AdvisoryLocks.this.tryAcquire(Key.of(args), this);
     }
 
-    private void lock(Arguments given, boolean isOfTransaction, FunctionResult result) {
+    private void lock(Arguments args, boolean isTransactionScoped, FunctionResult result) {
       try {
-        if (note(Key.of(given), isOfTransaction, await(Key.of(given), this))) {
+        if (recordIfAcquired(Key.of(args), isTransactionScoped, await(Key.of(args), this))) {
           result.setText("");
           return;
         }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
-      result.setError("interrupted: another session has the lock");
+      result.setError("interrupted: another session holds the advisory lock");
     }
 
-    private boolean note(Key key, boolean isOfTransaction, boolean isTaken) {
-      if (isTaken && isOfTransaction) {
-        ofTransaction.add(key);
-      } else if (isTaken) {
+    private boolean recordIfAcquired(Key key, boolean isTransactionScoped, boolean isAcquired) {
+      if (isAcquired && isTransactionScoped) {
+        transactionLocks.add(key);
+      } else if (isAcquired) {
         counts.merge(key, 1, Integer::sum);
       }
-      return isTaken;
+      return isAcquired;
     }
 
     private boolean unlock(Key key) {
@@ -130,9 +134,9 @@ final class AdvisoryLocks {
     }
 
     void endTransaction() {
-      if (!ofTransaction.isEmpty()) {
-        Set<Key> ended = Set.copyOf(ofTransaction);
-        ofTransaction.clear();
+      if (!transactionLocks.isEmpty()) {
+        Set<Key> ended = Set.copyOf(transactionLocks);
+        transactionLocks.clear();
         releaseUnlessHeld(ended);
       }
     }
@@ -140,13 +144,13 @@ final class AdvisoryLocks {
     private void releaseUnlessHeld(Set<Key> keys) {
       var free = new HashSet<>(keys);
       free.removeAll(counts.keySet());
-      free.removeAll(ofTransaction);
+      free.removeAll(transactionLocks);
       release(free);
     }
 
-    /// The client is gone.
-    void end() {
-      var all = new HashSet<>(ofTransaction);
+    /// Releases all locks when the session ends.
+    void releaseAll() {
+      var all = new HashSet<>(transactionLocks);
       all.addAll(counts.keySet());
       release(all);
     }

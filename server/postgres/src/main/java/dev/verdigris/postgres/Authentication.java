@@ -4,9 +4,9 @@ import dev.verdigris.access.Identities;
 import dev.verdigris.access.Login;
 import dev.verdigris.access.ScramException;
 import dev.verdigris.access.ScramServer;
-import dev.verdigris.postgres.StartupHandshake.LogIn;
-import dev.verdigris.postgres.wire.Incoming;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.StartupHandshake.StartupRequest;
+import dev.verdigris.postgres.wire.MessageReader;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -17,9 +17,9 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out who a client is.
+/// Authenticates a client by trust, client certificate or SCRAM password.
 final class Authentication {
-  static final String NOT_ALLOWED = "28000";
+  static final String INVALID_AUTHORIZATION = "28000";
   private static final String WRONG_PASSWORD = "28P01";
 
   private static final int OK = 0;
@@ -32,31 +32,35 @@ final class Authentication {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final LogIn client;
+  private final StartupRequest client;
   private final ListenerConfig listener;
   private final Identities identities;
 
-  Authentication(LogIn client, ListenerConfig listener, Identities identities) {
+  Authentication(StartupRequest client, ListenerConfig listener, Identities identities) {
     this.client = client;
     this.listener = listener;
     this.identities = identities;
   }
 
-  /// @return null if the client has gone
-  /// @throws PgError if nobody may log in like that
+  /// Runs the authentication exchange.
+  ///
+  ///
+  /// @return null if the client disconnected
+  /// @throws PgError if authentication fails
   @Nullable Login run() throws IOException {
     ServerTls tls = listener.tls();
-    if (tls != null && tls.requiresClients() && !client.isEncrypted()) {
+    if (tls != null && tls.requiresClientCertificate() && !client.isEncrypted()) {
       throw PgError.fatal(
-          NOT_ALLOWED,
-          "this server takes encrypted connections only, with a"
-              + " client certificate: use sslmode=verify-full, sslcert and sslkey");
+          INVALID_AUTHORIZATION,
+          "this server requires TLS with a client certificate; connect with sslmode=verify-full,"
+              + " sslcert and sslkey");
     }
     String user = client.user();
     if (user.isEmpty()) {
-      throw PgError.fatal(NOT_ALLOWED, "no PostgreSQL user name specified in startup packet");
+      throw PgError.fatal(
+          INVALID_AUTHORIZATION, "no PostgreSQL user name specified in startup packet");
     }
-    Login login = listener.trusts() ? identities.trust(user) : byCertificate(user);
+    Login login = listener.usesTrustAuth() ? identities.trust(user) : byCertificate(user);
     if (login == null) {
       login = byPassword(user);
     }
@@ -96,8 +100,8 @@ final class Authentication {
             user,
             Base64.getEncoder().encodeToString(nonce),
             tls == null ? null : tls.certificate());
-    Incoming in = client.wire().in();
-    Outgoing out = client.wire().out();
+    MessageReader in = client.wire().in();
+    MessageWriter out = client.wire().out();
     out.begin('R').int32(SASL);
     scram.mechanisms().forEach(out::string);
     out.int8(0).end();
@@ -107,7 +111,7 @@ final class Authentication {
     }
     try {
       String mechanism = in.string();
-      in.int32(); // the length of what is the rest
+      in.int32(); // length of the remaining data
       send(SASL_CONTINUE, scram.challenge(mechanism, text(in)));
       if (in.next(MESSAGE_BYTES_MAX) != 'p') {
         return null;
@@ -127,7 +131,7 @@ final class Authentication {
     }
   }
 
-  private static String text(Incoming in) {
+  private static String text(MessageReader in) {
     return new String(in.rest(), StandardCharsets.UTF_8);
   }
 

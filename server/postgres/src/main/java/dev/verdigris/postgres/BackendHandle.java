@@ -11,12 +11,12 @@ import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// What others may know and do of a session while it runs on its thread.
+/// A thread-safe handle through which other threads inspect, cancel or terminate a running session.
 final class BackendHandle {
-  /// How long a client may take to hear why its session ends.
-  private static final Duration FAREWELL_MAX = Duration.ofMillis(500);
+  /// How long to wait for the client to receive the error that terminates its session.
+  private static final Duration TERMINATION_TIMEOUT = Duration.ofMillis(500);
 
-  private final int number;
+  private final int processId;
   private final int secret;
   private final Login login;
   private final Wire wire;
@@ -25,20 +25,25 @@ final class BackendHandle {
   private final ReentrantLock lock = new ReentrantLock();
   private final Duration idleTransactionMax;
   private volatile Identity identity;
-  private volatile @Nullable ReaderActivity reading;
-  private boolean wasTooOld;
-  private boolean isResting;
+  private volatile @Nullable ReaderActivity readerActivity;
+  private boolean wasSnapshotTooOld;
+  private boolean isIdle;
   private boolean holdsTransaction;
-  private long restingSince;
-  private @Nullable Thread farewell;
+  private long idleSinceNanos;
+  private @Nullable Thread terminationThread;
 
-  /// @param number by which clients know it, from 1
-  /// @param secret that whoever wants to cancel must know too
-  /// @param socket below the wire, which may be encrypted
+  /// @param processId the backend process ID reported to the client, starting at 1
+  /// @param secret the key that a cancel request must present
+  /// @param socket the raw socket underneath `wire`, which may add TLS
   BackendHandle(
-      int number, int secret, Login login, Duration idleTransactionMax, Wire wire, Socket socket) {
+      int processId,
+      int secret,
+      Login login,
+      Duration idleTransactionMax,
+      Wire wire,
+      Socket socket) {
     this.idleTransactionMax = idleTransactionMax;
-    this.number = number;
+    this.processId = processId;
     this.secret = secret;
     this.login = login;
     this.identity = login.identity();
@@ -46,28 +51,28 @@ final class BackendHandle {
     this.socket = socket;
   }
 
-  int number() {
-    return number;
+  int processId() {
+    return processId;
   }
 
   int secret() {
     return secret;
   }
 
-  /// Who the client is, and what they may do now.
+  /// Returns the client's identity with its current permissions.
   Identity identity() {
     return identity;
   }
 
-  /// The rules have changed: the session goes by the new ones, or ends if its client could not
-  /// log in any more.
-  void identify(Identities identities) {
-    Identity now = identities.now(login);
-    if (now == null) {
-      interruption.wish(Interruption.Wish.REVOKED);
-      end(Interruption.Wish.REVOKED.reason());
+  /// Applies changed access rules to the session, and terminates it if its credential is no longer
+  /// valid.
+  void reauthorize(Identities identities) {
+    Identity current = identities.now(login);
+    if (current == null) {
+      interruption.request(Interruption.Request.REVOKED);
+      terminateIfIdle(Interruption.Request.REVOKED.reason());
     } else {
-      identity = now;
+      identity = current;
     }
   }
 
@@ -75,72 +80,76 @@ final class BackendHandle {
     return interruption;
   }
 
-  /// The session waits for its client; until [#work] others may end it.
+  /// Marks the session as waiting for its client. Other threads may terminate it until [#markBusy]
+  /// is called.
   ///
-  /// @param inTransaction whether it has one open
-  /// @throws PgError if somebody wanted that while it was busy
-  void rest(boolean inTransaction) {
+  ///
+  /// @param inTransaction whether the session has an open transaction
+  /// @throws PgError if termination was requested while the session was busy
+  void markIdle(boolean inTransaction) {
     lock.lock();
     try {
-      PgError reason = interruption.end();
+      PgError reason = interruption.terminationError();
       if (reason != null) {
         throw reason;
       }
-      isResting = true;
+      isIdle = true;
       holdsTransaction = inTransaction;
-      restingSince = System.nanoTime();
+      idleSinceNanos = System.nanoTime();
     } finally {
       lock.unlock();
     }
   }
 
-  /// The client has sent something.
+  /// Marks the session as busy because the client has sent a message.
   ///
-  /// @throws ClientGone if the session was ended meanwhile
-  void work() {
-    Thread ending;
+  ///
+  /// @throws ClientDisconnectedException if the session was terminated while it was idle
+  void markBusy() {
+    Thread terminating;
     lock.lock();
     try {
-      ending = farewell;
-      isResting = false;
-      interruption.forget();
+      terminating = terminationThread;
+      isIdle = false;
+      interruption.clearCancel();
     } finally {
       lock.unlock();
     }
-    if (ending != null) {
-      awaitEnd(ending, Duration.ZERO);
-      throw new ClientGone(new IOException("the session was ended"));
+    if (terminating != null) {
+      join(terminating, Duration.ZERO);
+      throw new ClientDisconnectedException(new IOException("the session was terminated"));
     }
   }
 
-  /// Interrupts the statement under way; if there is none, nothing happens.
+  /// Interrupts the running statement. Does nothing if the session is idle.
   void cancel() {
     lock.lock();
     try {
-      if (!isResting) {
-        interruption.wish(Interruption.Wish.CANCELED);
+      if (!isIdle) {
+        interruption.request(Interruption.Request.CANCELED);
       }
     } finally {
       lock.unlock();
     }
   }
 
-  /// What the session reads with.
-  void reads(ReaderActivity activity) {
-    reading = activity;
+  /// Sets the activity tracker of the session's read connection.
+  void setReaderActivity(ReaderActivity activity) {
+    readerActivity = activity;
   }
 
-  /// Ends the session if its client holds what others need: a transaction that it has left open
-  /// for too long, or an old snapshot that it was to give up when this last looked.
-  void look() {
-    ReaderActivity activity = reading;
-    boolean isTooOld = activity != null && activity.isInterrupted();
-    if (isTooOld && wasTooOld && !end(tooOld())) {
-      disconnect(); // the client does not take what it is sent
+  /// Terminates the session if it holds resources that others need: a transaction that has been idle
+  /// for too long, or an old read snapshot that it had already been asked to release at the previous
+  /// check.
+  void enforceLimits() {
+    ReaderActivity activity = readerActivity;
+    boolean isSnapshotTooOld = activity != null && activity.isInterrupted();
+    if (isSnapshotTooOld && wasSnapshotTooOld && !terminateIfIdle(snapshotTooOldError())) {
+      disconnect(); // the client is not reading its results
     }
-    wasTooOld = isTooOld;
+    wasSnapshotTooOld = isSnapshotTooOld;
     if (isIdleInTransaction()) {
-      end(
+      terminateIfIdle(
           PgError.fatal(
               "25P03",
               "terminating connection due to idle-in-transaction timeout:"
@@ -149,70 +158,73 @@ final class BackendHandle {
     }
   }
 
-  private static PgError tooOld() {
+  private static PgError snapshotTooOldError() {
     return PgError.fatal(
         "72000",
-        "terminating connection: an open cursor held an old snapshot,"
-            + " and the write-ahead log has outgrown its limit");
+        "terminating connection: an open cursor held an old snapshot while the write-ahead log"
+            + " exceeded its size limit");
   }
 
   private boolean isIdleInTransaction() {
     lock.lock();
     try {
-      return isResting
+      return isIdle
           && holdsTransaction
-          && System.nanoTime() - restingSince > idleTransactionMax.toNanos();
+          && System.nanoTime() - idleSinceNanos > idleTransactionMax.toNanos();
     } finally {
       lock.unlock();
     }
   }
 
-  /// Tells a client that is waited for why its session ends, and ends it. Does not wait for that.
+  /// Sends `reason` to an idle client and closes its connection, asynchronously.
   ///
-  /// @return false if a statement is under way
-  boolean end(PgError reason) {
+  ///
+  /// @return false if a statement is running, in which case nothing is done
+  boolean terminateIfIdle(PgError reason) {
     lock.lock();
     try {
-      if (isResting && farewell == null) {
-        farewell =
+      if (isIdle && terminationThread == null) {
+        terminationThread =
             Thread.ofVirtual()
-                .name("postgres-farewell")
+                .name("postgres-terminate")
                 .start(
                     () -> {
-                      awaitEnd(Thread.startVirtualThread(() -> leave(reason)), FAREWELL_MAX);
+                      join(
+                          Thread.startVirtualThread(() -> sendErrorAndClose(reason)),
+                          TERMINATION_TIMEOUT);
                       disconnect();
                     });
       }
-      return farewell != null;
+      return terminationThread != null;
     } finally {
       lock.unlock();
     }
   }
 
-  private void leave(PgError reason) {
-    try (Socket _ = wire.socket()) { // in order, if it is encrypted
+  private void sendErrorAndClose(PgError reason) {
+    try (Socket _ = wire.socket()) { // closes TLS cleanly, if it is used
       ErrorResponseWriter.error(wire.out(), reason);
       wire.out().flush();
     } catch (IOException _) {
-      // It has gone, or does not read.
+      // The client has disconnected or is not reading.
     }
   }
 
-  /// @param longest zero for no limit
-  private static void awaitEnd(Thread other, Duration longest) {
+  /// @param timeout zero for no limit
+  private static void join(Thread thread, Duration timeout) {
     try {
-      other.join(longest.toMillis());
+      thread.join(timeout.toMillis());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// Cuts the connection, whatever is under way there.
+  /// Closes the socket immediately, even if a statement is running.
   void disconnect() {
     try {
       socket.close();
     } catch (IOException _) {
-      // It is of no more use either way.
+      // The socket is unusable either way.
     }
   }
 }

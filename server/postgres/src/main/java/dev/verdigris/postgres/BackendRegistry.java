@@ -13,82 +13,87 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// The sessions there are, for whoever cancels a statement or ends them.
+/// Tracks the open sessions so that their statements can be cancelled and the sessions terminated.
 final class BackendRegistry implements AutoCloseable {
-  /// How long statements may go on when the server closes.
-  private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
+  /// How long running statements may continue after the server starts to close.
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration BETWEEN_CLOSING_LOOKS = Duration.ofMillis(5);
+  private static final Duration SHUTDOWN_POLL_INTERVAL = Duration.ofMillis(5);
 
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+  private static final Duration LIMIT_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private static final Logger LOG = System.getLogger(BackendRegistry.class.getName());
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Identities identities;
-  private final Runnable noMoreChanges;
-  private final Thread watch;
-  private final Map<Integer, BackendHandle> open = new ConcurrentHashMap<>();
-  private final AtomicInteger last = new AtomicInteger();
+  private final Runnable unsubscribe;
+  private final Thread watchdog;
+  private final Map<Integer, BackendHandle> backends = new ConcurrentHashMap<>();
+  private final AtomicInteger lastProcessId = new AtomicInteger();
 
   BackendRegistry(Identities identities) {
     this.identities = identities;
-    this.noMoreChanges =
-        identities.onChange(() -> open.values().forEach(desk -> desk.identify(identities)));
-    this.watch = Thread.ofVirtual().name("postgres-watch").start(this::watch);
+    this.unsubscribe =
+        identities.onChange(
+            () -> backends.values().forEach(backend -> backend.reauthorize(identities)));
+    this.watchdog = Thread.ofVirtual().name("postgres-watch").start(this::runWatchdog);
   }
 
-  private void watch() {
+  private void runWatchdog() {
     try {
       while (true) {
-        Thread.sleep(BETWEEN_LOOKS);
-        open.values().forEach(BackendHandle::look);
+        Thread.sleep(LIMIT_CHECK_INTERVAL);
+        backends.values().forEach(BackendHandle::enforceLimits);
       }
     } catch (InterruptedException _) {
-      Thread.currentThread().interrupt(); // closed
+      Thread.currentThread().interrupt(); // the registry was closed
     }
   }
 
-  /// @param socket below the wire
-  BackendHandle open(Login login, Duration idleTransactionMax, Wire wire, Socket socket) {
-    var desk =
+  /// @param socket the raw socket underneath `wire`
+  BackendHandle register(Login login, Duration idleTransactionMax, Wire wire, Socket socket) {
+    var backend =
         new BackendHandle(
-            last.incrementAndGet(), RANDOM.nextInt(), login, idleTransactionMax, wire, socket);
-    open.put(desk.number(), desk);
-    desk.identify(identities); // the rules may have changed since the login
-    return desk;
+            lastProcessId.incrementAndGet(),
+            RANDOM.nextInt(),
+            login,
+            idleTransactionMax,
+            wire,
+            socket);
+    backends.put(backend.processId(), backend);
+    backend.reauthorize(identities); // the access rules may have changed since authentication
+    return backend;
   }
 
-  void leave(BackendHandle desk) {
-    open.remove(desk.number());
+  void unregister(BackendHandle backend) {
+    backends.remove(backend.processId());
   }
 
-  /// Interrupts what a session does, if the secret is its.
-  void cancel(int number, int secret) {
-    BackendHandle desk = open.get(number);
-    if (desk != null && desk.secret() == secret) {
-      desk.cancel();
+  /// Cancels a session's running statement if `secret` matches the session's key.
+  void cancel(int processId, int secret) {
+    BackendHandle backend = backends.get(processId);
+    if (backend != null && backend.secret() == secret) {
+      backend.cancel();
     } else {
       LOG.log(
           Level.WARNING,
-          "somebody wants to cancel a statement of a session that there is"
-              + " not, or whose secret they do not know");
+          "ignored a cancel request with an unknown process ID or a wrong secret key");
     }
   }
 
-  /// Ends all sessions: those whose client is silent at once, the others when their statement
-  /// ends, which is soon.
+  /// Terminates all sessions: idle ones immediately, and busy ones as soon as their interrupted
+  /// statement stops.
   @Override
   public void close() {
-    watch.interrupt();
-    noMoreChanges.run();
-    var shutdown = Interruption.Wish.SHUTDOWN;
-    long began = System.nanoTime();
-    open.values().forEach(desk -> desk.interruption().wish(shutdown));
-    while (!open.isEmpty() && System.nanoTime() - began < CLOSING_MAX.toNanos()) {
-      open.values().forEach(desk -> desk.end(shutdown.reason()));
-      LockSupport.parkNanos(BETWEEN_CLOSING_LOOKS.toNanos());
+    watchdog.interrupt();
+    unsubscribe.run();
+    var shutdown = Interruption.Request.SHUTDOWN;
+    long startNanos = System.nanoTime();
+    backends.values().forEach(backend -> backend.interruption().request(shutdown));
+    while (!backends.isEmpty() && System.nanoTime() - startNanos < SHUTDOWN_TIMEOUT.toNanos()) {
+      backends.values().forEach(backend -> backend.terminateIfIdle(shutdown.reason()));
+      LockSupport.parkNanos(SHUTDOWN_POLL_INTERVAL.toNanos());
     }
-    open.values().forEach(BackendHandle::disconnect);
+    backends.values().forEach(BackendHandle::disconnect);
   }
 }

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,16 +8,17 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/// Rows that were written down as messages, since who made them could not wait for the client.
+/// Result rows that are already encoded as protocol messages, because the thread that produced them
+/// could not wait for the client.
 final class BufferedRows implements Rows {
-  /// What a transaction that has written may read at once.
+  /// The maximum size of one statement's result in a transaction that has written.
   static final int BYTES_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 16, 8 << 20, 64 << 20);
 
-  /// Messages that gather in memory.
-  static final class Gathering extends ByteArrayOutputStream {
-    private final Outgoing messages = new Outgoing(this);
+  /// Collects encoded messages in memory, up to [#BYTES_MAX].
+  static final class Buffer extends ByteArrayOutputStream {
+    private final MessageWriter messages = new MessageWriter(this);
 
-    Outgoing messages() {
+    MessageWriter messages() {
       return messages;
     }
 
@@ -26,11 +27,10 @@ final class BufferedRows implements Rows {
       if (count + length > BYTES_MAX) {
         throw new PgError(
             SqlStates.TOO_LARGE,
-            "a transaction that has written can read at"
-                + " most "
+            "after its first write, a transaction can read at most "
                 + (BYTES_MAX >> 20)
-                + " MiB with one statement: read it before"
-                + " the first write, or in parts with LIMIT");
+                + " MiB per statement; run the query before the first write, or page through the"
+                + " result with LIMIT");
       }
       super.write(bytes, offset, length);
     }
@@ -46,7 +46,7 @@ final class BufferedRows implements Rows {
   }
 
   private final byte[] messages;
-  private int at;
+  private int position;
 
   BufferedRows(byte[] messages) {
     this.messages = messages;
@@ -56,7 +56,7 @@ final class BufferedRows implements Rows {
     return new BufferedRows(new byte[0]);
   }
 
-  /// A number that differs if the rows do.
+  /// Returns a checksum of the encoded rows, used to detect a changed result.
   static long digest(byte[] messages) {
     var crc = new CRC32C();
     crc.update(messages);
@@ -64,19 +64,19 @@ final class BufferedRows implements Rows {
   }
 
   @Override
-  public long send(Outgoing out, long max) throws IOException {
-    int start = at;
+  public long send(MessageWriter out, long max) throws IOException {
+    int start = position;
     long sent = 0;
-    while (sent < max && at < messages.length) {
-      at += 1 + ByteBuffer.wrap(messages).getInt(at + 1);
+    while (sent < max && position < messages.length) {
+      position += 1 + ByteBuffer.wrap(messages).getInt(position + 1);
       sent++;
     }
-    out.put(messages, start, at - start).flushIfMany();
+    out.put(messages, start, position - start).flushIfFull();
     return sent;
   }
 
   @Override
   public void close() {
-    at = messages.length;
+    position = messages.length;
   }
 }

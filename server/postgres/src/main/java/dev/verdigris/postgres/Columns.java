@@ -10,15 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The columns of a compiled statement: their names as PostgreSQL gives them, and their types.
+/// Derives the PostgreSQL names and types of a compiled statement's result columns.
 final class Columns {
   private Columns() {}
 
-  /// @param outputs what the statement's text tells; may be empty
-  /// @param row whether the statement stands on its first row, whose values tell what nothing
-  ///     else does
+  /// @param outputs the names and type hints derived from the SQL text; may be empty
+  /// @param isAtRow whether the statement is positioned on its first row, whose values then supply
+  ///     the types that are otherwise unknown
   static List<Column> of(
-      Statement statement, List<Output> outputs, KnownTables tables, boolean row) {
+      Statement statement, List<Output> outputs, TableColumnCache tables, boolean isAtRow) {
     int count = statement.columnCount();
     var columns = new ArrayList<Column>(count);
     for (int i = 0; i < count; i++) {
@@ -27,14 +27,14 @@ final class Columns {
           output == null || output.name() == null ? statement.columnName(i) : output.name();
       PgType type = type(statement, i, output, tables);
       if (type == null) {
-        type = row ? ofValue(statement.columnType(i)) : PgType.TEXT;
+        type = isAtRow ? ofValue(statement.columnType(i)) : PgType.TEXT;
       }
       columns.add(Column.of(name, type, statement.columnDeclaredType(i)));
     }
     return columns;
   }
 
-  /// Columns that are a parameter and nothing else are of its type.
+  /// Gives each column that consists of a bare parameter the type of that parameter.
   static List<Column> withParameters(
       List<Column> columns, List<Output> outputs, List<PgType> parameters) {
     if (columns.size() != outputs.size()) {
@@ -49,8 +49,8 @@ final class Columns {
     return typed;
   }
 
-  /// Whether nothing but a value can tell the type of some column.
-  static boolean needValues(Statement statement, List<Output> outputs, KnownTables tables) {
+  /// Returns whether the type of some column can only be determined from a value.
+  static boolean needValues(Statement statement, List<Output> outputs, TableColumnCache tables) {
     int count = statement.columnCount();
     for (int i = 0; i < count; i++) {
       if (type(statement, i, output(outputs, i, count), tables) == null) {
@@ -61,7 +61,7 @@ final class Columns {
   }
 
   private static @Nullable PgType type(
-      Statement statement, int column, @Nullable Output output, KnownTables tables) {
+      Statement statement, int column, @Nullable Output output, TableColumnCache tables) {
     String declared = statement.columnDeclaredType(column);
     if (declared != null) {
       return Catalogs.typeOf(statement.columnDatabase(column), declared);
@@ -72,8 +72,8 @@ final class Columns {
         : PgType.ofDeclared(null);
   }
 
-  /// What is written in the place of a column. A `*` stands for any number of them; between two
-  /// it cannot be told.
+  /// Returns the select-list item that produces a column. A `*` expands to any number of columns, so
+  /// the result is null for columns from the first `*` through the last.
   private static @Nullable Output output(List<Output> outputs, int column, int count) {
     int first = firstStar(outputs);
     if (column < first) {
@@ -81,9 +81,9 @@ final class Columns {
     }
     int fromEnd = count - column;
     int last = outputs.size() - fromEnd;
-    boolean isBehind =
+    boolean isAfterLastStar =
         last >= 0 && outputs.subList(last, outputs.size()).stream().noneMatch(Columns::isStar);
-    return isBehind ? outputs.get(last) : null;
+    return isAfterLastStar ? outputs.get(last) : null;
   }
 
   private static int firstStar(List<Output> outputs) {

@@ -1,9 +1,9 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.Portal.Started;
+import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sql.postgres.PostgresCommand;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import java.io.IOException;
@@ -17,12 +17,12 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Does what clients say in SQL: runs statements, and keeps what is about the session itself, as
+/// Dispatches a session's SQL commands. It runs statements and manages the session's own state:
 /// transactions, settings, prepared statements and cursors.
 final class Commands {
   private final SessionState session;
   private final Executor executor;
-  private final Copying copying;
+  private final CopyExecutor copying;
   private final Transaction transaction;
   private final Variables variables;
   private final Map<String, Prepared> prepared = new HashMap<>();
@@ -31,7 +31,7 @@ final class Commands {
   Commands(
       SessionState session,
       Executor executor,
-      Copying copying,
+      CopyExecutor copying,
       Transaction transaction,
       Variables variables) {
     this.session = session;
@@ -41,7 +41,8 @@ final class Commands {
     this.variables = variables;
   }
 
-  /// By the names that clients give them; the one without is called ``.
+  /// Returns the prepared statements by name. The unnamed statement has the empty string as its
+  /// name.
   Map<String, Prepared> prepared() {
     return prepared;
   }
@@ -62,16 +63,17 @@ final class Commands {
     return found;
   }
 
-  /// Whether a portal holds a statement that writes and has not run yet.
+  /// Returns whether the portal holds a write statement that has not run yet.
   boolean isWrite(@Nullable String portal) {
     Portal found = portals.get(portal);
     return found != null
-        && found.started() == null
+        && found.execution() == null
         && found.command() instanceof Run run
         && Executor.writes(run);
   }
 
-  /// @throws PgError if one of that name is open, but for the one without a name
+  /// @throws PgError if a portal with this name is already open; the unnamed portal is replaced
+  ///     instead
   void open(String name, Portal portal) {
     if (!name.isEmpty() && portals.containsKey(name)) {
       throw new PgError("42P03", "cursor \"" + name + "\" already exists");
@@ -81,16 +83,17 @@ final class Commands {
   }
 
   void close(String portal) {
-    Portal former = portals.remove(portal);
-    if (former != null) {
-      former.close();
+    Portal previous = portals.remove(portal);
+    if (previous != null) {
+      previous.close();
     }
   }
 
-  /// Ends what lives no longer than a transaction.
+  /// Releases everything that is scoped to the transaction.
   ///
-  /// @param isKept whether what it has done is
-  void endTransaction(boolean isKept) {
+  ///
+  /// @param isCommitted whether the transaction committed
+  void endTransaction(boolean isCommitted) {
     portals
         .values()
         .removeIf(
@@ -101,48 +104,50 @@ final class Commands {
               return !portal.isHeld();
             });
     executor.endTransaction();
-    variables.endTransaction(isKept);
+    variables.endTransaction(isCommitted);
   }
 
-  /// Begins to run what a portal holds; only what gives rows has not ended when this returns.
+  /// Starts the portal's command. Unless the command returns rows, it is complete when this method
+  /// returns.
   ///
-  /// @param isAlone whether nothing else belongs to its transaction
-  Started start(Portal portal, boolean isAlone) throws IOException {
+  ///
+  /// @param isOnlyStatement whether the command is the only statement of its transaction
+  Execution start(Portal portal, boolean isOnlyStatement) throws IOException {
     PostgresCommand command = portal.command();
-    requireLife(command);
+    rejectIfTransactionFailed(command);
     return switch (command) {
-      case null -> Started.done("");
-      case Run run -> executor.start(run, portal, isAlone);
+      case null -> Execution.done("");
+      case Run run -> executor.start(run, portal, isOnlyStatement);
       case PostgresCommand.Begin begin -> begin(begin);
       case PostgresCommand.Commit(boolean chain) -> end(transaction::commit, chain);
       case PostgresCommand.Rollback(boolean chain) -> end(this::rollback, chain);
       case PostgresCommand.Savepoint(String name) -> savepoint(name);
       case PostgresCommand.RollbackTo(String name) ->
-          found(transaction.rollbackTo(name), name, "ROLLBACK");
+          requireSavepoint(transaction.rollbackTo(name), name, "ROLLBACK");
       case PostgresCommand.Release(String name) ->
-          found(transaction.release(name), name, "RELEASE");
+          requireSavepoint(transaction.release(name), name, "RELEASE");
       case PostgresCommand.Set(String name, String value, boolean local) -> {
         if (local) {
-          wantTransaction("SET LOCAL", isAlone);
+          warnOutsideTransaction("SET LOCAL", isOnlyStatement);
         }
         variables.set(name, value, local);
-        yield Started.done("SET");
+        yield Execution.done("SET");
       }
       case PostgresCommand.SetTransaction modes -> {
         if (!modes.session()) {
-          wantTransaction("SET TRANSACTION", isAlone);
+          warnOutsideTransaction("SET TRANSACTION", isOnlyStatement);
         }
         setModes(modes.session() ? Variables.DEFAULT : "", modes.readOnly(), modes.isolation());
-        yield Started.done("SET");
+        yield Execution.done("SET");
       }
       case PostgresCommand.Show(String name) -> show(name);
       case PostgresCommand.Reset(String name) -> {
         reset(name);
-        yield Started.done("RESET");
+        yield Execution.done("RESET");
       }
       case PostgresCommand.Discard(String what) -> discard(what);
       case PostgresCommand.Prepare prepare -> prepare(prepare);
-      case PostgresCommand.Execute execute -> execute(execute, portal, isAlone);
+      case PostgresCommand.Execute execute -> execute(execute, portal, isOnlyStatement);
       case PostgresCommand.Deallocate(String name) -> deallocate(name);
       case PostgresCommand.Declare declare -> declare(declare);
       case PostgresCommand.Fetch fetch -> fetch(fetch, portal.formats());
@@ -151,16 +156,16 @@ final class Commands {
       case PostgresCommand.CopyOut copy -> copying.start(copy, portal);
       case PostgresCommand.Nothing(String tag, String remark) -> {
         if (remark != null) {
-          session.remark(remark);
+          session.sendInfoNotice(remark);
         }
-        yield Started.done(tag);
+        yield Execution.done(tag);
       }
       case PostgresCommand.Unsupported(String message) ->
           throw new PgError(SqlStates.NOT_SUPPORTED, message);
     };
   }
 
-  private void requireLife(@Nullable PostgresCommand command) {
+  private void rejectIfTransactionFailed(@Nullable PostgresCommand command) {
     if (!transaction.hasFailed()) {
       return;
     }
@@ -176,12 +181,12 @@ final class Commands {
 
   // Transactions.
 
-  private Started begin(PostgresCommand.Begin begin) {
+  private Execution begin(PostgresCommand.Begin begin) {
     if (!transaction.begin()) {
-      session.notice("there is already a transaction in progress");
+      session.sendWarning("there is already a transaction in progress");
     }
     setModes("", begin.readOnly(), begin.isolation());
-    return Started.done("BEGIN");
+    return Execution.done("BEGIN");
   }
 
   private void setModes(String prefix, @Nullable Boolean readOnly, @Nullable String isolation) {
@@ -193,14 +198,14 @@ final class Commands {
     }
   }
 
-  private void wantTransaction(String what, boolean isAlone) {
-    if (isAlone && !transaction.isOpen()) {
-      session.notice(what + " can only be used in transaction blocks");
+  private void warnOutsideTransaction(String commandName, boolean isOnlyStatement) {
+    if (isOnlyStatement && !transaction.isOpen()) {
+      session.sendWarning(commandName + " can only be used in transaction blocks");
     }
   }
 
-  private interface End {
-    /// Whether all that was done is kept.
+  private interface Completion {
+    /// Ends the transaction and returns whether it committed.
     boolean run();
   }
 
@@ -209,53 +214,53 @@ final class Commands {
     return false;
   }
 
-  private Started end(End how, boolean chain) {
+  private Execution end(Completion completion, boolean chain) {
     if (!transaction.isOpen()) {
-      session.notice("there is no transaction in progress");
+      session.sendWarning("there is no transaction in progress");
     }
     boolean readOnly = variables.isReadOnly();
     String isolation = variables.get(Variables.ISOLATION);
-    boolean isKept = false;
+    boolean isCommitted = false;
     try {
-      isKept = how.run();
+      isCommitted = completion.run();
     } finally {
-      endTransaction(isKept);
+      endTransaction(isCommitted);
     }
     if (chain) {
       transaction.begin();
       setModes("", readOnly, isolation);
     }
-    return Started.done(isKept ? "COMMIT" : "ROLLBACK");
+    return Execution.done(isCommitted ? "COMMIT" : "ROLLBACK");
   }
 
-  private Started savepoint(String name) {
+  private Execution savepoint(String name) {
     if (!transaction.isOpen()) {
       throw new PgError("25P01", "SAVEPOINT can only be used in transaction blocks");
     }
     transaction.savepoint(name);
-    return Started.done("SAVEPOINT");
+    return Execution.done("SAVEPOINT");
   }
 
-  private static Started found(boolean isThere, String savepoint, String tag) {
-    if (!isThere) {
+  private static Execution requireSavepoint(boolean exists, String savepoint, String tag) {
+    if (!exists) {
       throw new PgError("3B001", "savepoint \"" + savepoint + "\" does not exist");
     }
-    return Started.done(tag);
+    return Execution.done(tag);
   }
 
   // Settings.
 
-  private Started show(String name) {
+  private Execution show(String name) {
     String value = variables.get(name);
     if (value == null) {
       throw new PgError("42704", "unrecognized configuration parameter \"" + name + '"');
     }
-    return texts(name, List.of(value));
+    return textResult(name, List.of(value));
   }
 
-  private static Started texts(String column, List<String> values) {
-    var rows = new BufferedRows.Gathering();
-    Outgoing out = rows.messages();
+  private static Execution textResult(String column, List<String> values) {
+    var rows = new BufferedRows.Buffer();
+    MessageWriter out = rows.messages();
     try {
       for (String value : values) {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
@@ -264,7 +269,7 @@ final class Commands {
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
-    return new Started(
+    return new Execution(
         List.of(new Column(column, PgType.TEXT)),
         Formats.TEXT,
         new BufferedRows(rows.bytes()),
@@ -280,9 +285,9 @@ final class Commands {
     }
   }
 
-  private Started discard(String what) {
-    String words = what.toUpperCase(Locale.ROOT);
-    if (words.equals("ALL")) {
+  private Execution discard(String target) {
+    String keyword = target.toUpperCase(Locale.ROOT);
+    if (keyword.equals("ALL")) {
       if (transaction.isOpen()) {
         throw new PgError("25001", "DISCARD ALL cannot run inside a transaction block");
       }
@@ -290,15 +295,15 @@ final class Commands {
       prepared.clear();
       closeCursor(null);
     }
-    if (words.equals("ALL") || words.equals("SEQUENCES")) {
-      executor.forgetKeys();
+    if (keyword.equals("ALL") || keyword.equals("SEQUENCES")) {
+      executor.clearInsertedKeys();
     }
-    return Started.done("DISCARD " + words);
+    return Execution.done("DISCARD " + keyword);
   }
 
-  // Prepared statements and cursors that SQL names.
+  // Prepared statements and cursors that are managed with SQL commands.
 
-  private Started prepare(PostgresCommand.Prepare prepare) {
+  private Execution prepare(PostgresCommand.Prepare prepare) {
     if (prepared.containsKey(prepare.name())) {
       throw new PgError("42P05", "prepared statement \"" + prepare.name() + "\" already exists");
     }
@@ -306,7 +311,7 @@ final class Commands {
         prepare.name(),
         session.prepare(
             prepare.statement(), prepare.types().stream().map(Commands::type).toList()));
-    return Started.done("PREPARE");
+    return Execution.done("PREPARE");
   }
 
   private static PgType type(String name) {
@@ -317,11 +322,12 @@ final class Commands {
     return type;
   }
 
-  private Started execute(PostgresCommand.Execute execute, Portal asked, boolean isAlone)
+  private Execution execute(
+      PostgresCommand.Execute execute, Portal outerPortal, boolean isOnlyStatement)
       throws IOException {
     Prepared statement = prepared(execute.name());
     Run arguments = execute.arguments();
-    List<Value> values = arguments == null ? List.of() : executor.row(arguments);
+    List<Value> values = arguments == null ? List.of() : executor.querySingleRow(arguments);
     if (values.size() != statement.parameters().size()) {
       throw new PgError(
           SqlStates.SYNTAX_ERROR,
@@ -333,22 +339,24 @@ final class Commands {
               + " instead of "
               + statement.parameters().size());
     }
-    return start(new Portal(statement.command(), values, asked.formats(), null), isAlone);
+    return start(
+        new Portal(statement.command(), values, outerPortal.formats(), null), isOnlyStatement);
   }
 
-  private Started deallocate(@Nullable String name) {
+  private Execution deallocate(@Nullable String name) {
     if (name == null) {
       prepared.clear();
-      return Started.done("DEALLOCATE ALL");
+      return Execution.done("DEALLOCATE ALL");
     }
     prepared(name);
     prepared.remove(name);
-    return Started.done("DEALLOCATE");
+    return Execution.done("DEALLOCATE");
   }
 
-  /// A cursor begins with the first rows that are fetched, in the form that is wanted then; one
-  /// that outlives the transaction must have begun before its end.
-  private Started declare(PostgresCommand.Declare declare) throws IOException {
+  /// Declares a cursor. Its query starts at the first `FETCH`, in the result format requested then.
+  /// A `WITH HOLD` cursor starts immediately, because it must be running before the transaction
+  /// ends.
+  private Execution declare(PostgresCommand.Declare declare) throws IOException {
     if (!transaction.isOpen() && !declare.hold()) {
       throw new PgError("25P01", "DECLARE CURSOR can only be used in transaction blocks");
     }
@@ -358,7 +366,7 @@ final class Commands {
     if (declare.hold()) {
       cursor.start(start(cursor, false));
     }
-    return Started.done("DECLARE CURSOR");
+    return Execution.done("DECLARE CURSOR");
   }
 
   List<Column> cursorColumns(String name) {
@@ -366,9 +374,9 @@ final class Commands {
     return columns == null ? List.of() : columns;
   }
 
-  private Started cursor(String name, Formats formats) throws IOException {
+  private Execution cursor(String name, Formats formats) throws IOException {
     Portal cursor = portal(name);
-    Started started = cursor.started();
+    Execution started = cursor.execution();
     if (started == null) {
       started =
           start(
@@ -379,46 +387,46 @@ final class Commands {
     return started;
   }
 
-  private Started fetch(PostgresCommand.Fetch fetch, Formats formats) throws IOException {
-    Started cursor = cursor(fetch.name(), formats);
+  private Execution fetch(PostgresCommand.Fetch fetch, Formats formats) throws IOException {
+    Execution cursor = cursor(fetch.name(), formats);
     Rows next =
         new Rows() {
-          private long left = fetch.count();
+          private long remaining = fetch.count();
 
           @Override
-          public long send(Outgoing out, long max) throws IOException {
-            long sent = cursor.rows().send(out, Math.min(left, max));
-            left -= sent;
+          public long send(MessageWriter out, long max) throws IOException {
+            long sent = cursor.rows().send(out, Math.min(remaining, max));
+            remaining -= sent;
             return sent;
           }
 
           @Override
           public void close() {
-            left = 0; // the cursor stays
+            remaining = 0; // the cursor stays open
           }
         };
     if (fetch.move()) {
-      return Started.done("MOVE " + passOver(next));
+      return Execution.done("MOVE " + skipRows(next));
     }
-    return new Started(cursor.columns(), cursor.formats(), next, "FETCH", true);
+    return new Execution(cursor.columns(), cursor.formats(), next, "FETCH", true);
   }
 
-  private static long passOver(Rows rows) {
+  private static long skipRows(Rows rows) {
     try {
-      return rows.send(new Outgoing(OutputStream.nullOutputStream()), Long.MAX_VALUE);
+      return rows.send(new MessageWriter(OutputStream.nullOutputStream()), Long.MAX_VALUE);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
   }
 
-  private Started closeCursor(@Nullable String name) {
+  private Execution closeCursor(@Nullable String name) {
     if (name == null) {
       new ArrayList<>(portals.keySet())
           .stream().filter(each -> !each.isEmpty()).forEach(this::close);
-      return Started.done("CLOSE CURSOR ALL");
+      return Execution.done("CLOSE CURSOR ALL");
     }
     portal(name);
     close(name);
-    return Started.done("CLOSE CURSOR");
+    return Execution.done("CLOSE CURSOR");
   }
 }

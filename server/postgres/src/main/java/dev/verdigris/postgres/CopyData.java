@@ -10,27 +10,27 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// What a client sends for `COPY FROM` until all of it is here, so that nobody who writes has to
-/// wait for the network. In memory, and what is more in a file.
+/// Buffers all data of a `COPY FROM` before it is inserted, so that the database writer never waits
+/// for the network. Data that exceeds the memory buffer spills to a temporary file.
 final class CopyData implements AutoCloseable {
   private static final int MEMORY_BYTES = 1 << 20;
 
-  /// What one `COPY` may send.
+  /// The maximum size of the data of one `COPY`.
   static final long BYTES_MAX = 64L << 30;
 
-  private final Path folder;
+  private final Path directory;
   private final ByteBuffer buffer = ByteBuffer.allocate(MEMORY_BYTES);
   private @Nullable FileChannel file;
   private long size;
 
-  /// Takes pieces of the data.
-  interface Taker {
-    void take(byte[] bytes, int from, int length);
+  /// Receives the data in chunks.
+  interface ChunkConsumer {
+    void accept(byte[] bytes, int from, int length);
   }
 
-  /// @param folder for the file
-  CopyData(Path folder) {
-    this.folder = folder;
+  /// @param directory where the temporary file is created
+  CopyData(Path directory) {
+    this.directory = directory;
   }
 
   void add(byte[] bytes, int from, int length) {
@@ -38,27 +38,29 @@ final class CopyData implements AutoCloseable {
     if (size > BYTES_MAX) {
       throw new PgError(
           SqlStates.TOO_LARGE,
-          "one COPY takes at most " + (BYTES_MAX >> 30) + " GiB: send it in parts");
+          "COPY data exceeds the limit of "
+              + (BYTES_MAX >> 30)
+              + " GiB; split it into several COPY statements");
     }
     int at = from;
-    for (int left = length; left > 0; ) {
+    for (int remaining = length; remaining > 0; ) {
       if (!buffer.hasRemaining()) {
         spill();
       }
-      int part = Math.min(left, buffer.remaining());
-      buffer.put(bytes, at, part);
-      at += part;
-      left -= part;
+      int chunkLength = Math.min(remaining, buffer.remaining());
+      buffer.put(bytes, at, chunkLength);
+      at += chunkLength;
+      remaining -= chunkLength;
     }
   }
 
   private void spill() {
     try {
       if (file == null) {
-        Files.createDirectories(folder);
-        Path path = Files.createTempFile(folder, "copy", "");
+        Files.createDirectories(directory);
+        Path path = Files.createTempFile(directory, "copy", "");
         file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        Files.delete(path); // nobody else needs its name
+        Files.delete(path); // the open channel keeps the file alive
       }
       buffer.flip();
       while (buffer.hasRemaining()) {
@@ -66,28 +68,28 @@ final class CopyData implements AutoCloseable {
       }
       buffer.clear();
     } catch (IOException e) {
-      throw new PgError("53100", "what COPY sends cannot be kept in " + folder + ": " + e);
+      throw new PgError("53100", "could not buffer COPY data in " + directory + ": " + e);
     }
   }
 
-  /// Gives all of it, in pieces that are good during the call.
-  void read(Taker taker) {
+  /// Passes all data to `consumer`. Each chunk is valid only during the call.
+  void read(ChunkConsumer consumer) {
     int inMemory = buffer.position();
     if (file != null) {
       byte[] rest = Arrays.copyOf(buffer.array(), inMemory);
-      readFile(file, taker);
-      taker.take(rest, 0, inMemory);
+      readFile(file, consumer);
+      consumer.accept(rest, 0, inMemory);
     } else {
-      taker.take(buffer.array(), 0, inMemory);
+      consumer.accept(buffer.array(), 0, inMemory);
     }
   }
 
-  private void readFile(FileChannel from, Taker taker) {
+  private void readFile(FileChannel from, ChunkConsumer consumer) {
     try {
       from.position(0);
       buffer.clear();
       while (from.read(buffer) >= 0) {
-        taker.take(buffer.array(), 0, buffer.position());
+        consumer.accept(buffer.array(), 0, buffer.position());
         buffer.clear();
       }
     } catch (IOException e) {
@@ -101,7 +103,7 @@ final class CopyData implements AutoCloseable {
       try {
         file.close();
       } catch (IOException _) {
-        // It is gone either way.
+        // The file is already unlinked.
       }
     }
   }

@@ -8,16 +8,17 @@ import dev.verdigris.store.LocalSession;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Some of the rows that `COPY FROM` inserts, at the writer.
+/// A batch of `COPY FROM` rows that is inserted on the writer thread.
 ///
-/// @param insert with a parameter for each column
+///
+/// @param insert an `INSERT` statement with one parameter per column
 record CopyRows(String insert, List<Row> rows, long bytes)
     implements InteractiveTransaction.Step<Long> {
-  /// @param where it stands in the data, for failures
+  /// @param where the row's position in the data, for error messages
   record Row(List<Value> values, String where) {}
 
-  /// Gathers rows until they are worth a way to the writer.
-  static final class Gathering {
+  /// Collects rows until the batch is large enough to hand to the writer thread.
+  static final class Builder {
     private static final int ROWS_MAX = 1_000;
     private static final int BYTES_MAX = 1 << 20;
 
@@ -33,11 +34,11 @@ record CopyRows(String insert, List<Row> rows, long bytes)
       return rows.size() >= ROWS_MAX || bytes >= BYTES_MAX;
     }
 
-    CopyRows take(String insert) {
-      var taken = new CopyRows(insert, rows, bytes);
+    CopyRows drain(String insert) {
+      var batch = new CopyRows(insert, rows, bytes);
       rows = new ArrayList<>();
       bytes = 0;
-      return taken;
+      return batch;
     }
   }
 
@@ -59,7 +60,7 @@ record CopyRows(String insert, List<Row> rows, long bytes)
     try {
       statement.run();
     } catch (SqliteException failure) {
-      throw SqlStates.of(failure, session.refusal()).in(row.where());
+      throw SqlStates.of(failure, session.refusal()).withContext(row.where());
     }
   }
 

@@ -1,13 +1,13 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.io.IOException;
 
-/// Errors and notices as messages.
+/// Writes ErrorResponse and NoticeResponse messages.
 final class ErrorResponseWriter {
   private ErrorResponseWriter() {}
 
-  static void error(Outgoing out, PgError error) throws IOException {
+  static void error(MessageWriter out, PgError error) throws IOException {
     out.begin('E');
     body(out, error.isFatal() ? "FATAL" : "ERROR", error.sqlState(), error.message());
     String hint = error.hint();
@@ -24,14 +24,14 @@ final class ErrorResponseWriter {
     out.int8(0).end();
   }
 
-  static void notice(Outgoing out, String severity, String sqlState, String message)
+  static void notice(MessageWriter out, String severity, String sqlState, String message)
       throws IOException {
     out.begin('N');
     body(out, severity, sqlState, message);
     out.int8(0).end();
   }
 
-  private static void body(Outgoing out, String severity, String sqlState, String message) {
+  private static void body(MessageWriter out, String severity, String sqlState, String message) {
     out.int8('S')
         .string(severity)
         .int8('V')

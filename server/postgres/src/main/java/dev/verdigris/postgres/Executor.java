@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Role;
-import dev.verdigris.postgres.Portal.Started;
+import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.sqlite.SqliteException;
@@ -12,29 +12,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Has SQLite run statements: what reads on the session's own connection, until its transaction has
-/// written; everything else at the writer.
+/// Runs statements in SQLite. Queries run on the session's own read connection until the transaction
+/// has written. All other statements run on the writer thread.
 final class Executor {
-  /// Statements that only read, by their tags.
+  /// The command tags of read-only statements.
   private static final Set<String> READS = Set.of("SELECT", "EXPLAIN", "PRAGMA", "VALUES");
 
-  /// Statements that change rows; all others change the schema.
+  /// The command tags of statements that change rows. All remaining statements change the schema.
   private static final Set<String> WRITES = Set.of("INSERT", "UPDATE", "DELETE", "REPLACE");
 
   private final SessionState session;
   private final ClientReader reader;
-  private final KnownTables tables;
+  private final TableColumnCache tables;
   private final Transaction transaction;
   private final SessionCatalogs catalogs;
   private final SessionListener listener;
   private final Variables variables;
-  private int reading;
-  private boolean holdsState;
+  private int activeReads;
+  private boolean holdsSnapshot;
 
   Executor(
       SessionState session,
       ClientReader reader,
-      KnownTables tables,
+      TableColumnCache tables,
       Transaction transaction,
       Variables variables,
       SessionCatalogs catalogs,
@@ -48,105 +48,112 @@ final class Executor {
     this.variables = variables;
   }
 
-  /// Begins to run a statement. One that writes has run when this returns.
+  /// Starts a statement. A write statement is complete when this method returns.
   ///
-  /// @param isAlone whether nothing else belongs to its transaction
-  Started start(Run run, Portal portal, boolean isAlone) {
-    return start(run, portal, isAlone, columns -> new RowWriter(columns, portal.formats()));
+  ///
+  /// @param isOnlyStatement whether it is the only statement of its transaction
+  Execution start(Run run, Portal portal, boolean isOnlyStatement) {
+    return start(run, portal, isOnlyStatement, columns -> new RowWriter(columns, portal.formats()));
   }
 
-  /// As the other.
+  /// Starts a statement whose rows need a custom encoding.
   ///
-  /// @param form of the rows
-  Started start(Run run, Portal portal, boolean isAlone, RowForm.Maker form) {
+  ///
+  /// @param encoderFactory creates the encoder for the result rows
+  Execution start(
+      Run run, Portal portal, boolean isOnlyStatement, RowEncoder.Factory encoderFactory) {
     boolean reads = READS.contains(run.tag());
-    boolean seesOneState = variables.seesOneState() && (transaction.isOpen() || !isAlone);
-    if (!reads || !run.usesCatalogs() && (transaction.hasWritten() || seesOneState && mayWrite())) {
-      return write(run, portal, reads, isAlone, form);
+    boolean needsSnapshot = variables.needsSnapshot() && (transaction.isOpen() || !isOnlyStatement);
+    if (!reads
+        || !run.usesCatalogs() && (transaction.hasWritten() || needsSnapshot && mayWrite())) {
+      return write(run, portal, reads, isOnlyStatement, encoderFactory);
     }
-    if (seesOneState) {
-      holdState();
+    if (needsSnapshot) {
+      holdSnapshot();
     }
-    return read(run, portal, form);
+    return read(run, portal, encoderFactory);
   }
 
-  /// Whether the writer has to see to it that a transaction gets the same state of the database
-  /// from its first query to its commit. One that only reads holds a snapshot.
+  /// Returns whether the transaction may write. If so, repeatable reads must run on the writer,
+  /// which keeps the database state consistent from the first query to the commit. A read-only
+  /// transaction holds a snapshot instead.
   private boolean mayWrite() {
-    return !isReadOnly() && session.may(Role.WRITE);
+    return !isReadOnly() && session.hasRole(Role.WRITE);
   }
 
   private boolean isReadOnly() {
     return session.isReadOnly() || variables.isReadOnly();
   }
 
-  private void holdState() {
-    if (!holdsState) {
+  private void holdSnapshot() {
+    if (!holdsSnapshot) {
       beginRead();
-      holdsState = true;
+      holdsSnapshot = true;
       reader.connection().exec("BEGIN");
     }
   }
 
-  /// Whether the transaction sees a state of the database that others may have left behind.
-  boolean holdsState() {
-    return holdsState;
+  /// Returns whether the transaction holds a read snapshot, which later commits may have made
+  /// outdated.
+  boolean holdsSnapshot() {
+    return holdsSnapshot;
   }
 
   void endTransaction() {
     catalogs.locks().endTransaction();
-    if (holdsState) {
-      holdsState = false;
+    if (holdsSnapshot) {
+      holdsSnapshot = false;
       reader.connection().exec("COMMIT");
       endRead();
     }
   }
 
-  /// `lastval()` and `currval` know nothing any more.
-  void forgetKeys() {
-    catalogs.remember(InsertedKeys.NONE);
+  /// Clears the values returned by `lastval()` and `currval`.
+  void clearInsertedKeys() {
+    catalogs.setKeys(InsertedKeys.NONE);
   }
 
   void endSession() {
-    catalogs.locks().end();
+    catalogs.locks().releaseAll();
   }
 
-  /// Whether a statement writes.
+  /// Returns whether a statement writes.
   static boolean writes(Run run) {
     return !READS.contains(run.tag());
   }
 
-  /// Whether a statement changes tables, views, indexes or triggers.
+  /// Returns whether a statement changes tables, views, indexes or triggers.
   static boolean changesSchema(Run run) {
     return writes(run) && !WRITES.contains(run.tag());
   }
 
-  private Started read(Run run, Portal portal, RowForm.Maker form) {
-    long began = System.nanoTime();
+  private Execution read(Run run, Portal portal, RowEncoder.Factory encoderFactory) {
+    long startNanos = System.nanoTime();
     beginRead();
-    StreamingRows.End end =
-        isWell -> {
+    StreamingRows.FinishListener onFinished =
+        succeeded -> {
           endRead();
-          listener.queried(System.nanoTime() - began, isWell);
+          listener.queried(System.nanoTime() - startNanos, succeeded);
         };
-    boolean isWell = false;
+    boolean succeeded = false;
     boolean isOpen = false;
     Statement statement = null;
     try {
       statement = prepare(run);
       Parameters.bind(statement, portal.parameters());
       List<Column> columns = portal.described();
-      boolean looks = columns == null && Columns.needValues(statement, run.outputs(), tables);
-      boolean isAtRow = looks && statement.step();
+      boolean needsFirstRow =
+          columns == null && Columns.needValues(statement, run.outputs(), tables);
+      boolean isAtRow = needsFirstRow && statement.step();
       if (columns == null) {
         columns = Columns.of(statement, run.outputs(), tables, isAtRow);
       }
-      RowForm written = form.of(columns);
-      isWell = true;
-      isOpen = !looks || isAtRow;
+      RowEncoder encoder = encoderFactory.of(columns);
+      succeeded = true;
+      isOpen = !needsFirstRow || isAtRow;
       Rows rows =
-          isOpen ? new StreamingRows(statement, written, isAtRow, end) : BufferedRows.none();
-      return new Started(columns, portal.formats(), rows, "SELECT", true);
+          isOpen ? new StreamingRows(statement, encoder, isAtRow, onFinished) : BufferedRows.none();
+      return new Execution(columns, portal.formats(), rows, "SELECT", true);
     } catch (SqliteException failure) {
       throw SqlStates.of(failure, reader.refusal(), run);
     } finally {
@@ -154,7 +161,7 @@ final class Executor {
         if (statement != null) {
           statement.close();
         }
-        end.told(isWell);
+        onFinished.onFinished(succeeded);
       }
     }
   }
@@ -164,56 +171,62 @@ final class Executor {
   }
 
   private void beginRead() {
-    if (reading++ == 0) {
+    if (activeReads++ == 0) {
       reader.activity().begin();
     }
   }
 
   private void endRead() {
-    if (--reading == 0) {
+    if (--activeReads == 0) {
       reader.activity().end();
     }
   }
 
-  private Started write(
-      Run run, Portal portal, boolean reads, boolean isAlone, RowForm.Maker form) {
+  private Execution write(
+      Run run,
+      Portal portal,
+      boolean reads,
+      boolean isOnlyStatement,
+      RowEncoder.Factory encoderFactory) {
     if (!reads) {
-      requireRight(run.tag());
+      requirePermission(run.tag());
     }
     var step =
-        new WriterStep(run, portal.parameters(), form, portal.described(), tables, catalogs.keys());
-    WriterStep.Answer answer = reads ? query(step, isAlone) : transaction.write(step, isAlone);
-    if (answer.key() != null) {
-      catalogs.remember(catalogs.keys().with(answer.key()));
+        new WriterStep(
+            run, portal.parameters(), encoderFactory, portal.described(), tables, catalogs.keys());
+    WriterStep.Result result =
+        reads ? query(step, isOnlyStatement) : transaction.write(step, isOnlyStatement);
+    if (result.key() != null) {
+      catalogs.setKeys(catalogs.keys().with(result.key()));
     }
     if (changesSchema(run)) {
-      transaction.noteSchemaChange();
+      transaction.recordSchemaChange();
     }
-    if (answer.notice() != null) {
-      session.notice(answer.notice());
+    if (result.notice() != null) {
+      session.sendWarning(result.notice());
     }
-    return new Started(
-        answer.columns(),
+    return new Execution(
+        result.columns(),
         portal.formats(),
-        new BufferedRows(answer.rows()),
-        tag(run.tag(), answer.changes(), reads),
+        new BufferedRows(result.rows()),
+        tag(run.tag(), result.changes(), reads),
         reads);
   }
 
-  private WriterStep.Answer query(WriterStep step, boolean isAlone) {
-    long began = System.nanoTime();
-    boolean isWell = false;
+  private WriterStep.Result query(WriterStep step, boolean isOnlyStatement) {
+    long startNanos = System.nanoTime();
+    boolean succeeded = false;
     try {
-      WriterStep.Answer answer = transaction.write(step, isAlone);
-      isWell = true;
-      return answer;
+      WriterStep.Result result = transaction.write(step, isOnlyStatement);
+      succeeded = true;
+      return result;
     } finally {
-      listener.queried(System.nanoTime() - began, isWell);
+      listener.queried(System.nanoTime() - startNanos, succeeded);
     }
   }
 
-  /// @throws PgError if the session may not do what this tag says
-  void requireRight(String tag) {
+  /// @throws PgError if the session is not allowed to run statements with this command tag
+  void requirePermission(String tag) {
     if (isReadOnly()) {
       throw new PgError(
           SqlStates.READ_ONLY,
@@ -223,29 +236,29 @@ final class Executor {
               + " transaction: attempt to write a readonly database");
     }
     Role needed = WRITES.contains(tag) ? Role.WRITE : Role.ADMIN;
-    if (!session.may(needed)) {
+    if (!session.hasRole(needed)) {
       throw new PgError(
           SqlStates.NO_PERMISSION,
           "permission denied: "
               + tag
-              + " needs the role "
+              + " requires the role "
               + needed.name().toLowerCase(Locale.ROOT));
     }
   }
 
-  private static String tag(String words, long changes, boolean reads) {
+  private static String tag(String command, long changes, boolean reads) {
     if (reads) {
       return "SELECT";
     }
-    return switch (words) {
+    return switch (command) {
       case "INSERT", "REPLACE" -> "INSERT 0 " + changes;
-      case "UPDATE", "DELETE" -> words + " " + changes;
-      default -> words;
+      case "UPDATE", "DELETE" -> command + " " + changes;
+      default -> command;
     };
   }
 
-  /// The values of the only row that a query gives.
-  List<Value> row(Run query) {
+  /// Returns the values of a query's single row.
+  List<Value> querySingleRow(Run query) {
     try (Statement statement = prepare(query)) {
       statement.step();
       var values = new ArrayList<Value>();

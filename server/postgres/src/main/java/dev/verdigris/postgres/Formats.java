@@ -1,17 +1,18 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.wire.Incoming;
-import dev.verdigris.postgres.wire.ProtocolViolation;
+import dev.verdigris.postgres.wire.MessageReader;
+import dev.verdigris.postgres.wire.ProtocolViolationException;
 import java.util.BitSet;
 
-/// Which values of a row are in binary and which are text.
+/// The format codes of a Bind message, which specify whether each value is binary or text.
 ///
-/// @param codes as many as the client has sent
-/// @param binary those that are
+///
+/// @param codes the number of format codes that the client sent
+/// @param binary the positions whose code is binary
 record Formats(int codes, BitSet binary) {
   static final Formats TEXT = new Formats(0, new BitSet());
 
-  static Formats read(Incoming in) {
+  static Formats read(MessageReader in) {
     int codes = in.int16();
     if (codes == 0) {
       return TEXT;
@@ -20,20 +21,20 @@ record Formats(int codes, BitSet binary) {
     for (int i = 0; i < codes; i++) {
       int code = in.int16();
       if (code != 0 && code != 1) {
-        throw new ProtocolViolation("unsupported format code: " + code);
+        throw new ProtocolViolationException("unsupported format code: " + code);
       }
       binary.set(i, code == 1);
     }
     return new Formats(codes, binary);
   }
 
-  /// None stands for text, one for all.
+  /// With no codes, all values are text. A single code applies to all values.
   boolean isBinary(int value) {
     return codes == 1 ? binary.get(0) : binary.get(value);
   }
 
-  /// Whether they can be those of as many values.
-  boolean fit(int values) {
+  /// Returns whether the number of codes is valid for this many values.
+  boolean isValidFor(int values) {
     return codes <= 1 || codes == values;
   }
 }

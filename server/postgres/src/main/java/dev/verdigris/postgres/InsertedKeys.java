@@ -12,18 +12,19 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that were picked for rows of a session: what `lastval()` and `currval` give it.
+/// The keys generated for a session's inserts, as returned by `lastval()` and `currval`.
 ///
-/// Does not change, since a statement that is run once more has to see what it saw before.
+/// Immutable, because a statement that is replayed must see the same values as in its first run.
 ///
-/// @param last null if there is none yet
-/// @param bySequence the last of each table, by what may stand for its sequence: `t_id_seq`, as
-///     PostgreSQL calls it, and `t`, as `pg_get_serial_sequence` does here
+///
+/// @param last the most recently generated key; null if there is none yet
+/// @param bySequence the most recent key of each table, under both names of its sequence:
+///     `t_id_seq`, as in PostgreSQL, and `t`, as returned by this server's `pg_get_serial_sequence`
 record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
   static final InsertedKeys NONE = new InsertedKeys(null, Map.of());
 
-  /// Of the session whose statement the writer runs.
-  private static final ScopedValue<InsertedKeys> AT_WRITER = ScopedValue.newInstance();
+  /// The keys of the session whose statement is running on the writer thread.
+  private static final ScopedValue<InsertedKeys> WRITER_SCOPE = ScopedValue.newInstance();
 
   InsertedKeys {
     bySequence = Map.copyOf(bySequence);
@@ -37,24 +38,25 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
     return new InsertedKeys(key.value(), sequences);
   }
 
-  /// Runs a statement at the writer that may ask for them.
-  <T> T during(Supplier<T> statement) {
-    return ScopedValue.where(AT_WRITER, this).call(statement::get);
+  /// Makes these keys visible to a statement while it runs on the writer thread.
+  <T> T callInScope(Supplier<T> statement) {
+    return ScopedValue.where(WRITER_SCOPE, this).call(statement::get);
   }
 
-  static void registerAtWriter(Connection writer) {
-    register(writer, () -> AT_WRITER.orElse(NONE));
+  static void registerOnWriter(Connection writer) {
+    register(writer, () -> WRITER_SCOPE.orElse(NONE));
   }
 
-  /// Adds the functions to a connection.
+  /// Registers `lastval` and `currval` on a connection.
   ///
-  /// @param keys of the session that asks
+  ///
+  /// @param keys supplies the keys of the calling session
   static void register(Connection connection, Supplier<InsertedKeys> keys) {
     connection.createFunction(
         "lastval",
         0,
         Set.of(FunctionFlag.DIRECTONLY),
-        (_, result) -> answer(result, keys.get().last(), "lastval"));
+        (_, result) -> setResult(result, keys.get().last(), "lastval"));
     connection.createFunction(
         "currval",
         1,
@@ -65,17 +67,17 @@ record InsertedKeys(@Nullable Long last, Map<String, Long> bySequence) {
   private static void current(Arguments arguments, FunctionResult result, InsertedKeys keys) {
     String name = arguments.textAt(0);
     if (name != null) {
-      String plain = name.replace("\"", "").toLowerCase(Locale.ROOT);
-      answer(
+      String unquoted = name.replace("\"", "").toLowerCase(Locale.ROOT);
+      setResult(
           result,
-          keys.bySequence().get(plain.substring(plain.lastIndexOf('.') + 1)),
+          keys.bySequence().get(unquoted.substring(unquoted.lastIndexOf('.') + 1)),
           "currval of sequence \"" + name + '"');
     }
   }
 
-  private static void answer(FunctionResult result, @Nullable Long key, String asked) {
+  private static void setResult(FunctionResult result, @Nullable Long key, String description) {
     if (key == null) {
-      result.setError(asked + " is not yet defined in this session");
+      result.setError(description + " is not yet defined in this session");
     } else {
       result.setLong(key);
     }

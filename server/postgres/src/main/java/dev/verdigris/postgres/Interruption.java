@@ -5,81 +5,86 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Why the statement under way is to end. Asked by whichever thread runs it, told by any.
+/// Records why the running statement must stop. Any thread may request an interruption; the thread
+/// that runs the statement polls for it.
 final class Interruption {
-  /// Somebody else's wish that it ends.
-  enum Wish {
+  /// A request from another thread to stop the statement or the session.
+  enum Request {
     CANCELED(
         new PgError(SqlStates.CANCELED, "interrupted: canceling statement due to user request")),
     SHUTDOWN(
         PgError.fatal(SqlStates.SHUTDOWN, "terminating connection: the node is shutting down")),
     REVOKED(
         PgError.fatal(
-            Authentication.NOT_ALLOWED,
-            "terminating connection: what you have logged in with is no longer good"));
+            Authentication.INVALID_AUTHORIZATION,
+            "terminating connection: the credential used to authenticate is no longer valid"));
 
     private final PgError reason;
 
-    Wish(PgError reason) {
+    Request(PgError reason) {
       this.reason = reason;
     }
 
-    /// What the client is told.
+    /// Returns the error to send to the client.
     PgError reason() {
       return reason;
     }
   }
 
-  private final AtomicReference<@Nullable Wish> wish = new AtomicReference<>();
-  private volatile long endsAt;
-  private volatile boolean isTimed;
+  private final AtomicReference<@Nullable Request> pending = new AtomicReference<>();
+  private volatile long deadlineNanos;
+  private volatile boolean hasTimeout;
 
-  /// The client has waited for its answers and sends something new: nobody can have meant that.
-  void forget() {
-    wish.compareAndSet(Wish.CANCELED, null);
+  /// Discards a pending cancel request. Called when an idle client sends a new message, because the
+  /// request cannot have been aimed at that message.
+  void clearCancel() {
+    pending.compareAndSet(Request.CANCELED, null);
   }
 
-  /// A statement begins.
+  /// Starts the statement timeout.
   ///
-  /// @param longest zero for no limit
-  void begin(Duration longest) {
-    isTimed = !longest.isZero();
-    if (isTimed) {
-      endsAt = System.nanoTime() + longest.toNanos();
+  ///
+  /// @param timeout zero for no limit
+  void begin(Duration timeout) {
+    hasTimeout = !timeout.isZero();
+    if (hasTimeout) {
+      deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
   }
 
-  /// Nothing outdoes the wish that the session ends.
-  void wish(Wish other) {
-    wish.updateAndGet(former -> former != null && former.reason().isFatal() ? former : other);
+  /// Requests an interruption. A pending request to terminate the session takes precedence.
+  void request(Request next) {
+    pending.updateAndGet(
+        previous -> previous != null && previous.reason().isFatal() ? previous : next);
   }
 
-  /// Why the whole session is to end; null if it is not.
-  @Nullable PgError end() {
-    Wish told = wish.get();
-    return told == null || !told.reason().isFatal() ? null : told.reason();
+  /// Returns the error that must terminate the session, or null if no termination was requested.
+  @Nullable PgError terminationError() {
+    Request current = pending.get();
+    return current == null || !current.reason().isFatal() ? null : current.reason();
   }
 
-  boolean isDue() {
-    return wish.get() != null || isTimed && System.nanoTime() - endsAt >= 0;
+  boolean isInterrupted() {
+    return pending.get() != null || hasTimeout && System.nanoTime() - deadlineNanos >= 0;
   }
 
   Deadline deadline() {
-    return Deadline.NONE.orWhen(this::isDue);
+    return Deadline.NONE.orWhen(this::isInterrupted);
   }
 
-  /// What the client is told when SQLite was interrupted. Once: the next statement goes on.
+  /// Returns the error to report after SQLite was interrupted. This consumes a cancel request, so
+  /// the next statement runs normally.
   PgError error() {
-    Wish told = wish.get();
-    if (told != null) {
-      forget();
-      return told.reason();
+    Request current = pending.get();
+    if (current != null) {
+      clearCancel();
+      return current.reason();
     }
     return new PgError(
         SqlStates.CANCELED,
-        isDue()
+        isInterrupted()
             ? "interrupted: canceling statement due to statement timeout"
-            : "interrupted: the statement held an old snapshot for so long that the write-ahead"
-                + " log has outgrown its limit");
+            : "interrupted: the statement held an old snapshot while the write-ahead log exceeded"
+                + " its size limit");
   }
 }

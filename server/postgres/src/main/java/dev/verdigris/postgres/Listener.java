@@ -2,9 +2,9 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.access.Login;
 import dev.verdigris.postgres.StartupHandshake.Cancel;
-import dev.verdigris.postgres.StartupHandshake.LogIn;
-import dev.verdigris.postgres.wire.Outgoing;
-import dev.verdigris.postgres.wire.ProtocolViolation;
+import dev.verdigris.postgres.StartupHandshake.StartupRequest;
+import dev.verdigris.postgres.wire.MessageWriter;
+import dev.verdigris.postgres.wire.ProtocolViolationException;
 import dev.verdigris.sqlite.SqliteException;
 import dev.verdigris.store.ClientReader;
 import dev.verdigris.store.StoreException;
@@ -25,21 +25,22 @@ import java.util.concurrent.locks.LockSupport;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
-/// Takes connections at one address, each to a thread of its own.
+/// Accepts connections on one address and serves each on its own thread.
 final class Listener implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Listener.class.getName());
 
-  /// How long a client may take to log in.
-  private static final Duration LOGIN_MAX = Duration.ofSeconds(30);
+  /// How long a client may take to authenticate.
+  private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Connections beside those that are allowed, of clients that log in or cancel something. More
-  /// wait until one of them is done.
-  private static final int LOGGING_IN_MAX = 100;
+  /// Connections allowed in addition to the configured limit, for clients that are authenticating or
+  /// sending a cancel request. Further connections wait for a free slot.
+  private static final int UNAUTHENTICATED_MAX = 100;
 
-  /// How long to wait for files and threads to be free again.
-  private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
+  /// How long to pause after a failed accept, so that file descriptors and threads can become
+  /// available.
+  private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
 
-  /// Connections that the system holds until they are taken.
+  /// How many connections the operating system queues until they are accepted.
   private static final int BACKLOG = 256;
 
   private static final int KEEP_ALIVE_SECONDS = 10;
@@ -47,29 +48,29 @@ final class Listener implements AutoCloseable {
 
   private volatile ListenerConfig config;
   private final Services services;
-  private final BackendRegistry desks;
+  private final BackendRegistry backends;
   private final ServerSocket server;
 
-  /// For those who have logged in.
-  private final Places room;
+  /// Limits authenticated sessions.
+  private final ResizableSemaphore sessionPermits;
 
-  /// For all connections, as each has a thread.
-  private final Places seats;
+  /// Limits all connections, because each needs a thread.
+  private final ResizableSemaphore connectionPermits;
 
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  /// As many as there are now; who has one keeps it.
-  private static final class Places extends Semaphore {
+  /// A semaphore whose limit can change. Lowering the limit does not revoke acquired permits.
+  private static final class ResizableSemaphore extends Semaphore {
     private static final long serialVersionUID = 1;
 
     private int count;
 
-    Places(int count) {
+    ResizableSemaphore(int count) {
       super(count);
       this.count = count;
     }
 
-    synchronized void become(int next) {
+    synchronized void resize(int next) {
       if (next > count) {
         release(next - count);
       } else {
@@ -80,16 +81,16 @@ final class Listener implements AutoCloseable {
   }
 
   private Listener(
-      ListenerConfig config, Services services, BackendRegistry desks, ServerSocket server) {
+      ListenerConfig config, Services services, BackendRegistry backends, ServerSocket server) {
     this.config = config;
     this.services = services;
-    this.desks = desks;
+    this.backends = backends;
     this.server = server;
-    this.room = new Places(config.connectionsMax());
-    this.seats = new Places(config.connectionsMax() + LOGGING_IN_MAX);
+    this.sessionPermits = new ResizableSemaphore(config.connectionsMax());
+    this.connectionPermits = new ResizableSemaphore(config.connectionsMax() + UNAUTHENTICATED_MAX);
   }
 
-  static Listener open(ListenerConfig config, Services services, BackendRegistry desks)
+  static Listener open(ListenerConfig config, Services services, BackendRegistry backends)
       throws IOException {
     var server = new ServerSocket();
     try {
@@ -99,19 +100,19 @@ final class Listener implements AutoCloseable {
       server.close();
       throw e;
     }
-    var listener = new Listener(config, services, desks, server);
+    var listener = new Listener(config, services, backends, server);
     Thread.ofVirtual().name("postgres-accept").start(listener::accept);
     return listener;
   }
 
-  /// Has clients that connect from now on follow these rules.
-  void use(ListenerConfig next) {
-    room.become(next.connectionsMax());
-    seats.become(next.connectionsMax() + LOGGING_IN_MAX);
+  /// Applies a new configuration to future connections.
+  void reconfigure(ListenerConfig next) {
+    sessionPermits.resize(next.connectionsMax());
+    connectionPermits.resize(next.connectionsMax() + UNAUTHENTICATED_MAX);
     config = next;
   }
 
-  InetSocketAddress boundTo() {
+  InetSocketAddress configuredAddress() {
     return config.bindAddr();
   }
 
@@ -125,35 +126,35 @@ final class Listener implements AutoCloseable {
 
   private void accept() {
     while (!server.isClosed()) {
-      seats.acquireUninterruptibly();
+      connectionPermits.acquireUninterruptibly();
       Socket socket = null;
       try {
         socket = server.accept();
         sockets.add(socket);
         serveOnThread(socket);
-      } catch (IOException | OutOfMemoryError e) { // there may be no more files, or threads
-        leave(socket);
+      } catch (IOException | OutOfMemoryError e) { // file descriptors or threads may be exhausted
+        releaseConnection(socket);
         if (!server.isClosed()) {
-          LOG.log(Level.WARNING, "a connection could not be taken", e);
-          LockSupport.parkNanos(AFTER_FAILURE.toNanos());
+          LOG.log(Level.WARNING, "could not accept a PostgreSQL connection", e);
+          LockSupport.parkNanos(ACCEPT_RETRY_DELAY.toNanos());
         }
       }
     }
   }
 
-  private void leave(@Nullable Socket socket) {
+  private void releaseConnection(@Nullable Socket socket) {
     if (socket != null) {
       close(socket);
       sockets.remove(socket);
     }
-    seats.release();
+    connectionPermits.release();
   }
 
-  private static void close(Closeable each) {
+  private static void close(Closeable closeable) {
     try {
-      each.close();
+      closeable.close();
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "a socket did not close", e);
+      LOG.log(Level.DEBUG, "could not close a socket", e);
     }
   }
 
@@ -165,10 +166,12 @@ final class Listener implements AutoCloseable {
             () -> {
               try {
                 serve(socket);
-              } catch (IOException | ProtocolViolation | ClientGone gone) {
-                LOG.log(Level.DEBUG, "a client of PostgreSQL has gone", gone);
+              } catch (IOException
+                  | ProtocolViolationException
+                  | ClientDisconnectedException disconnected) {
+                LOG.log(Level.DEBUG, "PostgreSQL client disconnected", disconnected);
               } finally {
-                leave(socket);
+                releaseConnection(socket);
               }
             });
   }
@@ -179,89 +182,94 @@ final class Listener implements AutoCloseable {
     socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
     socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEP_ALIVE_SECONDS);
     socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEP_ALIVE_PROBES);
-    socket.setSoTimeout(Math.toIntExact(LOGIN_MAX.toMillis()));
-    ListenerConfig rules = config;
-    switch (StartupHandshake.hear(socket, rules.tls())) {
-      case StartupHandshake.Nothing _ -> {}
+    socket.setSoTimeout(Math.toIntExact(LOGIN_TIMEOUT.toMillis()));
+    ListenerConfig settings = config;
+    switch (StartupHandshake.perform(socket, settings.tls())) {
+      case StartupHandshake.Disconnected _ -> {}
       case Cancel(var wire, int session, int secret) -> {
-        desks.cancel(session, secret);
-        wire.socket().close(); // in order, if it is encrypted
+        backends.cancel(session, secret);
+        wire.socket().close(); // closes TLS cleanly, if it is used
       }
-      case LogIn client -> {
-        try (Socket _ = client.wire().socket()) { // in order, if it is encrypted
-          serve(client, rules, socket);
+      case StartupRequest client -> {
+        try (Socket _ = client.wire().socket()) { // closes TLS cleanly, if it is used
+          serve(client, settings, socket);
         }
       }
     }
   }
 
-  private void serve(LogIn client, ListenerConfig rules, Socket socket) throws IOException {
-    Outgoing out = client.wire().out();
+  private void serve(StartupRequest client, ListenerConfig settings, Socket socket)
+      throws IOException {
+    MessageWriter out = client.wire().out();
     try {
-      if (client.minorVersion() > 0 || !client.unknown().isEmpty()) {
-        out.begin('v').int32(3 << 16).int32(client.unknown().size());
-        client.unknown().forEach(out::string);
+      if (client.minorVersion() > 0 || !client.unknownOptions().isEmpty()) {
+        out.begin('v').int32(3 << 16).int32(client.unknownOptions().size());
+        client.unknownOptions().forEach(out::string);
         out.end();
       }
-      Login login = new Authentication(client, rules, services.identities()).run();
+      Login login = new Authentication(client, settings, services.identities()).run();
       if (login != null) {
-        requireDatabase(client, rules);
+        requireDatabase(client, settings);
         client.wire().socket().setSoTimeout(0);
-        takeRoom(client, rules, login, socket);
+        runWithinLimit(client, settings, login, socket);
       }
-    } catch (ProtocolViolation violation) {
-      refuse(
+    } catch (ProtocolViolationException violation) {
+      sendFatalError(
           out, PgError.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage())));
-    } catch (PgError | StoreException | SqliteException refused) {
-      refuse(out, Objects.requireNonNull(SqlStates.of(refused)));
+    } catch (PgError | StoreException | SqliteException failure) {
+      sendFatalError(out, Objects.requireNonNull(SqlStates.of(failure)));
     }
   }
 
-  private static void refuse(Outgoing out, PgError reason) throws IOException {
+  private static void sendFatalError(MessageWriter out, PgError reason) throws IOException {
     ErrorResponseWriter.error(out, reason.asFatal());
     out.flush();
   }
 
-  /// Only who has proved who they are takes room from others.
-  private void takeRoom(LogIn client, ListenerConfig rules, Login login, Socket socket)
+  /// Runs the session within the connection limit. Only authenticated clients count towards that
+  /// limit.
+  private void runWithinLimit(
+      StartupRequest client, ListenerConfig settings, Login login, Socket socket)
       throws IOException {
-    if (!room.tryAcquire()) {
+    if (!sessionPermits.tryAcquire()) {
       throw PgError.fatal(
           "53300",
           "sorry, too many clients already:"
               + " api.pg.connections_max is "
-              + rules.connectionsMax());
+              + settings.connectionsMax());
     }
     try {
-      run(client, rules, login, socket);
+      run(client, settings, login, socket);
     } finally {
-      room.release();
+      sessionPermits.release();
     }
   }
 
-  private static void requireDatabase(LogIn client, ListenerConfig rules) {
+  private static void requireDatabase(StartupRequest client, ListenerConfig settings) {
     String database = client.database();
-    if (!database.equals(client.user()) && !rules.serves().test(database)) {
+    if (!database.equals(client.user()) && !settings.acceptsDatabase().test(database)) {
       throw PgError.fatal(
           "3D000",
-          "database \"" + database + "\" does not exist: there is" + " one, called verdigris");
+          "database \"" + database + "\" does not exist; the only database is named verdigris");
     }
   }
 
-  private void run(LogIn client, ListenerConfig rules, Login login, Socket socket)
+  private void run(StartupRequest client, ListenerConfig settings, Login login, Socket socket)
       throws IOException {
-    BackendHandle desk = desks.open(login, rules.idleTransactionMax(), client.wire(), socket);
+    BackendHandle backend =
+        backends.register(login, settings.idleTransactionMax(), client.wire(), socket);
     services.listener().began();
     try (ClientReader reader =
         services
             .store()
-            .openClientReader("postgres-" + desk.number(), desk.interruption()::isDue)) {
-      desk.reads(reader.activity());
-      new Session(desk, client, rules, reader, services).run();
-    } catch (PgError ended) { // told before the desk is left, after which the wire may be cut
-      refuse(client.wire().out(), ended);
+            .openClientReader(
+                "postgres-" + backend.processId(), backend.interruption()::isInterrupted)) {
+      backend.setReaderActivity(reader.activity());
+      new Session(backend, client, settings, reader, services).run();
+    } catch (PgError error) { // sent before unregistering, after which the socket may be closed
+      sendFatalError(client.wire().out(), error);
     } finally {
-      desks.leave(desk);
+      backends.unregister(backend);
       services.listener().ended();
     }
   }
@@ -270,7 +278,7 @@ final class Listener implements AutoCloseable {
     close(server);
   }
 
-  /// Cuts all connections that are left.
+  /// Stops accepting and closes all remaining connections.
   @Override
   public void close() {
     stopAccepting();

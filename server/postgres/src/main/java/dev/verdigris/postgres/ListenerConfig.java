@@ -5,21 +5,22 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One address at which clients may connect, and the rules there.
+/// The address and settings of one PostgreSQL listener.
 ///
-/// @param bindAddr port 0 takes a free one
-/// @param isReadOnly whether nobody may write here, whatever their role
-/// @param trusts whether nobody has to prove who they are
-/// @param serves whether a client may ask for a database of this name
-/// @param tls null if there is none
-/// @param connectionsMax clients at once, also those that are still logging in
-/// @param idleTransactionMax for how long a client may leave a transaction open without using it
-/// @param messageBytesMax the greatest message that a client may send
+///
+/// @param bindAddr the address to listen on; port 0 selects a free port
+/// @param isReadOnly whether writes are rejected regardless of the client's role
+/// @param usesTrustAuth whether clients are accepted without authentication
+/// @param acceptsDatabase tests whether a client may connect with the given database name
+/// @param tls null if TLS is disabled
+/// @param connectionsMax the maximum number of concurrent authenticated sessions
+/// @param idleTransactionMax how long a client may stay idle in an open transaction
+/// @param messageBytesMax the maximum size of a client message
 public record ListenerConfig(
     InetSocketAddress bindAddr,
     boolean isReadOnly,
-    boolean trusts,
-    Predicate<String> serves,
+    boolean usesTrustAuth,
+    Predicate<String> acceptsDatabase,
     @Nullable ServerTls tls,
     int connectionsMax,
     Duration idleTransactionMax,

@@ -3,22 +3,22 @@ package dev.verdigris.postgres;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.types.ValueReader;
-import dev.verdigris.postgres.wire.Incoming;
+import dev.verdigris.postgres.wire.MessageReader;
 import dev.verdigris.sqlite.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// The values that a client has bound to a statement.
+/// Reads and binds the parameter values of a statement.
 final class Parameters {
-  private static final int BYTES_EACH = 24;
+  private static final int VALUE_OVERHEAD_BYTES = 24;
 
   private Parameters() {}
 
-  /// Reads the part of a Bind message that has them.
-  static List<Value> read(Incoming in, Formats formats, List<PgType> types) {
+  /// Reads the parameter values of a Bind message.
+  static List<Value> read(MessageReader in, Formats formats, List<PgType> types) {
     int count = in.int16() & 0xffff;
-    if (count != types.size() || !formats.fit(count)) {
+    if (count != types.size() || !formats.isValidFor(count)) {
       throw new PgError(
           SqlStates.PROTOCOL_VIOLATION,
           "bind message supplies "
@@ -36,7 +36,7 @@ final class Parameters {
     return values;
   }
 
-  /// A value of the row that a statement stands on.
+  /// Reads one value of the statement's current row.
   static Value read(Statement row, int column) {
     return switch (row.columnType(column)) {
       case NULL -> Value.Null.NULL;
@@ -54,12 +54,12 @@ final class Parameters {
     }
   }
 
-  /// What they take in memory.
+  /// Estimates the memory that the values use, in bytes.
   static long bytes(List<Value> values) {
     long bytes = 0;
     for (Value value : values) {
       bytes +=
-          BYTES_EACH
+          VALUE_OVERHEAD_BYTES
               + switch (value) {
                 case Value.Text(byte[] utf8) -> utf8.length;
                 case Value.Blob(byte[] blob) -> blob.length;

@@ -2,11 +2,11 @@ package dev.verdigris.postgres;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a client is told of a failure.
+/// An error to report to the client in an ErrorResponse message.
 final class PgError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /// The position of a failure that has none in the SQL.
+  /// The position of an error that does not refer to a place in the SQL text.
   static final int NO_POSITION = 0;
 
   private final String sqlState;
@@ -34,7 +34,7 @@ final class PgError extends RuntimeException {
     this(sqlState, message, null, null, NO_POSITION, false);
   }
 
-  /// One that ends the session.
+  /// Creates an error that terminates the session.
   static PgError fatal(String sqlState, String message) {
     return new PgError(sqlState, message, null, null, NO_POSITION, true);
   }
@@ -47,17 +47,17 @@ final class PgError extends RuntimeException {
     return new PgError(sqlState, message(), hint, where, position, true);
   }
 
-  /// @param chars of the client's text, from 1
-  PgError at(int chars) {
+  /// @param chars the 1-based character position in the client's SQL text
+  PgError withPosition(int chars) {
     return new PgError(sqlState, message(), hint, where, chars, isFatal);
   }
 
-  /// @param place in data that was sent, for people
-  PgError in(@Nullable String place) {
-    return new PgError(sqlState, message(), hint, place, position, isFatal);
+  /// @param context a human-readable position in the `COPY` data
+  PgError withContext(@Nullable String context) {
+    return new PgError(sqlState, message(), hint, context, position, isFatal);
   }
 
-  /// Five characters by which programs tell what failed.
+  /// Returns the five-character SQLSTATE code.
   String sqlState() {
     return sqlState;
   }
@@ -66,17 +66,17 @@ final class PgError extends RuntimeException {
     return String.valueOf(getMessage());
   }
 
-  /// What to do about it.
+  /// Returns advice on how to fix the error, if any.
   @Nullable String hint() {
     return hint;
   }
 
-  /// The place in data that was sent.
+  /// Returns the position in the `COPY` data, if any.
   @Nullable String where() {
     return where;
   }
 
-  /// In the text of the query, in chars from 1; [#NO_POSITION] if it has none.
+  /// Returns the 1-based character position in the query text, or [#NO_POSITION].
   int position() {
     return position;
   }

@@ -5,27 +5,29 @@ import dev.verdigris.sql.postgres.PostgresCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A statement with its parameters that runs, perhaps in portions.
+/// A statement with bound parameters, whose rows may be fetched in several batches.
 final class Portal implements AutoCloseable {
   private final @Nullable PostgresCommand command;
   private final List<Value> parameters;
   private final Formats formats;
   private final @Nullable List<Column> described;
   private final boolean isHeld;
-  private @Nullable Started started;
+  private @Nullable Execution execution;
 
-  /// What has begun to run.
+  /// The state of a portal that has started to execute.
   ///
-  /// @param tag of the answer at its end, without a count of rows that were sent
-  /// @param countsRows whether that count belongs to the tag
-  record Started(List<Column> columns, Formats formats, Rows rows, String tag, boolean countsRows) {
-    /// What gives no rows.
-    static Started done(String tag) {
-      return new Started(List.of(), Formats.TEXT, BufferedRows.none(), tag, false);
+  ///
+  /// @param tag the CommandComplete tag, without the number of rows sent
+  /// @param countsRows whether the number of rows sent is appended to the tag
+  record Execution(
+      List<Column> columns, Formats formats, Rows rows, String tag, boolean countsRows) {
+    /// Creates the result of a command that returns no rows.
+    static Execution done(String tag) {
+      return new Execution(List.of(), Formats.TEXT, BufferedRows.none(), tag, false);
     }
   }
 
-  /// @param described the columns that the client was told of already; null if it was not
+  /// @param described the columns already described to the client; null if none were described
   Portal(
       @Nullable PostgresCommand command,
       List<Value> parameters,
@@ -34,9 +36,10 @@ final class Portal implements AutoCloseable {
     this(command, parameters, formats, described, false);
   }
 
-  /// As the other.
+  /// Creates a portal that may be a `WITH HOLD` cursor.
   ///
-  /// @param isHeld whether it outlives its transaction
+  ///
+  /// @param isHeld whether the portal outlives its transaction
   Portal(
       @Nullable PostgresCommand command,
       List<Value> parameters,
@@ -50,7 +53,7 @@ final class Portal implements AutoCloseable {
     this.described = described;
   }
 
-  /// Null for an empty text.
+  /// Returns the command, or null for an empty query string.
   @Nullable PostgresCommand command() {
     return command;
   }
@@ -71,18 +74,18 @@ final class Portal implements AutoCloseable {
     return isHeld;
   }
 
-  @Nullable Started started() {
-    return started;
+  @Nullable Execution execution() {
+    return execution;
   }
 
-  void start(Started begun) {
-    started = begun;
+  void start(Execution newExecution) {
+    execution = newExecution;
   }
 
   @Override
   public void close() {
-    if (started != null) {
-      started.rows().close();
+    if (execution != null) {
+      execution.rows().close();
     }
   }
 }

@@ -11,48 +11,48 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Where clients of PostgreSQL connect. See `docs/postgres.md`.
-///
-/// Safe for any thread.
+/// The server for PostgreSQL's wire protocol. Thread-safe.
 public final class PostgresServer implements AutoCloseable {
-  private final BackendRegistry desks;
+  private final BackendRegistry backends;
   private final List<Listener> listeners = new ArrayList<>();
 
-  private PostgresServer(BackendRegistry desks) {
-    this.desks = desks;
+  private PostgresServer(BackendRegistry backends) {
+    this.backends = backends;
   }
 
-  /// Listens at all addresses, and answers from `store`, which outlives the server.
+  /// Listens on all configured addresses and serves clients from `store`, which must outlive the
+  /// server.
   ///
-  /// @param spillFolder for what clients send and the memory has no room for; made if it is
+  ///
+  /// @param spillDirectory where `COPY` data that does not fit in memory is buffered; created if
   ///     missing
-  /// @throws IOException if an address cannot be had
+  /// @throws IOException if an address cannot be bound
   public static PostgresServer start(
       List<ListenerConfig> configs,
       ClientSql store,
       Identities identities,
-      Path spillFolder,
-      SessionListener told)
+      Path spillDirectory,
+      SessionListener sessionListener)
       throws IOException {
     store.prepareWriter(
         writer -> {
           Functions.register(writer);
-          InsertedKeys.registerAtWriter(writer);
+          InsertedKeys.registerOnWriter(writer);
         });
     var services =
         new Services(
             store,
             identities,
-            told,
+            sessionListener,
             new Catalogs(),
             new AdvisoryLocks(),
-            spillFolder,
+            spillDirectory,
             Instant.now());
-    var desks = new BackendRegistry(identities);
-    var server = new PostgresServer(desks);
+    var backends = new BackendRegistry(identities);
+    var server = new PostgresServer(backends);
     try {
       for (ListenerConfig config : configs) {
-        server.listeners.add(Listener.open(config, services, desks));
+        server.listeners.add(Listener.open(config, services, backends));
       }
       return server;
     } catch (Throwable e) {
@@ -61,31 +61,31 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  /// Has clients that connect from now on follow these rules. Addresses stay as they are.
+  /// Applies new listener settings to future connections. The addresses do not change.
   public void use(List<ListenerConfig> configs) {
     for (Listener listener : listeners) {
       configs.stream()
-          .filter(next -> next.bindAddr().equals(listener.boundTo()))
+          .filter(next -> next.bindAddr().equals(listener.configuredAddress()))
           .findFirst()
-          .ifPresent(listener::use);
+          .ifPresent(listener::reconfigure);
     }
   }
 
-  /// In the order of their configurations.
+  /// Returns the bound addresses, in the order of their configurations.
   public List<InetSocketAddress> addresses() {
     return listeners.stream().map(Listener::address).toList();
   }
 
-  /// Connections of clients, whether they have logged in or not.
+  /// Returns the number of client connections, authenticated or not.
   int connections() {
     return listeners.stream().mapToInt(Listener::connections).sum();
   }
 
-  /// Takes no more clients, and tells those there are.
+  /// Stops accepting connections and terminates the open sessions with an error message.
   @Override
   public void close() {
     listeners.forEach(Listener::stopAccepting);
-    desks.close();
+    backends.close();
     listeners.forEach(Listener::close);
   }
 }

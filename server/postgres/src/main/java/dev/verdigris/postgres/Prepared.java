@@ -5,11 +5,12 @@ import dev.verdigris.sql.postgres.PostgresCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A statement that a client has sent and may run any number of times.
+/// A prepared statement, which the client may execute any number of times.
 ///
-/// @param command null for an empty text
-/// @param parameters their types, by number from 1 on
-/// @param columns of its rows; empty if it gives none
+///
+/// @param command null for an empty query string
+/// @param parameters the parameter types, starting with `$1`
+/// @param columns the result columns; empty if the statement returns no rows
 record Prepared(@Nullable PostgresCommand command, List<PgType> parameters, List<Column> columns) {
   static final Prepared EMPTY = new Prepared(null, List.of(), List.of());
 

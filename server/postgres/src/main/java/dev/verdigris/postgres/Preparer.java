@@ -15,25 +15,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a client sends, and finds out what it takes and gives. Remembers that, as programs
-/// send the same texts again and again.
+/// Parses a client's SQL and determines its parameter and result types. Both are cached, because
+/// applications send the same SQL repeatedly.
 final class Preparer {
-  /// Texts that are remembered, and the longest of them.
+  /// The maximum number of cached SQL texts. The next constant limits the length of each.
   private static final int TEXTS_MAX = 256;
 
   private static final int TEXT_CHARS_MAX = 8 * 1024;
 
   private final ClientReader reader;
-  private final KnownTables tables;
+  private final TableColumnCache tables;
   private final UncommittedTables uncommitted;
   private final SessionCatalogs catalogs;
-  private final Map<String, List<PostgresCommand>> commands = lastUsed();
-  private final Map<String, Prepared> shapes = lastUsed();
-  private @Nullable Connection changed;
+  private final Map<String, List<PostgresCommand>> commands = newLruCache();
+  private final Map<String, Prepared> descriptions = newLruCache();
+  private @Nullable Connection uncommittedSchema;
 
   Preparer(
       ClientReader reader,
-      KnownTables tables,
+      TableColumnCache tables,
       UncommittedTables uncommitted,
       SessionCatalogs catalogs) {
     this.reader = reader;
@@ -42,7 +42,7 @@ final class Preparer {
     this.catalogs = catalogs;
   }
 
-  private static <T> Map<String, T> lastUsed() {
+  private static <T> Map<String, T> newLruCache() {
     return new LinkedHashMap<>(16, 0.75f, true) {
       private static final long serialVersionUID = 1;
 
@@ -53,60 +53,64 @@ final class Preparer {
     };
   }
 
-  /// Forgets all that depends on the schema, if it has changed.
+  /// Clears the caches if the schema has changed.
   void refresh() {
-    Connection before = changed;
-    changed = uncommitted.connection();
-    if (reader.refresh() || changed != before) {
-      tables.forget();
+    Connection before = uncommittedSchema;
+    uncommittedSchema = uncommitted.connection();
+    if (reader.refresh() || uncommittedSchema != before) {
+      tables.clear();
       commands.clear();
-      shapes.clear();
+      descriptions.clear();
     }
   }
 
-  /// The statements of a text.
-  List<PostgresCommand> read(String text) {
-    List<PostgresCommand> known = commands.get(text);
-    if (known == null) {
-      known = PostgresSql.read(text, tables);
+  /// Parses SQL text into its statements.
+  List<PostgresCommand> parse(String text) {
+    List<PostgresCommand> cached = commands.get(text);
+    if (cached == null) {
+      cached = PostgresSql.read(text, tables);
       if (text.length() <= TEXT_CHARS_MAX) {
-        commands.put(text, known);
+        commands.put(text, cached);
       }
     }
-    return known;
+    return cached;
   }
 
-  /// What a statement takes and gives.
+  /// Determines a statement's parameter and result types.
   ///
-  /// @param given types that the client has named; null where it leaves that to us
-  Prepared prepare(Run run, List<PgType> given) {
-    Prepared shape = shapes.get(run.sql());
-    if (shape == null) {
-      shape = look(run);
+  ///
+  /// @param clientTypes the parameter types that the client specified; [PgType#UNKNOWN] where the
+  ///     server must infer one
+  Prepared prepare(Run run, List<PgType> clientTypes) {
+    Prepared description = descriptions.get(run.sql());
+    if (description == null) {
+      description = describe(run);
       if (run.sql().length() <= TEXT_CHARS_MAX) {
-        shapes.put(run.sql(), shape);
+        descriptions.put(run.sql(), description);
       }
     }
-    if (given.isEmpty()) {
-      return new Prepared(run, shape.parameters(), shape.columns());
+    if (clientTypes.isEmpty()) {
+      return new Prepared(run, description.parameters(), description.columns());
     }
-    var types = new ArrayList<>(shape.parameters());
-    for (int i = 0; i < Math.min(given.size(), types.size()); i++) {
-      if (given.get(i) != PgType.UNKNOWN) {
-        types.set(i, given.get(i));
+    var types = new ArrayList<>(description.parameters());
+    for (int i = 0; i < Math.min(clientTypes.size(), types.size()); i++) {
+      if (clientTypes.get(i) != PgType.UNKNOWN) {
+        types.set(i, clientTypes.get(i));
       }
     }
-    return new Prepared(run, types, Columns.withParameters(shape.columns(), run.outputs(), types));
+    return new Prepared(
+        run, types, Columns.withParameters(description.columns(), run.outputs(), types));
   }
 
-  private Prepared look(Run run) {
+  private Prepared describe(Run run) {
     if (Executor.changesSchema(run)) {
-      return new Prepared(run, List.of(), List.of()); // the node does more than SQLite can
+      // the node supports DDL that SQLite cannot compile
+      return new Prepared(run, List.of(), List.of());
     }
-    Connection own = run.usesCatalogs() ? null : changed;
+    Connection schemaConnection = run.usesCatalogs() ? null : uncommittedSchema;
     try (Statement statement =
-        own != null
-            ? own.prepare(run.sql())
+        schemaConnection != null
+            ? schemaConnection.prepare(run.sql())
             : catalogs.compile(run.usesCatalogs(), () -> reader.describe(run.sql()))) {
       var types = new ArrayList<PgType>();
       for (int i = 0; i < statement.parameterCount(); i++) {

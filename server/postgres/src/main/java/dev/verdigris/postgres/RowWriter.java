@@ -2,13 +2,13 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
 import java.util.List;
 
-/// Writes the row that a statement stands on.
-final class RowWriter implements RowForm {
+/// Encodes a statement's current row as a DataRow message.
+final class RowWriter implements RowEncoder {
   private final PgType[] types;
   private final boolean[] binary;
 
@@ -22,7 +22,7 @@ final class RowWriter implements RowForm {
   }
 
   @Override
-  public void write(Outgoing out, Statement row) throws IOException {
+  public void write(MessageWriter out, Statement row) throws IOException {
     boolean written = false;
     try {
       out.begin('D').int16(types.length);

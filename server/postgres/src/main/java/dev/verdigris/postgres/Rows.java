@@ -1,14 +1,15 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.io.IOException;
 
-/// The rows of a statement on their way to the client, which may ask for them in portions.
+/// The result rows of a statement, which the client may fetch in batches.
 interface Rows extends AutoCloseable {
-  /// Sends the next rows.
+  /// Sends up to `max` rows.
   ///
-  /// @return how many there were: fewer than `max` at the end
-  long send(Outgoing out, long max) throws IOException;
+  ///
+  /// @return the number of rows sent; fewer than `max` means that the result is exhausted
+  long send(MessageWriter out, long max) throws IOException;
 
   @Override
   void close();

@@ -17,20 +17,22 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// How a listener encrypts, and whom it asks for a certificate.
+/// The TLS settings of a listener, including client certificate verification.
 public final class ServerTls {
-  /// What clients name that begin with TLS and not with a request for it.
-  private static final String APPLICATION = "postgresql";
+  /// The ALPN protocol name that clients must offer when they start TLS directly, without an
+  /// SSLRequest.
+  private static final String ALPN_PROTOCOL = "postgresql";
 
-  private record Keys(SSLContext context, X509Certificate certificate, boolean asksClients) {}
+  private record Keys(
+      SSLContext context, X509Certificate certificate, boolean requestsClientCertificate) {}
 
   private final boolean requiresClients;
   private volatile Keys keys;
 
-  /// @param chain the server's own certificate first
-  /// @param clients checks their certificates; null if none are asked for
-  /// @param requiresClients whether each client must have one
-  /// @throws GeneralSecurityException if the key or a certificate is of no use
+  /// @param chain the certificate chain, starting with the server's own certificate
+  /// @param clients verifies client certificates; null if none are requested
+  /// @param requiresClientCertificate whether every client must present a certificate
+  /// @throws GeneralSecurityException if the key or a certificate is invalid
   public ServerTls(
       PrivateKey key,
       List<X509Certificate> chain,
@@ -41,9 +43,10 @@ public final class ServerTls {
     this.keys = keys(key, chain, clients);
   }
 
-  /// Encrypts new connections with these from now on.
+  /// Replaces the key and certificates for future connections.
   ///
-  /// @throws GeneralSecurityException if they are of no use; the former stay
+  ///
+  /// @throws GeneralSecurityException if they are invalid; the previous ones then stay in use
   public void use(PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clients)
       throws GeneralSecurityException {
     keys = keys(key, chain, clients);
@@ -52,11 +55,11 @@ public final class ServerTls {
   private static Keys keys(
       PrivateKey key, List<X509Certificate> chain, @Nullable X509TrustManager clients)
       throws GeneralSecurityException {
-    char[] none = {};
-    KeyStore own = empty();
-    own.setKeyEntry("server", key, none, chain.toArray(X509Certificate[]::new));
+    char[] noPassword = {};
+    KeyStore keyStore = empty();
+    keyStore.setKeyEntry("server", key, noPassword, chain.toArray(X509Certificate[]::new));
     var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    managers.init(own, none);
+    managers.init(keyStore, noPassword);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
         managers.getKeyManagers(),
@@ -70,48 +73,51 @@ public final class ServerTls {
     try {
       store.load(null, null);
     } catch (IOException impossible) {
-      throw new GeneralSecurityException(impossible); // There is nothing to be read.
+      throw new GeneralSecurityException(impossible); // An empty key store performs no I/O.
     }
     return store;
   }
 
-  /// The one that clients see, to which a login can be bound.
+  /// Returns the server certificate, which SCRAM uses for channel binding.
   X509Certificate certificate() {
     return keys.certificate();
   }
 
-  boolean requiresClients() {
+  boolean requiresClientCertificate() {
     return requiresClients;
   }
 
-  /// Encrypts a connection.
+  /// Performs the TLS handshake on a connection.
   ///
-  /// @param begun what was read of the client's first message; nothing if we have asked for it
-  SSLSocket encrypt(Socket plain, byte[] begun) throws IOException {
-    Keys now = keys;
+  ///
+  /// @param consumed the bytes of the ClientHello that were already read; empty after an SSLRequest
+  SSLSocket encrypt(Socket plain, byte[] consumed) throws IOException {
+    Keys current = keys;
     var socket =
         (SSLSocket)
-            now.context()
+            current
+                .context()
                 .getSocketFactory()
-                .createSocket(plain, new ByteArrayInputStream(begun), true);
+                .createSocket(plain, new ByteArrayInputStream(consumed), true);
     SSLParameters parameters = socket.getSSLParameters();
-    parameters.setApplicationProtocols(new String[] {APPLICATION});
+    parameters.setApplicationProtocols(new String[] {ALPN_PROTOCOL});
     parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
     if (requiresClients) {
       parameters.setNeedClientAuth(true);
     } else {
-      parameters.setWantClientAuth(now.asksClients());
+      parameters.setWantClientAuth(current.requestsClientCertificate());
     }
     socket.setSSLParameters(parameters);
     socket.startHandshake();
-    if (begun.length > 0 && !APPLICATION.equals(socket.getApplicationProtocol())) {
-      throw new IOException("a client began with TLS and did not name " + APPLICATION);
+    if (consumed.length > 0 && !ALPN_PROTOCOL.equals(socket.getApplicationProtocol())) {
+      throw new IOException(
+          "the client started direct TLS without the ALPN protocol " + ALPN_PROTOCOL);
     }
     return socket;
   }
 
-  /// The certificate that a client has shown, whose signature was checked; null if none.
-  static @Nullable X509Certificate ofClient(SSLSocket socket) {
+  /// Returns the client's verified certificate, or null if it presented none.
+  static @Nullable X509Certificate clientCertificate(SSLSocket socket) {
     try {
       return (X509Certificate) socket.getSession().getPeerCertificates()[0];
     } catch (SSLPeerUnverifiedException _) {

@@ -6,15 +6,16 @@ import dev.verdigris.store.ClientSql;
 import java.nio.file.Path;
 import java.time.Instant;
 
-/// What all sessions of a node share.
+/// The services that all sessions of a node share.
 ///
-/// @param spillFolder for what clients send and the memory has no room for
-/// @param started when the server was
+///
+/// @param spillDirectory where `COPY` data that does not fit in memory is buffered
+/// @param started when the server started
 record Services(
     ClientSql store,
     Identities identities,
     SessionListener listener,
     Catalogs catalogs,
     AdvisoryLocks locks,
-    Path spillFolder,
+    Path spillDirectory,
     Instant started) {}

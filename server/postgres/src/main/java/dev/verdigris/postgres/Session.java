@@ -1,12 +1,12 @@
 package dev.verdigris.postgres;
 
 import dev.verdigris.access.Role;
-import dev.verdigris.postgres.Portal.Started;
-import dev.verdigris.postgres.StartupHandshake.LogIn;
+import dev.verdigris.postgres.Portal.Execution;
+import dev.verdigris.postgres.StartupHandshake.StartupRequest;
 import dev.verdigris.postgres.types.PgType;
-import dev.verdigris.postgres.wire.Incoming;
-import dev.verdigris.postgres.wire.Outgoing;
-import dev.verdigris.postgres.wire.ProtocolViolation;
+import dev.verdigris.postgres.wire.MessageReader;
+import dev.verdigris.postgres.wire.MessageWriter;
+import dev.verdigris.postgres.wire.ProtocolViolationException;
 import dev.verdigris.sql.postgres.PostgresCommand;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
 import dev.verdigris.store.ClientReader;
@@ -18,20 +18,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// One client that has logged in, from its first statement to its last. Runs on a thread of its
-/// own.
+/// Runs the query protocol for one authenticated client, on a dedicated thread.
 ///
 /// Sources: postgresql.org/docs/current/protocol-flow.html.
 final class Session implements SessionState {
   private static final Logger LOG = System.getLogger(Session.class.getName());
 
-  /// What gathers for the client while the writer waits for us.
-  private static final int HELD_BYTES_MAX = 1 << 20;
+  /// The maximum response size that is buffered while this session occupies the writer thread.
+  private static final int BUFFERED_BYTES_MAX = 1 << 20;
 
-  private final BackendHandle desk;
+  private final BackendHandle backend;
   private final ListenerConfig listener;
-  private final Incoming in;
-  private final Outgoing out;
+  private final MessageReader in;
+  private final MessageWriter out;
   private final Interruption interruption;
   private final Transaction transaction;
   private final UncommittedTables uncommitted;
@@ -40,27 +39,30 @@ final class Session implements SessionState {
   private final Executor executor;
   private final Commands commands;
   private boolean skipsToSync;
-  private boolean isAtWriter;
+  private boolean isOnWriterThread;
 
   Session(
-      BackendHandle desk,
-      LogIn client,
+      BackendHandle backend,
+      StartupRequest client,
       ListenerConfig listener,
       ClientReader reader,
       Services services) {
-    this.desk = desk;
+    this.backend = backend;
     this.listener = listener;
     this.in = client.wire().in();
     this.out = client.wire().out();
-    this.interruption = desk.interruption();
+    this.interruption = backend.interruption();
     this.transaction = new Transaction(services.store(), interruption, services.listener());
     this.variables =
         new Variables(
-            desk.identity().name(), may(Role.ADMIN), listener.isReadOnly(), client.parameters());
+            backend.identity().name(),
+            hasRole(Role.ADMIN),
+            listener.isReadOnly(),
+            client.parameters());
     this.uncommitted = new UncommittedTables(transaction);
-    var tables = new KnownTables(reader.connection(), uncommitted);
+    var tables = new TableColumnCache(reader.connection(), uncommitted);
     var catalogs =
-        new SessionCatalogs(services, reader.connection(), desk, client.database(), variables);
+        new SessionCatalogs(services, reader.connection(), backend, client.database(), variables);
     this.preparer = new Preparer(reader, tables, uncommitted, catalogs);
     this.executor =
         new Executor(this, reader, tables, transaction, variables, catalogs, services.listener());
@@ -68,11 +70,11 @@ final class Session implements SessionState {
         new Commands(
             this,
             executor,
-            new Copying(
+            new CopyExecutor(
                 in,
                 out,
                 listener.messageBytesMax(),
-                services.spillFolder(),
+                services.spillDirectory(),
                 tables,
                 interruption,
                 transaction,
@@ -87,35 +89,35 @@ final class Session implements SessionState {
   }
 
   @Override
-  public boolean may(Role needed) {
-    return desk.identity().may(needed);
+  public boolean hasRole(Role needed) {
+    return backend.identity().may(needed);
   }
 
   @Override
-  public void notice(String message) {
-    tell("WARNING", "01000", message);
+  public void sendWarning(String message) {
+    sendNotice("WARNING", "01000", message);
   }
 
   @Override
-  public void remark(String message) {
-    tell("NOTICE", "00000", message);
+  public void sendInfoNotice(String message) {
+    sendNotice("NOTICE", "00000", message);
   }
 
-  private void tell(String severity, String sqlState, String message) {
-    if (variables.wants(severity)) {
+  private void sendNotice(String severity, String sqlState, String message) {
+    if (variables.shouldSend(severity)) {
       try {
         ErrorResponseWriter.notice(out, severity, sqlState, message);
-      } catch (IOException gone) {
-        throw new ClientGone(gone);
+      } catch (IOException disconnected) {
+        throw new ClientDisconnectedException(disconnected);
       }
     }
   }
 
-  /// Serves the client until it leaves, or has to.
+  /// Serves the client until it disconnects or the session is terminated.
   void run() throws IOException {
-    tellSettings();
-    out.begin('K').int32(desk.number()).int32(desk.secret()).end();
-    ready();
+    sendParameterStatus();
+    out.begin('K').int32(backend.processId()).int32(backend.secret()).end();
+    sendReadyForQuery();
     try {
       char kind = next();
       while (kind != 0 && kind != 'X') {
@@ -124,29 +126,29 @@ final class Session implements SessionState {
       }
     } finally {
       transaction.rollback();
-      transaction.answered();
+      transaction.publishCommits();
       commands.endTransaction(false);
       uncommitted.close();
       executor.endSession();
     }
   }
 
-  private void tellSettings() throws IOException {
-    for (Map.Entry<String, String> setting : variables.news().entrySet()) {
+  private void sendParameterStatus() throws IOException {
+    for (Map.Entry<String, String> setting : variables.takeChanges().entrySet()) {
       out.begin('S').string(setting.getKey()).string(setting.getValue()).end();
     }
   }
 
-  /// Waits for the next message; from there until it has come, others may end the session.
+  /// Waits for the next message. Other threads may terminate the session during the wait.
   private char next() throws IOException {
-    if (in.nextWhole() != 0) {
+    if (in.peekBufferedType() != 0) {
       return in.next(listener.messageBytesMax());
     }
     out.flush();
-    transaction.answered();
-    desk.rest(transaction.isOpen());
+    transaction.publishCommits();
+    backend.markIdle(transaction.isOpen());
     char kind = in.next(listener.messageBytesMax());
-    desk.work();
+    backend.markBusy();
     return kind;
   }
 
@@ -156,11 +158,12 @@ final class Session implements SessionState {
       return;
     }
     try {
-      if (kind != 'S' && interruption.isDue()) { // many short statements end as well
+      // also interrupts a long series of short statements
+      if (kind != 'S' && interruption.isInterrupted()) {
         throw interruption.error();
       }
       switch (kind) {
-        case 'Q' -> simple(in.string());
+        case 'Q' -> simpleQuery(in.string());
         case 'P' -> parse();
         case 'B' -> bind();
         case 'D' -> describe();
@@ -168,12 +171,12 @@ final class Session implements SessionState {
         case 'C' -> close();
         case 'S' -> sync();
         case 'H' -> out.flush();
-        case 'd', 'c', 'f' -> {} // what is left of a COPY that has failed
+        case 'd', 'c', 'f' -> {} // leftover messages of a failed COPY
         case 'F' ->
             throw new PgError(
-                SqlStates.NOT_SUPPORTED,
-                "function calls by their number are not supported: use SELECT");
-        default -> throw new ProtocolViolation("invalid frontend message type " + (int) kind);
+                SqlStates.NOT_SUPPORTED, "fast-path function calls are not supported; use SELECT");
+        default ->
+            throw new ProtocolViolationException("invalid frontend message type " + (int) kind);
       }
     } catch (RuntimeException
         | CharacterCodingException
@@ -184,23 +187,23 @@ final class Session implements SessionState {
   }
 
   private void fail(Throwable failure, char kind) throws IOException {
-    PgError error = told(failure);
+    PgError error = toPgError(failure);
     transaction.fail();
-    endUnlessOpen(false);
+    endTransactionUnlessOpen(false);
     if (error.isFatal()) {
-      throw error; // whoever runs the session tells the client
+      throw error; // the caller sends the error to the client
     }
     ErrorResponseWriter.error(out, error);
     if (kind == 'Q' || kind == 'S') {
       skipsToSync = false;
-      ready();
+      sendReadyForQuery();
     } else {
       skipsToSync = true;
     }
   }
 
-  private PgError told(Throwable failure) {
-    if (failure instanceof ProtocolViolation violation) {
+  private PgError toPgError(Throwable failure) {
+    if (failure instanceof ProtocolViolationException violation) {
       return PgError.fatal(SqlStates.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage()));
     }
     if (failure instanceof CharacterCodingException) {
@@ -210,83 +213,86 @@ final class Session implements SessionState {
       return SqlStates.tooDeep();
     }
     if (failure instanceof OutOfMemoryError) {
-      return new PgError("53200", "out of memory: the node's heap has no room for this");
+      return new PgError(
+          "53200", "out of memory: the statement needs more heap than the node has available");
     }
-    if (failure instanceof ClientGone gone) {
-      throw gone;
+    if (failure instanceof ClientDisconnectedException disconnected) {
+      throw disconnected;
     }
     PgError error = failure instanceof RuntimeException unchecked ? SqlStates.of(unchecked) : null;
     if (error == null) {
-      LOG.log(Level.ERROR, "a statement over PostgreSQL's protocol failed", failure);
-      return new PgError(SqlStates.INTERNAL, "internal error: the node's log says more");
+      LOG.log(Level.ERROR, "unexpected error in a PostgreSQL session", failure);
+      return new PgError(SqlStates.INTERNAL, "internal error: see the node's log for details");
     }
     return error.sqlState().equals(SqlStates.CANCELED) ? interruption.error() : error;
   }
 
-  private void endUnlessOpen(boolean isKept) {
+  private void endTransactionUnlessOpen(boolean isCommitted) {
     if (!transaction.isOpen()) {
-      commands.endTransaction(isKept);
+      commands.endTransaction(isCommitted);
     }
   }
 
-  private void ready() throws IOException {
-    tellSettings();
+  private void sendReadyForQuery() throws IOException {
+    sendParameterStatus();
     out.begin('Z').int8(transaction.status()).end();
   }
 
-  // The simple way: one text, all of it at once.
+  // The simple query protocol: runs all statements of one query string.
 
-  private void simple(String text) throws IOException {
+  private void simpleQuery(String text) throws IOException {
     skipsToSync = false;
     commands.close("");
     refresh();
-    List<PostgresCommand> statements = preparer.read(text);
+    List<PostgresCommand> statements = preparer.parse(text);
     if (statements.isEmpty()) {
       out.begin('I').end();
     }
-    boolean isAlone = statements.size() == 1;
+    boolean isOnlyStatement = statements.size() == 1;
     for (PostgresCommand statement : statements) {
       try (var portal = new Portal(statement, List.of(), Formats.TEXT, null)) {
-        Started started = commands.start(portal, isAlone);
-        portal.start(started);
-        if (!started.columns().isEmpty()) {
-          Column.describe(out, started.columns(), started.formats());
+        Execution execution = commands.start(portal, isOnlyStatement);
+        portal.start(execution);
+        if (!execution.columns().isEmpty()) {
+          Column.describe(out, execution.columns(), execution.formats());
         }
-        complete(started, started.rows().send(out, Long.MAX_VALUE));
+        complete(execution, execution.rows().send(out, Long.MAX_VALUE));
       }
     }
     transaction.endImplicit();
-    endUnlessOpen(true);
-    ready();
+    endTransactionUnlessOpen(true);
+    sendReadyForQuery();
   }
 
-  /// Notices a new schema. Who holds an old state of the database goes on with what it has.
+  /// Picks up schema changes, unless the transaction holds a snapshot and must keep its schema.
   private void refresh() {
-    if (!executor.holdsState()) {
+    if (!executor.holdsSnapshot()) {
       preparer.refresh();
     }
   }
 
-  private void complete(Started started, long sent) throws IOException {
-    out.begin('C').string(started.countsRows() ? started.tag() + " " + sent : started.tag()).end();
+  private void complete(Execution execution, long sent) throws IOException {
+    out.begin('C')
+        .string(execution.countsRows() ? execution.tag() + " " + sent : execution.tag())
+        .end();
   }
 
-  // The extended way: parse, bind, execute, each by itself.
+  // The extended query protocol: Parse, Bind and Execute are separate messages.
 
   private void parse() throws IOException {
     String name = in.string();
     String text = in.string();
-    var given = new ArrayList<PgType>();
-    for (int left = in.int16() & 0xffff; left > 0; left--) {
+    var clientTypes = new ArrayList<PgType>();
+    for (int remaining = in.int16() & 0xffff; remaining > 0; remaining--) {
       int oid = in.int32();
       PgType type = oid == 0 ? PgType.UNKNOWN : PgType.ofOid(oid);
-      given.add(type == null ? PgType.UNKNOWN : type);
+      clientTypes.add(type == null ? PgType.UNKNOWN : type);
     }
     if (name.isEmpty()) {
-      commands.prepared().remove(name); // also if this one fails
+      commands.prepared().remove(name); // dropped even if parsing fails
     }
     refresh();
-    List<PostgresCommand> statements = preparer.read(text);
+    List<PostgresCommand> statements = preparer.parse(text);
     if (statements.size() > 1) {
       throw new PgError(
           SqlStates.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
@@ -296,14 +302,16 @@ final class Session implements SessionState {
     }
     commands
         .prepared()
-        .put(name, statements.isEmpty() ? Prepared.EMPTY : prepare(statements.getFirst(), given));
+        .put(
+            name,
+            statements.isEmpty() ? Prepared.EMPTY : prepare(statements.getFirst(), clientTypes));
     out.begin('1').end();
   }
 
   @Override
-  public Prepared prepare(PostgresCommand command, List<PgType> given) {
+  public Prepared prepare(PostgresCommand command, List<PgType> clientTypes) {
     return switch (command) {
-      case Run run -> preparer.prepare(run, given);
+      case Run run -> preparer.prepare(run, clientTypes);
       case PostgresCommand.Show(String name) ->
           new Prepared(command, List.of(), List.of(new Column(name, PgType.TEXT)));
       case PostgresCommand.Execute(String name, Run _) ->
@@ -335,61 +343,63 @@ final class Session implements SessionState {
       return;
     }
     Portal portal = commands.portal(name);
-    Started started = portal.started();
-    List<Column> columns = started == null ? portal.described() : started.columns();
+    Execution execution = portal.execution();
+    List<Column> columns = execution == null ? portal.described() : execution.columns();
     Column.describe(
         out,
         columns == null ? List.of() : columns,
-        started == null ? portal.formats() : started.formats());
+        execution == null ? portal.formats() : execution.formats());
   }
 
   private void execute() throws IOException {
     Portal portal = commands.portal(in.string());
-    int asked = in.int32();
-    long max = asked <= 0 ? Long.MAX_VALUE : asked;
+    int maxRows = in.int32();
+    long max = maxRows <= 0 ? Long.MAX_VALUE : maxRows;
     if (portal.command() == null) {
       out.begin('I').end();
       return;
     }
-    Started started = portal.started();
-    if (started == null) {
+    Execution execution = portal.execution();
+    if (execution == null) {
       refresh();
-      started = commands.start(portal, in.isNext('S'));
-      portal.start(started);
+      execution = commands.start(portal, in.isNext('S'));
+      portal.start(execution);
     }
-    long sent = started.rows().send(out, max);
+    long sent = execution.rows().send(out, max);
     if (sent == max) {
       out.begin('s').end();
     } else {
-      complete(started, sent);
+      complete(execution, sent);
     }
-    if (!isAtWriter && hasSmallWork()) {
-      transaction.together(this::workAtWriter);
+    if (!isOnWriterThread && hasBatchableMessage()) {
+      transaction.runOnWriter(this::serveBatchOnWriter);
     }
   }
 
-  /// Whether the next message has come and is quickly done, without a word to the client.
-  private boolean hasSmallWork() {
-    return switch (in.nextWhole()) {
+  /// Returns whether the next message is fully buffered and can be handled quickly, without network
+  /// I/O.
+  private boolean hasBatchableMessage() {
+    return switch (in.peekBufferedType()) {
       case 'P', 'B', 'D', 'C' -> true;
-      case 'E' -> commands.isWrite(in.nextString());
+      case 'E' -> commands.isWrite(in.peekString());
       default -> false;
     };
   }
 
-  /// Serves what a pipeline has brought already. Many small writes need one way to the writer.
-  private void workAtWriter() {
-    isAtWriter = true;
-    out.hold();
+  /// Handles the pipelined messages that are already buffered, so that many small writes share one
+  /// handoff to the writer thread.
+  private void serveBatchOnWriter() {
+    isOnWriterThread = true;
+    out.suspendAutoFlush();
     try {
-      while (!skipsToSync && hasSmallWork() && out.mark() < HELD_BYTES_MAX) {
+      while (!skipsToSync && hasBatchableMessage() && out.mark() < BUFFERED_BYTES_MAX) {
         serve(in.next(listener.messageBytesMax()));
       }
-    } catch (IOException gone) {
-      throw new ClientGone(gone);
+    } catch (IOException disconnected) {
+      throw new ClientDisconnectedException(disconnected);
     } finally {
-      isAtWriter = false;
-      out.release();
+      isOnWriterThread = false;
+      out.resumeAutoFlush();
     }
   }
 
@@ -407,7 +417,7 @@ final class Session implements SessionState {
   private void sync() throws IOException {
     skipsToSync = false;
     transaction.endImplicit();
-    endUnlessOpen(true);
-    ready();
+    endTransactionUnlessOpen(true);
+    sendReadyForQuery();
   }
 }

@@ -2,7 +2,7 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.access.Role;
 import dev.verdigris.postgres.catalog.Catalogs;
-import dev.verdigris.postgres.catalog.SessionFacts;
+import dev.verdigris.postgres.catalog.SessionInfo;
 import dev.verdigris.postgres.functions.Functions;
 import dev.verdigris.sqlite.Connection;
 import dev.verdigris.sqlite.SqliteException;
@@ -10,38 +10,37 @@ import java.time.Instant;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The catalogs as one session sees them, from the first statement on that asks for them.
-final class SessionCatalogs implements SessionFacts {
+/// One session's view of the system catalogs, which are attached when a statement first needs them.
+final class SessionCatalogs implements SessionInfo {
   private final Services services;
   private final Connection connection;
-  private final BackendHandle desk;
+  private final BackendHandle backend;
   private final String database;
   private final Variables variables;
-  private final AdvisoryLocks.Holder locks;
+  private final AdvisoryLocks.SessionLocks locks;
   private boolean isRegistered;
   private InsertedKeys keys = InsertedKeys.NONE;
 
   SessionCatalogs(
       Services services,
       Connection connection,
-      BackendHandle desk,
+      BackendHandle backend,
       String database,
       Variables variables) {
     this.services = services;
     this.connection = connection;
-    this.desk = desk;
+    this.backend = backend;
     this.database = database;
     this.variables = variables;
-    this.locks = services.locks().session(desk.interruption()::isDue);
+    this.locks = services.locks().forSession(backend.interruption()::isInterrupted);
   }
 
-  AdvisoryLocks.Holder locks() {
+  AdvisoryLocks.SessionLocks locks() {
     return locks;
   }
 
-  /// Runs what compiles a statement. If a name in it is unknown, the catalogs and the functions
-  /// of PostgreSQL, which most sessions do without, may have it: they are added, and it runs
-  /// again.
+  /// Compiles a statement. Most sessions never use the catalogs or PostgreSQL's functions, so they
+  /// are added lazily: if compilation fails on an unknown name, this method adds them and retries.
   <T> T compile(boolean usesCatalogs, Supplier<T> compiler) {
     if (usesCatalogs) {
       attach();
@@ -57,7 +56,7 @@ final class SessionCatalogs implements SessionFacts {
     return compiler.get();
   }
 
-  /// Has the session's connection see catalogs that agree with its schema.
+  /// Attaches catalogs that match the current schema to the session's connection.
   private void attach() {
     if (!isRegistered) {
       Functions.register(connection);
@@ -69,13 +68,13 @@ final class SessionCatalogs implements SessionFacts {
     services.catalogs().attachTo(connection);
   }
 
-  /// What was picked for rows of this session.
+  /// Returns the keys generated for this session's inserts.
   InsertedKeys keys() {
     return keys;
   }
 
-  void remember(InsertedKeys newer) {
-    keys = newer;
+  void setKeys(InsertedKeys newKeys) {
+    keys = newKeys;
   }
 
   @Override
@@ -85,17 +84,17 @@ final class SessionCatalogs implements SessionFacts {
 
   @Override
   public String user() {
-    return desk.identity().name();
+    return backend.identity().name();
   }
 
   @Override
   public int processId() {
-    return desk.number();
+    return backend.processId();
   }
 
   @Override
   public boolean mayWrite() {
-    return desk.identity().may(Role.WRITE);
+    return backend.identity().may(Role.WRITE);
   }
 
   @Override

@@ -2,25 +2,27 @@ package dev.verdigris.postgres;
 
 import dev.verdigris.store.Commit;
 
-/// Hears what clients do, for figures and traces. From any thread; must be quick.
+/// Receives session events for metrics and tracing. Called from any thread; implementations must not
+/// block.
 public interface SessionListener {
-  /// One that does not listen.
+  /// A listener that ignores all events.
   SessionListener NONE = new SessionListener() {};
 
-  /// A client has logged in.
+  /// Called when a client has authenticated.
   default void began() {}
 
-  /// One that had has left.
+  /// Called when an authenticated client has disconnected.
   default void ended() {}
 
-  /// A query gave its last row, or failed.
+  /// Called when a query has returned its last row or failed.
   ///
-  /// @param nanos since it was asked
+  ///
+  /// @param nanos the time since the query started
   default void queried(long nanos, boolean hasSucceeded) {}
 
-  /// A transaction that writes has ended.
+  /// Called when a write transaction has ended.
   default void transacted(long nanos, boolean hasSucceeded) {}
 
-  /// A version of ours is durable.
+  /// Called when a local version has become durable.
   default void committed(Commit commit, long nanos) {}
 }

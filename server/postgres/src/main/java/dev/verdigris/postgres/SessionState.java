@@ -5,21 +5,22 @@ import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.sql.postgres.PostgresCommand;
 import java.util.List;
 
-/// What the parts of a session ask it for.
+/// The session operations that its components call back.
 interface SessionState {
-  /// Whether nobody may write at this listener.
+  /// Returns whether the listener rejects all writes.
   boolean isReadOnly();
 
-  boolean may(Role needed);
+  boolean hasRole(Role needed);
 
-  /// Tells the client what it must know though all went well.
-  void notice(String message);
+  /// Sends a message of severity `WARNING` about a statement that succeeded.
+  void sendWarning(String message);
 
-  /// Tells the client what only some want to know: dumps ask for nothing but warnings.
-  void remark(String message);
+  /// Sends a message of severity `NOTICE`. Clients can suppress these; dumps request only warnings.
+  void sendInfoNotice(String message);
 
-  /// Finds out what a statement takes and gives.
+  /// Determines a statement's parameter and result types.
   ///
-  /// @param given types of parameters that the client has named
-  Prepared prepare(PostgresCommand command, List<PgType> given);
+  ///
+  /// @param clientTypes the parameter types that the client specified
+  Prepared prepare(PostgresCommand command, List<PgType> clientTypes);
 }

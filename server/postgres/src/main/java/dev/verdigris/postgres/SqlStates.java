@@ -1,7 +1,7 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.copy.CopyFailure;
-import dev.verdigris.postgres.types.BadValue;
+import dev.verdigris.postgres.copy.CopyException;
+import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.schema.SchemaRefused;
 import dev.verdigris.sql.MalformedSql;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
@@ -16,8 +16,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The one table from causes to the codes by which PostgreSQL's clients know them. The messages
-/// stay SQLite's.
+/// Maps failures to PostgreSQL's SQLSTATE codes. SQLite's messages are passed on unchanged.
 ///
 /// Sources: postgresql.org/docs/current/errcodes-appendix.html; sqlite.org/rescode.html.
 final class SqlStates {
@@ -43,62 +42,62 @@ final class SqlStates {
   private static final int CONSTRAINT_ROW_ID = ResultCode.CONSTRAINT | 10 << 8;
   private static final int CONSTRAINT_DATA_TYPE = ResultCode.CONSTRAINT | 12 << 8;
 
-  /// What SQLite says with a code that tells nothing.
-  private record Worded(Pattern message, String sqlState) {
-    static Worded of(String regex, String sqlState) {
-      return new Worded(Pattern.compile(regex, Pattern.DOTALL), sqlState);
+  /// Derives the SQLSTATE from the message of an error that has only SQLite's generic result code.
+  private record MessageRule(Pattern message, String sqlState) {
+    static MessageRule of(String regex, String sqlState) {
+      return new MessageRule(Pattern.compile(regex, Pattern.DOTALL), sqlState);
     }
   }
 
-  private static final List<Worded> WORDED =
+  private static final List<MessageRule> MESSAGE_RULES =
       List.of(
-          Worded.of(
+          MessageRule.of(
               "near \".*|incomplete input.*|unrecognized token.*|.*syntax error.*", SYNTAX_ERROR),
-          Worded.of("no such (table|view).*", "42P01"),
-          Worded.of("no such column.*|table .* has no column named.*", "42703"),
-          Worded.of("ambiguous column name.*", "42702"),
-          Worded.of("no such function.*|wrong number of arguments.*", "42883"),
-          Worded.of("no such (index|trigger|collation).*", "42704"),
-          Worded.of("(table|view|index|trigger).* already .*|there is already .*", "42P07"),
-          Worded.of("(error in table .* after rename: )?duplicate column name.*", "42701"),
-          Worded.of("no such constraint.*", "42704"),
-          Worded.of("table .* has more than one primary key.*", "42P16"),
-          Worded.of("misuse of (aggregate|window).*", "42803"),
-          Worded.of("integer overflow.*", "22003"),
-          Worded.of("invalid regular expression.*", "2201B"),
-          Worded.of("the regular expression takes too long.*", "54001"),
-          Worded.of("malformed JSON.*", "22P02"),
-          Worded.of(
+          MessageRule.of("no such (table|view).*", "42P01"),
+          MessageRule.of("no such column.*|table .* has no column named.*", "42703"),
+          MessageRule.of("ambiguous column name.*", "42702"),
+          MessageRule.of("no such function.*|wrong number of arguments.*", "42883"),
+          MessageRule.of("no such (index|trigger|collation).*", "42704"),
+          MessageRule.of("(table|view|index|trigger).* already .*|there is already .*", "42P07"),
+          MessageRule.of("(error in table .* after rename: )?duplicate column name.*", "42701"),
+          MessageRule.of("no such constraint.*", "42704"),
+          MessageRule.of("table .* has more than one primary key.*", "42P16"),
+          MessageRule.of("misuse of (aggregate|window).*", "42803"),
+          MessageRule.of("integer overflow.*", "22003"),
+          MessageRule.of("invalid regular expression.*", "2201B"),
+          MessageRule.of("the regular expression takes too long.*", "54001"),
+          MessageRule.of("malformed JSON.*", "22P02"),
+          MessageRule.of(
               "\\d+ values for \\d+ columns.*|table .* has \\d+ columns but .*", SYNTAX_ERROR),
-          Worded.of("no such savepoint.*", "3B001"),
-          Worded.of("(lastval|currval of sequence .*) is not yet defined.*", "55000"),
-          Worded.of("(ON CONFLICT clause does not match|foreign key mismatch).*", "42P10"));
+          MessageRule.of("no such savepoint.*", "3B001"),
+          MessageRule.of("(lastval|currval of sequence .*) is not yet defined.*", "55000"),
+          MessageRule.of("(ON CONFLICT clause does not match|foreign key mismatch).*", "42P10"));
 
   private SqlStates() {}
 
-  /// @param refusal why the node does not allow a statement, if it is that
-  static PgError of(SqliteException failure, @Nullable String refusal) {
+  /// @param denialReason why the authorizer denied the statement, if it did
+  static PgError of(SqliteException failure, @Nullable String denialReason) {
     Throwable cause = failure.getCause();
-    if (cause instanceof BadValue bad) {
+    if (cause instanceof InvalidValueException bad) {
       return of(bad);
     }
     if (cause instanceof StackOverflowError) {
       return tooDeep();
     }
     String message = failure.message();
-    if (cause instanceof SchemaRefused refused) {
-      return new PgError(code(refused), refused.problem());
+    if (cause instanceof SchemaRefused rejected) {
+      return new PgError(code(rejected), rejected.problem());
     }
-    if (failure.isDenied() && refusal != null) {
-      return new PgError(NO_PERMISSION, refusal);
+    if (failure.isDenied() && denialReason != null) {
+      return new PgError(NO_PERMISSION, denialReason);
     }
     if (failure.code() == ResultCode.TOOBIG) {
       return new PgError(
           TOO_LARGE,
           message
-              + ": a row that is stored has at most "
+              + ": the values of a stored row must not exceed "
               + (LocalSession.ROW_BYTES_MAX >> 20)
-              + " MiB with all its values");
+              + " MiB in total");
     }
     return new PgError(code(failure, message), message);
   }
@@ -106,13 +105,13 @@ final class SqlStates {
   static PgError tooDeep() {
     return new PgError(
         "54001",
-        "stack depth limit exceeded: the statement is nested too"
-            + " deeply, or a text too long for a regular expression that repeats a group");
+        "stack depth limit exceeded: the statement is nested too deeply, or a string is too long"
+            + " for a regular expression with a repeated group");
   }
 
-  /// As the other, with the place in what the client has sent.
-  static PgError of(SqliteException failure, @Nullable String refusal, Run run) {
-    PgError error = of(failure, refusal);
+  /// Also maps the error's offset to a position in the client's original SQL text.
+  static PgError of(SqliteException failure, @Nullable String denialReason, Run run) {
+    PgError error = of(failure, denialReason);
     if (failure.offset() == SqliteException.NO_OFFSET) {
       return error;
     }
@@ -121,7 +120,7 @@ final class SqlStates {
         new String(utf8, 0, Math.min(failure.offset(), utf8.length), StandardCharsets.UTF_8)
             .length();
     int original = run.offsets().original(chars);
-    return original < 0 ? error : error.at(original + 1);
+    return original < 0 ? error : error.withPosition(original + 1);
   }
 
   private static String code(SqliteException failure, String message) {
@@ -136,13 +135,13 @@ final class SqlStates {
       case ResultCode.CORRUPT, ResultCode.NOTADB -> "XX001";
       case ResultCode.IOERR, ResultCode.CANTOPEN -> "58030";
       case ResultCode.MISMATCH -> "42804";
-      default -> worded(message);
+      default -> fromMessage(message);
     };
   }
 
-  /// Of a statement that changes the tables of all nodes.
-  private static String code(SchemaRefused refused) {
-    return switch (refused.code()) {
+  /// Returns the SQLSTATE for a rejected change to the replicated schema.
+  private static String code(SchemaRefused rejected) {
+    return switch (rejected.code()) {
       case UNSUPPORTED_STATEMENT, KEY_COLLATION, KEY_REPLACED, UNIQUE_CONSTRAINT, FOREIGN_KEY ->
           NOT_SUPPORTED;
       case SYNTAX -> SYNTAX_ERROR;
@@ -151,7 +150,7 @@ final class SqlStates {
       case RESERVED_NAME -> "42939";
       case NAME_TOO_LONG -> "42622";
       case KEY_TOO_LONG -> "54011";
-      case ROWS_DO_NOT_FIT -> constraint(refused.constraint());
+      case ROWS_DO_NOT_FIT -> constraint(rejected.constraint());
       case TRIGGER_BREAKS -> "2BP01";
       case DESTRUCTIVE, UNREADABLE -> NO_PERMISSION;
     };
@@ -169,20 +168,20 @@ final class SqlStates {
     };
   }
 
-  private static String worded(String message) {
-    return WORDED.stream()
+  private static String fromMessage(String message) {
+    return MESSAGE_RULES.stream()
         .filter(each -> each.message().matcher(message).matches())
-        .map(Worded::sqlState)
+        .map(MessageRule::sqlState)
         .findFirst()
         .orElse(INTERNAL);
   }
 
   static PgError of(MalformedSql malformed) {
     String state = malformed.code() == MalformedSql.Code.TOO_LARGE ? TOO_LARGE : SYNTAX_ERROR;
-    return new PgError(state, malformed.message()).at(malformed.offset() + 1);
+    return new PgError(state, malformed.message()).withPosition(malformed.offset() + 1);
   }
 
-  static PgError of(BadValue bad) {
+  static PgError of(InvalidValueException bad) {
     return new PgError(bad.sqlState(), bad.message());
   }
 
@@ -196,14 +195,15 @@ final class SqlStates {
     };
   }
 
-  /// @return null if it is a bug
+  /// @return null if the failure is unexpected, which indicates a bug
   static @Nullable PgError of(RuntimeException failure) {
     return switch (failure) {
       case PgError error -> error;
       case SqliteException sqlite -> of(sqlite, null);
       case MalformedSql malformed -> of(malformed);
-      case BadValue bad -> of(bad);
-      case CopyFailure copy -> new PgError(copy.sqlState(), copy.message()).in(copy.where());
+      case InvalidValueException bad -> of(bad);
+      case CopyException copy ->
+          new PgError(copy.sqlState(), copy.message()).withContext(copy.where());
       case StoreException store -> of(store);
       case TransactionChanged changed ->
           new PgError(SERIALIZATION, String.valueOf(changed.getMessage()));

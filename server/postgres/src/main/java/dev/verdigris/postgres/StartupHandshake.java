@@ -1,8 +1,8 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.wire.Incoming;
-import dev.verdigris.postgres.wire.Outgoing;
-import dev.verdigris.postgres.wire.ProtocolViolation;
+import dev.verdigris.postgres.wire.MessageReader;
+import dev.verdigris.postgres.wire.MessageWriter;
+import dev.verdigris.postgres.wire.ProtocolViolationException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,57 +16,60 @@ import java.util.Map;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/// What is said on a new connection before anybody logs in: whether it is encrypted, and what the
-/// client wants.
+/// Handles the start of a connection, before authentication: negotiates TLS and reads the startup or
+/// cancel request.
 final class StartupHandshake {
-  private static final int FIRST_BYTES_MAX = 10_000;
+  private static final int STARTUP_BYTES_MAX = 10_000;
 
-  private static final int CANCEL = 1234 << 16 | 5678;
-  private static final int ENCRYPT = 1234 << 16 | 5679;
-  private static final int ENCRYPT_FOR_KERBEROS = 1234 << 16 | 5680;
+  private static final int CANCEL_REQUEST = 1234 << 16 | 5678;
+  private static final int SSL_REQUEST = 1234 << 16 | 5679;
+  private static final int GSSENC_REQUEST = 1234 << 16 | 5680;
   private static final int MAJOR_VERSION = 3;
 
-  /// The first byte of every connection that begins with TLS.
+  /// The first byte of a connection that starts TLS directly.
   private static final int TLS_HANDSHAKE = 0x16;
 
-  /// What a connection is for.
-  sealed interface Wish {}
+  /// The outcome of the handshake.
+  sealed interface Outcome {}
 
-  /// Somebody wants to log in.
+  /// A request to start a session.
   ///
-  /// @param parameters of the first message, `user` among them
-  /// @param unknown options of later protocols, which we do not know
-  /// @param certificate of the client; null if it has shown none
-  record LogIn(
+  ///
+  /// @param parameters the parameters of the StartupMessage, including `user`
+  /// @param unknownOptions the protocol extension options, which this server does not support
+  /// @param certificate the client's certificate; null if it presented none
+  record StartupRequest(
       Wire wire,
       Map<String, String> parameters,
       int minorVersion,
-      List<String> unknown,
+      List<String> unknownOptions,
       boolean isEncrypted,
       @Nullable X509Certificate certificate)
-      implements Wish {
-    /// Empty if the client has named none, which is not allowed.
+      implements Outcome {
+    /// Returns the user name, or an empty string if the client omitted it, which is an error.
     String user() {
       return parameters.getOrDefault("user", "");
     }
 
-    /// As PostgreSQL has it, the user's own if the client names none.
+    /// Returns the database name, which defaults to the user name as in PostgreSQL.
     String database() {
       return parameters.getOrDefault("database", user());
     }
   }
 
-  /// Somebody wants another session's statement to end.
-  record Cancel(Wire wire, int session, int secret) implements Wish {}
+  /// A request to cancel another session's statement.
+  record Cancel(Wire wire, int processId, int secret) implements Outcome {}
 
-  /// The client has gone.
-  record Nothing() implements Wish {}
+  /// The client disconnected during the handshake.
+  record Disconnected() implements Outcome {}
 
-  /// Both directions of a connection.
-  record Wire(Socket socket, Incoming in, Outgoing out) {
+  /// A socket with its message reader and writer.
+  record Wire(Socket socket, MessageReader in, MessageWriter out) {
     static Wire of(Socket socket) throws IOException {
       return new Wire(
-          socket, new Incoming(socket.getInputStream()), new Outgoing(socket.getOutputStream()));
+          socket,
+          new MessageReader(socket.getInputStream()),
+          new MessageWriter(socket.getOutputStream()));
     }
   }
 
@@ -79,82 +82,84 @@ final class StartupHandshake {
     this.tls = tls;
   }
 
-  static Wish hear(Socket socket, @Nullable ServerTls tls) throws IOException {
+  static Outcome perform(Socket socket, @Nullable ServerTls tls) throws IOException {
     InputStream raw = socket.getInputStream();
     int first = raw.read();
     if (first < 0) {
-      return new Nothing();
+      return new Disconnected();
     }
-    byte[] begun = {(byte) first};
+    byte[] consumed = {(byte) first};
     if (first != TLS_HANDSHAKE) {
-      var in = new Incoming(new SequenceInputStream(new ByteArrayInputStream(begun), raw));
-      return new StartupHandshake(new Wire(socket, in, new Outgoing(socket.getOutputStream())), tls)
-          .hear();
+      var in = new MessageReader(new SequenceInputStream(new ByteArrayInputStream(consumed), raw));
+      return new StartupHandshake(
+              new Wire(socket, in, new MessageWriter(socket.getOutputStream())), tls)
+          .perform();
     }
     if (tls == null) {
-      throw new IOException("a client began with TLS, which this listener does not have");
+      throw new IOException(
+          "the client started direct TLS, but TLS is not configured for this listener");
     }
-    SSLSocket encrypted = tls.encrypt(socket, begun);
-    var greeting = new StartupHandshake(Wire.of(encrypted), tls);
-    greeting.encrypted = encrypted;
-    return greeting.hear();
+    SSLSocket encrypted = tls.encrypt(socket, consumed);
+    var handshake = new StartupHandshake(Wire.of(encrypted), tls);
+    handshake.encrypted = encrypted;
+    return handshake.perform();
   }
 
-  private Wish hear() throws IOException {
-    while (wire.in().nextOfStart(FIRST_BYTES_MAX)) {
+  private Outcome perform() throws IOException {
+    while (wire.in().nextStartupMessage(STARTUP_BYTES_MAX)) {
       int code = wire.in().int32();
       switch (code) {
-        case ENCRYPT -> encrypt();
-        case ENCRYPT_FOR_KERBEROS -> refuseEncryption();
-        case CANCEL -> {
+        case SSL_REQUEST -> encrypt();
+        case GSSENC_REQUEST -> declineEncryption();
+        case CANCEL_REQUEST -> {
           return new Cancel(wire, wire.in().int32(), wire.in().int32());
         }
         default -> {
-          return logIn(code >>> 16, code & 0xffff);
+          return readStartupMessage(code >>> 16, code & 0xffff);
         }
       }
     }
-    return new Nothing();
+    return new Disconnected();
   }
 
   private void encrypt() throws IOException {
     if (tls == null || encrypted != null) {
-      refuseEncryption();
+      declineEncryption();
       return;
     }
-    if (wire.in().hasMore()) { // it would be taken for encrypted
-      throw new ProtocolViolation("received unencrypted data after an SSL request");
+    if (wire.in().hasMore()) { // the data could be mistaken for encrypted input
+      throw new ProtocolViolationException("received unencrypted data after an SSL request");
     }
     wire.out().int8('S').flush();
     encrypted = tls.encrypt(wire.socket(), new byte[0]);
     wire = Wire.of(encrypted);
   }
 
-  private void refuseEncryption() throws IOException {
+  private void declineEncryption() throws IOException {
     wire.out().int8('N').flush();
   }
 
-  private LogIn logIn(int major, int minor) throws IOException {
+  private StartupRequest readStartupMessage(int major, int minor) throws IOException {
     if (major != MAJOR_VERSION) {
-      throw new ProtocolViolation(
+      throw new ProtocolViolationException(
           "unsupported frontend protocol " + major + "." + minor + ": the server supports 3.0");
     }
     var parameters = new LinkedHashMap<String, String>();
-    var unknown = new ArrayList<String>();
+    var unknownOptions = new ArrayList<String>();
     for (String name = wire.in().string(); !name.isEmpty(); name = wire.in().string()) {
       String value = wire.in().string();
       if (name.startsWith("_pq_.")) {
-        unknown.add(name);
+        unknownOptions.add(name);
       } else {
         parameters.put(name, value);
       }
     }
-    return new LogIn(
+    return new StartupRequest(
         wire,
         parameters,
         minor,
-        unknown,
+        unknownOptions,
         encrypted != null,
-        encrypted == null ? null : ServerTls.ofClient(encrypted));
+        encrypted == null ? null : ServerTls.clientCertificate(encrypted));
   }
 }

@@ -1,61 +1,62 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
 
-/// Rows that SQLite finds as they are asked for. They show the database as it was at the first, and
-/// hold that until the last.
+/// Result rows that SQLite produces on demand. They come from the snapshot taken at the first row,
+/// which is held until the last.
 final class StreamingRows implements Rows {
-  /// Is told once that nothing is held any more.
-  interface End {
-    /// @param isWell false if a row could not be found or sent
-    void told(boolean isWell);
+  /// Called once, when the statement has released its snapshot.
+  interface FinishListener {
+    /// @param succeeded false if a row could not be read or sent
+    void onFinished(boolean succeeded);
   }
 
   private final Statement statement;
-  private final RowForm form;
-  private final End end;
+  private final RowEncoder encoder;
+  private final FinishListener finishListener;
   private boolean isAtRow;
-  private boolean isOver;
+  private boolean isFinished;
 
-  /// @param isAtRow whether the statement stands on its first row already
-  StreamingRows(Statement statement, RowForm form, boolean isAtRow, End end) {
+  /// @param isAtRow whether the statement is already positioned on its first row
+  StreamingRows(
+      Statement statement, RowEncoder encoder, boolean isAtRow, FinishListener finishListener) {
     this.statement = statement;
-    this.form = form;
+    this.encoder = encoder;
     this.isAtRow = isAtRow;
-    this.end = end;
+    this.finishListener = finishListener;
   }
 
   @Override
-  public long send(Outgoing out, long max) throws IOException {
+  public long send(MessageWriter out, long max) throws IOException {
     long sent = 0;
-    boolean isWell = false;
+    boolean succeeded = false;
     try {
-      while (sent < max && !isOver && (isAtRow || statement.step())) {
+      while (sent < max && !isFinished && (isAtRow || statement.step())) {
         isAtRow = false;
-        form.write(out, statement);
+        encoder.write(out, statement);
         sent++;
       }
-      isWell = true;
+      succeeded = true;
     } finally {
       if (sent < max) {
-        end(isWell);
+        finish(succeeded);
       }
     }
     return sent;
   }
 
-  private void end(boolean isWell) {
-    if (!isOver) {
-      isOver = true;
+  private void finish(boolean succeeded) {
+    if (!isFinished) {
+      isFinished = true;
       statement.close();
-      end.told(isWell);
+      finishListener.onFinished(succeeded);
     }
   }
 
   @Override
   public void close() {
-    end(true);
+    finish(true);
   }
 }

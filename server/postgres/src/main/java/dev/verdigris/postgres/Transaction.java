@@ -8,19 +8,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The transaction of a session: none, one of a single message or pipeline, or one that the client
-/// has begun.
+/// A session's transaction state: none, implicit (one message or pipeline), or explicit (started
+/// with `BEGIN`).
 ///
-/// Until it writes it holds nothing, and each statement sees what is committed. From then on all
-/// its statements run at the writer, where they see what it has written.
+/// Until its first write, a transaction holds no locks and each statement sees the latest committed
+/// data. After that, all its statements run on the writer thread, where they see its uncommitted
+/// writes.
 final class Transaction {
   private enum State {
-    /// There is none.
+    /// No transaction is active.
     NONE('I'),
-    /// It ends with the message or pipeline that began it.
+    /// The transaction ends with the message or pipeline that started it.
     IMPLICIT('I'),
     OPEN('T'),
-    /// A statement has failed: nothing but its end, or a way back to a savepoint, is taken.
+    /// A statement has failed. Only `COMMIT`, `ROLLBACK` and `ROLLBACK TO` are accepted.
     FAILED('E');
 
     private final char status;
@@ -34,11 +35,11 @@ final class Transaction {
   private final Interruption interruption;
   private final SessionListener listener;
   private State state = State.NONE;
-  private @Nullable InteractiveTransaction dialogue;
+  private @Nullable InteractiveTransaction writeTransaction;
   private int schemaChanges;
 
-  /// Savepoints from before the first write.
-  private final List<String> early = new ArrayList<>();
+  /// The savepoints created before the first write.
+  private final List<String> earlySavepoints = new ArrayList<>();
 
   Transaction(ClientSql store, Interruption interruption, SessionListener listener) {
     this.store = store;
@@ -46,12 +47,12 @@ final class Transaction {
     this.listener = listener;
   }
 
-  /// As the client is told after each answer.
+  /// Returns the status indicator of the ReadyForQuery message.
   char status() {
     return state.status;
   }
 
-  /// Whether the client has begun it.
+  /// Returns whether the client has started an explicit transaction.
   boolean isOpen() {
     return state == State.OPEN || state == State.FAILED;
   }
@@ -60,169 +61,175 @@ final class Transaction {
     return state == State.FAILED;
   }
 
-  /// Whether statements have to run at the writer to see what was written before.
+  /// Returns whether the transaction has written, so that its statements must run on the writer
+  /// thread.
   boolean hasWritten() {
-    return dialogue != null;
+    return writeTransaction != null;
   }
 
-  /// Another number after each change of tables that is not committed yet; 0 if there is none.
+  /// Returns a number that changes with every uncommitted schema change, or 0 if there is none.
   int schemaChanges() {
-    return dialogue == null ? 0 : schemaChanges;
+    return writeTransaction == null ? 0 : schemaChanges;
   }
 
-  /// A statement that was [written][#write] has changed tables.
-  void noteSchemaChange() {
+  /// Records that a statement passed to [#write] has changed the schema.
+  void recordSchemaChange() {
     schemaChanges++;
   }
 
-  /// Runs a statement at the writer.
+  /// Runs a statement on the writer thread.
   ///
-  /// @param isAlone whether nothing else belongs to its transaction
-  <T extends @Nullable Object> T write(InteractiveTransaction.Step<T> step, boolean isAlone) {
-    if (isAlone && state == State.NONE) {
-      return writeAlone(step);
+  ///
+  /// @param isOnlyStatement whether it is the only statement of its transaction
+  <T extends @Nullable Object> T write(
+      InteractiveTransaction.Step<T> step, boolean isOnlyStatement) {
+    if (isOnlyStatement && state == State.NONE) {
+      return writeAutocommit(step);
     }
     if (state == State.NONE) {
       state = State.IMPLICIT;
     }
-    if (dialogue == null) {
+    if (writeTransaction == null) {
       schemaChanges = 0;
-      dialogue = store.dialogue();
-      for (String savepoint : early) {
-        dialogue.savepoint(interruption.deadline(), savepoint);
+      writeTransaction = store.dialogue();
+      for (String savepoint : earlySavepoints) {
+        writeTransaction.savepoint(interruption.deadline(), savepoint);
       }
     }
-    return dialogue.run(interruption.deadline(), step);
+    return writeTransaction.run(interruption.deadline(), step);
   }
 
-  /// Has `work` done on the writer's thread, if the transaction has written.
-  void together(Runnable work) {
-    if (dialogue != null) {
-      dialogue.together(interruption.deadline(), work);
+  /// Runs `work` on the writer thread if the transaction has written; otherwise does nothing.
+  void runOnWriter(Runnable work) {
+    if (writeTransaction != null) {
+      writeTransaction.together(interruption.deadline(), work);
     }
   }
 
-  private <T extends @Nullable Object> T writeAlone(InteractiveTransaction.Step<T> step) {
-    long began = System.nanoTime();
+  private <T extends @Nullable Object> T writeAutocommit(InteractiveTransaction.Step<T> step) {
+    long startNanos = System.nanoTime();
     boolean hasSucceeded = false;
     try {
       LocalResult<T> result = store.transactPromptly(interruption.deadline(), step::run);
       hasSucceeded = true;
-      tell(result.commit(), began);
+      notifyCommitted(result.commit(), startNanos);
       return result.value();
     } finally {
-      listener.transacted(System.nanoTime() - began, hasSucceeded);
+      listener.transacted(System.nanoTime() - startNanos, hasSucceeded);
     }
   }
 
-  private void tell(@Nullable Commit commit, long began) {
+  private void notifyCommitted(@Nullable Commit commit, long startNanos) {
     if (commit != null) {
-      listener.committed(commit, System.nanoTime() - began);
+      listener.committed(commit, System.nanoTime() - startNanos);
     }
   }
 
-  /// The client has its answer: now others may hear of what was written.
-  void answered() {
+  /// Publishes the committed writes to subscribers and peers. Called after the client has been sent
+  /// its response.
+  void publishCommits() {
     store.announce();
   }
 
-  /// The client begins one. What stands before it in the same message becomes a part of it.
+  /// Starts an explicit transaction, which includes earlier statements of the same message.
   ///
-  /// @return false if there was one already
+  ///
+  /// @return false if one was already open
   boolean begin() {
     if (isOpen()) {
       return false;
     }
     state = State.OPEN;
-    early.clear();
+    earlySavepoints.clear();
     return true;
   }
 
-  /// Makes durable what was written.
+  /// Commits the transaction.
   ///
-  /// @return false if it had failed, and nothing is kept
+  ///
+  /// @return false if the transaction had failed and was rolled back instead
   boolean commit() {
     boolean hasFailed = state == State.FAILED;
-    InteractiveTransaction written = dialogue;
-    dialogue = null;
+    InteractiveTransaction current = writeTransaction;
+    writeTransaction = null;
     state = State.NONE;
-    if (written == null) {
+    if (current == null) {
       return !hasFailed;
     }
     if (hasFailed) {
-      written.close();
+      current.close();
       return false;
     }
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     boolean hasSucceeded = false;
     try {
-      tell(written.commit(interruption.deadline()), began);
+      notifyCommitted(current.commit(interruption.deadline()), startNanos);
       hasSucceeded = true;
     } finally {
-      listener.transacted(System.nanoTime() - began, hasSucceeded);
+      listener.transacted(System.nanoTime() - startNanos, hasSucceeded);
     }
     return true;
   }
 
   void rollback() {
-    if (dialogue != null) {
-      dialogue.close();
-      dialogue = null;
+    if (writeTransaction != null) {
+      writeTransaction.close();
+      writeTransaction = null;
     }
     state = State.NONE;
   }
 
-  /// The message or pipeline ends that may have begun one.
+  /// Commits the implicit transaction, if any, at the end of a message or pipeline.
   void endImplicit() {
     if (state == State.IMPLICIT) {
       commit();
     }
   }
 
-  /// A statement has failed.
+  /// Records that a statement has failed.
   void fail() {
     if (!isOpen()) {
       rollback();
       return;
     }
     state = State.FAILED;
-    if (dialogue != null) {
-      dialogue.pause(); // there may be a savepoint to go back to
+    if (writeTransaction != null) {
+      writeTransaction.pause(); // the client may still roll back to a savepoint
     }
   }
 
   void savepoint(String name) {
-    if (dialogue == null) {
-      early.add(name);
+    if (writeTransaction == null) {
+      earlySavepoints.add(name);
     } else {
-      dialogue.savepoint(interruption.deadline(), name);
+      writeTransaction.savepoint(interruption.deadline(), name);
     }
   }
 
-  /// @return false if there is no savepoint of this name
+  /// @return false if no savepoint has this name
   boolean rollbackTo(String savepoint) {
-    boolean isThere;
-    if (dialogue == null) {
-      int at = early.lastIndexOf(savepoint);
-      isThere = at >= 0;
-      early.subList(at + 1, early.size()).clear();
+    boolean exists;
+    if (writeTransaction == null) {
+      int at = earlySavepoints.lastIndexOf(savepoint);
+      exists = at >= 0;
+      earlySavepoints.subList(at + 1, earlySavepoints.size()).clear();
     } else {
-      isThere = dialogue.rollbackTo(interruption.deadline(), savepoint);
+      exists = writeTransaction.rollbackTo(interruption.deadline(), savepoint);
     }
-    if (isThere) {
+    if (exists) {
       schemaChanges += schemaChanges > 0 ? 1 : 0;
       state = State.OPEN;
     }
-    return isThere;
+    return exists;
   }
 
-  /// @return false if there is no savepoint of this name
+  /// @return false if no savepoint has this name
   boolean release(String savepoint) {
-    if (dialogue != null) {
-      return dialogue.release(interruption.deadline(), savepoint);
+    if (writeTransaction != null) {
+      return writeTransaction.release(interruption.deadline(), savepoint);
     }
-    int at = early.lastIndexOf(savepoint);
-    early.subList(Math.max(at, 0), at < 0 ? 0 : early.size()).clear();
+    int at = earlySavepoints.lastIndexOf(savepoint);
+    earlySavepoints.subList(Math.max(at, 0), at < 0 ? 0 : earlySavepoints.size()).clear();
     return at >= 0;
   }
 }

@@ -14,30 +14,32 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The tables as the session's transaction has changed them, which nobody else sees yet, not even
-/// the session's own connection. They have no rows: statements are compiled there, and never run.
+/// An empty in-memory copy of the schema that includes the transaction's uncommitted changes, which
+/// even the session's read connection cannot see yet. Statements are compiled against it, but never
+/// run.
 final class UncommittedTables implements AutoCloseable {
   private final Transaction transaction;
-  private @Nullable Connection drawn;
+  private @Nullable Connection schemaCopy;
   private int changes;
 
   UncommittedTables(Transaction transaction) {
     this.transaction = transaction;
   }
 
-  /// Null if the transaction has changed no table: then what is committed counts.
+  /// Returns the connection to the copy, or null if the transaction has not changed the schema and
+  /// the committed one applies.
   @Nullable Connection connection() {
     if (transaction.schemaChanges() != changes) {
       close();
       changes = transaction.schemaChanges();
       if (changes > 0) {
-        drawn = draw(transaction.write(new Definitions(), false));
+        schemaCopy = createSchemaCopy(transaction.write(new Definitions(), false));
       }
     }
-    return drawn;
+    return schemaCopy;
   }
 
-  private static Connection draw(List<String> definitions) {
+  private static Connection createSchemaCopy(List<String> definitions) {
     Connection connection = Connection.openMemory();
     Functions.register(connection);
     connection.createFunction(
@@ -48,13 +50,13 @@ final class UncommittedTables implements AutoCloseable {
     for (String definition : definitions) {
       try {
         connection.exec(definition);
-      } catch (SqliteException _) { // one that needs more than a schema is not described
+      } catch (SqliteException _) { // skips definitions that need more than the schema
       }
     }
     return connection;
   }
 
-  /// What makes the tables, views and indexes of the transaction.
+  /// Reads the definitions of the tables, views and indexes that the transaction sees.
   private record Definitions() implements InteractiveTransaction.Step<List<String>> {
     @Override
     public List<String> run(LocalSession session) {
@@ -88,9 +90,9 @@ final class UncommittedTables implements AutoCloseable {
 
   @Override
   public void close() {
-    if (drawn != null) {
-      drawn.close();
-      drawn = null;
+    if (schemaCopy != null) {
+      schemaCopy.close();
+      schemaCopy = null;
     }
   }
 }

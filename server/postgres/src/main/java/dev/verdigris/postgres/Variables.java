@@ -12,31 +12,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What `SET` and `SHOW` are about. Few of them have an effect here; clients read back what they
-/// set.
+/// A session's configuration parameters (`SET` and `SHOW`). Few of them have an effect, but clients
+/// can read back whatever they set.
 final class Variables {
   static final String READ_ONLY = "transaction_read_only";
   static final String ISOLATION = "transaction_isolation";
 
-  /// Before the names of what is so in each transaction that does not say otherwise.
+  /// The prefix of parameters that hold the default for each transaction.
   static final String DEFAULT = "default_";
 
   private static final String STATEMENT_TIMEOUT = "statement_timeout";
   private static final Pattern TIME = Pattern.compile("(\\d{1,15})\\s*(us|ms|s|min|h|d)?");
 
-  /// `-c name=value` or `--name=value`, with a backslash before spaces in the value.
+  /// Matches `-c name=value` or `--name=value`. Spaces in the value are escaped with a backslash.
   private static final Pattern OPTION =
       Pattern.compile("(?:-c\\s*|--)([\\w.-]+)=((?:\\\\.|[^\\s\\\\]){0,255})");
 
   private static final Pattern ESCAPED = Pattern.compile("\\\\(.)");
 
-  /// The levels of isolation: with the latter two, a transaction sees one state of the database.
+  /// The isolation levels. With the last two, a transaction sees a single snapshot.
   private static final List<String> LEVELS =
       List.of("read uncommitted", "read committed", "repeatable read", "serializable");
 
-  private static final int FIRST_OF_ONE_STATE = 2;
+  private static final int FIRST_SNAPSHOT_LEVEL = 2;
 
-  /// Clients are told of these at the start and whenever they change.
+  /// The parameters that are reported to the client at startup and whenever they change.
   private static final List<String> REPORTED =
       List.of(
           "server_version",
@@ -53,25 +53,25 @@ final class Variables {
           "integer_datetimes",
           "standard_conforming_strings");
 
-  private final Map<String, String> fixed = names();
-  private final Map<String, String> started = names();
-  private final Map<String, String> set = names();
+  private final Map<String, String> fixed = newCaseInsensitiveMap();
+  private final Map<String, String> startupValues = newCaseInsensitiveMap();
+  private final Map<String, String> sessionValues = newCaseInsensitiveMap();
 
-  /// What is so until the end of the transaction.
-  private final Map<String, String> local = names();
+  /// The values that apply until the end of the transaction.
+  private final Map<String, String> localValues = newCaseInsensitiveMap();
 
-  /// What was set before the transaction; null if it has set nothing.
-  private @Nullable Map<String, String> before;
+  /// The session values from before the transaction; null if the transaction has set none.
+  private @Nullable Map<String, String> savedSessionValues;
 
-  private final Map<String, String> told = new HashMap<>();
+  private final Map<String, String> reportedValues = new HashMap<>();
 
-  // What follows from the others.
-  private boolean hasNews = true;
+  // The remaining fields are derived from the maps above.
+  private boolean hasChanges = true;
   private Duration statementTimeout = Duration.ZERO;
   private boolean isReadOnly;
-  private boolean seesOneState;
+  private boolean needsSnapshot;
 
-  /// @param parameters of the client's first message
+  /// @param parameters the parameters of the StartupMessage
   Variables(String user, boolean isAdmin, boolean isReadOnly, Map<String, String> parameters) {
     fixed.putAll(
         Map.of(
@@ -91,7 +91,7 @@ final class Variables {
             "on",
             "client_encoding",
             "UTF8"));
-    started.putAll(
+    startupValues.putAll(
         Map.of(
             "application_name",
             "",
@@ -116,7 +116,7 @@ final class Variables {
     parameters.forEach(
         (name, value) -> {
           if (!List.of("user", "database", "options", "replication").contains(name)) {
-            start(name, value);
+            setStartupValue(name, value);
           }
         });
     OPTION
@@ -124,64 +124,65 @@ final class Variables {
         .results()
         .forEach(
             option ->
-                start(
+                setStartupValue(
                     option.group(1).replace('-', '_'),
                     ESCAPED.matcher(option.group(2)).replaceAll("$1")));
-    changed();
+    updateDerivedFields();
   }
 
-  private void start(String name, String value) {
+  private void setStartupValue(String name, String value) {
     if (!fixed.containsKey(name)) {
-      started.put(name, normal(name, value));
+      startupValues.put(name, normalize(name, value));
     }
   }
 
-  private static Map<String, String> names() {
+  private static Map<String, String> newCaseInsensitiveMap() {
     return new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   }
 
-  /// The names and values that clients have to be told of since this was last asked.
-  Map<String, String> news() {
-    if (!hasNews) {
+  /// Returns the reported parameters that have changed since the previous call.
+  Map<String, String> takeChanges() {
+    if (!hasChanges) {
       return Map.of();
     }
-    hasNews = false;
-    var news = new LinkedHashMap<String, String>();
+    hasChanges = false;
+    var changes = new LinkedHashMap<String, String>();
     for (String name : REPORTED) {
       String value = String.valueOf(get(name));
-      if (!value.equals(told.put(name, value))) {
-        news.put(name, value);
+      if (!value.equals(reportedValues.put(name, value))) {
+        changes.put(name, value);
       }
     }
-    return news;
+    return changes;
   }
 
-  /// @return null if nobody has set it, and it has no meaning here
+  /// @return null if the parameter is neither set nor known to this server
   @Nullable String get(String name) {
     String value = fixed.get(name);
     if (value == null) {
-      value = local.get(name);
+      value = localValues.get(name);
     }
-    return value == null ? ofSession(name) : value;
+    return value == null ? sessionValue(name) : value;
   }
 
-  private @Nullable String ofSession(String name) {
-    if (isOfTransaction(name)) {
-      return ofSession(DEFAULT + name);
+  private @Nullable String sessionValue(String name) {
+    if (isTransactionScoped(name)) {
+      return sessionValue(DEFAULT + name);
     }
-    String value = set.get(name);
+    String value = sessionValues.get(name);
     if (value == null) {
-      value = started.get(name);
+      value = startupValues.get(name);
     }
-    return value == null ? Settings.preset(name.toLowerCase(Locale.ROOT)) : value;
+    return value == null ? Settings.defaultValue(name.toLowerCase(Locale.ROOT)) : value;
   }
 
-  private static boolean isOfTransaction(String name) {
+  private static boolean isTransactionScoped(String name) {
     return name.equalsIgnoreCase(READ_ONLY) || name.equalsIgnoreCase(ISOLATION);
   }
 
-  /// @param value null for what it was at the start
-  /// @param isLocal until the end of the transaction; else it stays if the transaction does
+  /// @param value null to restore the startup value
+  /// @param isLocal whether the value lasts only until the end of the transaction; otherwise it
+  ///     persists if the transaction commits
   void set(String name, @Nullable String value, boolean isLocal) {
     if (name.equalsIgnoreCase("client_encoding")
         && value != null
@@ -192,46 +193,46 @@ final class Variables {
       throw new PgError(SqlStates.BAD_PARAMETER, "client_encoding can only be UTF8");
     }
     if (fixed.containsKey(name)) {
-      return; // it says what is, and most clients that set it want just that
+      return; // read-only; most clients set it to its current value anyway
     }
-    String normal = value == null ? null : normal(name, value);
-    if (isLocal || isOfTransaction(name)) {
-      local.put(name, normal == null ? atStart(name) : normal);
+    String normalized = value == null ? null : normalize(name, value);
+    if (isLocal || isTransactionScoped(name)) {
+      localValues.put(name, normalized == null ? startupValue(name) : normalized);
     } else {
-      remember();
-      local.remove(name);
-      if (normal == null) {
-        set.remove(name);
+      saveSessionValues();
+      localValues.remove(name);
+      if (normalized == null) {
+        sessionValues.remove(name);
       } else {
-        set.put(name, normal);
+        sessionValues.put(name, normalized);
       }
     }
-    changed();
+    updateDerivedFields();
   }
 
-  private String atStart(String name) {
-    String value = started.get(name);
-    return value != null ? value : String.valueOf(ofSession(name));
+  private String startupValue(String name) {
+    String value = startupValues.get(name);
+    return value != null ? value : String.valueOf(sessionValue(name));
   }
 
-  private void remember() {
-    if (before == null) {
-      before = names();
-      before.putAll(set);
+  private void saveSessionValues() {
+    if (savedSessionValues == null) {
+      savedSessionValues = newCaseInsensitiveMap();
+      savedSessionValues.putAll(sessionValues);
     }
   }
 
-  private void changed() {
-    hasNews = true;
-    statementTimeout = time(String.valueOf(get(STATEMENT_TIMEOUT)));
+  private void updateDerivedFields() {
+    hasChanges = true;
+    statementTimeout = parseDuration(String.valueOf(get(STATEMENT_TIMEOUT)));
     isReadOnly = "on".equals(get(READ_ONLY));
-    seesOneState = LEVELS.indexOf(get(ISOLATION)) >= FIRST_OF_ONE_STATE;
+    needsSnapshot = LEVELS.indexOf(get(ISOLATION)) >= FIRST_SNAPSHOT_LEVEL;
   }
 
-  private static String normal(String name, String value) {
+  private static String normalize(String name, String value) {
     return switch (name.toLowerCase(Locale.ROOT)) {
       case STATEMENT_TIMEOUT -> {
-        time(value);
+        parseDuration(value);
         yield value;
       }
       case "datestyle" -> value.toUpperCase(Locale.ROOT).contains("ISO") ? "ISO, MDY" : value;
@@ -260,48 +261,50 @@ final class Variables {
   }
 
   void resetAll() {
-    remember();
-    set.clear();
-    local.clear();
-    changed();
+    saveSessionValues();
+    sessionValues.clear();
+    localValues.clear();
+    updateDerivedFields();
   }
 
-  /// Takes back what was set for a transaction, and all that it has set if nothing of it is kept.
-  void endTransaction(boolean isKept) {
-    boolean isBack = before != null && !isKept;
-    if (before != null && isBack) {
-      set.clear();
-      set.putAll(before);
+  /// Discards the transaction-local values. If the transaction did not commit, also reverts the
+  /// session values that it set.
+  void endTransaction(boolean isCommitted) {
+    boolean mustRevert = savedSessionValues != null && !isCommitted;
+    if (savedSessionValues != null && mustRevert) {
+      sessionValues.clear();
+      sessionValues.putAll(savedSessionValues);
     }
-    before = null;
-    if (isBack || !local.isEmpty()) {
-      local.clear();
-      changed();
+    savedSessionValues = null;
+    if (mustRevert || !localValues.isEmpty()) {
+      localValues.clear();
+      updateDerivedFields();
     }
   }
 
-  /// Whether the client is to be told what has this severity.
-  boolean wants(String severity) {
-    String least = String.valueOf(get("client_min_messages")).toUpperCase(Locale.ROOT);
-    return !least.equals("ERROR") && (!least.equals("WARNING") || severity.equals(least));
+  /// Returns whether messages of this severity pass `client_min_messages`.
+  boolean shouldSend(String severity) {
+    String minSeverity = String.valueOf(get("client_min_messages")).toUpperCase(Locale.ROOT);
+    return !minSeverity.equals("ERROR")
+        && (!minSeverity.equals("WARNING") || severity.equals(minSeverity));
   }
 
-  /// For how long a statement may run; zero for no limit.
+  /// Returns the statement timeout; zero means no limit.
   Duration statementTimeout() {
     return statementTimeout;
   }
 
-  /// Whether the transaction may not write.
+  /// Returns whether the transaction is read-only.
   boolean isReadOnly() {
     return isReadOnly;
   }
 
-  /// Whether all statements of the transaction are to see the same state of the database.
-  boolean seesOneState() {
-    return seesOneState;
+  /// Returns whether all statements of the transaction must see the same snapshot.
+  boolean needsSnapshot() {
+    return needsSnapshot;
   }
 
-  private static Duration time(String value) {
+  private static Duration parseDuration(String value) {
     Matcher parts = TIME.matcher(value.strip());
     if (!parts.matches()) {
       throw invalid(

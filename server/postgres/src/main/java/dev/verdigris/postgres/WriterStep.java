@@ -13,26 +13,27 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A statement that runs on the writer's thread: one that writes, or that reads what its
-/// transaction has written. What it answers is written down there, and sent by the session.
+/// A statement that runs on the writer thread, because it writes or must see its transaction's
+/// uncommitted writes. Its result is buffered there and sent by the session's thread.
 ///
-/// @param described the columns that the client was told of; null if it was told of none
-/// @param keys that were picked for the session before
+///
+/// @param described the columns already described to the client; null if none were described
+/// @param keys the keys generated earlier in the session
 record WriterStep(
     Run run,
     List<Value> parameters,
-    RowForm.Maker form,
+    RowEncoder.Factory encoderFactory,
     @Nullable List<Column> described,
-    KnownTables tables,
+    TableColumnCache tables,
     InsertedKeys keys)
-    implements InteractiveTransaction.Step<WriterStep.Answer> {
-  private static final int BYTES_EACH = 200;
+    implements InteractiveTransaction.Step<WriterStep.Result> {
+  private static final int OVERHEAD_BYTES = 200;
 
-  /// @param rows as messages
-  /// @param changes the rows that it changed
-  /// @param notice what the client must know though all went well; null if nothing
-  /// @param key that was picked for the last row; null if none was
-  record Answer(
+  /// @param rows the rows, encoded as protocol messages
+  /// @param changes the number of rows that the statement changed
+  /// @param notice a warning for the client; null if there is none
+  /// @param key the key generated for the last inserted row; null if none was generated
+  record Result(
       List<Column> columns,
       byte[] rows,
       long changes,
@@ -40,23 +41,23 @@ record WriterStep(
       @Nullable PickedKey key) {}
 
   @Override
-  public Answer run(LocalSession session) {
-    return run.usesCatalogs() ? keys.during(() -> execute(session)) : execute(session);
+  public Result run(LocalSession session) {
+    return run.usesCatalogs() ? keys.callInScope(() -> execute(session)) : execute(session);
   }
 
-  private Answer execute(LocalSession session) {
+  private Result execute(LocalSession session) {
     try (Statement statement = session.prepare(run.sql())) {
       Parameters.bind(statement, parameters);
       List<Column> columns =
           described != null ? described : Columns.of(statement, run.outputs(), tables, false);
-      RowForm writer = form.of(columns);
-      var gathering = new BufferedRows.Gathering();
+      RowEncoder encoder = encoderFactory.of(columns);
+      var buffer = new BufferedRows.Buffer();
       while (statement.step()) {
-        writer.write(gathering.messages(), statement);
+        encoder.write(buffer.messages(), statement);
       }
-      return new Answer(
+      return new Result(
           columns,
-          gathering.bytes(),
+          buffer.bytes(),
           session.changes(),
           session.takeNotice(),
           session.pickedKeyOfTable());
@@ -68,13 +69,13 @@ record WriterStep(
   }
 
   @Override
-  public long digest(Answer answer) {
-    return (BufferedRows.digest(answer.rows()) * 31 + answer.changes()) * 31
-        + Objects.hashCode(answer.key());
+  public long digest(Result result) {
+    return (BufferedRows.digest(result.rows()) * 31 + result.changes()) * 31
+        + Objects.hashCode(result.key());
   }
 
   @Override
   public long bytes() {
-    return BYTES_EACH + run.sql().length() + Parameters.bytes(parameters);
+    return OVERHEAD_BYTES + run.sql().length() + Parameters.bytes(parameters);
   }
 }

@@ -1,12 +1,9 @@
-/// PostgreSQL's protocol: listeners, sessions, and what a session remembers.
+/// The server side of PostgreSQL's wire protocol: listeners, authentication, sessions, transactions
+/// and portals. Start with `PostgresServer`, then `Session`. SQL translation is in
+/// `dev.verdigris.sql.postgres`, and identities are in `dev.verdigris.access`.
 ///
-/// - Not here: SQL of PostgreSQL's clients (`verdigris.sql.postgres`); who may log in
-///   (`verdigris.access`).
-/// - Imports: access, postgres.catalog, postgres.types, postgres.wire, schema, sql, sql.postgres,
-///   sqlite, store. Imported by: the agent.
-/// - Thread: one for each session, on which its queries run too.
-/// - Start at: `PostgresServer`, then `Session`.
-/// - Sources: postgresql.org/docs/current/protocol.html.
+/// Each session has its own thread, which also runs its queries. The protocol is specified at
+/// postgresql.org/docs/current/protocol.html.
 @NullMarked
 package dev.verdigris.postgres;
 

@@ -13,35 +13,35 @@ class AdvisoryLocksTest {
     node.close();
   }
 
-  private static boolean locks(WireClient client, String sql) {
+  private static boolean returnsTrue(WireClient client, String sql) {
     return client.query("SELECT " + sql).contains("D(t)");
   }
 
   @Test
-  void ofTwoSessionsOneHasALockUntilItLetsGoOrLeaves() {
+  void sessionLockIsExclusiveUntilReleasedOrDisconnected() {
     try (WireClient other = WireClient.logIn(node.port(), "write")) {
       try (WireClient one = WireClient.logIn(node.port(), "write")) {
-        assertThat(locks(one, "pg_try_advisory_lock(7)")).isTrue();
-        assertThat(locks(one, "pg_try_advisory_lock(7)")).isTrue();
-        assertThat(locks(other, "pg_try_advisory_lock(7)")).isFalse();
-        assertThat(locks(other, "pg_try_advisory_lock(0, 7)")).isTrue();
-        assertThat(locks(one, "pg_advisory_unlock(7)")).isTrue();
-        assertThat(locks(other, "pg_try_advisory_lock(7)")).isFalse();
-        assertThat(locks(other, "pg_advisory_unlock(7)")).isFalse();
+        assertThat(returnsTrue(one, "pg_try_advisory_lock(7)")).isTrue();
+        assertThat(returnsTrue(one, "pg_try_advisory_lock(7)")).isTrue();
+        assertThat(returnsTrue(other, "pg_try_advisory_lock(7)")).isFalse();
+        assertThat(returnsTrue(other, "pg_try_advisory_lock(0, 7)")).isTrue();
+        assertThat(returnsTrue(one, "pg_advisory_unlock(7)")).isTrue();
+        assertThat(returnsTrue(other, "pg_try_advisory_lock(7)")).isFalse();
+        assertThat(returnsTrue(other, "pg_advisory_unlock(7)")).isFalse();
       }
       assertThat(other.query("SELECT pg_advisory_lock(7)")).contains("C SELECT 1");
     }
   }
 
   @Test
-  void aLockOfATransactionEndsWithIt() {
+  void transactionLockIsReleasedOnCommit() {
     try (WireClient one = WireClient.logIn(node.port(), "write");
         WireClient other = WireClient.logIn(node.port(), "write")) {
       one.query("BEGIN");
-      assertThat(locks(one, "pg_try_advisory_xact_lock(7)")).isTrue();
-      assertThat(locks(other, "pg_try_advisory_xact_lock(7)")).isFalse();
+      assertThat(returnsTrue(one, "pg_try_advisory_xact_lock(7)")).isTrue();
+      assertThat(returnsTrue(other, "pg_try_advisory_xact_lock(7)")).isFalse();
       one.query("COMMIT");
-      assertThat(locks(other, "pg_try_advisory_xact_lock(7)")).isTrue();
+      assertThat(returnsTrue(other, "pg_try_advisory_xact_lock(7)")).isTrue();
     }
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Statements of a client that change the tables of all nodes.
+/// Tests DDL statements that change the replicated schema of the cluster.
 class ClusterTablesTest {
   private final PostgresNode node = new PostgresNode();
 
@@ -20,7 +20,7 @@ class ClusterTablesTest {
   }
 
   @Test
-  void tablesAreMadeWithTypesOfPostgresqlAndAreReplicated() {
+  void createsReplicatedTablesWithPostgresTypes() {
     node.store().govern(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin");
         WireClient writer = WireClient.logIn(node.port(), "write")) {
@@ -76,7 +76,7 @@ class ClusterTablesTest {
           CREATE TABLE guest (id INT                          | 42601
           DROP TABLE ofFile                                   | 42501
           """)
-  void aStatementThatIsRefusedHasTheCodeThatPostgresqlGivesIt(String sql, String code) {
+  void rejectedDdlHasPostgresSqlState(String sql, String code) {
     node.store()
         .applySchema(Deadline.NONE, List.of("CREATE TABLE ofFile (id INTEGER PRIMARY KEY)"));
     node.store().govern(Deadline.NONE, Ddl.CLUSTER);
@@ -90,9 +90,9 @@ class ClusterTablesTest {
     }
   }
 
-  /// As pgjdbc does with all statements.
+  /// pgjdbc prepares every statement.
   @Test
-  void aStatementThatIsPreparedChangesTablesToo() {
+  void runsDdlAsPreparedStatement() {
     node.store().govern(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin")) {
       for (String statement :
@@ -100,15 +100,15 @@ class ClusterTablesTest {
               "CREATE TABLE note (id SERIAL PRIMARY KEY, a TEXT)",
               "ALTER TABLE note ALTER COLUMN a SET DEFAULT 'x', ADD COLUMN b TEXT",
               "DROP TABLE note CASCADE")) {
-        assertThat(client.parse("", statement).describe('S', "").bind("").execute(0).answers())
-            .noneMatch(answer -> answer.startsWith("E "));
+        assertThat(client.parse("", statement).describe('S', "").bind("").execute(0).syncAndRead())
+            .noneMatch(response -> response.startsWith("E "));
       }
     }
   }
 
-  /// As Rails does with all that it has named after the table.
+  /// Rails renames every object that it has named after a table.
   @Test
-  void whatIsRenamedIsAndSeveralTablesAreDroppedAtOnce() {
+  void renamesObjectsAndDropsSeveralTablesAtOnce() {
     node.store().govern(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin")) {
       client.query(
@@ -147,16 +147,16 @@ class ClusterTablesTest {
     }
   }
 
-  /// As migration tools do: they note in the same transaction what they have made.
+  /// Migration tools record their changes in the same transaction.
   @Test
-  void aStatementWithParametersKnowsTheTablesThatItsTransactionHasChanged() {
+  void preparedStatementSeesUncommittedSchemaChanges() {
     node.store().govern(Deadline.NONE, Ddl.CLUSTER);
     try (WireClient client = WireClient.logIn(node.port(), "admin")) {
       client.query(
           "BEGIN; CREATE TABLE step (id SERIAL PRIMARY KEY, name TEXT NOT NULL,"
               + " position SERIAL)");
       String insert = "INSERT INTO step (name) VALUES ($1) RETURNING name";
-      assertThat(client.parse("", insert).bind("", "first").execute(0).answers())
+      assertThat(client.parse("", insert).bind("", "first").execute(0).syncAndRead())
           .contains("D(first)");
       client.query("SAVEPOINT s; ALTER TABLE step ADD COLUMN at DATE DEFAULT '2026-01-02'");
       assertThat(
@@ -165,12 +165,12 @@ class ClusterTablesTest {
                   .describe('S', "")
                   .bind("", "first")
                   .execute(0)
-                  .answers())
+                  .syncAndRead())
           .contains("T(at date)", "D(2026-01-02)");
       client.query("ROLLBACK TO s");
-      assertThat(client.parse("", "SELECT at FROM step").answers()).contains("E 42703");
+      assertThat(client.parse("", "SELECT at FROM step").syncAndRead()).contains("E 42703");
       client.query("ROLLBACK");
-      assertThat(client.parse("", insert).answers()).contains("E 42P01");
+      assertThat(client.parse("", insert).syncAndRead()).contains("E 42P01");
     }
   }
 }

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What `pg_dump` writes, sent as psql sends it to one of two nodes.
+/// Loads the output of `pg_dump` into one of two nodes, in the way that psql sends it.
 class DumpTest {
-  /// What `--clean --if-exists` adds to it.
+  /// The statements that `--clean --if-exists` adds to the dump.
   private static final String CLEAN =
       """
       ALTER TABLE IF EXISTS ONLY public.loan DROP CONSTRAINT IF EXISTS loan_book_id_fkey;
@@ -49,23 +49,23 @@ class DumpTest {
       """;
 
   private final PostgresNode node = new PostgresNode();
-  private final Replica other =
+  private final Replica peer =
       Replica.open(
           ReplicaConfig.memory(new ActorId(0, 2)),
           new HybridClock(() -> System.currentTimeMillis() / 1000 << 32));
   private final WireClient client = WireClient.logIn(node.port(), "admin");
 
   @BeforeEach
-  void letClientsMakeTables() {
+  void enableClusterDdl() {
     node.store().govern(Deadline.NONE, Ddl.CLUSTER);
-    other.govern(Ddl.CLUSTER);
+    peer.govern(Ddl.CLUSTER);
   }
 
   @AfterEach
   void close() {
     client.close();
     node.close();
-    other.close();
+    peer.close();
   }
 
   private static String dump() {
@@ -76,11 +76,12 @@ class DumpTest {
     }
   }
 
-  /// Sends statement after statement, and rows behind `COPY`.
+  /// Sends the statements one by one, each `COPY` followed by its rows.
   ///
-  /// @return what the client is told of them, but that all is well
+  ///
+  /// @return the errors and notices that the client received
   private List<String> load(String dump) {
-    var told = new ArrayList<String>();
+    var messages = new ArrayList<String>();
     var statement = new StringBuilder();
     List<String> lines =
         dump.lines()
@@ -106,29 +107,28 @@ class DumpTest {
         client.add('c', new WireClient.Body()).send();
       }
       client.untilReady().stream()
-          .filter(answer -> answer.startsWith("E") || answer.startsWith("N"))
-          .forEach(answer -> told.add(answer + " " + sql.lines().findFirst().orElse("")));
+          .filter(response -> response.startsWith("E") || response.startsWith("N"))
+          .forEach(response -> messages.add(response + " " + sql.lines().findFirst().orElse("")));
     }
-    return told;
+    return messages;
   }
 
-  private void tellTheOther() {
+  private void replicateToPeer() {
     node.store()
         .books()
         .forEach(
-            (actor, book) -> {
-              var told = new ArrayList<Changeset>();
+            (actor, versions) -> {
+              var changesets = new ArrayList<Changeset>();
               node.store()
                   .read(
-                      List.of(new Need.Whole(actor, VersionRange.of(1, book.head().value()))),
-                      told::add);
-              assertThat(other.apply(told).parked()).isEmpty();
+                      List.of(new Need.Whole(actor, VersionRange.of(1, versions.head().value()))),
+                      changesets::add);
+              assertThat(peer.apply(changesets).parked()).isEmpty();
             });
   }
 
-  private List<String> ofTheOther(String sql) {
-    return other
-        .<List<String>, RuntimeException>transact(
+  private List<String> queryPeer(String sql) {
+    return peer.<List<String>, RuntimeException>transact(
             session -> {
               var rows = new ArrayList<String>();
               try (var row = session.prepare(sql)) {
@@ -141,41 +141,41 @@ class DumpTest {
         .value();
   }
 
-  private void requireAll() {
-    tellTheOther();
-    assertThat(ofTheOther("SELECT name || '|' || born FROM author ORDER BY id"))
+  private void assertPeerHasDump() {
+    replicateToPeer();
+    assertThat(queryPeer("SELECT name || '|' || born FROM author ORDER BY id"))
         .containsExactly("Ida|1970-02-03", "null");
-    assertThat(ofTheOther("SELECT title FROM book JOIN author ON author.id = author_id"))
+    assertThat(queryPeer("SELECT title FROM book JOIN author ON author.id = author_id"))
         .containsExactly("Tea", "Two\nlines; and more");
-    assertThat(ofTheOther("SELECT reader FROM loan"))
+    assertThat(queryPeer("SELECT reader FROM loan"))
         .containsExactly("11111111-2222-3333-4444-555555555555");
     assertThat(
-            ofTheOther(
+            queryPeer(
                 "SELECT name FROM sqlite_schema WHERE name LIKE 'book_%' "
                     + "AND type = 'index' AND sql IS NOT NULL ORDER BY name"))
         .containsExactly("book_recent", "book_title");
-    assertThat(ofTheOther("SELECT name FROM sqlite_schema WHERE name = 'visit'")).isEmpty();
+    assertThat(queryPeer("SELECT name FROM sqlite_schema WHERE name = 'visit'")).isEmpty();
   }
 
   @Test
-  void aDumpIsLoadedWithAllThatItHasAndOnceMoreIfItCleansUpFirst() {
-    assertThat(load(dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
-    requireAll();
+  void loadsDumpAndReloadsItWithClean() {
+    assertThat(load(dump())).hasSize(4).allMatch(message -> message.startsWith("N"));
+    assertPeerHasDump();
     assertThat(client.query("INSERT INTO author (name) VALUES ('New') RETURNING id < 1 << 31"))
         .contains("D(t)");
     assertThat(client.query("INSERT INTO loan (book_id) VALUES (1) RETURNING number > 1"))
         .contains("D(t)");
     assertThat(client.query("INSERT INTO book (author_id, title) VALUES (99, 'Lost')"))
         .containsExactly("E 23503", "Z I");
-    assertThat(load(CLEAN + dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
-    requireAll();
+    assertThat(load(CLEAN + dump())).hasSize(4).allMatch(message -> message.startsWith("N"));
+    assertPeerHasDump();
   }
 
   @Test
-  void aDumpIsLoadedIntoTablesOfThisNodeOnlyIfClientsMakeNoOthers() {
+  void loadsDumpIntoLocalTablesInLocalDdlMode() {
     node.store().govern(Deadline.NONE, Ddl.LOCAL);
     for (String dump : List.of(dump(), CLEAN + dump())) {
-      assertThat(load(dump)).allMatch(told -> told.startsWith("N"));
+      assertThat(load(dump)).allMatch(message -> message.startsWith("N"));
       assertThat(
               client.query(
                   "SELECT title FROM book JOIN author ON author.id = author_id"
@@ -184,15 +184,15 @@ class DumpTest {
       assertThat(client.query("INSERT INTO book (author_id, title) VALUES (99, 'Lost')"))
           .containsExactly("E 23503", "Z I");
     }
-    tellTheOther();
-    assertThat(ofTheOther("SELECT name FROM sqlite_schema WHERE name = 'book'")).isEmpty();
+    replicateToPeer();
+    assertThat(queryPeer("SELECT name FROM sqlite_schema WHERE name = 'book'")).isEmpty();
   }
 
   @Test
-  void aDumpMayBeOneTransaction() {
+  void loadsDumpInSingleTransaction() {
     client.query("BEGIN");
-    assertThat(load(dump())).hasSize(4).allMatch(told -> told.startsWith("N"));
+    assertThat(load(dump())).hasSize(4).allMatch(message -> message.startsWith("N"));
     assertThat(client.query("COMMIT")).containsExactly("C COMMIT", "Z I");
-    requireAll();
+    assertPeerHasDump();
   }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// How a client learns of a key that the node has picked.
+/// Tests how a client retrieves a key that the node has generated.
 class InsertedKeyTest {
   private static final PostgresNode NODE =
       new PostgresNode(
@@ -16,7 +16,7 @@ class InsertedKeyTest {
   private final WireClient client = WireClient.logIn(NODE.port(), "admin");
 
   @AfterEach
-  void leave() {
+  void closeClient() {
     client.close();
   }
 
@@ -33,7 +33,7 @@ class InsertedKeyTest {
   }
 
   @Test
-  void aTransactionCanAskForTheKeyOfTheRowItHasInserted() {
+  void lastInsertRowidReturnsKeyWithinTransaction() {
     client.query("BEGIN");
     String key = value("INSERT INTO guest(name) VALUES ('Ida') RETURNING id");
     assertThat(value("SELECT last_insert_rowid()")).isEqualTo(key);
@@ -45,7 +45,7 @@ class InsertedKeyTest {
   }
 
   @Test
-  void lastvalAndCurrvalGiveTheKeysOfThisSessionAlsoAfterItsTransaction() {
+  void lastvalAndCurrvalReturnSessionKeysAfterCommit() {
     String key = value("INSERT INTO guest(name) VALUES ('Pia') RETURNING id");
     try (WireClient other = WireClient.logIn(NODE.port(), "write")) {
       other.query("INSERT INTO guest(name) VALUES ('Ole')");
@@ -59,7 +59,7 @@ class InsertedKeyTest {
   }
 
   @Test
-  void aStatementThatIsDoneAgainSeesTheKeysThatItSawBefore() {
+  void replayedStatementSeesSameKeys() {
     client.query("BEGIN");
     String key = value("INSERT INTO guest(name) VALUES ('Kim') RETURNING id");
     client.query("INSERT INTO note(guest) VALUES (currval('guest_id_seq'))");
@@ -72,7 +72,7 @@ class InsertedKeyTest {
   }
 
   @Test
-  void whoHasInsertedNothingHasNoLastKey() {
+  void lastKeyIsUndefinedBeforeInsertAndAfterDiscard() {
     assertThat(client.query("SELECT lastval()")).anyMatch(line -> line.contains("55000"));
     client.query("INSERT INTO guest(name) VALUES ('Jan')");
     client.query("DISCARD ALL");
@@ -81,7 +81,7 @@ class InsertedKeyTest {
   }
 
   @Test
-  void theKeyIsStillKnownWhenOthersHaveInsertedMeanwhile() {
+  void lastInsertRowidIgnoresOtherSessionsInserts() {
     client.query("BEGIN");
     String key = value("INSERT INTO guest(name) VALUES ('Tom') RETURNING id");
     try (WireClient other = WireClient.logIn(NODE.port(), "write")) {

@@ -2,7 +2,7 @@ package dev.verdigris.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.verdigris.postgres.Interruption.Wish;
+import dev.verdigris.postgres.Interruption.Request;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -10,28 +10,28 @@ class InterruptionTest {
   private final Interruption interruption = new Interruption();
 
   @Test
-  void aWishToCancelIsForTheNextStatementOfAPipelineAndForOneOnly() {
+  void cancelAppliesOnceToNextPipelinedStatement() {
     interruption.begin(Duration.ZERO);
-    interruption.wish(Wish.CANCELED);
+    interruption.request(Request.CANCELED);
     interruption.begin(Duration.ZERO);
-    assertThat(interruption.isDue()).isTrue();
+    assertThat(interruption.isInterrupted()).isTrue();
     assertThat(interruption.error().sqlState()).isEqualTo(SqlStates.CANCELED);
-    assertThat(interruption.isDue()).isFalse();
+    assertThat(interruption.isInterrupted()).isFalse();
   }
 
   @Test
-  void whatTheClientSendsAfterItsAnswersIsNotCanceled() {
-    interruption.wish(Wish.CANCELED);
-    interruption.forget();
-    assertThat(interruption.isDue()).isFalse();
+  void clearedCancelDoesNotAffectNextMessage() {
+    interruption.request(Request.CANCELED);
+    interruption.clearCancel();
+    assertThat(interruption.isInterrupted()).isFalse();
   }
 
   @Test
-  void nothingOutdoesTheWishThatTheSessionEnds() {
-    interruption.wish(Wish.REVOKED);
-    interruption.wish(Wish.CANCELED);
-    interruption.forget();
-    assertThat(interruption.error()).isSameAs(Wish.REVOKED.reason());
-    assertThat(interruption.isDue()).isTrue();
+  void terminationTakesPrecedenceOverCancel() {
+    interruption.request(Request.REVOKED);
+    interruption.request(Request.CANCELED);
+    interruption.clearCancel();
+    assertThat(interruption.error()).isSameAs(Request.REVOKED.reason());
+    assertThat(interruption.isInterrupted()).isTrue();
   }
 }

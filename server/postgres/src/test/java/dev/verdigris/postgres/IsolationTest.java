@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a transaction sees of others, by the level that it asks for.
+/// Tests what a transaction sees of concurrent commits at each isolation level.
 class IsolationTest {
   private static final PostgresNode NODE =
       new PostgresNode("CREATE TABLE doctors(name TEXT PRIMARY KEY NOT NULL, on_call INTEGER)");
@@ -24,7 +24,7 @@ class IsolationTest {
   }
 
   @AfterEach
-  void leave() {
+  void closeClients() {
     one.close();
     other.close();
   }
@@ -35,7 +35,7 @@ class IsolationTest {
   }
 
   @Test
-  void unlessItAsksForMoreATransactionSeesWhatOthersCommit() {
+  void defaultLevelSeesConcurrentCommits() {
     one.query("BEGIN");
     assertThat(one.query(ON_CALL)).contains("D(2)");
     other.query("UPDATE doctors SET on_call = 0 WHERE name = 'Bo'");
@@ -45,7 +45,7 @@ class IsolationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"REPEATABLE READ", "SERIALIZABLE"})
-  void whoOnlyReadsKeepsTheStateOfTheFirstQuery(String level) {
+  void readOnlyTransactionKeepsSnapshotOfFirstQuery(String level) {
     one.query("BEGIN ISOLATION LEVEL " + level + " READ ONLY");
     assertThat(one.query(ON_CALL)).contains("D(2)");
     other.query("UPDATE doctors SET on_call = 0 WHERE name = 'Bo'");
@@ -58,7 +58,7 @@ class IsolationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"REPEATABLE READ", "SERIALIZABLE"})
-  void twoThatRelyOnWhatTheOtherChangesDoNotBothCommit(String level) {
+  void writeSkewFailsWithSerializationError(String level) {
     one.query("SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL " + level);
     one.query("BEGIN");
     other.query("BEGIN ISOLATION LEVEL " + level);
@@ -74,7 +74,7 @@ class IsolationTest {
   }
 
   @Test
-  void levelsThatThereAreNotAreRefused() {
+  void rejectsUnknownIsolationLevel() {
     assertThat(one.query("SET default_transaction_isolation = 'chaos'"))
         .containsExactly("E 22023", "Z I");
   }

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// That Java programs can use a node as a PostgreSQL, by the cases that all clients do.
+/// Runs the shared client compatibility cases against a node with pgjdbc.
 class JdbcTest {
-  /// The ways in which pgjdbc speaks the protocol, by what is set for them.
-  private static final List<Map<String, String>> WAYS =
+  /// The connection properties that select each of pgjdbc's protocol modes.
+  private static final List<Map<String, String>> MODES =
       List.of(
           Map.of(),
           Map.of("preferQueryMode", "simple"),
@@ -30,7 +30,9 @@ class JdbcTest {
 
   @BeforeAll
   static void start() throws IOException {
-    node = new PostgresNode(Files.readString(Path.of("clients/tables/node.sql")));
+    node =
+        new PostgresNode(
+            Files.readString(Path.of("../../testing/postgres/clients/tables/node.sql")));
   }
 
   @AfterAll
@@ -39,18 +41,20 @@ class JdbcTest {
   }
 
   static Stream<Arguments> cases() {
-    return WAYS.stream().flatMap(way -> Case.all().stream().map(each -> Arguments.of(each, way)));
+    return MODES.stream()
+        .flatMap(mode -> Case.all().stream().map(testCase -> Arguments.of(testCase, mode)));
   }
 
   @ParameterizedTest(name = "{0} {1}")
   @MethodSource("cases")
   @Timeout(value = 1, unit = TimeUnit.MINUTES)
-  void pgjdbcFindsAPostgres(Case each, Map<String, String> way) throws Exception {
+  void pgjdbcPassesCompatibilityCase(Case testCase, Map<String, String> mode) throws Exception {
     var properties = new Properties();
-    properties.putAll(way);
+    properties.putAll(mode);
     properties.setProperty("user", "admin");
     properties.setProperty("password", PostgresNode.PASSWORD);
-    each.work()
+    testCase
+        .body()
         .run(new Server("127.0.0.1", node.passwordPort(), PostgresNode.DATABASE, properties));
   }
 }

@@ -21,33 +21,33 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/// A database that clients of PostgreSQL can use, in a folder of its own.
+/// A database with PostgreSQL listeners, in its own temporary directory.
 final class PostgresNode implements AutoCloseable {
   static final String PASSWORD = "secret";
   static final String DATABASE = "verdigris";
 
-  private static final int PASSWORD_ITERATIONS = 16; // more would only take time
+  private static final int PASSWORD_ITERATIONS = 16; // more would only slow the tests down
   private static final int MESSAGE_BYTES_MAX = 32 << 20;
-  private static final Duration PATIENT = Duration.ofSeconds(30);
+  private static final Duration LONG_IDLE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// At each listener.
+  /// The connection limit of each listener.
   static final int CONNECTIONS_MAX = 10;
 
-  private final Path folder;
+  private final Path directory;
   private final Store store;
   private final Identities identities =
       new Identities(Arrays.stream(Role.values()).map(PostgresNode::user).toList());
   private final PostgresServer server;
 
-  /// @param schema statements that make tables
+  /// @param schema the statements that create the tables
   PostgresNode(String... schema) {
     try {
-      folder = Files.createTempDirectory("verdigris-postgres");
+      directory = Files.createTempDirectory("verdigris-postgres");
       var clock = new HybridClock(() -> System.currentTimeMillis() / 1000 << 32);
       store =
           Store.open(
               new StoreConfig(
-                  ReplicaConfig.file(folder.resolve("db"), new ActorId(0, 1)),
+                  ReplicaConfig.file(directory.resolve("db"), new ActorId(0, 1)),
                   StoreConfig.READERS_DEFAULT,
                   StoreConfig.LOCAL_JOBS_MAX_DEFAULT,
                   StoreConfig.WAL_THRESHOLD_BYTES_MIN),
@@ -56,19 +56,19 @@ final class PostgresNode implements AutoCloseable {
       store.applySchema(Deadline.NONE, List.of(schema));
       List<ListenerConfig> listeners =
           List.of(
-              listener(false, true, PATIENT),
-              listener(true, true, PATIENT),
-              listener(false, false, PATIENT),
+              listener(false, true, LONG_IDLE_TIMEOUT),
+              listener(true, true, LONG_IDLE_TIMEOUT),
+              listener(false, false, LONG_IDLE_TIMEOUT),
               listener(false, true, Duration.ofMillis(100)));
       server =
           PostgresServer.start(
-              listeners, store, identities, folder.resolve("spill"), SessionListener.NONE);
+              listeners, store, identities, directory.resolve("spill"), SessionListener.NONE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /// The user who may do just that is called like the role, in small letters.
+  /// Creates a user with the given role. The user name is the role name in lowercase.
   private static User user(Role role) {
     return new User(
         role.name().toLowerCase(Locale.ROOT),
@@ -78,11 +78,12 @@ final class PostgresNode implements AutoCloseable {
         List.of());
   }
 
-  private static ListenerConfig listener(boolean isReadOnly, boolean trusts, Duration idleMax) {
+  private static ListenerConfig listener(
+      boolean isReadOnly, boolean usesTrustAuth, Duration idleMax) {
     return new ListenerConfig(
         new InetSocketAddress("127.0.0.1", 0),
         isReadOnly,
-        trusts,
+        usesTrustAuth,
         DATABASE::equals,
         null,
         CONNECTIONS_MAX,
@@ -102,23 +103,23 @@ final class PostgresNode implements AutoCloseable {
     return server;
   }
 
-  /// Where nobody is asked for a password.
+  /// Returns the port that requires no password.
   int port() {
     return server.addresses().getFirst().getPort();
   }
 
-  /// Where nobody may write.
+  /// Returns the port that rejects writes.
   int readOnlyPort() {
     return server.addresses().get(1).getPort();
   }
 
-  /// Where [#PASSWORD] is asked for.
+  /// Returns the port that requires [#PASSWORD].
   int passwordPort() {
     return server.addresses().get(2).getPort();
   }
 
-  /// Where transactions that are idle end at once.
-  int impatientPort() {
+  /// Returns the port with a very short idle transaction timeout.
+  int shortIdleTimeoutPort() {
     return server.addresses().get(3).getPort();
   }
 
@@ -126,7 +127,7 @@ final class PostgresNode implements AutoCloseable {
   public void close() {
     server.close();
     store.close();
-    try (var files = Files.walk(folder)) {
+    try (var files = Files.walk(directory)) {
       files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

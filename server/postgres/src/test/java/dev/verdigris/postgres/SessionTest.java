@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a session answers to each message, in order.
+/// Tests the sequence of responses that a session sends for each message.
 class SessionTest {
   private static final String ENDLESS =
       "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)" + " SELECT i FROM n";
@@ -19,12 +19,12 @@ class SessionTest {
   private final WireClient client = WireClient.logIn(NODE.port(), "admin");
 
   @BeforeEach
-  void empty() {
+  void clearTable() {
     client.query("DELETE FROM t");
   }
 
   @AfterEach
-  void leave() {
+  void closeClient() {
     client.close();
   }
 
@@ -38,21 +38,21 @@ class SessionTest {
   }
 
   @Test
-  void aQueryGivesItsColumnsItsRowsAndTheirNumber() {
+  void queryReturnsColumnsRowsAndCount() {
     insert(1);
     assertThat(client.query("SELECT id, name, NULL AS n FROM t"))
         .containsExactly("T(id int8, name text, n text)", "D(1, x, NULL)", "C SELECT 1", "Z I");
   }
 
   @Test
-  void anEmptyQueryIsAnsweredAsOne() {
+  void emptyQueryGetsEmptyQueryResponse() {
     assertThat(client.query("  -- nothing\n;")).containsExactly("I", "Z I");
-    assertThat(client.parse("", "").bind("").execute(0).answers())
+    assertThat(client.parse("", "").bind("").execute(0).syncAndRead())
         .containsExactly("1", "2", "I", "Z I");
   }
 
   @Test
-  void whatFollowsAFailureInOneMessageIsNotDoneNorWhatCameBefore() {
+  void errorInMultiStatementQueryRollsBackAllStatements() {
     assertThat(
             client.query(
                 "INSERT INTO t VALUES (1, 'a'); INSERT INTO t VALUES (1, 'b');"
@@ -62,7 +62,7 @@ class SessionTest {
   }
 
   @Test
-  void aPipelineIsOneTransaction() {
+  void pipelineIsOneTransaction() {
     client
         .parse("i", "INSERT INTO t VALUES ($1, $2)")
         .bind("i", "1", "a")
@@ -73,36 +73,36 @@ class SessionTest {
         .execute(0)
         .bind("i", "3", "c")
         .execute(0);
-    assertThat(client.answers())
+    assertThat(client.syncAndRead())
         .containsExactly("1", "2", "C INSERT 0 1", "2", "C INSERT 0 1", "2", "E 23505", "Z I");
     assertThat(client.query("SELECT id FROM t")).contains("C SELECT 0");
     client.bind("i", "1", "a").execute(0).bind("i", "2", "b").execute(0);
-    assertThat(client.answers()).contains("C INSERT 0 1").endsWith("Z I");
+    assertThat(client.syncAndRead()).contains("C INSERT 0 1").endsWith("Z I");
     assertThat(client.query("SELECT id FROM t")).contains("C SELECT 2");
   }
 
   @Test
-  void aLongPipelineIsAnsweredInOrder() {
+  void longPipelineGetsResponsesInOrder() {
     client.parse("i", "INSERT INTO t VALUES ($1, $2) RETURNING id");
     for (int i = 0; i < 2_000; i++) {
       client.bind("i", String.valueOf(i), "x".repeat(i)).execute(0);
     }
     client.parse("", "SELECT count(*) AS n FROM t").bind("").execute(0);
-    List<String> answers = client.answers();
-    assertThat(answers.subList(4, 7)).containsExactly("2", "D(1)", "C INSERT 0 1");
-    assertThat(answers)
+    List<String> responses = client.syncAndRead();
+    assertThat(responses.subList(4, 7)).containsExactly("2", "D(1)", "C INSERT 0 1");
+    assertThat(responses)
         .hasSize(1 + 3 * 2_000 + 5)
         .contains("D(1999)")
         .endsWith("2", "D(2000)", "C SELECT 1", "Z I");
     for (int i = 0; i < 100; i++) {
       client.bind("i", String.valueOf(3_000 + i % 99), "y").execute(0);
     }
-    assertThat(client.answers()).endsWith("C INSERT 0 1", "2", "E 23505", "Z I");
+    assertThat(client.syncAndRead()).endsWith("C INSERT 0 1", "2", "E 23505", "Z I");
     assertThat(client.query("SELECT count(*) AS n FROM t")).contains("D(2000)");
   }
 
   @Test
-  void rowsAreSentAsTheyAreFoundWhateverWasWrittenBefore() {
+  void streamsRowsAfterPipelinedWrites() {
     client.parse("i", "INSERT INTO t VALUES ($1, 'x')");
     for (int i = 0; i < 3; i++) {
       client.bind("i", String.valueOf(i)).execute(0);
@@ -117,33 +117,33 @@ class SessionTest {
   }
 
   @Test
-  void nothingIsLeftOfAnUnnamedStatementWhenAnotherOneFails() {
-    client.parse("", "INSERT INTO t VALUES (1, 'x')").answers();
-    assertThat(client.parse("", "INSERT nowhere").answers()).containsExactly("E 42601", "Z I");
-    assertThat(client.bind("").execute(0).answers()).containsExactly("E 26000", "Z I");
+  void failedParseDropsUnnamedStatement() {
+    client.parse("", "INSERT INTO t VALUES (1, 'x')").syncAndRead();
+    assertThat(client.parse("", "INSERT nowhere").syncAndRead()).containsExactly("E 42601", "Z I");
+    assertThat(client.bind("").execute(0).syncAndRead()).containsExactly("E 26000", "Z I");
   }
 
   @Test
-  void afterAFailureAllIsPassedOverUntilTheClientSyncs() {
+  void skipsMessagesAfterErrorUntilSync() {
     client.bind("nowhere").execute(0).parse("p", "SELECT 1 AS x").describe('P', "no");
-    assertThat(client.answers()).containsExactly("E 26000", "Z I");
-    assertThat(client.describe('S', "p").answers()).containsExactly("E 26000", "Z I");
-    assertThat(client.describe('P', "no").answers()).containsExactly("E 34000", "Z I");
+    assertThat(client.syncAndRead()).containsExactly("E 26000", "Z I");
+    assertThat(client.describe('S', "p").syncAndRead()).containsExactly("E 26000", "Z I");
+    assertThat(client.describe('P', "no").syncAndRead()).containsExactly("E 34000", "Z I");
     assertThat(client.query("SELECT 1 AS x")).contains("D(1)");
   }
 
   @Test
-  void whatIsClosedIsGoneAndWhatIsNotThereCanBeClosed() {
+  void closeRemovesStatementAndIgnoresUnknownName() {
     client
         .parse("p", "SELECT 1 AS x")
         .add('C', new WireClient.Body().kind('S').text("p"))
         .add('C', new WireClient.Body().kind('P').text("never"));
-    assertThat(client.answers()).containsExactly("1", "3", "3", "Z I");
-    assertThat(client.bind("p").answers()).containsExactly("E 26000", "Z I");
+    assertThat(client.syncAndRead()).containsExactly("1", "3", "3", "Z I");
+    assertThat(client.bind("p").syncAndRead()).containsExactly("E 26000", "Z I");
   }
 
   @Test
-  void everyKindOfStatementTellsOfItsColumnsBeforeItRuns() {
+  void describesEveryStatementKindBeforeExecution() {
     client.query("PREPARE p AS SELECT 1 AS x");
     Map.of(
             "SHOW search_path",
@@ -164,54 +164,54 @@ class SessionTest {
             "n")
         .forEach(
             (sql, columns) -> {
-              assertThat(client.parse("", sql).describe('S', "").answers())
+              assertThat(client.parse("", sql).describe('S', "").syncAndRead())
                   .as(sql)
                   .containsExactly("1", "t()", columns, "Z I");
-              assertThat(client.parse("", sql).bind("").describe('P', "").answers())
+              assertThat(client.parse("", sql).bind("").describe('P', "").syncAndRead())
                   .as(sql)
                   .containsExactly("1", "2", columns, "Z I");
             });
   }
 
   @Test
-  void parametersGoByTheirNumbers() {
+  void bindsParametersByNumber() {
     insert(1);
     client
         .parse("", "UPDATE t SET name = $2 WHERE id = $1")
         .describe('S', "")
         .bind("", "1", "new")
         .execute(0);
-    assertThat(client.answers())
+    assertThat(client.syncAndRead())
         .containsExactly("1", "t(int8, text)", "n", "2", "C UPDATE 1", "Z I");
     assertThat(client.query("SELECT name FROM t")).contains("D(new)");
   }
 
   @Test
-  void rowsComeInThePortionsThatAreAskedFor() {
+  void executeHonorsRowLimit() {
     insert(1);
     insert(2);
     insert(3);
     client.query("BEGIN");
     client.parse("", "SELECT id FROM t ORDER BY id").bind("").describe('P', "").execute(2);
-    assertThat(client.answers())
+    assertThat(client.syncAndRead())
         .containsExactly("1", "2", "T(id int8)", "D(1)", "D(2)", "s", "Z T");
-    assertThat(client.execute(2).answers()).containsExactly("D(3)", "C SELECT 1", "Z T");
+    assertThat(client.execute(2).syncAndRead()).containsExactly("D(3)", "C SELECT 1", "Z T");
     client.query("COMMIT");
-    assertThat(client.execute(2).answers()).containsExactly("E 34000", "Z I");
+    assertThat(client.execute(2).syncAndRead()).containsExactly("E 34000", "Z I");
   }
 
   @Test
-  void aCursorTellsOfItsColumnsBeforeItGivesRows() {
+  void describesCursorBeforeFetch() {
     insert(1);
     client.query("BEGIN; DECLARE c CURSOR FOR SELECT id FROM t");
     client.parse("", "FETCH 5 FROM c").describe('S', "").bind("").execute(0);
-    assertThat(client.answers())
+    assertThat(client.syncAndRead())
         .containsExactly("1", "t()", "T(id int8)", "2", "D(1)", "C FETCH 1", "Z T");
     client.query("ROLLBACK");
   }
 
   @Test
-  void aFailedTransactionTakesNothingButItsEnd() {
+  void failedTransactionRejectsStatementsUntilItEnds() {
     client.query("BEGIN");
     insert(1);
     assertThat(insert(1)).containsExactly("E 23505", "Z E");
@@ -221,7 +221,7 @@ class SessionTest {
   }
 
   @Test
-  void aSavepointBringsAFailedTransactionBack() {
+  void rollbackToSavepointRecoversFailedTransaction() {
     client.query("BEGIN");
     insert(1);
     client.query("SAVEPOINT s");
@@ -233,7 +233,7 @@ class SessionTest {
   }
 
   @Test
-  void aTransactionReadsWhatItHasWrittenAndOthersDoNot() {
+  void uncommittedWritesAreVisibleOnlyToOwnTransaction() {
     try (WireClient other = WireClient.logIn(NODE.port(), "read")) {
       client.query("BEGIN");
       insert(1);
@@ -245,7 +245,7 @@ class SessionTest {
   }
 
   @Test
-  void othersWriteWhileATransactionIsIdle() {
+  void idleTransactionDoesNotBlockOtherWriters() {
     try (WireClient other = WireClient.logIn(NODE.port(), "write")) {
       client.query("BEGIN");
       insert(1);
@@ -256,7 +256,7 @@ class SessionTest {
   }
 
   @Test
-  void whatTakesTooMuchStackFailsAndTheSessionGoesOn() {
+  void stackOverflowFailsStatementAndKeepsSession() {
     String deep = "hex(zeroblob(500000)) ~ '^(0|1)*$'";
     insert(1);
     assertThat(client.query("SELECT " + deep + " FROM t")).contains("E 54001", "Z I");
@@ -267,7 +267,7 @@ class SessionTest {
   }
 
   @Test
-  void rolesSayWhatSomebodyMayDo() {
+  void enforcesRolePermissions() {
     try (WireClient reader = WireClient.logIn(NODE.port(), "read");
         WireClient writer = WireClient.logIn(NODE.port(), "write")) {
       assertThat(reader.query("SELECT 1 AS x")).contains("D(1)");
@@ -278,7 +278,7 @@ class SessionTest {
   }
 
   @Test
-  void nobodyWritesAtAReadOnlyListener() {
+  void readOnlyListenerRejectsWrites() {
     try (WireClient reader = WireClient.logIn(NODE.readOnlyPort(), "admin")) {
       assertThat(reader.query("INSERT INTO t VALUES (1, 'x')")).containsExactly("E 25006", "Z I");
       assertThat(reader.query("SELECT id FROM t")).contains("C SELECT 0");
@@ -286,7 +286,7 @@ class SessionTest {
   }
 
   @Test
-  void aStatementCanBeCanceledAndTheSessionGoesOn() {
+  void cancelStopsStatementAndKeepsSession() {
     client.add('Q', new WireClient.Body().text(ENDLESS)).send();
     assertThat(client.next()).startsWith("T");
     client.cancel(NODE.port());
@@ -300,7 +300,7 @@ class SessionTest {
   }
 
   @Test
-  void aServerThatClosesSaysSo() {
+  void shutdownSendsErrorToIdleClient() {
     PostgresNode node = new PostgresNode("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL)");
     try (WireClient waiting = WireClient.logIn(node.port(), "read")) {
       node.close();
@@ -310,7 +310,7 @@ class SessionTest {
   }
 
   @Test
-  void whatIsNoMessageEndsTheSessionAndNoOther() {
+  void malformedMessageTerminatesOnlyItsSession() {
     try (WireClient broken = WireClient.logIn(NODE.port(), "read")) {
       broken.raw(new byte[] {'Q', 0, 0, 0, 1});
       assertThat(broken.next()).isEqualTo("E 08P01");

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// `SET`, and what becomes of it.
+/// Tests the scope and effects of `SET`.
 class SettingsTest {
   private static final PostgresNode NODE =
       new PostgresNode("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
@@ -15,7 +15,7 @@ class SettingsTest {
   private final WireClient client = WireClient.logIn(NODE.port(), "write");
 
   @AfterEach
-  void leave() {
+  void closeClient() {
     client.close();
   }
 
@@ -25,12 +25,12 @@ class SettingsTest {
   }
 
   private String show(String name) {
-    List<String> answers = client.query("SHOW " + name);
-    return answers.get(1);
+    List<String> responses = client.query("SHOW " + name);
+    return responses.get(1);
   }
 
   @Test
-  void whatATransactionSetsIsKeptWithItAndLocalSettingsEndWithIt() {
+  void setPersistsOnlyOnCommitAndSetLocalEndsWithTransaction() {
     client.query("SET application_name = a");
     client.query("BEGIN; SET application_name = b; SET LOCAL application_name = c");
     assertThat(show("application_name")).isEqualTo("D(c)");
@@ -42,14 +42,14 @@ class SettingsTest {
   }
 
   @Test
-  void aLocalSettingOutsideOfATransactionIsNone() {
+  void setLocalOutsideTransactionWarnsAndHasNoEffect() {
     assertThat(client.query("SET LOCAL statement_timeout = 1"))
         .containsExactly("N 01000", "C SET", "Z I");
     assertThat(show("statement_timeout")).isEqualTo("D(0)");
   }
 
   @Test
-  void theClientIsToldOfChangesHoweverTheyCame() {
+  void reportsEveryParameterChangeToClient() {
     client.query("BEGIN; SET LOCAL TimeZone = 'Europe/Berlin'");
     assertThat(client.setting("TimeZone")).isEqualTo("Europe/Berlin");
     client.query("COMMIT");
@@ -61,7 +61,7 @@ class SettingsTest {
   }
 
   @Test
-  void settingsCanStandInTheFirstMessage() {
+  void appliesOptionsFromStartupMessage() {
     try (WireClient other = WireClient.connect(NODE.port())) {
       other.start(
           "user",
@@ -77,7 +77,7 @@ class SettingsTest {
   }
 
   @Test
-  void discardingAllLeavesNothingOfASession() {
+  void discardAllResetsSession() {
     client.query("SET search_path = x; PREPARE p AS SELECT 1");
     assertThat(client.query("BEGIN; DISCARD ALL")).contains("E 25001");
     client.query("ROLLBACK");
@@ -87,7 +87,7 @@ class SettingsTest {
   }
 
   @Test
-  void aTransactionThatMayOnlyReadDoesNotWrite() {
+  void readOnlyTransactionRejectsWrites() {
     client.query("BEGIN READ ONLY");
     assertThat(show("transaction_read_only")).isEqualTo("D(on)");
     assertThat(client.query("INSERT INTO t VALUES (1, 'x')")).containsExactly("E 25006", "Z E");

@@ -15,27 +15,28 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Speaks PostgreSQL's protocol message by message, as no driver would, and shows what comes back
-/// in a short form: `T(id int8)`, `D(1, NULL)`, `C INSERT 0 1`, `E 42601`, `Z I`.
+/// A low-level protocol client that sends individual messages, including sequences that no driver
+/// would send. Responses are returned in a compact notation: `T(id int8)`, `D(1, NULL)`, `C INSERT 0
+/// 1`, `E 42601`, `Z I`.
 final class WireClient implements AutoCloseable {
-  private static final int ANSWER_MILLIS_MAX = 60_000;
+  private static final int READ_TIMEOUT_MILLIS = 60_000;
 
   private final Socket socket;
   private final DataInputStream in;
   private final DataOutputStream out;
-  private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream queued = new ByteArrayOutputStream();
   private final Map<String, String> settings = new HashMap<>();
-  private int session;
+  private int processId;
   private int secret;
 
   private WireClient(int port) throws IOException {
     socket = new Socket(InetAddress.getLoopbackAddress(), port);
-    socket.setSoTimeout(ANSWER_MILLIS_MAX);
+    socket.setSoTimeout(READ_TIMEOUT_MILLIS);
     in = new DataInputStream(socket.getInputStream());
     out = new DataOutputStream(socket.getOutputStream());
   }
 
-  /// Connects without saying anything.
+  /// Connects without sending anything.
   static WireClient connect(int port) {
     try {
       return new WireClient(port);
@@ -44,7 +45,7 @@ final class WireClient implements AutoCloseable {
     }
   }
 
-  /// Logs in where nobody is asked for a password.
+  /// Logs in at a listener that requires no password.
   static WireClient logIn(int port, String user) {
     WireClient client = connect(port);
     client.start("user", user, "database", PostgresNode.DATABASE);
@@ -52,7 +53,7 @@ final class WireClient implements AutoCloseable {
     return client;
   }
 
-  /// Sends the first message.
+  /// Sends the StartupMessage.
   void start(String... parameters) {
     var body = new Body().int32(3 << 16);
     for (String parameter : parameters) {
@@ -62,7 +63,7 @@ final class WireClient implements AutoCloseable {
     raw(new Body().int32(bytes.length + 4).bytes(), bytes);
   }
 
-  /// The content of a message.
+  /// Builds the body of a message.
   static final class Body {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
@@ -82,7 +83,7 @@ final class WireClient implements AutoCloseable {
       return this;
     }
 
-    /// Text without an end.
+    /// Appends text without a terminating zero byte.
     Body plain(String value) {
       bytes.writeBytes(value.getBytes(StandardCharsets.UTF_8));
       return this;
@@ -98,7 +99,7 @@ final class WireClient implements AutoCloseable {
       return this;
     }
 
-    /// A value with its length; -1 for null.
+    /// Appends a length-prefixed value. Null is written as the length -1.
     Body value(@Nullable String value) {
       if (value == null) {
         return int32(-1);
@@ -114,12 +115,12 @@ final class WireClient implements AutoCloseable {
     }
   }
 
-  /// Adds a message to what [#send] sends.
+  /// Queues a message for [#send].
   WireClient add(char kind, Body body) {
     byte[] bytes = body.bytes();
-    gathered.write(kind);
-    gathered.writeBytes(new Body().int32(bytes.length + 4).bytes());
-    gathered.writeBytes(bytes);
+    queued.write(kind);
+    queued.writeBytes(new Body().int32(bytes.length + 4).bytes());
+    queued.writeBytes(bytes);
     return this;
   }
 
@@ -127,7 +128,7 @@ final class WireClient implements AutoCloseable {
     return add('P', new Body().text(name).text(sql).int16(0));
   }
 
-  /// Binds text to the parameters of the statement of that name, in a portal without one.
+  /// Binds text values to the named statement's parameters, in the unnamed portal.
   WireClient bind(String statement, @Nullable String... values) {
     var body = new Body().text("").text(statement).int16(0).int16(values.length);
     for (String value : values) {
@@ -136,8 +137,8 @@ final class WireClient implements AutoCloseable {
     return add('B', body.int16(0));
   }
 
-  WireClient describe(char what, String name) {
-    return add('D', new Body().kind(what).text(name));
+  WireClient describe(char target, String name) {
+    return add('D', new Body().kind(target).text(name));
   }
 
   WireClient execute(int rowsMax) {
@@ -149,8 +150,8 @@ final class WireClient implements AutoCloseable {
   }
 
   void send() {
-    byte[] all = gathered.toByteArray();
-    gathered.reset();
+    byte[] all = queued.toByteArray();
+    queued.reset();
     raw(all);
   }
 
@@ -165,8 +166,8 @@ final class WireClient implements AutoCloseable {
     }
   }
 
-  /// Sends all that was added and a Sync, and gives what comes back until the server is ready.
-  List<String> answers() {
+  /// Sends the queued messages and a Sync, and returns the responses up to ReadyForQuery.
+  List<String> syncAndRead() {
     sync().send();
     return untilReady();
   }
@@ -177,7 +178,8 @@ final class WireClient implements AutoCloseable {
     return untilReady();
   }
 
-  /// What comes until the server is ready or closes the connection, which shows as `closed`.
+  /// Returns the responses up to ReadyForQuery, or up to the end of the connection, which appears as
+  /// `closed`.
   List<String> untilReady() {
     var messages = new ArrayList<String>();
     while (messages.isEmpty()
@@ -187,7 +189,7 @@ final class WireClient implements AutoCloseable {
     return messages;
   }
 
-  /// The next message that is no setting.
+  /// Returns the next message other than ParameterStatus.
   String next() {
     try {
       char kind = (char) in.readByte();
@@ -200,11 +202,11 @@ final class WireClient implements AutoCloseable {
         }
         case 'K' -> {
           var numbers = java.nio.ByteBuffer.wrap(body);
-          session = numbers.getInt();
+          processId = numbers.getInt();
           secret = numbers.getInt();
           yield "K";
         }
-        default -> Shown.of(kind, body);
+        default -> MessageSummary.of(kind, body);
       };
     } catch (EOFException | java.net.SocketException _) {
       return "closed";
@@ -213,15 +215,16 @@ final class WireClient implements AutoCloseable {
     }
   }
 
-  /// What the server has said last that a setting is.
+  /// Returns the value that the server last reported for a parameter.
   @Nullable String setting(String name) {
     return settings.get(name);
   }
 
-  /// Asks, on a connection of its own, for the end of what this session does.
+  /// Sends a cancel request for this session over a separate connection.
   void cancel(int port) {
     try (WireClient other = connect(port)) {
-      other.raw(new Body().int32(16).int32(1234 << 16 | 5678).int32(session).int32(secret).bytes());
+      other.raw(
+          new Body().int32(16).int32(1234 << 16 | 5678).int32(processId).int32(secret).bytes());
       other.next();
     }
   }

@@ -8,48 +8,50 @@ import dev.verdigris.sqlite.Statement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_catalog` and `information_schema` for all sessions of a node. They are made once for each
-/// schema that the database has, and all connections read the same memory.
+/// Provides `pg_catalog` and `information_schema` to all sessions of a node. They are built once per
+/// schema version, and all connections share the same in-memory images.
 ///
-/// Any thread may call, each with its own connection.
+/// Thread-safe, provided that each thread passes its own connection.
 public final class Catalogs {
-  private record Images(long schemaVersion, List<DatabaseImage> ofSchemas) {}
+  private record Images(long schemaVersion, List<DatabaseImage> perSchema) {}
 
   private volatile @Nullable Images latest;
 
-  /// Adds the functions that clients call about catalogs and sessions. Once for each connection,
-  /// before [#attachTo].
-  public static void register(Connection connection, SessionFacts facts) {
+  /// Registers the catalog and session information functions. Call once per connection, before
+  /// [#attachTo].
+  public static void register(Connection connection, SessionInfo session) {
     var functions = new Functions(connection);
-    SessionFunctions.add(functions, facts);
+    SessionFunctions.add(functions, session);
     DefinitionFunctions.add(functions);
     NameFunctions.add(functions);
-    ServerFunctions.add(functions, facts);
+    ServerFunctions.add(functions, session);
     connection.createTableFunction("pg_get_keywords", new Keywords());
   }
 
-  /// The type of a column by its declaration. In the catalogs an INT2 is no more than that and a
-  /// CHAR one letter, while columns of users hold whatever SQLite does.
+  /// Returns the type of a column from its declaration. In the catalogs, INT2 means exactly 16 bits
+  /// and CHAR a single character, whereas user columns can hold any SQLite value.
   ///
-  /// @param database the column's, as [Statement#columnDatabase] tells it
+  ///
+  /// @param database the column's database, as returned by [Statement#columnDatabase]
   public static PgType typeOf(@Nullable String database, String declaration) {
     if (database == null || !ImageWriter.SCHEMAS.contains(database)) {
       return PgType.ofDeclared(declaration);
     }
-    if (declaration.equals(ImageWriter.LETTER)) {
+    if (declaration.equals(ImageWriter.SINGLE_CHAR)) {
       return PgType.CHAR;
     }
-    boolean marked = declaration.endsWith(ImageWriter.TEXT_MARK);
+    boolean marked = declaration.endsWith(ImageWriter.TEXT_SUFFIX);
     PgType type =
         PgType.ofName(
             marked
-                ? declaration.substring(0, declaration.length() - ImageWriter.TEXT_MARK.length())
+                ? declaration.substring(0, declaration.length() - ImageWriter.TEXT_SUFFIX.length())
                 : declaration);
     return type == null ? PgType.TEXT : type;
   }
 
-  /// Has a connection see catalogs that agree with the schema it sees. If they do already, that
-  /// takes some microseconds. An authorizer of the connection must let everything pass meanwhile.
+  /// Attaches catalogs that match the connection's current schema. This takes a few microseconds if
+  /// they are already current. The connection's authorizer, if any, must allow all actions during
+  /// the call.
   public void attachTo(Connection connection) {
     List<DatabaseImage> images = images(connection);
     try {
@@ -60,33 +62,33 @@ public final class Catalogs {
       if (!e.isBusy()) {
         throw e;
       }
-      // A cursor still reads the former ones: they stay until it is closed.
+      // A cursor is still reading the previous catalogs, which stay attached until it is closed.
     }
   }
 
   List<DatabaseImage> images(Connection connection) {
-    Images known = latest;
-    return known != null && known.schemaVersion() == schemaVersion(connection)
-        ? known.ofSchemas()
-        : made(connection);
+    Images cached = latest;
+    return cached != null && cached.schemaVersion() == schemaVersion(connection)
+        ? cached.perSchema()
+        : build(connection);
   }
 
-  /// One makes them and the others wait, since they want the same.
-  private synchronized List<DatabaseImage> made(Connection connection) {
-    boolean alone = !connection.inTransaction();
-    if (alone) {
-      connection.exec("BEGIN"); // the schema must not change while it is read
+  /// Builds the images. Concurrent callers wait, because they need the same result.
+  private synchronized List<DatabaseImage> build(Connection connection) {
+    boolean ownsTransaction = !connection.inTransaction();
+    if (ownsTransaction) {
+      connection.exec("BEGIN"); // the schema must not change while it is being read
     }
     try {
       long version = schemaVersion(connection);
-      Images known = latest;
-      if (known == null || known.schemaVersion() != version) {
-        known = new Images(version, ImageWriter.images(connection));
-        latest = known;
+      Images cached = latest;
+      if (cached == null || cached.schemaVersion() != version) {
+        cached = new Images(version, ImageWriter.images(connection));
+        latest = cached;
       }
-      return known.ofSchemas();
+      return cached.perSchema();
     } finally {
-      if (alone) {
+      if (ownsTransaction) {
         connection.exec("COMMIT");
       }
     }

@@ -4,19 +4,20 @@ import dev.verdigris.postgres.types.PgType;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What a column is announced as.
+/// The PostgreSQL type that is reported for a column.
 ///
-/// @param modifier its length or precision as PostgreSQL keeps it, or -1 if it says none
+///
+/// @param modifier the length or precision in PostgreSQL's encoding, or -1 if none is declared
 record ColumnType(int oid, int modifier) {
   private static final int NO_MODIFIER = -1;
 
-  /// What PostgreSQL adds to lengths, and to precision and scale.
+  /// The offset that PostgreSQL adds to length and precision modifiers (`VARHDRSZ`).
   static final int HEADER = 4;
 
   private static final Pattern MODIFIERS =
       Pattern.compile("\\(\\s*(\\d{1,5})\\s*(?:,\\s*(\\d{1,5})\\s*)?\\)");
 
-  /// @param declaration as SQLite has it; empty if there is none
+  /// @param declaration the declared type in SQLite; empty if there is none
   static ColumnType of(String declaration) {
     PgType type = PgType.ofDeclared(declaration);
     Matcher found = MODIFIERS.matcher(declaration);

@@ -2,7 +2,7 @@ package dev.verdigris.postgres.catalog;
 
 import java.util.List;
 
-/// Functions that write definitions, as `pg_get_indexdef`.
+/// Registers the functions that return object definitions, such as `pg_get_indexdef`.
 final class DefinitionFunctions {
   private static final String DEFINITION =
       "SELECT definition FROM pg_catalog.__vg_definition WHERE oid = ?1 AND part = ?2";
@@ -38,10 +38,10 @@ final class DefinitionFunctions {
           (arguments, result) ->
               result.setText(functions.text(DEFINITION, arguments.longAt(0), 0)));
     }
-    // The catalogs have expressions as SQL.
+    // The catalogs already store expressions as SQL text.
     functions.add("pg_get_expr", 2, 3, (arguments, result) -> result.setArgument(arguments, 0));
-    ofFunctions(functions);
-    functions.nothing(
+    addFunctionSignatures(functions);
+    functions.alwaysNull(
         List.of(
             "pg_get_partkeydef",
             "pg_get_functiondef",
@@ -50,9 +50,9 @@ final class DefinitionFunctions {
             "pg_get_partition_constraintdef"),
         1,
         1);
-    functions.nothing(List.of("pg_get_ruledef", "obj_description"), 1, 2);
-    functions.nothing(List.of("col_description", "shobj_description"), 2, 2);
-    // A table that gives numbers does so itself.
+    functions.alwaysNull(List.of("pg_get_ruledef", "obj_description"), 1, 2);
+    functions.alwaysNull(List.of("col_description", "shobj_description"), 2, 2);
+    // A table that generates keys acts as its own sequence.
     functions.add(
         "pg_get_serial_sequence",
         2,
@@ -66,7 +66,7 @@ final class DefinitionFunctions {
                     arguments.textAt(1))));
   }
 
-  private static void ofFunctions(Functions functions) {
+  private static void addFunctionSignatures(Functions functions) {
     functions.add(
         "pg_get_function_result",
         1,

@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Adds functions to a connection, and asks its catalogs for them.
+/// Registers catalog functions on a connection and runs their catalog queries.
 ///
-/// They tell the same all through a statement and do nothing: so columns may be computed by them,
-/// and SQLite need not call them for each row.
+/// The functions return the same result throughout a statement and have no side effects. They can
+/// therefore define generated columns, and SQLite need not call them for every row.
 record Functions(Connection connection) {
-  private static final Set<FunctionFlag> STEADY =
+  private static final Set<FunctionFlag> DETERMINISTIC_FLAGS =
       EnumSet.of(FunctionFlag.DETERMINISTIC, FunctionFlag.INNOCUOUS);
 
   void add(String name, int arguments, ScalarFunction function) {
-    connection.createFunction(name, arguments, STEADY, function);
+    connection.createFunction(name, arguments, DETERMINISTIC_FLAGS, function);
   }
 
-  /// One that may have any number of arguments from `least` to `most`.
-  void add(String name, int least, int most, ScalarFunction function) {
-    for (int count = least; count <= most; count++) {
+  /// Registers a function for every argument count from `minArgs` to `maxArgs`.
+  void add(String name, int minArgs, int maxArgs, ScalarFunction function) {
+    for (int count = minArgs; count <= maxArgs; count++) {
       add(name, count, function);
     }
   }
@@ -36,14 +36,15 @@ record Functions(Connection connection) {
     add(name, arguments, (_, result) -> result.setLong(value));
   }
 
-  void nothing(List<String> names, int least, int most) {
-    names.forEach(name -> add(name, least, most, (_, result) -> result.setNull()));
+  void alwaysNull(List<String> names, int minArgs, int maxArgs) {
+    names.forEach(name -> add(name, minArgs, maxArgs, (_, result) -> result.setNull()));
   }
 
-  /// The first value of the first row.
+  /// Returns the first value of a query's first row.
   ///
-  /// @param sql over `pg_catalog`, with parameters for `values`
-  /// @return null if there is none
+  ///
+  /// @param sql a query on `pg_catalog`, with one parameter per element of `values`
+  /// @return null if there is no row
   @Nullable String text(String sql, @Nullable Object... values) {
     try (Statement row = connection.cached(sql)) {
       for (int i = 0; i < values.length; i++) {
@@ -53,7 +54,7 @@ record Functions(Connection connection) {
     }
   }
 
-  /// As [#text].
+  /// Like [#text], for an integer result.
   @Nullable Long number(String sql, @Nullable Object... values) {
     String text = text(sql, values);
     return text == null ? null : Long.valueOf(text);

@@ -4,13 +4,13 @@ import java.util.Collection;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Names as PostgreSQL's SQL needs them.
+/// Quotes identifiers by PostgreSQL's rules.
 final class Identifiers {
   private static final Pattern PLAIN = Pattern.compile("[a-z_][a-z0-9_$]*");
 
   private Identifiers() {}
 
-  /// With quotes if it would else be read as another name, or as no name.
+  /// Quotes the name if it would otherwise be case-folded, or not be parsed as an identifier.
   static String quoted(String name) {
     return PLAIN.matcher(name).matches() && !Keywords.isReserved(name)
         ? name

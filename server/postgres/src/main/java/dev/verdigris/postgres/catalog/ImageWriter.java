@@ -19,22 +19,22 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the two databases that clients see as `pg_catalog` and `information_schema`.
+/// Builds the two in-memory databases that clients see as `pg_catalog` and `information_schema`.
 final class ImageWriter implements AutoCloseable {
   static final List<String> SCHEMAS = List.of("pg_catalog", "information_schema");
 
-  /// Behind a type that SQLite would else take for one of numbers.
-  static final String TEXT_MARK = " TEXT";
+  /// The suffix that gives text affinity to a type that SQLite would otherwise treat as numeric.
+  static final String TEXT_SUFFIX = " TEXT";
 
-  /// The type that PostgreSQL calls `"char"`.
-  static final String LETTER = "CHAR";
+  /// The declared type that represents PostgreSQL's `"char"`.
+  static final String SINGLE_CHAR = "CHAR";
 
-  /// Most of the tables are empty, and each has a page.
+  /// Pages are small because most tables are empty and each needs at least one page.
   private static final int PAGE_BYTES = 1024;
 
-  /// What depends on who asks: such columns are computed when they are read, so that all sessions
-  /// can share one image.
-  private static final Map<String, String> ASKED =
+  /// Columns whose values depend on the session. They are computed on read, so that all sessions can
+  /// share one image.
+  private static final Map<String, String> SESSION_COLUMNS =
       Map.of(
           "pg_database.datname", "current_database()",
           "pg_authid.rolname", "pg_get_userbyid(oid)",
@@ -42,7 +42,7 @@ final class ImageWriter implements AutoCloseable {
           "pg_user.usename", "pg_get_userbyid(usesysid)",
           "pg_settings.setting", "current_setting(name)");
 
-  /// Columns of `information_schema` that have the name of the database.
+  /// The `information_schema` columns that contain the database name.
   private static final Set<String> DATABASE_NAMES =
       Set.of(
           "catalog_name",
@@ -59,7 +59,7 @@ final class ImageWriter implements AutoCloseable {
   private ImageWriter() {}
 
   /// @param source the database to describe
-  /// @return an image for each of [#SCHEMAS]
+  /// @return one image for each of [#SCHEMAS]
   static List<DatabaseImage> images(Connection source) {
     try (var writer = new ImageWriter()) {
       writer.write(source);
@@ -68,7 +68,8 @@ final class ImageWriter implements AutoCloseable {
   }
 
   private void write(Connection source) {
-    SessionFunctions.declare(connection); // not called here: columns are declared by them
+    // never called here, but generated columns reference them
+    SessionFunctions.declare(connection);
     for (String schema : SCHEMAS) {
       connection.exec("ATTACH ':memory:' AS " + schema);
       connection.exec("PRAGMA " + schema + ".page_size = " + PAGE_BYTES);
@@ -78,7 +79,7 @@ final class ImageWriter implements AutoCloseable {
         "CREATE TABLE pg_catalog.__vg_definition(oid OID, part INT4,"
             + " definition TEXT, PRIMARY KEY(oid, part)) WITHOUT ROWID");
     try (var staging = new Staging(connection)) {
-      for (Relation relation : StaticCatalogData.FACTS.relations) {
+      for (Relation relation : StaticCatalogData.INSTANCE.relations) {
         if (SCHEMAS.contains(relation.schema())) {
           connection.exec(definition(relation));
           fill(relation);
@@ -87,20 +88,20 @@ final class ImageWriter implements AutoCloseable {
       }
       Types.all().forEach(oid -> staging.add("type_", oid, Types.format(oid, -1)));
       SchemaReader.read(source, staging);
-      staging.index();
+      staging.createIndexes();
     }
-    connection.exec(text("fill.sql"));
-    connection.exec(text("views.sql"));
+    connection.exec(readResource("fill.sql"));
+    connection.exec(readResource("views.sql"));
     connection.exec("COMMIT");
   }
 
   private static String definition(Relation relation) {
     String key =
         relation.key().stream()
-            .map(place -> relation.columns().get(place - 1).name())
+            .map(position -> relation.columns().get(position - 1).name())
             .collect(Collectors.joining(", "));
     String name = relation.schema() + '.' + relation.name();
-    if (name.equals("information_schema.information_schema_catalog_name")) { // nothing to keep
+    if (name.equals("information_schema.information_schema_catalog_name")) { // has no stored data
       return "CREATE VIEW " + name + " AS SELECT current_database() AS catalog_name";
     }
     return "CREATE TABLE "
@@ -114,29 +115,30 @@ final class ImageWriter implements AutoCloseable {
 
   private static String definition(Relation relation, Column column) {
     String declared = '"' + column.name() + "\" " + declaration(column.type());
-    String asked = asked(relation, column);
-    if (asked != null) {
-      return declared + " AS (" + asked + ")";
+    String expression = sessionExpression(relation, column);
+    if (expression != null) {
+      return declared + " AS (" + expression + ")";
     }
-    return column.nullable() ? declared : declared + " DEFAULT " + preset(column.type());
+    return column.nullable() ? declared : declared + " DEFAULT " + defaultValue(column.type());
   }
 
-  /// @return null if it is the same for all
-  private static @Nullable String asked(Relation relation, Column column) {
+  /// @return null if the column has the same value in all sessions
+  private static @Nullable String sessionExpression(Relation relation, Column column) {
     return relation.schema().equals("information_schema") && DATABASE_NAMES.contains(column.name())
         ? "current_database()"
-        : ASKED.get(relation.name() + '.' + column.name());
+        : SESSION_COLUMNS.get(relation.name() + '.' + column.name());
   }
 
-  /// A type by which SQLite keeps values as they are: it would take a NAME like 007 for a number.
+  /// Returns a declared type whose affinity preserves values. Otherwise SQLite would convert a NAME
+  /// such as 007 to a number.
   private static String declaration(String type) {
     return switch (type) {
-      case "name", "pg_node_tree" -> type.toUpperCase(Locale.ROOT) + TEXT_MARK;
+      case "name", "pg_node_tree" -> type.toUpperCase(Locale.ROOT) + TEXT_SUFFIX;
       default -> type.toUpperCase(Locale.ROOT);
     };
   }
 
-  private static String preset(String type) {
+  private static String defaultValue(String type) {
     return switch (type) {
       case "char", "name", "text", "pg_node_tree", "bytea" -> "''";
       case "int2vector", "oidvector" -> "'[]'";
@@ -148,12 +150,12 @@ final class ImageWriter implements AutoCloseable {
     if (relation.rows().isEmpty()) {
       return;
     }
-    int[] places =
+    int[] positions =
         IntStream.range(0, relation.columns().size())
-            .filter(i -> asked(relation, relation.columns().get(i)) == null)
+            .filter(i -> sessionExpression(relation, relation.columns().get(i)) == null)
             .toArray();
     String names =
-        Arrays.stream(places)
+        Arrays.stream(positions)
             .mapToObj(i -> relation.columns().get(i).name())
             .collect(Collectors.joining(", "));
     try (Statement insert =
@@ -165,11 +167,11 @@ final class ImageWriter implements AutoCloseable {
                 + '('
                 + names
                 + ") VALUES("
-                + "?, ".repeat(places.length - 1)
+                + "?, ".repeat(positions.length - 1)
                 + "?)")) {
       for (@Nullable String[] row : relation.rows()) {
-        for (int i = 0; i < places.length; i++) {
-          insert.bindText(i + 1, row[places[i]]);
+        for (int i = 0; i < positions.length; i++) {
+          insert.bindText(i + 1, row[positions[i]]);
         }
         insert.run();
       }
@@ -200,7 +202,7 @@ final class ImageWriter implements AutoCloseable {
     }
   }
 
-  private static String text(String resource) {
+  private static String readResource(String resource) {
     try (InputStream bytes =
         Objects.requireNonNull(ImageWriter.class.getResourceAsStream(resource))) {
       return new String(bytes.readAllBytes(), StandardCharsets.UTF_8);

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The columns of an index or a constraint, one after the other.
+/// The ordered columns of an index or constraint.
 final class IndexColumns {
-  /// As in `pg_index.indoption`, where a descending one has NULL first.
+  /// The `pg_index.indoption` flags for `DESC`, which implies `NULLS FIRST`.
   private static final int DESCENDING = 3;
 
-  /// @param number 0 for an expression
-  /// @param sql as it stands in a definition
+  /// @param number the column number, or 0 for an expression
+  /// @param sql the text that appears in the index definition
   private record Column(int number, String name, String sql, boolean descending) {}
 
   private final Table table;
@@ -24,7 +24,7 @@ final class IndexColumns {
     this.table = table;
   }
 
-  /// @param folded the name of one of the table
+  /// @param folded the case-folded name of a table column
   void add(String folded, boolean descending) {
     SchemaReader.Column column =
         table.columns().getOrDefault(folded, new SchemaReader.Column(0, folded));
@@ -60,7 +60,7 @@ final class IndexColumns {
     return columns.stream().map(column -> column.descending() ? DESCENDING : 0).toList();
   }
 
-  /// @return null if there are none
+  /// @return null if no index column is an expression
   @Nullable String expressions() {
     List<String> sql =
         columns.stream().filter(column -> column.number() == 0).map(Column::sql).toList();

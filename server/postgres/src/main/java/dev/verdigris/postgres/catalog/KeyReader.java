@@ -1,10 +1,10 @@
 package dev.verdigris.postgres.catalog;
 
 import dev.verdigris.crr.tables.Names;
-import dev.verdigris.postgres.catalog.Definition.Check;
-import dev.verdigris.postgres.catalog.Definition.Reference;
 import dev.verdigris.postgres.catalog.SchemaReader.Item;
 import dev.verdigris.postgres.catalog.SchemaReader.Table;
+import dev.verdigris.postgres.catalog.TableDefinition.Check;
+import dev.verdigris.postgres.catalog.TableDefinition.Reference;
 import dev.verdigris.sql.Command.CreateIndex;
 import dev.verdigris.sql.Expression;
 import dev.verdigris.sql.Name;
@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads indexes and constraints of tables. Those without a name get the one that PostgreSQL would
-/// give them, as does the index behind a constraint.
+/// Reads the indexes and constraints of tables. Unnamed constraints, and the indexes that back
+/// constraints, get the names that PostgreSQL would generate.
 final class KeyReader {
   private final Connection source;
   private final Staging staging;
@@ -41,7 +41,7 @@ final class KeyReader {
   }
 
   void read(Table table, Map<String, Table> tables) {
-    Definition definition = table.definition();
+    TableDefinition definition = table.definition();
     var names = new HashSet<String>();
     indexes(table, definition, names);
     for (Check check : definition.checks) {
@@ -52,7 +52,7 @@ final class KeyReader {
 
   private record Index(String name, boolean unique, String origin) {}
 
-  private void indexes(Table table, Definition definition, Set<String> constraints) {
+  private void indexes(Table table, TableDefinition definition, Set<String> constraints) {
     var indexes = new ArrayList<Index>();
     boolean keyHasIndex = table.primaryKey().isEmpty();
     try (Statement rows =
@@ -72,8 +72,8 @@ final class KeyReader {
         }
       }
     }
-    if (!keyHasIndex) { // the table is its own: INTEGER PRIMARY KEY
-      String name = free(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
+    if (!keyHasIndex) { // an INTEGER PRIMARY KEY has no separate index
+      String name = uniqueName(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
       var columns = new IndexColumns(table);
       table.primaryKey().forEach(column -> columns.add(column, false));
       add(table, name, true, columns, "pk", true, null);
@@ -84,10 +84,11 @@ final class KeyReader {
     }
   }
 
-  private void index(Table table, Index index, Definition definition, Set<String> constraints) {
+  private void index(
+      Table table, Index index, TableDefinition definition, Set<String> constraints) {
     String sql = definitions.get(index.name());
-    CreateIndex written =
-        sql != null && Definition.parsed(sql) instanceof CreateIndex created ? created : null;
+    CreateIndex parsed =
+        sql != null && TableDefinition.parsed(sql) instanceof CreateIndex created ? created : null;
     var columns = new IndexColumns(table);
     try (Statement rows =
         source.cached(
@@ -100,16 +101,17 @@ final class KeyReader {
           columns.add(Name.of(column).folded(), rows.columnLong(1) != 0);
         } else {
           columns.addExpression(
-              written == null ? Expression.Literal.NULL : written.columns().get(i).expression(),
+              parsed == null ? Expression.Literal.NULL : parsed.columns().get(i).expression(),
               rows.columnLong(1) != 0);
         }
       }
     }
     String name =
         switch (index.origin()) {
-          case "pk" -> free(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
+          case "pk" ->
+              uniqueName(definition.primaryKeyName(), table.name() + "_pkey", relationNames);
           case "u" ->
-              free(
+              uniqueName(
                   definition.keyName(columns.folded()),
                   table.name() + '_' + String.join("_", columns.names()) + "_key",
                   relationNames);
@@ -125,20 +127,20 @@ final class KeyReader {
         columns,
         index.origin(),
         false,
-        written == null || written.where() == null ? null : written.where().sql());
+        parsed == null || parsed.where() == null ? null : parsed.where().sql());
   }
 
-  /// @param origin `pk`, `u` or `c`, as SQLite has it
-  /// @param isTable whether SQLite keeps the table in its order, by numbers that it can give
+  /// @param origin `pk`, `u` or `c`, as in SQLite's `index_list` pragma
+  /// @param isRowid whether the key is the table's rowid, which SQLite can generate
   private void add(
       Table table,
       String name,
       boolean unique,
       IndexColumns columns,
       String origin,
-      boolean isTable,
+      boolean isRowid,
       @Nullable String predicate) {
-    long oid = oids.take("relation", name);
+    long oid = oids.assign("relation", name);
     String definition =
         "CREATE "
             + (unique ? "UNIQUE " : "")
@@ -157,7 +159,7 @@ final class KeyReader {
         name,
         unique,
         origin.equals("pk"),
-        isTable,
+        isRowid,
         Staging.array(columns.numbers()),
         Staging.array(columns.sorted()),
         Staging.array(columns.options()),
@@ -168,7 +170,7 @@ final class KeyReader {
     if (!origin.equals("c")) {
       staging.add(
           "constraint_",
-          oids.take("constraint", table.name() + ' ' + name),
+          oids.assign("constraint", table.name() + ' ' + name),
           table.oid(),
           name,
           origin.equals("pk") ? "p" : "u",
@@ -184,15 +186,15 @@ final class KeyReader {
         check.columns().stream()
             .map(table.columns()::get)
             .filter(Objects::nonNull)
-            .toList(); // `true` is none
+            .toList(); // `true` parses as a column but is not one
     String name =
-        free(
+        uniqueName(
             check.name(),
             table.name() + (columns.size() == 1 ? '_' + columns.getFirst().name() : "") + "_check",
             names);
     staging.add(
         "constraint_",
-        oids.take("constraint", table.name() + ' ' + name),
+        oids.assign("constraint", table.name() + ' ' + name),
         table.oid(),
         name,
         "c",
@@ -202,12 +204,12 @@ final class KeyReader {
         "CHECK (" + check.expression() + ')');
   }
 
-  private record Foreign(
+  private record ForeignKey(
       String table, List<String> columns, List<String> keys, String onUpdate, String onDelete) {}
 
   private void references(
-      Table table, Definition definition, Map<String, Table> tables, Set<String> names) {
-    var found = new ArrayList<Foreign>();
+      Table table, TableDefinition definition, Map<String, Table> tables, Set<String> names) {
+    var found = new ArrayList<ForeignKey>();
     try (Statement rows =
         source.cached(
             "SELECT seq, \"table\", \"from\", \"to\", on_update,"
@@ -216,7 +218,7 @@ final class KeyReader {
       while (rows.step()) {
         if (rows.columnLong(0) == 0) {
           found.add(
-              new Foreign(
+              new ForeignKey(
                   String.valueOf(rows.columnText(1)),
                   new ArrayList<>(),
                   new ArrayList<>(),
@@ -230,9 +232,9 @@ final class KeyReader {
         }
       }
     }
-    for (Foreign foreign : found) {
+    for (ForeignKey foreign : found) {
       Table target = tables.get(Name.of(foreign.table()).folded());
-      if (target != null) { // SQLite does not mind one that is not there
+      if (target != null) { // SQLite allows a reference to a missing table
         reference(
             table,
             foreign,
@@ -244,14 +246,12 @@ final class KeyReader {
   }
 
   private void reference(
-      Table table, Foreign foreign, Table target, Reference written, Set<String> names) {
+      Table table, ForeignKey foreign, Table target, Reference parsed, Set<String> names) {
     var columns = new IndexColumns(table);
     foreign.columns().forEach(column -> columns.add(column, false));
     String name =
-        free(
-            written.name(),
-            table.name() + '_' + String.join("_", columns.names()) + "_fkey",
-            names);
+        uniqueName(
+            parsed.name(), table.name() + '_' + String.join("_", columns.names()) + "_fkey", names);
     List<String> keys = foreign.keys().isEmpty() ? target.primaryKey() : foreign.keys();
     var targetColumns = new IndexColumns(target);
     keys.forEach(column -> targetColumns.add(column, false));
@@ -265,9 +265,9 @@ final class KeyReader {
             + ')'
             + rule(" ON UPDATE ", foreign.onUpdate())
             + rule(" ON DELETE ", foreign.onDelete())
-            + (written.deferrable() ? " DEFERRABLE" : "")
-            + (written.deferred() ? " INITIALLY DEFERRED" : "");
-    long oid = oids.take("constraint", table.name() + ' ' + name);
+            + (parsed.deferrable() ? " DEFERRABLE" : "")
+            + (parsed.deferred() ? " INITIALLY DEFERRED" : "");
+    long oid = oids.assign("constraint", table.name() + ' ' + name);
     staging.add(
         "constraint_",
         oid,
@@ -284,18 +284,18 @@ final class KeyReader {
         target.oid(),
         Staging.array(targetColumns.numbers()),
         Staging.array(targetColumns.sorted()),
-        letter(foreign.onUpdate()),
-        letter(foreign.onDelete()),
-        written.deferrable(),
-        written.deferred());
+        actionCode(foreign.onUpdate()),
+        actionCode(foreign.onDelete()),
+        parsed.deferrable(),
+        parsed.deferred());
   }
 
   private static String rule(String words, String rule) {
     return rule.equals("NO ACTION") ? "" : words + rule;
   }
 
-  /// As in `pg_constraint.confupdtype`.
-  private static String letter(String rule) {
+  /// Returns the action code used in `pg_constraint.confupdtype`.
+  private static String actionCode(String rule) {
     return switch (rule) {
       case "CASCADE" -> "c";
       case "RESTRICT" -> "r";
@@ -305,11 +305,11 @@ final class KeyReader {
     };
   }
 
-  /// @param given null if it was given none
-  private static String free(@Nullable String given, String made, Set<String> taken) {
-    String name = given == null ? made : given;
+  /// @param declared null if the constraint is unnamed
+  private static String uniqueName(@Nullable String declared, String generated, Set<String> taken) {
+    String name = declared == null ? generated : declared;
     for (int i = 1; !taken.add(name); i++) {
-      name = (given == null ? made : given) + i;
+      name = (declared == null ? generated : declared) + i;
     }
     return name;
   }

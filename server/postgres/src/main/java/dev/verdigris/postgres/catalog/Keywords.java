@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_get_keywords()`: PostgreSQL's words, and where one is no name.
+/// Implements `pg_get_keywords()`, which lists PostgreSQL's keywords and how reserved each is.
 final class Keywords implements TableFunction {
   private static final StaticCatalogData.Relation WORDS =
-      StaticCatalogData.FACTS.relation("pg_get_keywords");
+      StaticCatalogData.INSTANCE.relation("pg_get_keywords");
 
   private static final Set<String> RESERVED = new HashSet<>();
 
   static {
     for (@Nullable String[] row : WORDS.rows()) {
-      if (!"U".equals(row[1])) { // the others are names, but not everywhere
+      if (!"U".equals(row[1])) { // all other categories are reserved in at least some contexts
         RESERVED.add(String.valueOf(row[0]));
       }
     }

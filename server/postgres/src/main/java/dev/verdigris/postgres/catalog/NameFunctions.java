@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Names for numbers and numbers for names, as `'users'::regclass` has them, and whether something
-/// is found without its schema.
+/// Registers the functions that convert between object names and OIDs, as in `'users'::regclass`,
+/// and those that test whether an object is visible without its schema name.
 final class NameFunctions {
   private static final String TABLE =
       "SELECT oid FROM pg_catalog.pg_class"
@@ -30,49 +30,51 @@ final class NameFunctions {
 
   static void add(Functions functions) {
     var names = new NameFunctions(functions);
-    names.numbers("regclass", "relation", name -> names.inSchema(TABLE, name));
-    names.numbers("regproc", "function", name -> names.inSchema(FUNCTION, name));
-    names.numbers("regtype", "type", Types::oid);
-    names.numbers(
+    names.addInputFunctions("regclass", "relation", name -> names.inSchema(TABLE, name));
+    names.addInputFunctions("regproc", "function", name -> names.inSchema(FUNCTION, name));
+    names.addInputFunctions("regtype", "type", Types::oid);
+    names.addInputFunctions(
         "regnamespace",
         "schema",
         name ->
             functions.number(
                 "SELECT oid FROM pg_catalog.pg_namespace WHERE nspname = ?1",
                 parts(name).getLast()));
-    names.numbers(
+    names.addInputFunctions(
         "regrole",
         "role",
         name ->
             functions.number(
                 "SELECT oid FROM pg_catalog.pg_authid WHERE rolname = ?1", parts(name).getLast()));
-    names.texts();
-    names.visibility();
+    names.addOutputFunctions();
+    names.addVisibilityFunctions();
   }
 
-  private interface Numbers {
-    /// @return null if there is none of this name
+  private interface OidResolver {
+    /// @return null if no object has this name
     @Nullable Long of(String name);
   }
 
-  /// Adds `to_regclass`, which gives NULL for what is not there, and `regclassin`, which fails.
-  private void numbers(String type, String thing, Numbers numbers) {
-    functions.add("to_" + type, 1, number(numbers, null));
-    functions.add(type + "in", 1, number(numbers, thing));
+  /// Registers a pair such as `to_regclass`, which returns NULL for an unknown name, and
+  /// `regclassin`, which fails.
+  private void addInputFunctions(String type, String objectKind, OidResolver resolver) {
+    functions.add("to_" + type, 1, inputFunction(resolver, null));
+    functions.add(type + "in", 1, inputFunction(resolver, objectKind));
   }
 
-  /// @param missing what to say that there is none of; null to say nothing
-  private static ScalarFunction number(Numbers numbers, @Nullable String missing) {
+  /// @param objectKind the kind of object to mention in the error for an unknown name; null to
+  ///     return NULL instead
+  private static ScalarFunction inputFunction(OidResolver resolver, @Nullable String objectKind) {
     return (arguments, result) -> {
       String name = arguments.textAt(0);
       if (name == null) {
         return;
       }
-      Long number = isNumber(arguments, name) ? Long.valueOf(name) : numbers.of(name);
-      if (number != null) {
-        result.setLong(number);
-      } else if (missing != null) {
-        result.setError(missing + " \"" + name + "\" does not exist");
+      Long oid = isNumber(arguments, name) ? Long.valueOf(name) : resolver.of(name);
+      if (oid != null) {
+        result.setLong(oid);
+      } else if (objectKind != null) {
+        result.setError(objectKind + " \"" + name + "\" does not exist");
       }
     };
   }
@@ -98,14 +100,17 @@ final class NameFunctions {
         + " = (SELECT oid FROM pg_catalog.pg_namespace WHERE nspname = ?1))";
   }
 
-  /// A name with those before it: `public."Order"` are `public` and `Order`.
-  static List<String> parts(String written) {
+  /// Splits a qualified name: `public."Order"` gives `public` and `Order`.
+  static List<String> parts(String qualifiedName) {
     var parts = new ArrayList<String>();
     var part = new StringBuilder();
     boolean quoted = false;
-    for (int i = 0; i < written.length(); i++) {
-      char c = written.charAt(i);
-      if (c == '"' && quoted && i + 1 < written.length() && written.charAt(i + 1) == '"') {
+    for (int i = 0; i < qualifiedName.length(); i++) {
+      char c = qualifiedName.charAt(i);
+      if (c == '"'
+          && quoted
+          && i + 1 < qualifiedName.length()
+          && qualifiedName.charAt(i + 1) == '"') {
         part.append(c);
         i++;
       } else if (c == '"') {
@@ -121,16 +126,18 @@ final class NameFunctions {
     return parts;
   }
 
-  /// What clients see of a number that stands for a name.
-  private void texts() {
-    text(
+  /// Registers the output functions that show an OID as a name.
+  private void addOutputFunctions() {
+    addOutputFunction(
         "regclassout",
         "SELECT relname, iif(relnamespace IN (11, 2200), NULL, nspname)"
             + " FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n"
             + " ON n.oid = relnamespace WHERE c.oid = ?1");
-    text("regprocout", "SELECT proname, NULL FROM pg_catalog.pg_proc WHERE oid = ?1");
-    text("regnamespaceout", "SELECT nspname, NULL FROM pg_catalog.pg_namespace WHERE oid = ?1");
-    text("regroleout", "SELECT rolname, NULL FROM pg_catalog.pg_authid WHERE oid = ?1");
+    addOutputFunction("regprocout", "SELECT proname, NULL FROM pg_catalog.pg_proc WHERE oid = ?1");
+    addOutputFunction(
+        "regnamespaceout", "SELECT nspname, NULL FROM pg_catalog.pg_namespace WHERE oid = ?1");
+    addOutputFunction(
+        "regroleout", "SELECT rolname, NULL FROM pg_catalog.pg_authid WHERE oid = ?1");
     functions.add(
         "regtypeout",
         1,
@@ -141,8 +148,8 @@ final class NameFunctions {
         });
   }
 
-  /// @param sql gives a name, and the schema if it needs one
-  private void text(String function, String sql) {
+  /// @param sql a query that returns the name, and the schema if the name must be qualified
+  private void addOutputFunction(String function, String sql) {
     functions.add(
         function,
         1,
@@ -150,21 +157,21 @@ final class NameFunctions {
           if (arguments.isNull(0)) {
             return;
           }
-          long number = arguments.longAt(0);
+          long oid = arguments.longAt(0);
           try (Statement row = functions.connection().cached(sql)) {
-            if (row.bindLong(1, number).step()) {
+            if (row.bindLong(1, oid).step()) {
               String schema = row.columnText(1);
               result.setText(
                   (schema == null ? "" : Identifiers.quoted(schema) + '.')
                       + Identifiers.quoted(String.valueOf(row.columnText(0))));
             } else {
-              result.setText(number == 0 ? "-" : Long.toString(number));
+              result.setText(oid == 0 ? "-" : Long.toString(oid));
             }
           }
         });
   }
 
-  private void visibility() {
+  private void addVisibilityFunctions() {
     functions.add(
         "pg_table_is_visible",
         1,
@@ -177,8 +184,8 @@ final class NameFunctions {
             result.setLong(visible);
           }
         });
-    // All there are stand in pg_catalog, which is always looked through.
-    for (String thing :
+    // All objects of these kinds are in pg_catalog, which is always on the search path.
+    for (String objectKind :
         List.of(
             "type",
             "function",
@@ -192,7 +199,7 @@ final class NameFunctions {
             "ts_dict",
             "ts_parser",
             "ts_template")) {
-      functions.constant("pg_" + thing + "_is_visible", 1, 1);
+      functions.constant("pg_" + objectKind + "_is_visible", 1, 1);
     }
   }
 }

@@ -18,25 +18,25 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what the schema of a database says into [Staging]: all that users made, and nothing that
-/// is SQLite's or the engine's.
+/// Reads a database's schema into [Staging]. It includes all user objects, and excludes the internal
+/// objects of SQLite and Verdigris.
 final class SchemaReader implements Schema {
-  /// The schema in which clients find their tables.
+  /// The OID of the `public` schema, which contains the user tables.
   static final long PUBLIC = 2200;
 
-  /// Estimates of how many rows a table has stand there, if `ANALYZE` ever ran.
+  /// The table that holds row count estimates, once `ANALYZE` has run.
   private static final String STATISTICS = "sqlite_stat1";
 
-  /// @param number from 1 on
+  /// @param number the 1-based column number
   record Column(int number, String name) {}
 
-  /// @param columns by their folded names
-  /// @param primaryKey folded names
+  /// @param columns the columns by case-folded name
+  /// @param primaryKey the case-folded names of the key columns
   record Table(
       long oid,
       String name,
       boolean view,
-      Definition definition,
+      TableDefinition definition,
       Map<String, Column> columns,
       List<String> primaryKey) {
     Column add(String column) {
@@ -46,7 +46,7 @@ final class SchemaReader implements Schema {
     }
   }
 
-  /// @param sql null for the index of a constraint
+  /// @param sql null for an index that backs a constraint
   record Item(String type, String name, String table, @Nullable String sql) {}
 
   private final Connection source;
@@ -54,8 +54,8 @@ final class SchemaReader implements Schema {
   private final Oids oids = new Oids();
   private final Map<String, Table> tables = new LinkedHashMap<>();
 
-  /// What views read, by folded names.
-  private final Map<String, List<Schema.Column>> known = new HashMap<>();
+  /// The columns of the tables that views read, by case-folded table name.
+  private final Map<String, List<Schema.Column>> columnCache = new HashMap<>();
 
   private SchemaReader(Connection source, Staging staging) {
     this.source = source;
@@ -98,8 +98,9 @@ final class SchemaReader implements Schema {
     return items;
   }
 
-  /// The tables in which virtual ones keep their rows. Other databases must not be looked into:
-  /// the catalogs are among them, and cannot be replaced once they have been read.
+  /// Returns the shadow tables in which virtual tables store their data. Only `main` may be
+  /// inspected: the attached databases include the catalogs, which cannot be replaced once they have
+  /// been read.
   private Set<String> shadows() {
     var names = new HashSet<String>();
     try (Statement rows = source.prepare("PRAGMA main.table_list")) {
@@ -121,17 +122,17 @@ final class SchemaReader implements Schema {
       }
       var table =
           new Table(
-              oids.take("relation", item.name()),
+              oids.assign("relation", item.name()),
               item.name(),
               view,
-              Definition.of(view ? null : item.sql()),
+              TableDefinition.of(view ? null : item.sql()),
               new HashMap<>(),
               new ArrayList<>());
       tables.put(Name.of(table.name()).folded(), table);
       String definition =
           view
                   && item.sql() != null
-                  && Definition.parsed(item.sql()) instanceof Command.CreateView created
+                  && TableDefinition.parsed(item.sql()) instanceof Command.CreateView created
               ? created.select().sql() + ';'
               : null;
       staging.add(
@@ -152,9 +153,9 @@ final class SchemaReader implements Schema {
 
   private Map<String, Long> rowCounts() {
     var counts = new HashMap<String, Long>();
-    try (Statement there =
+    try (Statement exists =
         source.prepare("SELECT 1 FROM main.sqlite_schema WHERE name = '" + STATISTICS + "'")) {
-      if (!there.step()) {
+      if (!exists.step()) {
         return counts;
       }
     }
@@ -169,7 +170,7 @@ final class SchemaReader implements Schema {
   }
 
   private void columns(Table table) {
-    record Key(String column, long place) {}
+    record Key(String column, long keyPosition) {}
     var key = new ArrayList<Key>();
     try (Statement rows =
         source.cached(
@@ -180,9 +181,9 @@ final class SchemaReader implements Schema {
         String name = String.valueOf(rows.columnText(0));
         ColumnType type = ColumnType.of(String.valueOf(rows.columnText(1)));
         Column column = table.add(name);
-        long place = rows.columnLong(4);
-        if (place > 0) {
-          key.add(new Key(Name.of(name).folded(), place));
+        long keyPosition = rows.columnLong(4);
+        if (keyPosition > 0) {
+          key.add(new Key(Name.of(name).folded(), keyPosition));
         }
         boolean computed = rows.columnLong(5) != 0;
         staging.add(
@@ -192,18 +193,18 @@ final class SchemaReader implements Schema {
             name,
             type.oid(),
             type.modifier(),
-            rows.columnLong(2) != 0 || place > 0,
+            rows.columnLong(2) != 0 || keyPosition > 0,
             computed
                 ? table.definition().generated.get(Name.of(name).folded())
-                : preset(rows.columnText(3), type),
+                : formatDefault(rows.columnText(3), type),
             computed ? "s" : "");
       }
     }
-    key.sort((a, b) -> Long.compare(a.place(), b.place()));
+    key.sort((a, b) -> Long.compare(a.keyPosition(), b.keyPosition()));
     key.forEach(column -> table.primaryKey().add(column.column()));
   }
 
-  /// A view may name what is no longer there; then it has no columns to tell.
+  /// A view may reference an object that no longer exists. Such a view is listed without columns.
   private void columnsOfView(Table view) {
     try {
       for (Schema.Column column : TableColumns.of(source, view.name(), this)) {
@@ -229,32 +230,34 @@ final class SchemaReader implements Schema {
   @Override
   public @Nullable List<Schema.Column> columns(String table) {
     String folded = Name.of(table).folded();
-    List<Schema.Column> columns = known.get(folded);
+    List<Schema.Column> columns = columnCache.get(folded);
     if (columns == null) {
       columns = TableColumns.of(source, table, this);
-      known.put(folded, columns);
+      columnCache.put(folded, columns);
     }
     return columns.isEmpty() ? null : columns;
   }
 
   @Override
   public List<String> unique(String table, String constraint) {
-    return List.of(); // only who writes asks for it
+    return List.of(); // needed only for write statements
   }
 
-  /// A default as PostgreSQL has it: with its type behind a text, by which clients know it.
-  private static @Nullable String preset(@Nullable String written, ColumnType type) {
-    if (written == null) {
+  /// Formats a default as PostgreSQL does. A string literal gets a type cast, which clients rely on
+  /// to recognize it.
+  private static @Nullable String formatDefault(@Nullable String declared, ColumnType type) {
+    if (declared == null) {
       return null;
     }
-    if (type.oid() == PgType.BOOL.oid() && (written.equals("0") || written.equals("1"))) {
-      return written.equals("1") ? "true" : "false";
+    if (type.oid() == PgType.BOOL.oid() && (declared.equals("0") || declared.equals("1"))) {
+      return declared.equals("1") ? "true" : "false";
     }
-    boolean quoted = written.startsWith("\"") && written.length() > 1; // text, to SQLite
+    // SQLite treats this as a string
+    boolean quoted = declared.startsWith("\"") && declared.length() > 1;
     String sql =
         quoted
-            ? Names.literal(written.substring(1, written.length() - 1).replace("\"\"", "\""))
-            : written;
+            ? Names.literal(declared.substring(1, declared.length() - 1).replace("\"\"", "\""))
+            : declared;
     return sql.startsWith("'") ? sql + "::" + Types.format(type.oid(), -1) : sql;
   }
 
@@ -264,10 +267,10 @@ final class SchemaReader implements Schema {
       if (item.type().equals("trigger")
           && table != null
           && item.sql() != null
-          && Definition.parsed(item.sql()) instanceof CreateTrigger trigger) {
+          && TableDefinition.parsed(item.sql()) instanceof CreateTrigger trigger) {
         staging.add(
             "trigger_",
-            oids.take("trigger", item.name()),
+            oids.assign("trigger", item.name()),
             table.oid(),
             item.name(),
             type(trigger),
@@ -277,7 +280,7 @@ final class SchemaReader implements Schema {
     }
   }
 
-  /// Bits of `pg_trigger.tgtype`: for each row, and when it fires for what.
+  /// Returns the `pg_trigger.tgtype` bits: row-level, timing and event.
   private static int type(CreateTrigger trigger) {
     int time =
         switch (trigger.time()) {

@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Functions about privileges, sizes and what else a server of PostgreSQL has.
+/// Registers the functions for privileges, object sizes and other PostgreSQL server information.
 final class ServerFunctions {
-  private static final Pattern CHANGE =
+  private static final Pattern WRITE_PRIVILEGE =
       Pattern.compile("INSERT|UPDATE|DELETE|TRUNCATE|TRIGGER|CREATE|TEMP|TEMPORARY");
 
   private static final List<String> UNITS = List.of("bytes", "kB", "MB", "GB", "TB");
 
-  /// A size is told in the next unit from here on.
+  /// Sizes from this value upwards are shown in the next larger unit.
   private static final long UNIT_MAX = 10 * 1024;
 
   private ServerFunctions() {}
 
-  static void add(Functions functions, SessionFacts facts) {
-    privileges(functions, facts);
+  static void add(Functions functions, SessionInfo session) {
+    privileges(functions, session);
     sizes(functions);
     functions.add(
         "pg_encoding_to_char",
@@ -35,11 +35,12 @@ final class ServerFunctions {
               functions.number(
                   "SELECT relkind = 'r' FROM pg_catalog.pg_class" + " WHERE oid = ?1",
                   arguments.longAt(0));
-          result.setLong(table != null && table != 0 ? 28 : 0); // insert, update and delete
+          // the bits for insert, update and delete
+          result.setLong(table != null && table != 0 ? 28 : 0);
         });
     functions.constant("pg_tablespace_location", 1, "");
-    functions.nothing(List.of("pg_stat_get_numscans"), 1, 1);
-    // Nodes pick no key that a row has, so none has to be told where to go on.
+    functions.alwaysNull(List.of("pg_stat_get_numscans"), 1, 1);
+    // A node never generates a key that is already in use, so `setval` has nothing to do.
     functions.add("setval", 2, 3, (arguments, result) -> result.setLong(arguments.longAt(1)));
     functions.add(
         "pg_typeof",
@@ -55,8 +56,8 @@ final class ServerFunctions {
                 }));
   }
 
-  private static void privileges(Functions functions, SessionFacts facts) {
-    for (String thing :
+  private static void privileges(Functions functions, SessionInfo session) {
+    for (String objectKind :
         List.of(
             "any_column",
             "column",
@@ -70,31 +71,33 @@ final class ServerFunctions {
             "table",
             "tablespace",
             "type")) {
-      // Perhaps a user in front, then a thing, in a table perhaps, and the privilege.
+      // The arguments are an optional user, the object, an optional column, and the privilege.
       functions.add(
-          "has_" + thing + "_privilege",
+          "has_" + objectKind + "_privilege",
           2,
           4,
-          (arguments, result) -> result.setLong(facts.mayWrite() || !isChange(arguments) ? 1 : 0));
+          (arguments, result) ->
+              result.setLong(session.mayWrite() || !requiresWrite(arguments) ? 1 : 0));
     }
     functions.add("pg_has_role", 2, 3, (_, result) -> result.setLong(1));
   }
 
-  /// Whether all that is asked for would change something: `SELECT, INSERT` asks for either.
-  private static boolean isChange(Arguments arguments) {
-    String asked = String.valueOf(arguments.textAt(arguments.count() - 1));
-    for (String privilege : asked.toUpperCase(Locale.ROOT).split(",")) {
+  /// Returns whether all listed privileges are write privileges. `SELECT, INSERT` tests for either
+  /// one.
+  private static boolean requiresWrite(Arguments arguments) {
+    String requested = String.valueOf(arguments.textAt(arguments.count() - 1));
+    for (String privilege : requested.toUpperCase(Locale.ROOT).split(",")) {
       String name = privilege.replace("WITH GRANT OPTION", "").strip();
-      if (!CHANGE.matcher(name).matches()) {
+      if (!WRITE_PRIVILEGE.matcher(name).matches()) {
         return false;
       }
     }
     return true;
   }
 
-  /// How large a table is would take reading all of it to tell.
+  /// Table sizes are NULL, because computing one would require a full scan.
   private static void sizes(Functions functions) {
-    functions.nothing(
+    functions.alwaysNull(
         List.of("pg_relation_size", "pg_table_size", "pg_total_relation_size", "pg_indexes_size"),
         1,
         2);

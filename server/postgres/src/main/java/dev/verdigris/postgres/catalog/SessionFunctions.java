@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Functions by which a session tells of itself and of the server.
+/// Registers the functions that return information about the session and the server.
 final class SessionFunctions {
-  /// Who owns all there is: a role that every PostgreSQL 14 has, so that no user is called so.
+  /// The owner of all objects. This role is predefined in PostgreSQL 14, so no user has its name.
   static final String OWNER = "pg_database_owner";
 
   private static final int OWNER_OID = 10;
@@ -18,14 +18,15 @@ final class SessionFunctions {
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
 
   private final Functions functions;
-  private final SessionFacts facts;
+  private final SessionInfo sessionInfo;
 
-  private SessionFunctions(Functions functions, SessionFacts facts) {
+  private SessionFunctions(Functions functions, SessionInfo sessionInfo) {
     this.functions = functions;
-    this.facts = facts;
+    this.sessionInfo = sessionInfo;
   }
 
-  /// Adds those by which columns of the catalogs are declared; they tell nothing.
+  /// Registers placeholders that return NULL for the functions that the catalogs' generated columns
+  /// reference.
   static void declare(Connection connection) {
     var functions = new Functions(connection);
     functions.constant("current_database", 0, null);
@@ -34,8 +35,8 @@ final class SessionFunctions {
     functions.constant("pg_get_userbyid", 1, null);
   }
 
-  static void add(Functions functions, SessionFacts facts) {
-    var session = new SessionFunctions(functions, facts);
+  static void add(Functions functions, SessionInfo sessionInfo) {
+    var session = new SessionFunctions(functions, sessionInfo);
     session.names();
     session.settings();
     session.server();
@@ -43,17 +44,17 @@ final class SessionFunctions {
 
   private void names() {
     for (String name : List.of("current_database", "current_catalog")) {
-      functions.add(name, 0, (_, result) -> result.setText(facts.database()));
+      functions.add(name, 0, (_, result) -> result.setText(sessionInfo.database()));
     }
     for (String name :
         List.of("current_user", "session_user", "user", "current_role", "system_user")) {
-      functions.add(name, 0, (_, result) -> result.setText(facts.user()));
+      functions.add(name, 0, (_, result) -> result.setText(sessionInfo.user()));
     }
     functions.add(
         "pg_get_userbyid",
         1,
         (arguments, result) ->
-            result.setText(arguments.longAt(0) == OWNER_OID ? OWNER : facts.user()));
+            result.setText(arguments.longAt(0) == OWNER_OID ? OWNER : sessionInfo.user()));
     functions.constant("current_schema", 0, "public");
     functions.add(
         "current_schemas",
@@ -87,7 +88,7 @@ final class SessionFunctions {
           String name = arguments.textAt(0);
           String value = arguments.textAt(1);
           if (name != null) {
-            facts.set(
+            sessionInfo.set(
                 name.toLowerCase(Locale.ROOT),
                 value == null ? "" : value,
                 arguments.longAt(2) != 0);
@@ -98,16 +99,18 @@ final class SessionFunctions {
 
   private @Nullable String setting(String name) {
     String folded = name.toLowerCase(Locale.ROOT);
-    String own = facts.setting(folded);
-    return own == null ? Settings.preset(folded) : own;
+    String sessionValue = sessionInfo.setting(folded);
+    return sessionValue == null ? Settings.defaultValue(folded) : sessionValue;
   }
 
   private void server() {
     functions.constant("version", 0, Settings.VERSION);
-    functions.add("pg_backend_pid", 0, (_, result) -> result.setLong(facts.processId()));
+    functions.add("pg_backend_pid", 0, (_, result) -> result.setLong(sessionInfo.processId()));
     for (String name : List.of("pg_postmaster_start_time", "pg_conf_load_time")) {
       functions.add(
-          name, 0, (_, result) -> result.setText(TIMESTAMP.format(facts.serverStart()) + "+00"));
+          name,
+          0,
+          (_, result) -> result.setText(TIMESTAMP.format(sessionInfo.serverStart()) + "+00"));
     }
     functions.add(
         "pg_database_size",
@@ -122,14 +125,14 @@ final class SessionFunctions {
     functions.add(
         "txid_current",
         0,
-        (_, result) -> { // others have committed if it changes
+        (_, result) -> { // changes whenever another connection commits
           Long version = functions.number("SELECT * FROM pragma_data_version('main')");
           result.setLong(version == null ? 0 : version);
         });
     functions.constant("pg_is_in_recovery", 0, 0);
     functions.constant("pg_my_temp_schema", 0, 0);
     functions.constant("pg_is_other_temp_schema", 1, 0);
-    functions.nothing(
+    functions.alwaysNull(
         List.of(
             "inet_server_addr",
             "inet_server_port",

@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The settings in `pg_settings`, and what they are if a session does not say otherwise.
+/// The settings in `pg_settings` and their default values.
 public final class Settings {
-  /// The PostgreSQL that clients take us for: by it they choose what to ask.
+  /// The PostgreSQL version reported to clients, which choose their catalog queries by it.
   public static final String SERVER_VERSION = "14.0";
 
   static final String VERSION = "PostgreSQL " + SERVER_VERSION + " (Verdigris)";
@@ -15,20 +15,20 @@ public final class Settings {
   private static final int NAME = 0;
   private static final int RESET_VALUE = 13;
 
-  private static final Map<String, String> PRESETS = new HashMap<>();
+  private static final Map<String, String> DEFAULTS = new HashMap<>();
 
   static {
-    for (@Nullable String[] row : StaticCatalogData.FACTS.relation("pg_settings").rows()) {
-      PRESETS.put(
+    for (@Nullable String[] row : StaticCatalogData.INSTANCE.relation("pg_settings").rows()) {
+      DEFAULTS.put(
           String.valueOf(row[NAME]).toLowerCase(Locale.ROOT), String.valueOf(row[RESET_VALUE]));
     }
   }
 
   private Settings() {}
 
-  /// @param name in small letters
-  /// @return null if there is none
-  public static @Nullable String preset(String name) {
-    return PRESETS.get(name);
+  /// @param name the lowercase name
+  /// @return null if there is no such setting
+  public static @Nullable String defaultValue(String name) {
+    return DEFAULTS.get(name);
   }
 }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The tables from which `fill.sql` fills the catalogs.
+/// The staging tables from which `fill.sql` populates the catalogs.
 final class Staging implements AutoCloseable {
   private static final Map<String, String> TABLES =
       Map.of(
@@ -48,8 +48,8 @@ final class Staging implements AutoCloseable {
         });
   }
 
-  /// To be called before they are read: SQLite finds what belongs to a relation then.
-  void index() {
+  /// Creates the indexes for lookups by relation. Call this before the tables are read.
+  void createIndexes() {
     connection.exec(
         "CREATE INDEX attribute_ ON attribute(relation, number);"
             + " CREATE INDEX key_ ON key(relation);"
@@ -58,7 +58,7 @@ final class Staging implements AutoCloseable {
             + " CREATE INDEX trigger__ ON trigger_(relation)");
   }
 
-  /// @param values texts, numbers and truths, as many as the table has columns
+  /// @param values strings, numbers and booleans, one per column
   void add(String table, @Nullable Object... values) {
     Statement insert = inserts.get(table);
     if (insert == null) {
@@ -73,13 +73,13 @@ final class Staging implements AutoCloseable {
   static void bind(Statement statement, int parameter, @Nullable Object value) {
     switch (value) {
       case null -> statement.bindNull(parameter);
-      case Boolean truth -> statement.bindLong(parameter, truth ? 1 : 0);
+      case Boolean flag -> statement.bindLong(parameter, flag ? 1 : 0);
       case Number number -> statement.bindLong(parameter, number.longValue());
       default -> statement.bindText(parameter, value.toString());
     }
   }
 
-  /// Numbers as the text of a JSON array, as which the catalogs keep arrays.
+  /// Formats numbers as a JSON array, which is how the catalogs store arrays.
   static String array(Collection<? extends Number> numbers) {
     return numbers.toString().replace(" ", "");
   }

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What the catalogs of a PostgreSQL 14 look like, and what in them is the same everywhere.
+/// The structure of PostgreSQL 14's catalogs, and the rows that are the same in every database.
 final class StaticCatalogData {
   /// @param kind `r` for a table, `v` for a view
-  /// @param key places of the columns of its primary key, from 1 on; empty if it has none
-  /// @param rows as text, with a null for NULL
+  /// @param key the 1-based positions of the primary key columns; empty if there is no key
+  /// @param rows the values as text, with null for NULL
   record Relation(
       String schema,
       String name,
@@ -26,10 +26,10 @@ final class StaticCatalogData {
       List<Column> columns,
       List<@Nullable String[]> rows) {}
 
-  /// @param type as in `pg_type`
+  /// @param type the type name in `pg_type`
   record Column(String name, String type, boolean nullable) {}
 
-  static final StaticCatalogData FACTS = read();
+  static final StaticCatalogData INSTANCE = read();
 
   final List<Relation> relations;
 
@@ -62,29 +62,29 @@ final class StaticCatalogData {
     }
   }
 
-  /// @param words schema and name, number, kind, key, and then the columns
-  private static Relation relation(String[] words) {
-    int dot = words[0].indexOf('.');
+  /// @param fields the qualified name, OID, kind and key, followed by the columns
+  private static Relation relation(String[] fields) {
+    int dot = fields[0].indexOf('.');
     List<Integer> key =
-        words[3].equals("-")
+        fields[3].equals("-")
             ? List.of()
-            : Arrays.stream(words[3].split(",")).map(Integer::valueOf).toList();
-    List<Column> columns = Arrays.stream(words).skip(4).map(StaticCatalogData::column).toList();
+            : Arrays.stream(fields[3].split(",")).map(Integer::valueOf).toList();
+    List<Column> columns = Arrays.stream(fields).skip(4).map(StaticCatalogData::column).toList();
     return new Relation(
-        words[0].substring(0, dot),
-        words[0].substring(dot + 1),
-        Long.parseLong(words[1]),
-        words[2],
+        fields[0].substring(0, dot),
+        fields[0].substring(dot + 1),
+        Long.parseLong(fields[1]),
+        fields[2],
         key,
         columns,
         new ArrayList<>());
   }
 
-  private static Column column(String written) {
-    boolean nullable = written.endsWith("?");
-    int colon = written.indexOf(':');
-    int end = nullable ? written.length() - 1 : written.length();
-    return new Column(written.substring(0, colon), written.substring(colon + 1, end), nullable);
+  private static Column column(String spec) {
+    boolean nullable = spec.endsWith("?");
+    int colon = spec.indexOf(':');
+    int end = nullable ? spec.length() - 1 : spec.length();
+    return new Column(spec.substring(0, colon), spec.substring(colon + 1, end), nullable);
   }
 
   private static @Nullable String[] row(String line) {

@@ -14,17 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The columns of tables and views with their declared types. Of what a view computes SQLite knows
-/// none: such a column gets the name of the type that PostgreSQL would give it, as far as its SQL
-/// tells, or else TEXT.
+/// Reads the columns of tables and views with their declared types. SQLite has no type for a view's
+/// computed columns. They get the type that PostgreSQL would infer from the SQL where possible, and
+/// TEXT otherwise.
 public final class TableColumns {
   private static final String UNKNOWN = "TEXT";
 
   private TableColumns() {}
 
-  /// @param table in any letters
-  /// @param schema knows the tables that a view reads
-  /// @return none if there is no such table
+  /// @param table the table name, case-insensitive
+  /// @param schema resolves the tables that a view reads
+  /// @return an empty list if the table does not exist
   public static List<Column> of(Connection connection, String table, Schema schema) {
     var columns = new ArrayList<Column>();
     try (Statement rows =
@@ -41,7 +41,7 @@ public final class TableColumns {
     return view == null ? columns : computed(view, columns, schema);
   }
 
-  /// @return its definition; null if it is none
+  /// @return the view's definition; null if there is no such view
   private static @Nullable String view(Connection connection, String name) {
     try (Statement row =
         connection.cached(
@@ -70,13 +70,13 @@ public final class TableColumns {
 
   private static List<Output> outputs(String view, Schema schema) {
     try {
-      return Definition.parsed(view) instanceof Command.CreateView created
+      return TableDefinition.parsed(view) instanceof Command.CreateView created
               && PostgresSql.read(created.select().sql(), schema).getFirst()
                   instanceof PostgresCommand.Run query
           ? query.outputs()
           : List.of();
     } catch (MalformedSql _) {
-      return List.of(); // SQLite reads more than PostgreSQL
+      return List.of(); // SQLite accepts syntax that PostgreSQL does not
     }
   }
 

@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The types in `pg_type`, by their numbers and their names.
+/// Looks up the types in `pg_type` by OID and by name.
 final class Types {
-  /// What SQL calls those that it has words of its own for.
+  /// The SQL names of types whose `pg_type` name differs.
   private static final Map<String, String> SQL_NAMES =
       Map.ofEntries(
           Map.entry("bool", "boolean"),
@@ -31,7 +31,7 @@ final class Types {
   private static final Map<String, Long> OIDS = new HashMap<>();
 
   static {
-    for (@Nullable String[] row : StaticCatalogData.FACTS.relation("pg_type").rows()) {
+    for (@Nullable String[] row : StaticCatalogData.INSTANCE.relation("pg_type").rows()) {
       Long oid = Long.valueOf(Objects.requireNonNull(row[0]));
       String name = Objects.requireNonNull(row[1]);
       NAMES.put(oid, name);
@@ -44,14 +44,15 @@ final class Types {
 
   private Types() {}
 
-  /// Their numbers.
+  /// Returns the OIDs of all types.
   static Set<Long> all() {
     return NAMES.keySet();
   }
 
-  /// A type as `format_type` has it: `character varying(20)`, `bigint[]`.
+  /// Formats a type as `format_type` does: `character varying(20)`, `bigint[]`.
   ///
-  /// @param modifier as in [ColumnType]
+  ///
+  /// @param modifier the type modifier, as in [ColumnType]
   static String format(long oid, int modifier) {
     String name = NAMES.get(oid);
     if (name == null) {
@@ -67,20 +68,20 @@ final class Types {
     return switch (name) {
       case "bpchar", "varchar" -> sqlName + '(' + (modifier - ColumnType.HEADER) + ')';
       case "numeric" -> {
-        int both = modifier - ColumnType.HEADER;
-        yield sqlName + '(' + (both >> 16) + ',' + (both & 0xFFFF) + ')';
+        int precisionAndScale = modifier - ColumnType.HEADER;
+        yield sqlName + '(' + (precisionAndScale >> 16) + ',' + (precisionAndScale & 0xFFFF) + ')';
       }
       case "time", "timetz", "timestamp", "timestamptz" -> {
-        int blank = sqlName.indexOf(' ');
-        yield sqlName.substring(0, blank) + '(' + modifier + ')' + sqlName.substring(blank);
+        int space = sqlName.indexOf(' ');
+        yield sqlName.substring(0, space) + '(' + modifier + ')' + sqlName.substring(space);
       }
       default -> sqlName;
     };
   }
 
-  /// @param name as in `pg_type` or as in SQL, with or without its schema, and with `[]` for an
+  /// @param name the `pg_type` name or SQL name, optionally with a schema, and with `[]` for an
   ///     array
-  /// @return null if there is none
+  /// @return null if there is no such type
   static @Nullable Long oid(String name) {
     String plain = name.strip().toLowerCase(Locale.ROOT);
     if (plain.startsWith("pg_catalog.")) {
@@ -98,7 +99,7 @@ final class Types {
     }
     boolean quoted = plain.length() > 2 && plain.startsWith("\"") && plain.endsWith("\"");
     if (plain.equals("char")) {
-      return OIDS.get("bpchar"); // "char" with its quotes is the other one
+      return OIDS.get("bpchar"); // only the quoted "char" is the single-byte type
     }
     return OIDS.get(quoted ? plain.substring(1, plain.length() - 1) : plain);
   }

@@ -1,13 +1,10 @@
-/// `pg_catalog` and `information_schema`: the schema of a SQLite database as PostgreSQL's clients
-/// ask for it, in tables that SQLite can query, and the functions that go with them.
+/// Emulates `pg_catalog` and `information_schema`. It describes the schema of a SQLite database in
+/// tables that SQLite can query, and provides the related functions. Start with `Catalogs`, then
+/// `ImageWriter`, `SchemaReader` and `fill.sql`. `Catalogs` is thread-safe; everything else is
+/// confined to the thread of its connection.
 ///
-/// - Not here: PostgreSQL's SQL (`verdigris.sql.postgres`); values on the wire
-///   (`verdigris.postgres.types`).
-/// - Imports: crr.tables, postgres.types, sql, sql.postgres, sqlite. Imported by: postgres.
-/// - Thread: `Catalogs` any; everything else the one of its connection.
-/// - Start at: `Catalogs`, then `ImageWriter`, `SchemaReader` and `fill.sql`.
-/// - Sources: postgresql.org/docs/14/catalogs.html and information-schema.html; `facts.tsv` is what
-///   a PostgreSQL 14 answers to `build/postgres-facts.sql`.
+/// Sources: postgresql.org/docs/14/catalogs.html and information-schema.html. `facts.tsv` is the
+/// output of `build/postgres-facts.sql` on PostgreSQL 14.
 @NullMarked
 package dev.verdigris.postgres.catalog;
 

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.copy;
 
-import dev.verdigris.postgres.types.BadValue;
+import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.types.ValueReader;
 import java.nio.ByteBuffer;
@@ -8,19 +8,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Rows in the binary format: a signature, then for each row the number of its values, and each
-/// value behind its length.
+/// Reads the binary `COPY` format: a signature, then for each row a field count and the
+/// length-prefixed values.
 final class BinaryReader implements RecordReader {
-  /// Shows whether line ends were changed on the way.
+  /// The signature also reveals whether line endings were converted in transit.
   static final byte[] SIGNATURE = {'P', 'G', 'C', 'O', 'P', 'Y', '\n', (byte) 0xff, '\r', '\n', 0};
 
-  /// In the place of a number of values: there are no more rows.
+  /// The field count that marks the end of the data.
   static final int TRAILER = -1;
 
-  /// Behind the signature: flags, and the length of what else stands there.
+  /// The size of the signature, the flags and the length of the header extension.
   private static final int HEADER_BYTES = 19;
 
-  /// Flags from here on change the format.
+  /// The flags that indicate an incompatible format.
   private static final int CRITICAL_FLAGS = 0xffff_0000;
 
   private final String table;
@@ -48,12 +48,12 @@ final class BinaryReader implements RecordReader {
       throw malformed("received copy data after EOF marker");
     }
     ByteBuffer in = ByteBuffer.wrap(bytes, from, end - from);
-    boolean isWhole = hasHeader ? row(in) : header(in);
-    if (!isWhole && isLast) {
+    boolean wasRead = hasHeader ? row(in) : header(in);
+    if (!wasRead && isLast) {
       throw malformed(
           hasHeader ? "unexpected EOF in COPY data" : "COPY file signature not recognized");
     }
-    return isWhole ? in.position() - from : 0;
+    return wasRead ? in.position() - from : 0;
   }
 
   @Override
@@ -112,7 +112,7 @@ final class BinaryReader implements RecordReader {
     return true;
   }
 
-  /// Looks only at lengths, and refuses a row by them before it is here.
+  /// Checks only the lengths, so that an oversized row is rejected before all of it has arrived.
   private boolean isComplete(ByteBuffer in) {
     long rowBytes = 0;
     for (int i = 0; i < columns.size(); i++) {
@@ -125,7 +125,7 @@ final class BinaryReader implements RecordReader {
         row++;
         throw length < -1
             ? malformed("invalid field size")
-            : LineReader.tooLong(rowBytesMax).in(where());
+            : LineReader.tooLong(rowBytesMax).withContext(where());
       }
       if (in.remaining() < length) {
         return false;
@@ -136,16 +136,16 @@ final class BinaryReader implements RecordReader {
   }
 
   private Value value(int column, ByteBuffer in, int length) {
-    CopyColumn into = columns.get(column);
+    CopyColumn target = columns.get(column);
     try {
       return ValueReader.read(
-          into.type(), in.array(), in.arrayOffset() + in.position(), length, true);
-    } catch (BadValue bad) {
-      throw new CopyFailure(bad.sqlState(), bad.message(), where() + ", column " + into.name());
+          target.type(), in.array(), in.arrayOffset() + in.position(), length, true);
+    } catch (InvalidValueException bad) {
+      throw new CopyException(bad.sqlState(), bad.message(), where() + ", column " + target.name());
     }
   }
 
-  private CopyFailure malformed(String message) {
-    return new CopyFailure(CopyFailure.BAD_FORMAT, message, where());
+  private CopyException malformed(String message) {
+    return new CopyException(CopyException.BAD_FORMAT, message, where());
   }
 }

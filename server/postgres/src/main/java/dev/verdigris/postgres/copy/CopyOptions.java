@@ -10,14 +10,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What stands in brackets behind `COPY`.
+/// The options of a `COPY` statement.
 ///
-/// @param delimiter between columns; one byte, as are `quote` and `escape`
-/// @param nullText what stands for NULL
-/// @param forceQuote columns that are written in quotes, as are those of the next two; `*` for all
-/// @param forceNotNull columns in which nothing is NULL
-/// @param forceNull columns in which `nullText` is NULL also in quotes
-/// @param encoding of all text; a character below 0x80 is that byte in it
+///
+/// @param delimiter the column separator; a single byte, like `quote` and `escape`
+/// @param nullText the string that represents NULL
+/// @param forceQuote the columns that are always quoted; in this list and the next two, `*` means
+///     all columns
+/// @param forceNotNull the columns in which no value is read as NULL
+/// @param forceNull the columns in which `nullText` is read as NULL even when quoted
+/// @param encoding the encoding of all text; must be ASCII-compatible
 public record CopyOptions(
     Format format,
     char delimiter,
@@ -29,14 +31,14 @@ public record CopyOptions(
     List<String> forceNotNull,
     List<String> forceNull,
     Charset encoding) {
-  /// How rows are written.
+  /// The data format.
   public enum Format {
     TEXT,
     CSV,
     BINARY
   }
 
-  /// Whether the first line names the columns, and whether these must be the right ones.
+  /// Whether the first line contains the column names, and whether they must match.
   public enum Header {
     NONE,
     PRESENT,
@@ -60,29 +62,30 @@ public record CopyOptions(
           "force_null",
           "encoding",
           "freeze");
-  private static final Set<String> OF_CSV =
+  private static final Set<String> CSV_ONLY =
       Set.of("quote", "escape", "force_quote", "force_not_null", "force_null");
 
-  /// Characters that stand for something else behind a backslash.
-  private static final String NO_DELIMITERS = "\\.abcdefghijklmnopqrstuvwxyz0123456789";
+  /// Characters that cannot be delimiters, because they have a special meaning after a backslash.
+  private static final String RESERVED_CHARACTERS = "\\.abcdefghijklmnopqrstuvwxyz0123456789";
 
   private static final Pattern COLUMN = Pattern.compile("\\s*(?:\"((?:[^\"]|\"\")*)\"|([^,]*))");
 
-  /// Sees that they go together.
+  /// Parses and validates the options.
   ///
-  /// @param options names in small letters with their values; columns are parted by commas, and
-  ///                those that are not in small letters stand in double quotes
-  /// @param reads whether it is `COPY FROM`
-  /// @throws CopyFailure if they do not
-  public static CopyOptions of(Map<String, String> options, boolean reads) {
+  ///
+  /// @param options the values by lowercase option name; column lists are comma-separated, and names
+  ///     that are not lowercase are double-quoted
+  /// @param isCopyFrom whether the statement is `COPY FROM`
+  /// @throws CopyException if the options are invalid or conflict
+  public static CopyOptions of(Map<String, String> options, boolean isCopyFrom) {
     for (String name : options.keySet()) {
       if (!KNOWN.contains(name)) {
-        throw refused(SYNTAX, "option \"" + name + "\" not recognized");
+        throw invalidOption(SYNTAX, "option \"" + name + "\" not recognized");
       }
     }
     Format format = format(options.getOrDefault("format", "text"));
     requireFormat(options, format);
-    requireDirection(options, reads);
+    requireDirection(options, isCopyFrom);
     boolean csv = format == Format.CSV;
     char quote = character(options, "quote", "\"");
     var parsed =
@@ -90,7 +93,7 @@ public record CopyOptions(
             format,
             character(options, "delimiter", csv ? "," : "\t"),
             options.getOrDefault("null", csv ? "" : "\\N"),
-            header(options.getOrDefault("header", "false"), reads),
+            header(options.getOrDefault("header", "false"), isCopyFrom),
             quote,
             character(options, "escape", String.valueOf(quote)),
             columns(options.get("force_quote")),
@@ -106,59 +109,59 @@ public record CopyOptions(
       case "text" -> Format.TEXT;
       case "csv" -> Format.CSV;
       case "binary" -> Format.BINARY;
-      default -> throw refused(BAD_PARAMETER, "COPY format \"" + name + "\" not recognized");
+      default -> throw invalidOption(BAD_PARAMETER, "COPY format \"" + name + "\" not recognized");
     };
   }
 
   private static void requireFormat(Map<String, String> options, Format format) {
     for (String name : List.of("delimiter", "null", "header")) {
       if (format == Format.BINARY && options.containsKey(name)) {
-        throw refused(
+        throw invalidOption(
             SYNTAX, "cannot specify " + name.toUpperCase(Locale.ROOT) + " in BINARY mode");
       }
     }
-    for (String name : OF_CSV) {
+    for (String name : CSV_ONLY) {
       if (format != Format.CSV && options.containsKey(name)) {
-        throw refused(
+        throw invalidOption(
             NOT_SUPPORTED, "COPY " + name.toUpperCase(Locale.ROOT) + " requires CSV mode");
       }
     }
   }
 
-  private static void requireDirection(Map<String, String> options, boolean reads) {
-    List<String> others =
-        reads ? List.of("force_quote") : List.of("force_not_null", "force_null", "freeze");
-    for (String name : others) {
+  private static void requireDirection(Map<String, String> options, boolean isCopyFrom) {
+    List<String> disallowed =
+        isCopyFrom ? List.of("force_quote") : List.of("force_not_null", "force_null", "freeze");
+    for (String name : disallowed) {
       if (options.containsKey(name)) {
-        throw refused(
+        throw invalidOption(
             NOT_SUPPORTED,
             "COPY "
                 + name.toUpperCase(Locale.ROOT)
                 + " cannot be used with COPY "
-                + (reads ? "FROM" : "TO"));
+                + (isCopyFrom ? "FROM" : "TO"));
       }
     }
   }
 
-  private static char character(Map<String, String> options, String name, String otherwise) {
-    String text = options.getOrDefault(name, otherwise);
+  private static char character(Map<String, String> options, String name, String defaultValue) {
+    String text = options.getOrDefault(name, defaultValue);
     if (text.length() != 1 || text.charAt(0) >= 0x80) {
-      throw refused(NOT_SUPPORTED, "COPY " + name + " must be a single one-byte character");
+      throw invalidOption(NOT_SUPPORTED, "COPY " + name + " must be a single one-byte character");
     }
     return text.charAt(0);
   }
 
-  private static Header header(String value, boolean reads) {
+  private static Header header(String value, boolean isCopyFrom) {
     return switch (value.toLowerCase(Locale.ROOT)) {
       case "false", "off", "0" -> Header.NONE;
       case "", "true", "on", "1" -> Header.PRESENT;
       case "match" -> {
-        if (!reads) {
-          throw refused(NOT_SUPPORTED, "cannot use \"match\" with HEADER in COPY TO");
+        if (!isCopyFrom) {
+          throw invalidOption(NOT_SUPPORTED, "cannot use \"match\" with HEADER in COPY TO");
         }
         yield Header.MATCH;
       }
-      default -> throw refused(SYNTAX, "header requires a Boolean value or \"match\"");
+      default -> throw invalidOption(SYNTAX, "header requires a Boolean value or \"match\"");
     };
   }
 
@@ -182,46 +185,48 @@ public record CopyOptions(
       return;
     }
     if (delimiter == '\n' || delimiter == '\r') {
-      throw refused(BAD_PARAMETER, "COPY delimiter cannot be newline or carriage return");
+      throw invalidOption(BAD_PARAMETER, "COPY delimiter cannot be newline or carriage return");
     }
     if (nullText.indexOf('\n') >= 0 || nullText.indexOf('\r') >= 0) {
-      throw refused(
+      throw invalidOption(
           BAD_PARAMETER, "COPY null representation cannot use newline or carriage return");
     }
-    if (format == Format.TEXT && NO_DELIMITERS.indexOf(delimiter) >= 0) {
-      throw refused(BAD_PARAMETER, "COPY delimiter cannot be \"" + delimiter + '"');
+    if (format == Format.TEXT && RESERVED_CHARACTERS.indexOf(delimiter) >= 0) {
+      throw invalidOption(BAD_PARAMETER, "COPY delimiter cannot be \"" + delimiter + '"');
     }
     if (nullText.indexOf(delimiter) >= 0) {
-      throw refused(
+      throw invalidOption(
           BAD_PARAMETER, "COPY delimiter character must not appear in the NULL specification");
     }
     if (format == Format.CSV && delimiter == quote) {
-      throw refused(BAD_PARAMETER, "COPY delimiter and quote must be different");
+      throw invalidOption(BAD_PARAMETER, "COPY delimiter and quote must be different");
     }
     if (format == Format.CSV && nullText.indexOf(quote) >= 0) {
-      throw refused(BAD_PARAMETER, "CSV quote character must not appear in the NULL specification");
+      throw invalidOption(
+          BAD_PARAMETER, "CSV quote character must not appear in the NULL specification");
     }
   }
 
-  /// For each column whether one of the lists names it.
+  /// Returns, for each column, whether `names` includes it.
   ///
-  /// @throws CopyFailure if it names one that is not copied
-  static boolean[] chosen(List<String> names, List<CopyColumn> columns) {
+  ///
+  /// @throws CopyException if `names` includes a column that is not being copied
+  static boolean[] selected(List<String> names, List<CopyColumn> columns) {
     boolean all = names.equals(List.of("*"));
-    boolean[] chosen = new boolean[columns.size()];
-    for (int i = 0; i < chosen.length; i++) {
-      chosen[i] = all || names.contains(columns.get(i).name());
+    boolean[] selected = new boolean[columns.size()];
+    for (int i = 0; i < selected.length; i++) {
+      selected[i] = all || names.contains(columns.get(i).name());
     }
     for (String name : names) {
       if (!all && columns.stream().noneMatch(column -> column.name().equals(name))) {
-        throw refused("42703", "column \"" + name + "\" is not copied");
+        throw invalidOption("42703", "column \"" + name + "\" is not copied");
       }
     }
-    return chosen;
+    return selected;
   }
 
-  static CopyFailure refused(String sqlState, String message) {
-    return new CopyFailure(sqlState, message, null);
+  static CopyException invalidOption(String sqlState, String message) {
+    return new CopyException(sqlState, message, null);
   }
 
   boolean isUtf8() {

@@ -5,20 +5,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Takes the data of `COPY FROM` in pieces that are cut anywhere, and gives its rows.
+/// Parses `COPY FROM` data into rows. The data may arrive in chunks that are split at any byte.
 public final class CopyReader {
-  private static final int KEPT_BYTES = 64 * 1024;
+  private static final int RETAINED_BYTES = 64 * 1024;
 
   private final RecordReader records;
-  private byte[] bytes = new byte[KEPT_BYTES];
+  private byte[] bytes = new byte[RETAINED_BYTES];
   private int from;
   private int end;
 
-  /// @param table for messages
-  /// @param rowBytesMax what a row may have with all its values; one that has more is refused
-  ///                    before it is here as a whole
-  /// @param rows gets each row as soon as it is complete
-  /// @throws CopyFailure if `options` name columns that are not copied
+  /// @param table the table name, for error messages
+  /// @param rowBytesMax the maximum total size of a row's values; a larger row is rejected before
+  ///     all of it has arrived
+  /// @param rows receives each row as soon as it is complete
+  /// @throws CopyException if `options` list a column that is not being copied
   public CopyReader(
       CopyOptions options,
       String table,
@@ -31,10 +31,11 @@ public final class CopyReader {
             : new LineReader(options, table, columns, rowBytesMax, rows);
   }
 
-  /// Takes the next piece; what is not a whole row of it is copied.
+  /// Parses the next chunk. An incomplete last row is copied and kept for the next call.
   ///
-  /// @throws CopyFailure if it is malformed; then no more may come
-  public void take(byte[] piece, int pieceFrom, int length) {
+  ///
+  /// @throws CopyException if the data is malformed; the reader must not be used afterwards
+  public void feed(byte[] chunk, int chunkOffset, int length) {
     if (from > 0) {
       System.arraycopy(bytes, from, bytes, 0, end - from);
       end -= from;
@@ -44,19 +45,20 @@ public final class CopyReader {
     if (needed > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(needed, 2 * end));
     }
-    System.arraycopy(piece, pieceFrom, bytes, end, length);
+    System.arraycopy(chunk, chunkOffset, bytes, end, length);
     end += length;
     read(false);
   }
 
-  /// Says that all is here.
+  /// Signals the end of the data.
   ///
-  /// @throws CopyFailure as [#take], or if the last row is not complete
+  ///
+  /// @throws CopyException if the data is malformed or the last row is incomplete
   public void end() {
     read(true);
   }
 
-  /// Where the row is that was given last, for failures of those who store it.
+  /// Returns the position of the most recent row, for errors that occur when it is stored.
   public String where() {
     return records.where();
   }
@@ -67,8 +69,8 @@ public final class CopyReader {
       read = records.read(bytes, from, end, isLast);
       from += read;
     } while (read > 0);
-    if (from == end && bytes.length > 2 * KEPT_BYTES) {
-      bytes = new byte[KEPT_BYTES];
+    if (from == end && bytes.length > 2 * RETAINED_BYTES) {
+      bytes = new byte[RETAINED_BYTES];
     }
   }
 }

@@ -1,12 +1,12 @@
 package dev.verdigris.postgres.copy;
 
 import dev.verdigris.postgres.types.ValueWriter;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
 import java.util.List;
 
-/// Writes the rows of `COPY TO`, each in a message of its own, as PostgreSQL does.
+/// Writes the rows of `COPY TO`, one CopyData message per row, as PostgreSQL does.
 public final class CopyWriter {
   private static final char COPY_DATA = 'd';
 
@@ -15,7 +15,7 @@ public final class CopyWriter {
   private final LineWriter lines;
   private boolean needsSignature;
 
-  /// @throws CopyFailure if `options` name columns that are not copied
+  /// @throws CopyException if `options` list a column that is not being copied
   public CopyWriter(CopyOptions options, List<CopyColumn> columns) {
     this.options = options;
     this.columns = List.copyOf(columns);
@@ -23,8 +23,8 @@ public final class CopyWriter {
     needsSignature = isBinary();
   }
 
-  /// Writes what comes before the rows.
-  public void begin(Outgoing out) throws IOException {
+  /// Writes the header line, if the options request one.
+  public void begin(MessageWriter out) throws IOException {
     if (options.header() != CopyOptions.Header.NONE) {
       out.begin(COPY_DATA);
       lines.header(out);
@@ -32,11 +32,12 @@ public final class CopyWriter {
     }
   }
 
-  /// Writes the row that `row` stands on.
+  /// Writes the current row of `row`.
   ///
-  /// @throws dev.verdigris.postgres.types.BadValue if a value cannot be sent; then nothing of the
-  ///         row is, and there must be no other
-  public void row(Outgoing out, Statement row) throws IOException {
+  ///
+  /// @throws dev.verdigris.postgres.types.InvalidValueException if a value cannot be encoded; no
+  ///     part of the row is sent, and no further row may be written
+  public void row(MessageWriter out, Statement row) throws IOException {
     boolean written = false;
     try {
       beginRow(out);
@@ -58,16 +59,17 @@ public final class CopyWriter {
     out.end();
   }
 
-  /// Writes what comes after the rows.
-  public void end(Outgoing out) throws IOException {
+  /// Writes the trailer of the binary format.
+  public void end(MessageWriter out) throws IOException {
     if (isBinary()) {
       beginRow(out);
       out.int16(BinaryReader.TRAILER).end();
     }
   }
 
-  /// The signature is in one message with what comes first; drivers cut it off there.
-  private void beginRow(Outgoing out) {
+  /// The signature shares a message with the first row or the trailer, because drivers expect it
+  /// there.
+  private void beginRow(MessageWriter out) {
     out.begin(COPY_DATA);
     if (needsSignature) {
       out.put(BinaryReader.SIGNATURE).int32(0).int32(0);

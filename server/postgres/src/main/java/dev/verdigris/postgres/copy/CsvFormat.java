@@ -4,8 +4,8 @@ import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.List;
 
-/// Columns with a delimiter between them, some in quotes. Quotes may open and close anywhere, and
-/// decide between an empty text and NULL.
+/// The CSV format: delimited columns that may be quoted. Quotes may open and close anywhere in a
+/// value, and distinguish an empty string from NULL.
 final class CsvFormat implements LineFormat {
   private final byte delimiter;
   private final byte quote;
@@ -13,7 +13,7 @@ final class CsvFormat implements LineFormat {
   private final byte[] nullText;
   private final boolean[] forceNull;
   private final boolean[] forceNotNull;
-  private byte[] plain = new byte[256];
+  private byte[] unquoted = new byte[256];
   private boolean inQuotes;
   private int innerLineEnds;
 
@@ -22,12 +22,12 @@ final class CsvFormat implements LineFormat {
     quote = (byte) options.quote();
     escape = (byte) options.escape();
     nullText = options.nullText().getBytes(encoding);
-    forceNull = CopyOptions.chosen(options.forceNull(), columns);
-    forceNotNull = CopyOptions.chosen(options.forceNotNull(), columns);
+    forceNull = CopyOptions.selected(options.forceNull(), columns);
+    forceNotNull = CopyOptions.selected(options.forceNotNull(), columns);
   }
 
   @Override
-  public int pass(byte[] bytes, int from, int end, boolean isLast) {
+  public int scanLine(byte[] bytes, int from, int end, boolean isLast) {
     int at = from;
     while (at < end && (inQuotes || bytes[at] != '\n' && bytes[at] != '\r')) {
       if (inQuotes && bytes[at] == escape && escape != quote) {
@@ -51,7 +51,7 @@ final class CsvFormat implements LineFormat {
     return count;
   }
 
-  /// Whether the escape at `at` stands before something that it escapes.
+  /// Returns whether the escape character at `at` is followed by a character that it escapes.
   private boolean isEscaped(byte[] bytes, int at, int end) {
     return at + 1 < end && (bytes[at + 1] == quote || bytes[at + 1] == escape);
   }
@@ -69,41 +69,42 @@ final class CsvFormat implements LineFormat {
       if (at < to && line[at] == quote) {
         at = quoted(line, start, to, column, fields);
       } else if (isNull(line, start, at) && !isIn(forceNotNull, column)) {
-        fields.take(column, line, start, -1);
+        fields.accept(column, line, start, -1);
       } else {
-        fields.take(column, line, start, at - start);
+        fields.accept(column, line, start, at - start);
       }
       column++;
       start = at + 1;
     }
   }
 
-  /// Gives a column that has quotes in it, without them.
+  /// Unquotes a column that contains quotes and passes it to `fields`.
   ///
-  /// @return where it ends
+  ///
+  /// @return the end offset of the column
   private int quoted(byte[] line, int from, int to, int column, Fields fields) {
-    if (plain.length < to - from) {
-      plain = new byte[to - from];
+    if (unquoted.length < to - from) {
+      unquoted = new byte[to - from];
     }
     int length = 0;
     int at = from;
     boolean isQuoted = false;
     while (at < to && (isQuoted || line[at] != delimiter)) {
       if (isQuoted && line[at] == escape && isEscaped(line, at, to)) {
-        plain[length++] = line[at + 1];
+        unquoted[length++] = line[at + 1];
         at += 2;
       } else if (line[at] == quote) {
         isQuoted = !isQuoted;
         at++;
       } else {
-        plain[length++] = line[at++];
+        unquoted[length++] = line[at++];
       }
     }
     if (isQuoted) {
-      throw new CopyFailure(CopyFailure.BAD_FORMAT, "unterminated CSV quoted field", null);
+      throw new CopyException(CopyException.BAD_FORMAT, "unterminated CSV quoted field", null);
     }
-    boolean isNull = isIn(forceNull, column) && isNull(plain, 0, length);
-    fields.take(column, plain, 0, isNull ? -1 : length);
+    boolean isNull = isIn(forceNull, column) && isNull(unquoted, 0, length);
+    fields.accept(column, unquoted, 0, isNull ? -1 : length);
     return at;
   }
 
@@ -111,12 +112,12 @@ final class CsvFormat implements LineFormat {
     return Arrays.equals(bytes, from, to, nullText, 0, nullText.length);
   }
 
-  private static boolean isIn(boolean[] chosen, int column) {
-    return column < chosen.length && chosen[column];
+  private static boolean isIn(boolean[] selected, int column) {
+    return column < selected.length && selected[column];
   }
 
   @Override
-  public String strangeLineEnd(String name) {
+  public String unexpectedLineEndMessage(String name) {
     return "unquoted " + name + " found in data";
   }
 }

@@ -5,10 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 
-/// PostgreSQL's names of encodings.
+/// Maps PostgreSQL's encoding names to Java charsets.
 final class Encodings {
-  /// Those of the parts of ISO 8859 whose numbers differ from Latin's.
-  private static final Map<String, String> OTHERS =
+  /// The names that follow no pattern, such as Latin encodings whose ISO 8859 part has a different
+  /// number.
+  private static final Map<String, String> ALIASES =
       Map.ofEntries(
           Map.entry("SQLASCII", "UTF-8"),
           Map.entry("UNICODE", "UTF-8"),
@@ -23,23 +24,21 @@ final class Encodings {
 
   private Encodings() {}
 
-  /// @throws CopyFailure if we know none with this name that has one byte for each character, or
-  ///         is UTF-8
+  /// @throws CopyException if the name is neither UTF-8 nor a supported single-byte encoding
   static Charset named(String name) {
-    String plain = name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "");
-    String java = OTHERS.get(plain);
-    if (java == null && plain.matches("LATIN[1-4]|ISO8859[1-9]")) {
-      java = "ISO-8859-" + plain.charAt(plain.length() - 1);
-    } else if (java == null && plain.matches("(WIN|WINDOWS)125[0-8]")) {
-      java = "windows-" + plain.substring(plain.length() - 4);
+    String normalized = name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "");
+    String charsetName = ALIASES.get(normalized);
+    if (charsetName == null && normalized.matches("LATIN[1-4]|ISO8859[1-9]")) {
+      charsetName = "ISO-8859-" + normalized.charAt(normalized.length() - 1);
+    } else if (charsetName == null && normalized.matches("(WIN|WINDOWS)125[0-8]")) {
+      charsetName = "windows-" + normalized.substring(normalized.length() - 4);
     }
-    if (java == null || !Charset.isSupported(java)) {
-      throw CopyOptions.refused(
+    if (charsetName == null || !Charset.isSupported(charsetName)) {
+      throw CopyOptions.invalidOption(
           "22023",
-          "argument to option \"encoding\" must be a valid"
-              + " encoding name, and COPY takes UTF8, LATIN1 and others with one byte for"
-              + " each character");
+          "argument to option \"encoding\" must be a valid encoding name; COPY supports UTF8 and"
+              + " single-byte encodings such as LATIN1");
     }
-    return java.equals("UTF-8") ? StandardCharsets.UTF_8 : Charset.forName(java);
+    return charsetName.equals("UTF-8") ? StandardCharsets.UTF_8 : Charset.forName(charsetName);
   }
 }

@@ -1,26 +1,30 @@
 package dev.verdigris.postgres.copy;
 
-/// How columns stand in a line.
+/// The layout of columns in a line of `COPY` data.
 sealed interface LineFormat permits CsvFormat, TextFormat {
-  /// Passes what belongs to the line.
+  /// Scans for the end of the line.
   ///
-  /// @return where the line ends, or where it must go on when more is there
-  int pass(byte[] bytes, int from, int end, boolean isLast);
+  ///
+  /// @return the offset of the line ending, or the offset at which to resume when more data has
+  ///     arrived
+  int scanLine(byte[] bytes, int from, int end, boolean isLast);
 
-  /// How many line ends were passed since the last call, which belong to values.
+  /// Returns the number of line endings inside values that were scanned since the previous call.
   int takeInnerLineEnds();
 
-  /// Parts a line into its columns.
+  /// Splits a line into its columns.
   ///
-  /// @throws CopyFailure without the place, if it is malformed
+  ///
+  /// @throws CopyException without a position, if the line is malformed
   void split(byte[] line, int from, int to, Fields fields);
 
-  /// What to say of a carriage return or a newline where lines end with something else.
-  String strangeLineEnd(String name);
+  /// Returns the error message for a carriage return or newline that does not match the data's line
+  /// endings.
+  String unexpectedLineEndMessage(String name);
 
-  /// Takes the columns of one line.
+  /// Receives the columns of one line.
   interface Fields {
     /// @param length -1 for NULL
-    void take(int column, byte[] bytes, int from, int length);
+    void accept(int column, byte[] bytes, int from, int length);
   }
 }

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.copy;
 
-import dev.verdigris.postgres.types.BadValue;
+import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.Value;
 import dev.verdigris.postgres.types.ValueReader;
 import java.nio.charset.StandardCharsets;
@@ -9,16 +9,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Rows of the formats that people can read, each in a line.
+/// Reads the line-based `COPY` formats, text and CSV.
 final class LineReader implements RecordReader {
-  /// Escapes and hexadecimal digits make values longer.
+  /// Escapes and hexadecimal encoding make a line longer than its values.
   private static final int LINE_BYTES_PER_ROW_BYTE = 2;
 
   private static final int DELIMITERS_BYTES_MAX = 64 * 1024;
 
-  private static final int SHOWN_CHARS_MAX = 100;
+  private static final int EXCERPT_CHARS_MAX = 100;
 
-  /// Alone in a line it ends the data, as in scripts of psql.
+  /// The end-of-data marker, as used in psql scripts. It must be alone on its line.
   private static final byte[] END = {'\\', '.'};
 
   private enum LineEnd {
@@ -37,8 +37,8 @@ final class LineReader implements RecordReader {
 
   private LineEnd lineEnd = LineEnd.UNKNOWN;
   private long line;
-  private int passed;
-  private int taken;
+  private int scannedBytes;
+  private int columnsRead;
   private boolean isFirst = true;
   private boolean ended;
 
@@ -64,37 +64,37 @@ final class LineReader implements RecordReader {
     if (ended || from == end) {
       return end - from;
     }
-    int to = format.pass(bytes, from + passed, end, isLast);
-    passed = to - from;
+    int to = format.scanLine(bytes, from + scannedBytes, end, isLast);
+    scannedBytes = to - from;
     int endBytes = to == end ? 0 : lineEndBytes(bytes, to, end, isLast);
     if (endBytes == 0 && !isLast) {
       long lineBytesMax = (long) LINE_BYTES_PER_ROW_BYTE * rowBytesMax + DELIMITERS_BYTES_MAX;
       if (end - from > lineBytesMax) {
         line++;
-        throw tooLong(rowBytesMax).in(where());
+        throw tooLong(rowBytesMax).withContext(where());
       }
       return 0;
     }
     line += 1 + format.takeInnerLineEnds();
-    passed = 0;
+    scannedBytes = 0;
     if (Arrays.equals(bytes, from, to, END, 0, END.length)) {
       ended = true;
       return end - from;
     }
     try {
       row(bytes, from, to);
-    } catch (CopyFailure malformed) {
+    } catch (CopyException malformed) {
       throw malformed.where() == null
-          ? malformed.in(where() + ": " + shown(bytes, from, to - from))
+          ? malformed.withContext(where() + ": " + excerpt(bytes, from, to - from))
           : malformed;
     }
     return to + endBytes - from;
   }
 
-  static CopyFailure tooLong(int rowBytesMax) {
-    return new CopyFailure(
-        CopyFailure.TOO_LARGE,
-        "a row has at most " + rowBytesMax + " bytes with all its values",
+  static CopyException tooLong(int rowBytesMax) {
+    return new CopyException(
+        CopyException.TOO_LARGE,
+        "the values of a row must not exceed " + rowBytesMax + " bytes in total",
         null);
   }
 
@@ -103,8 +103,8 @@ final class LineReader implements RecordReader {
     return "COPY " + table + ", line " + line;
   }
 
-  /// How many bytes end the line at `at`; 0 if the next one is needed to tell, or it does not end
-  /// there. All lines must end as the first.
+  /// Returns the length of the line ending at `at`, or 0 if there is none or the next byte is needed
+  /// to decide. All lines must have the same ending as the first.
   private int lineEndBytes(byte[] bytes, int at, int end, boolean isLast) {
     boolean isReturn = bytes[at] == '\r';
     if (!isReturn && bytes[at] != '\n') {
@@ -120,9 +120,9 @@ final class LineReader implements RecordReader {
     }
     if (found != lineEnd) {
       line++;
-      throw new CopyFailure(
-          CopyFailure.BAD_FORMAT,
-          format.strangeLineEnd(isReturn ? "carriage return" : "newline"),
+      throw new CopyException(
+          CopyException.BAD_FORMAT,
+          format.unexpectedLineEndMessage(isReturn ? "carriage return" : "newline"),
           where());
     }
     return isBoth ? 2 : 1;
@@ -140,7 +140,7 @@ final class LineReader implements RecordReader {
       return;
     }
     var values = new Value[columns.size()];
-    taken = 0;
+    columnsRead = 0;
     format.split(
         bytes,
         from,
@@ -150,10 +150,10 @@ final class LineReader implements RecordReader {
             throw malformed("extra data after last expected column");
           }
           values[column] = value(columns.get(column), text, start, length);
-          taken = column + 1;
+          columnsRead = column + 1;
         });
-    if (taken < values.length) {
-      throw malformed("missing data for column \"" + columns.get(taken).name() + '"');
+    if (columnsRead < values.length) {
+      throw malformed("missing data for column \"" + columns.get(columnsRead).name() + '"');
     }
     rows.accept(Arrays.asList(values));
   }
@@ -195,23 +195,23 @@ final class LineReader implements RecordReader {
       byte[] utf8 =
           new String(bytes, from, length, options.encoding()).getBytes(StandardCharsets.UTF_8);
       return ValueReader.read(column.type(), utf8, 0, utf8.length, false);
-    } catch (BadValue bad) {
-      throw new CopyFailure(
+    } catch (InvalidValueException bad) {
+      throw new CopyException(
           bad.sqlState(),
           bad.message(),
-          where() + ", column " + column.name() + ": " + shown(bytes, from, length));
+          where() + ", column " + column.name() + ": " + excerpt(bytes, from, length));
     }
   }
 
-  private String shown(byte[] bytes, int from, int length) {
+  private String excerpt(byte[] bytes, int from, int length) {
     String text =
-        new String(bytes, from, Math.min(length, 4 * SHOWN_CHARS_MAX), options.encoding());
-    return text.length() <= SHOWN_CHARS_MAX
+        new String(bytes, from, Math.min(length, 4 * EXCERPT_CHARS_MAX), options.encoding());
+    return text.length() <= EXCERPT_CHARS_MAX
         ? '"' + text + '"'
-        : '"' + text.substring(0, SHOWN_CHARS_MAX) + "...\"";
+        : '"' + text.substring(0, EXCERPT_CHARS_MAX) + "...\"";
   }
 
-  private static CopyFailure malformed(String message) {
-    return new CopyFailure(CopyFailure.BAD_FORMAT, message, null);
+  private static CopyException malformed(String message) {
+    return new CopyException(CopyException.BAD_FORMAT, message, null);
   }
 }

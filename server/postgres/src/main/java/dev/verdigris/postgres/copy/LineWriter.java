@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.copy;
 
 import dev.verdigris.postgres.types.ValueWriter;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,11 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/// Writes rows as lines of text or CSV.
+/// Writes rows in the text or CSV format.
 final class LineWriter {
   private static final String NO_SUCH_CHARACTER = "22P05";
 
-  /// Would end the data, if it were all of a line.
+  /// The end-of-data marker, which a line must not consist of.
   private static final byte[] END = {'\\', '.'};
 
   private final CopyOptions options;
@@ -26,20 +26,21 @@ final class LineWriter {
   private final boolean[] forceQuote;
   private final byte[] nullText;
 
-  /// For each byte below 0x80 what is written in its place behind the escape; 0 for itself alone.
+  /// For each ASCII byte, the character to write after the escape character; 0 if the byte needs no
+  /// escaping.
   private final byte[] escaped = new byte[0x80];
 
-  /// Has each value escaped on its way from where [ValueWriter] writes it.
-  private final Outgoing values = new Outgoing(new Escaper());
+  /// Escapes each value that [ValueWriter] writes to it.
+  private final MessageWriter values = new MessageWriter(new Escaper());
 
-  private Outgoing target = values;
+  private MessageWriter target = values;
   private int column;
 
   LineWriter(CopyOptions options, List<CopyColumn> columns) {
     this.options = options;
     this.columns = columns;
     isCsv = options.format() == CopyOptions.Format.CSV;
-    forceQuote = CopyOptions.chosen(options.forceQuote(), columns);
+    forceQuote = CopyOptions.selected(options.forceQuote(), columns);
     nullText = options.nullText().getBytes(options.encoding());
     if (isCsv) {
       escaped[options.quote()] = (byte) options.quote();
@@ -54,7 +55,7 @@ final class LineWriter {
     }
   }
 
-  void header(Outgoing out) {
+  void header(MessageWriter out) {
     target = out;
     for (int i = 0; i < columns.size(); i++) {
       delimit(i);
@@ -64,7 +65,7 @@ final class LineWriter {
     out.int8('\n');
   }
 
-  void row(Outgoing out, Statement row) throws IOException {
+  void row(MessageWriter out, Statement row) throws IOException {
     target = out;
     for (int i = 0; i < columns.size(); i++) {
       delimit(i);
@@ -84,10 +85,10 @@ final class LineWriter {
   private final class Escaper extends OutputStream {
     @Override
     public void write(int b) {
-      throw new UnsupportedOperationException("values come as a whole");
+      throw new UnsupportedOperationException("each value must be written in a single call");
     }
 
-    /// Takes one value behind its length.
+    /// Receives one length-prefixed value.
     @Override
     public void write(byte[] bytes, int from, int size) {
       int length = ByteBuffer.wrap(bytes, from, Integer.BYTES).getInt();
@@ -117,13 +118,12 @@ final class LineWriter {
       encoded.get(bytes);
       return bytes;
     } catch (CharacterCodingException _) {
-      throw new CopyFailure(
+      throw new CopyException(
           NO_SUCH_CHARACTER,
           "column \""
               + columns.get(column).name()
-              + "\" has a character that "
-              + options.encoding()
-              + " does not",
+              + "\" contains a character that has no equivalent in encoding "
+              + options.encoding(),
           null);
     }
   }
@@ -140,7 +140,8 @@ final class LineWriter {
     }
   }
 
-  /// Whether it would be taken for NULL, for the end, or for more than one value.
+  /// Returns whether the unquoted value would be read as NULL, as the end-of-data marker, or as
+  /// several values.
   private boolean needsQuotes(byte[] value, int from, int to) {
     if (Arrays.equals(value, from, to, nullText, 0, nullText.length)
         || columns.size() == 1 && Arrays.equals(value, from, to, END, 0, END.length)) {

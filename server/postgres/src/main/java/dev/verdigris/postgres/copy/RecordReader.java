@@ -1,13 +1,14 @@
 package dev.verdigris.postgres.copy;
 
-/// Reads one row after the other from where they gather.
+/// Reads rows one at a time from a buffer.
 sealed interface RecordReader permits BinaryReader, LineReader {
-  /// Reads the first row between `from` and `end`, if all of it is there.
+  /// Reads the first row between `from` and `end`, if it is complete.
   ///
-  /// @param isLast whether no more will come
-  /// @return the bytes that are done with; 0 if more must come first
+  ///
+  /// @param isLast whether the data ends at `end`
+  /// @return the number of bytes consumed; 0 if more data is needed
   int read(byte[] bytes, int from, int end, boolean isLast);
 
-  /// The row that was read last.
+  /// Returns the position of the most recently read row, for error messages.
   String where();
 }

@@ -3,8 +3,7 @@ package dev.verdigris.postgres.copy;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 
-/// Columns with a delimiter between them, and a backslash before what would be taken for something
-/// else.
+/// The text format: delimited columns in which special characters are escaped with a backslash.
 final class TextFormat implements LineFormat {
   private static final int HEX_DIGITS_MAX = 2;
   private static final int OCTAL_DIGITS_MAX = 3;
@@ -19,7 +18,7 @@ final class TextFormat implements LineFormat {
   }
 
   @Override
-  public int pass(byte[] bytes, int from, int end, boolean isLast) {
+  public int scanLine(byte[] bytes, int from, int end, boolean isLast) {
     int at = from;
     while (at < end && bytes[at] != '\n' && bytes[at] != '\r') {
       if (bytes[at] != '\\') {
@@ -35,7 +34,7 @@ final class TextFormat implements LineFormat {
 
   @Override
   public int takeInnerLineEnds() {
-    return 0; // PostgreSQL does not count them either
+    return 0; // PostgreSQL does not count escaped line endings either
   }
 
   @Override
@@ -51,12 +50,12 @@ final class TextFormat implements LineFormat {
       }
       at = Math.min(at, to);
       if (Arrays.equals(line, start, at, nullText, 0, nullText.length)) {
-        fields.take(column, line, start, -1);
+        fields.accept(column, line, start, -1);
       } else if (hasEscape) {
         int length = unescape(line, start, at);
-        fields.take(column, plain, 0, length);
+        fields.accept(column, plain, 0, length);
       } else {
-        fields.take(column, line, start, at - start);
+        fields.accept(column, line, start, at - start);
       }
       column++;
       start = at + 1;
@@ -99,14 +98,14 @@ final class TextFormat implements LineFormat {
       case 't' -> '\t';
       case 'v' -> 0x0b;
       case '.' ->
-          throw new CopyFailure(
-              CopyFailure.BAD_FORMAT, "end-of-copy marker is not alone on its line", null);
+          throw new CopyException(
+              CopyException.BAD_FORMAT, "end-of-copy marker is not alone on its line", null);
       default -> letter;
     };
   }
 
   @Override
-  public String strangeLineEnd(String name) {
+  public String unexpectedLineEndMessage(String name) {
     return "literal " + name + " found in data";
   }
 }

@@ -14,15 +14,15 @@ import java.util.StringJoiner;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of arrays, which are JSON texts.
+/// PostgreSQL's array functions. Arrays are stored as JSON text.
 final class Arrays {
   private Arrays() {}
 
   static void add(Registrar functions) {
     functions.strict(
         "pg_array_to_string", 2, 3, (arguments, result) -> result.setText(joined(arguments)));
-    functions.lenient("pg_string_to_array", Arrays::split);
-    functions.lenient(
+    functions.nonStrict("pg_string_to_array", Arrays::split);
+    functions.nonStrict(
         "pg_array_prepend",
         (arguments, result) -> {
           var all = new ArrayList<@Nullable Object>();
@@ -30,14 +30,14 @@ final class Arrays {
           all.addAll(arguments.isNull(1) ? List.of() : Json.array(arguments, 1));
           Json.putJson(all, result);
         });
-    functions.lenient(
+    functions.nonStrict(
         "pg_array_cat",
         (arguments, result) -> {
-          var all = new ArrayList<@Nullable Object>(part(arguments, 0));
-          all.addAll(part(arguments, 1));
+          var all = new ArrayList<@Nullable Object>(concatOperand(arguments, 0));
+          all.addAll(concatOperand(arguments, 1));
           Json.putJson(all, result);
         });
-    functions.lenient(
+    functions.nonStrict(
         "pg_array_remove",
         (arguments, result) -> {
           Object removed = Json.value(arguments, 1);
@@ -45,7 +45,7 @@ final class Arrays {
           left.removeIf(element -> areEqual(element, removed));
           Json.putJson(left, result);
         });
-    functions.lenient("pg_array_position", Arrays::position);
+    functions.nonStrict("pg_array_position", Arrays::position);
     functions.strict(
         "pg_overlaps",
         2,
@@ -57,8 +57,8 @@ final class Arrays {
               Json.array(arguments, 0).stream()
                   .anyMatch(one -> other.stream().anyMatch(element -> areEqual(one, element))));
         });
-    functions.lenient("pg_any", (arguments, result) -> quantified(arguments, result, true));
-    functions.lenient("pg_all", (arguments, result) -> quantified(arguments, result, false));
+    functions.nonStrict("pg_any", (arguments, result) -> quantified(arguments, result, true));
+    functions.nonStrict("pg_all", (arguments, result) -> quantified(arguments, result, false));
     functions.strict(
         "pg_subscripts",
         2,
@@ -86,8 +86,8 @@ final class Arrays {
         });
   }
 
-  /// An element may stand where an array is joined to another.
-  private static List<@Nullable Object> part(Arguments arguments, int index) {
+  /// Returns an operand of array concatenation, which may be an array or a single element.
+  private static List<@Nullable Object> concatOperand(Arguments arguments, int index) {
     if (arguments.isNull(index)) {
       return List.of();
     }
@@ -98,18 +98,18 @@ final class Arrays {
 
   private static String joined(Arguments arguments) {
     var joined = new StringJoiner(Registrar.string(arguments, 1));
-    String ofNull = arguments.count() > 2 ? arguments.textAt(2) : null;
+    String nullString = arguments.count() > 2 ? arguments.textAt(2) : null;
     for (Object element : Json.array(arguments, 0)) {
-      if (element != null || ofNull != null) {
-        joined.add(element == null ? ofNull : shown(element));
+      if (element != null || nullString != null) {
+        joined.add(element == null ? nullString : elementText(element));
       }
     }
     return joined.toString();
   }
 
-  private static String shown(Object element) {
-    return element instanceof Boolean truth
-        ? truth ? "t" : "f"
+  private static String elementText(Object element) {
+    return element instanceof Boolean flag
+        ? flag ? "t" : "f"
         : element instanceof String text ? text : Json.text(element);
   }
 
@@ -119,7 +119,7 @@ final class Arrays {
       return;
     }
     String separator = arguments.textAt(1);
-    String ofNull = arguments.count() > 2 ? arguments.textAt(2) : null;
+    String nullString = arguments.count() > 2 ? arguments.textAt(2) : null;
     var parts = new ArrayList<@Nullable Object>();
     if (separator == null) {
       text.codePoints().forEach(c -> parts.add(Character.toString(c)));
@@ -133,7 +133,7 @@ final class Arrays {
       }
       parts.add(text.substring(at));
     }
-    parts.replaceAll(part -> Objects.equals(part, ofNull) ? null : part);
+    parts.replaceAll(part -> Objects.equals(part, nullString) ? null : part);
     Json.putJson(parts, result);
   }
 
@@ -142,9 +142,9 @@ final class Arrays {
       return;
     }
     List<@Nullable Object> array = Json.array(arguments, 0);
-    Object sought = Json.value(arguments, 1);
+    Object target = Json.value(arguments, 1);
     for (int i = 0; i < array.size(); i++) {
-      if (areEqual(array.get(i), sought)) {
+      if (areEqual(array.get(i), target)) {
         result.setLong(i + 1);
         return;
       }
@@ -153,7 +153,7 @@ final class Arrays {
 
   // Comparisons.
 
-  /// `x < ANY (array)`: NULL if that depends on a NULL.
+  /// Evaluates `x < ANY (array)` or `ALL`. The result is NULL if it depends on a NULL.
   private static void quantified(Arguments arguments, FunctionResult result, boolean any) {
     if (arguments.isNull(2)) {
       return;
@@ -164,7 +164,7 @@ final class Arrays {
     for (Object element : Json.array(arguments, 2)) {
       if (left == null || element == null) {
         unknown = true;
-      } else if (holds(left, operator, element) == any) {
+      } else if (evaluate(left, operator, element) == any) {
         Registrar.put(result, any);
         return;
       }
@@ -174,9 +174,9 @@ final class Arrays {
     }
   }
 
-  private static boolean holds(Object left, String operator, Object right) {
+  private static boolean evaluate(Object left, String operator, Object right) {
     if (operator.contains("~")) {
-      return Patterns.holds(left.toString(), operator, right.toString());
+      return Patterns.evaluate(left.toString(), operator, right.toString());
     }
     IntPredicate test =
         switch (operator) {
@@ -188,12 +188,12 @@ final class Arrays {
           case ">=" -> order -> order >= 0;
           default ->
               throw new IllegalArgumentException(
-                  "the operator " + operator + " cannot stand in front of ANY and ALL");
+                  "the operator " + operator + " is not supported with ANY or ALL");
         };
     return test.test(compare(left, right));
   }
 
-  /// Numbers come before texts, as in SQLite.
+  /// Compares two values. Numbers sort before strings, as in SQLite.
   static int compare(Object left, Object right) {
     BigDecimal one = number(left);
     BigDecimal other = number(right);
@@ -205,7 +205,7 @@ final class Arrays {
 
   private static @Nullable BigDecimal number(Object value) {
     return switch (value) {
-      case Boolean truth -> truth ? BigDecimal.ONE : BigDecimal.ZERO;
+      case Boolean flag -> flag ? BigDecimal.ONE : BigDecimal.ZERO;
       case BigInteger number -> new BigDecimal(number);
       case Number number when Double.isFinite(number.doubleValue()) ->
           new BigDecimal(number.toString());
@@ -221,14 +221,14 @@ final class Arrays {
     return scalars ? compare(one, other) == 0 : one.equals(other);
   }
 
-  /// As PostgreSQL writes arrays: `{1,"a b",NULL}`.
+  /// Formats an array as a PostgreSQL literal: `{1,"a b",NULL}`.
   static String literal(List<? extends @Nullable Object> array) {
     var text = new StringJoiner(",", "{", "}");
     for (Object element : array) {
       if (element instanceof List<?> inner) {
         text.add(literal(inner));
       } else {
-        text.add(element == null ? "NULL" : quoted(shown(element)));
+        text.add(element == null ? "NULL" : quoted(elementText(element)));
       }
     }
     return text.toString();

@@ -1,9 +1,9 @@
 package dev.verdigris.postgres.functions;
 
-/// A text that lets itself be read a limited number of times: some regular expressions never end,
-/// and nobody could stop them.
+/// A string that limits how many characters can be read from it. This bounds regular expressions
+/// with catastrophic backtracking, which cannot be interrupted otherwise.
 final class BudgetedCharSequence implements CharSequence {
-  /// Chars that one search may read, about a second.
+  /// The number of character reads allowed per search, which takes about one second.
   static final int READS_MAX = 100_000_000;
 
   private final String text;

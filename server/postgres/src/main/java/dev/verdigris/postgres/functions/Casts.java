@@ -9,7 +9,7 @@ import dev.verdigris.sqlite.ValueType;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// Casts with PostgreSQL's rules, and its errors.
+/// Implements casts with PostgreSQL's rules and error messages.
 final class Casts {
   private Casts() {}
 
@@ -52,7 +52,7 @@ final class Casts {
     return type == PgType.INT2 || type == PgType.INT4 || type == PgType.INT8 || type == PgType.OID;
   }
 
-  /// What SQLite stores for a text of that type.
+  /// Parses `text` as the given type and returns the value that SQLite stores.
   static Value read(PgType type, String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     return ValueReader.read(type, utf8, 0, utf8.length, false);
@@ -68,7 +68,7 @@ final class Casts {
     }
   }
 
-  /// A value as PostgreSQL writes it.
+  /// Formats a value as PostgreSQL's cast to text does.
   private static String text(Arguments arguments, String type) {
     String text = Registrar.string(arguments, 0);
     if (type.equals("bool")) {

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Dates and times by patterns such as `YYYY-MM-DD HH24:MI:SS`.
+/// Formats and parses dates and times with patterns such as `YYYY-MM-DD HH24:MI:SS`.
 ///
 /// Sources: postgresql.org/docs/current/functions-formatting.html.
 final class DateFormat {
-  /// Of those that begin alike, the longest comes first.
+  /// Among fields with a common prefix, the longest comes first.
   private static final List<String> FIELDS =
       List.of(
           "YYYY", "YYY", "YY", "Y", "IYYY", "IW", "MONTH", "Month", "month", "MON", "Mon", "mon",
@@ -25,7 +25,7 @@ final class DateFormat {
 
   private DateFormat() {}
 
-  static String format(LocalDateTime moment, String pattern) {
+  static String format(LocalDateTime timestamp, String pattern) {
     var text = new StringBuilder();
     boolean fill = true;
     int at = 0;
@@ -47,7 +47,7 @@ final class DateFormat {
         text.append(pattern.charAt(at++));
         continue;
       }
-      String value = value(moment, field);
+      String value = value(timestamp, field);
       text.append(fill ? value : stripped(value));
       at += field.length();
       fill = true;
@@ -66,7 +66,7 @@ final class DateFormat {
     return FIELDS.stream().filter(upper::startsWith).findFirst().orElse("");
   }
 
-  /// Without the blanks and zeros that make all values as long.
+  /// Removes the spaces and zeros that pad a value to a fixed width.
   private static String stripped(String value) {
     String text = value.strip();
     int zeros = 0;
@@ -76,52 +76,54 @@ final class DateFormat {
     return text.substring(zeros);
   }
 
-  private static String value(LocalDateTime moment, String field) {
-    int hour = moment.getHour();
+  private static String value(LocalDateTime timestamp, String field) {
+    int hour = timestamp.getHour();
     return switch (field) {
-      case "YYYY" -> digits(moment.getYear(), 4);
-      case "YYY" -> digits(moment.getYear() % 1000, 3);
-      case "YY" -> digits(moment.getYear() % 100, 2);
-      case "Y" -> digits(moment.getYear() % 10, 1);
-      case "IYYY" -> digits(moment.get(IsoFields.WEEK_BASED_YEAR), 4);
-      case "IW" -> digits(moment.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR), 2);
-      case "MM" -> digits(moment.getMonthValue(), 2);
-      case "DDD" -> digits(moment.getDayOfYear(), 3);
-      case "DD" -> digits(moment.getDayOfMonth(), 2);
-      case "D" -> digits(moment.getDayOfWeek().getValue() % 7 + 1, 1);
-      case "ID" -> digits(moment.getDayOfWeek().getValue(), 1);
+      case "YYYY" -> digits(timestamp.getYear(), 4);
+      case "YYY" -> digits(timestamp.getYear() % 1000, 3);
+      case "YY" -> digits(timestamp.getYear() % 100, 2);
+      case "Y" -> digits(timestamp.getYear() % 10, 1);
+      case "IYYY" -> digits(timestamp.get(IsoFields.WEEK_BASED_YEAR), 4);
+      case "IW" -> digits(timestamp.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR), 2);
+      case "MM" -> digits(timestamp.getMonthValue(), 2);
+      case "DDD" -> digits(timestamp.getDayOfYear(), 3);
+      case "DD" -> digits(timestamp.getDayOfMonth(), 2);
+      case "D" -> digits(timestamp.getDayOfWeek().getValue() % 7 + 1, 1);
+      case "ID" -> digits(timestamp.getDayOfWeek().getValue(), 1);
       case "HH24" -> digits(hour, 2);
       case "HH12", "HH" -> digits((hour + 11) % 12 + 1, 2);
-      case "MI" -> digits(moment.getMinute(), 2);
-      case "SS" -> digits(moment.getSecond(), 2);
-      case "SSSS" -> digits(moment.toLocalTime().toSecondOfDay(), 1);
-      case "MS" -> digits(moment.getNano() / 1_000_000, 3);
-      case "US" -> digits(moment.getNano() / 1_000, 6);
+      case "MI" -> digits(timestamp.getMinute(), 2);
+      case "SS" -> digits(timestamp.getSecond(), 2);
+      case "SSSS" -> digits(timestamp.toLocalTime().toSecondOfDay(), 1);
+      case "MS" -> digits(timestamp.getNano() / 1_000_000, 3);
+      case "US" -> digits(timestamp.getNano() / 1_000, 6);
       case "AM", "PM" -> hour < 12 ? "AM" : "PM";
       case "am", "pm" -> hour < 12 ? "am" : "pm";
-      case "Q" -> digits(moment.get(IsoFields.QUARTER_OF_YEAR), 1);
-      case "WW" -> digits((moment.getDayOfYear() - 1) / 7 + 1, 2);
-      case "W" -> digits((moment.getDayOfMonth() - 1) / 7 + 1, 1);
-      case "CC" -> digits((moment.getYear() + 99) / 100, 2);
-      case "J" -> Long.toString(moment.getLong(JulianFields.JULIAN_DAY));
+      case "Q" -> digits(timestamp.get(IsoFields.QUARTER_OF_YEAR), 1);
+      case "WW" -> digits((timestamp.getDayOfYear() - 1) / 7 + 1, 2);
+      case "W" -> digits((timestamp.getDayOfMonth() - 1) / 7 + 1, 1);
+      case "CC" -> digits((timestamp.getYear() + 99) / 100, 2);
+      case "J" -> Long.toString(timestamp.getLong(JulianFields.JULIAN_DAY));
       case "TZ" -> "UTC";
       case "tz" -> "utc";
       case "OF" -> "+00";
-      default -> name(moment, field);
+      default -> name(timestamp, field);
     };
   }
 
-  /// `MONTH`, `Mon`, `dy`; long ones with blanks behind them.
-  private static String name(LocalDateTime moment, String field) {
+  /// Formats a month or day name (`MONTH`, `Mon`, `dy`). Full names are padded with trailing spaces.
+  private static String name(LocalDateTime timestamp, String field) {
     boolean isMonth = field.toUpperCase(Locale.ROOT).startsWith("MON");
     boolean isLong = field.length() == 5 || field.equalsIgnoreCase("day");
-    String name = isMonth ? moment.getMonth().name() : moment.getDayOfWeek().name();
+    String name = isMonth ? timestamp.getMonth().name() : timestamp.getDayOfWeek().name();
     name = isLong ? name + " ".repeat(LONGEST_NAME - name.length()) : name.substring(0, 3);
     if (Character.isUpperCase(field.charAt(1))) {
       return name;
     }
-    String small = name.toLowerCase(Locale.ROOT);
-    return Character.isLowerCase(field.charAt(0)) ? small : name.charAt(0) + small.substring(1);
+    String lowercase = name.toLowerCase(Locale.ROOT);
+    return Character.isLowerCase(field.charAt(0))
+        ? lowercase
+        : name.charAt(0) + lowercase.substring(1);
   }
 
   private static String digits(int number, int count) {
@@ -129,7 +131,7 @@ final class DateFormat {
     return "0".repeat(Math.max(0, count - digits.length())) + digits;
   }
 
-  /// Reads what [#format] writes, as far as it says year, month, day and time.
+  /// Parses the output of [#format]. Only the year, month, day and time fields are used.
   static LocalDateTime parse(String text, String pattern) {
     Map<String, Integer> values = new HashMap<>();
     int at = 0;
@@ -168,14 +170,14 @@ final class DateFormat {
   private static int end(String text, int from, String field) {
     int end = from;
     boolean letters = Character.isLetter(text.charAt(from));
-    int most =
+    int maxLength =
         letters
             ? field.length() == 5 ? 9 : field.length()
             : field.equals("HH24")
                 ? 2
                 : field.equals("US") ? 6 : field.equals("MS") ? 3 : field.length();
     while (end < text.length()
-        && end - from < most
+        && end - from < maxLength
         && (letters ? Character.isLetter(text.charAt(end)) : Character.isDigit(text.charAt(end)))) {
       end++;
     }

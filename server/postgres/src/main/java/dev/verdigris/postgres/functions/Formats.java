@@ -9,12 +9,12 @@ import java.time.ZoneOffset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// `to_char` and its contraries, `format`, `greatest` and `least`.
+/// Implements `to_char` and its inverse functions, `format`, `greatest` and `least`.
 final class Formats {
-  /// `%s`, `%2$I`, `%-10s`, `%%`
-  private static final Pattern PLACE = Pattern.compile("%(?:(\\d+)\\$)?(-?)(\\d*)([sIL%])");
+  /// Matches a format specifier: `%s`, `%2$I`, `%-10s` or `%%`.
+  private static final Pattern SPECIFIER = Pattern.compile("%(?:(\\d+)\\$)?(-?)(\\d*)([sIL%])");
 
-  /// Intervals are written as times of day.
+  /// An interval is formatted as the time of day that long after midnight.
   private static final LocalDateTime MIDNIGHT = LocalDateTime.of(1, 1, 1, 0, 0);
 
   private Formats() {}
@@ -31,9 +31,9 @@ final class Formats {
               Texts.isNumber(arguments, 0)
                   ? NumberFormat.format(new BigDecimal(text), format)
                   : DateFormat.format(
-                      Times.isMoment(text)
-                          ? Times.moment(text)
-                          : IntervalValue.of(text).after(MIDNIGHT),
+                      Times.isTimestamp(text)
+                          ? Times.timestamp(text)
+                          : IntervalValue.of(text).addTo(MIDNIGHT),
                       format));
         });
     functions.text(
@@ -65,11 +65,11 @@ final class Formats {
             result.setDouble(number.doubleValue());
           }
         });
-    functions.lenient(
+    functions.nonStrict(
         "pg_format",
         (arguments, result) -> result.setText(arguments.isNull(0) ? null : format(arguments)));
-    functions.lenient("pg_greatest", (arguments, result) -> most(arguments, result, 1));
-    functions.lenient("pg_least", (arguments, result) -> most(arguments, result, -1));
+    functions.nonStrict("pg_greatest", (arguments, result) -> extreme(arguments, result, 1));
+    functions.nonStrict("pg_least", (arguments, result) -> extreme(arguments, result, -1));
   }
 
   private static LocalDateTime ofEpoch(double seconds) {
@@ -82,28 +82,29 @@ final class Formats {
   }
 
   private static String format(Arguments arguments) {
-    Matcher place = PLACE.matcher(Registrar.string(arguments, 0));
+    Matcher specifier = SPECIFIER.matcher(Registrar.string(arguments, 0));
     var text = new StringBuilder();
     int next = 1;
-    while (place.find()) {
-      String shown = "%";
-      if (!place.group(4).equals("%")) {
-        next = place.group(1) == null ? next : Integer.parseInt(place.group(1));
+    while (specifier.find()) {
+      String formatted = "%";
+      if (!specifier.group(4).equals("%")) {
+        next = specifier.group(1) == null ? next : Integer.parseInt(specifier.group(1));
         if (next >= arguments.count()) {
           throw new IllegalArgumentException("too few arguments for format()");
         }
-        shown = shown(arguments, next++, place.group(4));
+        formatted = formatArgument(arguments, next++, specifier.group(4));
       }
-      int width = place.group(3).isEmpty() ? 0 : Integer.parseInt(place.group(3));
-      String padding = " ".repeat(Math.clamp(width - shown.length(), 0, 1_000));
-      place.appendReplacement(
+      int width = specifier.group(3).isEmpty() ? 0 : Integer.parseInt(specifier.group(3));
+      String padding = " ".repeat(Math.clamp(width - formatted.length(), 0, 1_000));
+      specifier.appendReplacement(
           text,
-          Matcher.quoteReplacement(place.group(2).isEmpty() ? padding + shown : shown + padding));
+          Matcher.quoteReplacement(
+              specifier.group(2).isEmpty() ? padding + formatted : formatted + padding));
     }
-    return place.appendTail(text).toString();
+    return specifier.appendTail(text).toString();
   }
 
-  private static String shown(Arguments arguments, int index, String letter) {
+  private static String formatArgument(Arguments arguments, int index, String letter) {
     String value = arguments.textAt(index);
     return switch (letter) {
       case "I" -> {
@@ -118,13 +119,13 @@ final class Formats {
     };
   }
 
-  /// Unlike SQLite's `max` and `min`, without what is NULL.
-  private static void most(Arguments arguments, FunctionResult result, int sign) {
+  /// Implements `greatest` and `least`, which ignore NULL, unlike SQLite's `max` and `min`.
+  private static void extreme(Arguments arguments, FunctionResult result, int sign) {
     int found = -1;
     for (int i = 0; i < arguments.count(); i++) {
       Object value = Json.value(arguments, i);
-      Object most = found < 0 ? null : Json.value(arguments, found);
-      if (value != null && (most == null || sign * Arrays.compare(value, most) > 0)) {
+      Object best = found < 0 ? null : Json.value(arguments, found);
+      if (value != null && (best == null || sign * Arrays.compare(value, best) > 0)) {
         found = i;
       }
     }

@@ -2,11 +2,11 @@ package dev.verdigris.postgres.functions;
 
 import dev.verdigris.sqlite.Connection;
 
-/// Adds all functions of this package to connections.
+/// Registers all functions of this package.
 public final class Functions {
   private Functions() {}
 
-  /// Once for each connection.
+  /// Registers the functions on a connection. Call once per connection.
   public static void register(Connection connection) {
     var functions = new Registrar(connection);
     Casts.add(functions);

@@ -6,19 +6,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// An interval: months, days and time stay apart, since neither months nor days are all of one
-/// length.
+/// An interval. Months, days and time are separate fields, because months and days vary in length.
 record IntervalValue(long months, long days, long micros) {
   static final long SECOND_MICROS = 1_000_000;
   static final long DAY_MICROS = 86_400 * SECOND_MICROS;
 
-  private static final int DAYS_OF_MONTH = 30;
+  private static final int DAYS_PER_MONTH = 30;
 
-  /// As PostgreSQL prints it: `1 year 2 mons -3 days +04:05:06.7`.
+  /// Matches one part of PostgreSQL's output format: `1 year 2 mons -3 days +04:05:06.7`.
   private static final Pattern PART =
       Pattern.compile("([+-]?\\d+) (year|mon|day)s?|([+-]?)(\\d+):(\\d\\d):(\\d\\d)(?:\\.(\\d+))?");
 
-  /// @param text in any form that PostgreSQL reads
+  /// @param text an interval in any supported input format
   static IntervalValue of(String text) {
     long months = 0;
     long days = 0;
@@ -45,13 +44,13 @@ record IntervalValue(long months, long days, long micros) {
     return new IntervalValue(months, days, micros);
   }
 
-  /// From one moment to the other, in days and time.
+  /// Returns the interval between two timestamps, in days and time.
   static IntervalValue between(LocalDateTime from, LocalDateTime to) {
     long micros = ChronoUnit.MICROS.between(from, to);
     return new IntervalValue(0, micros / DAY_MICROS, micros % DAY_MICROS);
   }
 
-  /// From one moment to the other, in months as well.
+  /// Returns the interval between two timestamps, in months, days and time.
   static IntervalValue age(LocalDateTime from, LocalDateTime to) {
     long months = ChronoUnit.MONTHS.between(from, to);
     IntervalValue rest = between(from.plusMonths(months), to);
@@ -65,25 +64,25 @@ record IntervalValue(long months, long days, long micros) {
         Math.addExact(micros, other.micros));
   }
 
-  /// What is left of a month or a day becomes days or time.
+  /// Multiplies the interval. Fractional months carry over into days, and fractional days into time.
   IntervalValue times(double factor) {
     double inMonths = months * factor;
     long wholeMonths = (long) inMonths;
-    double inDays = days * factor + (inMonths - wholeMonths) * DAYS_OF_MONTH;
+    double inDays = days * factor + (inMonths - wholeMonths) * DAYS_PER_MONTH;
     long wholeDays = (long) inDays;
     return new IntervalValue(
         wholeMonths, wholeDays, Math.round(micros * factor + (inDays - wholeDays) * DAY_MICROS));
   }
 
-  LocalDateTime after(LocalDateTime moment) {
-    return moment.plusMonths(months).plusDays(days).plus(micros, ChronoUnit.MICROS);
+  LocalDateTime addTo(LocalDateTime timestamp) {
+    return timestamp.plusMonths(months).plusDays(days).plus(micros, ChronoUnit.MICROS);
   }
 
-  /// Seconds, with a year of 365.25 days and a month of 30.
+  /// Returns the length in seconds, counting a year as 365.25 days and a month as 30 days.
   double seconds() {
     long years = months / 12;
     return years * 365.25 * 86_400
-        + (months % 12 * DAYS_OF_MONTH + days) * 86_400.0
+        + (months % 12 * DAYS_PER_MONTH + days) * 86_400.0
         + micros / (double) SECOND_MICROS;
   }
 

@@ -13,18 +13,19 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// JSON as the values of [JsonText], from texts and back. Arrays of PostgreSQL are such texts too.
+/// Converts between JSON text and the object model of [JsonText]. PostgreSQL arrays are stored as
+/// JSON text too.
 final class Json {
   private Json() {}
 
-  /// The elements of an array, also if it is written as `{1,2}`.
+  /// Returns the elements of an array written as JSON or as a PostgreSQL literal such as `{1,2}`.
   static List<@Nullable Object> array(String text) {
     String json =
         !text.startsWith("{")
             ? text
             : Casts.read(Objects.requireNonNull(PgType.ofName("text[]")), text).toString();
     if (JsonText.parse(json) instanceof List<?> elements) {
-      @SuppressWarnings("unchecked") // of JSON, it has no other values
+      @SuppressWarnings("unchecked") // a parsed JSON array contains only JSON values
       var list = (List<@Nullable Object>) elements;
       return list;
     }
@@ -35,7 +36,7 @@ final class Json {
     return array(Registrar.string(arguments, index));
   }
 
-  /// An argument as it would stand in an array.
+  /// Converts an argument to an array element.
   static @Nullable Object value(Arguments arguments, int index) {
     return switch (arguments.type(index)) {
       case NULL -> null;
@@ -45,11 +46,11 @@ final class Json {
     };
   }
 
-  /// Leaves a value of SQLite: what has parts stays JSON.
+  /// Sets the result to a SQLite value. Arrays and objects are returned as JSON text.
   static void put(@Nullable Object value, FunctionResult result) {
     switch (value) {
       case null -> result.setNull();
-      case Boolean truth -> Registrar.put(result, truth);
+      case Boolean flag -> Registrar.put(result, flag);
       case BigInteger number when number.bitLength() < Long.SIZE ->
           result.setLong(number.longValue());
       case Number number -> result.setDouble(number.doubleValue());
@@ -58,7 +59,7 @@ final class Json {
     }
   }
 
-  /// Leaves a value as JSON.
+  /// Sets the result to the JSON text of a value.
   static void putJson(@Nullable Object value, FunctionResult result) {
     result.setText(text(value));
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Functions and operators of `jsonb` that SQLite has no like of.
+/// The `jsonb` functions and operators that have no equivalent in SQLite.
 final class JsonbFunctions {
   private JsonbFunctions() {}
 
@@ -31,7 +31,7 @@ final class JsonbFunctions {
         2,
         2,
         (arguments, result) -> {
-          Found found = found(arguments);
+          Found found = lookUp(arguments);
           result.setText(found == null ? null : Json.text(found.value));
         });
     functions.strict(
@@ -39,7 +39,7 @@ final class JsonbFunctions {
         2,
         2,
         (arguments, result) -> {
-          Found found = found(arguments);
+          Found found = lookUp(arguments);
           Object value = found == null ? null : found.value;
           result.setText(
               value == null || value instanceof String ? (String) value : Json.text(value));
@@ -97,7 +97,7 @@ final class JsonbFunctions {
                 }));
   }
 
-  /// An array in PostgreSQL's own form is one too.
+  /// Parses an argument as JSON. A PostgreSQL array literal is accepted too.
   private static @Nullable Object document(Arguments arguments, int index) {
     String text = Registrar.string(arguments, index);
     try {
@@ -110,20 +110,20 @@ final class JsonbFunctions {
     }
   }
 
-  private static boolean contains(@Nullable Object whole, @Nullable Object part) {
-    if (whole instanceof Map<?, ?> members && part instanceof Map<?, ?> wanted) {
+  private static boolean contains(@Nullable Object container, @Nullable Object part) {
+    if (container instanceof Map<?, ?> members && part instanceof Map<?, ?> wanted) {
       return wanted.entrySet().stream()
           .allMatch(
               member ->
                   members.containsKey(member.getKey())
                       && contains(members.get(member.getKey()), member.getValue()));
     }
-    if (whole instanceof List<?> elements) {
+    if (container instanceof List<?> elements) {
       List<?> wanted = part instanceof List<?> list ? list : java.util.Arrays.asList(part);
       return wanted.stream()
           .allMatch(one -> elements.stream().anyMatch(element -> contains(element, one)));
     }
-    return Arrays.areEqual(whole, part);
+    return Arrays.areEqual(container, part);
   }
 
   private static boolean hasKey(@Nullable Object document, String key) {
@@ -132,7 +132,7 @@ final class JsonbFunctions {
         : document instanceof List<?> elements ? elements.contains(key) : key.equals(document);
   }
 
-  // Paths, as `{a,0,b}`.
+  // Paths, such as `{a,0,b}`.
 
   private record Found(@Nullable Object value) {}
 
@@ -140,7 +140,7 @@ final class JsonbFunctions {
     return Json.array(arguments, 1).stream().map(String::valueOf).toList();
   }
 
-  private static @Nullable Found found(Arguments arguments) {
+  private static @Nullable Found lookUp(Arguments arguments) {
     Object value = document(arguments, 0);
     for (String step : path(arguments)) {
       if (value instanceof Map<?, ?> members && members.containsKey(step)) {
@@ -154,7 +154,8 @@ final class JsonbFunctions {
     return new Found(value);
   }
 
-  /// A negative number counts from the end.
+  /// Resolves an array index. A negative index counts from the end.
+  ///
   ///
   /// @return -1 if there is no such element
   private static int index(String step, List<?> elements) {
@@ -162,8 +163,8 @@ final class JsonbFunctions {
       return -1;
     }
     int index = Integer.parseInt(step);
-    int place = index < 0 ? elements.size() + index : index;
-    return place < elements.size() ? place : -1;
+    int position = index < 0 ? elements.size() + index : index;
+    return position < elements.size() ? position : -1;
   }
 
   private static @Nullable Object set(
@@ -197,9 +198,9 @@ final class JsonbFunctions {
     return document;
   }
 
-  // Changes.
+  // Modifications.
 
-  /// `a || b`: members of both, elements one after the other.
+  /// Implements `a || b`: merges objects and concatenates arrays.
   private static @Nullable Object joined(@Nullable Object left, @Nullable Object right) {
     if (left instanceof Map<?, ?> members && right instanceof Map<?, ?> more) {
       var all = new LinkedHashMap<Object, @Nullable Object>(members);
@@ -217,7 +218,7 @@ final class JsonbFunctions {
     return all;
   }
 
-  /// `a - 'key'`, `a - '{key,other}'` or `a - 1`
+  /// Implements `a - 'key'`, `a - '{key,other}'` and `a - 1`.
   private static void remove(Arguments arguments, FunctionResult result) {
     Object document = document(arguments, 0);
     String key = Registrar.string(arguments, 1);
@@ -226,22 +227,22 @@ final class JsonbFunctions {
             ? Json.array(key).stream().map(String::valueOf).toList()
             : List.of(key);
     if (document instanceof Map<?, ?> members) {
-      var left = new LinkedHashMap<Object, @Nullable Object>(members);
-      keys.forEach(left::remove);
-      Json.putJson(left, result);
+      var remaining = new LinkedHashMap<Object, @Nullable Object>(members);
+      keys.forEach(remaining::remove);
+      Json.putJson(remaining, result);
     } else if (document instanceof List<?> elements) {
-      var left = new ArrayList<@Nullable Object>(elements);
+      var remaining = new ArrayList<@Nullable Object>(elements);
       if (Texts.isNumber(arguments, 1)) {
         int index = index(key, elements);
         if (index >= 0) {
-          left.remove(index);
+          remaining.remove(index);
         }
       } else {
-        left.removeIf(element -> element instanceof String text && keys.contains(text));
+        remaining.removeIf(element -> element instanceof String text && keys.contains(text));
       }
-      Json.putJson(left, result);
+      Json.putJson(remaining, result);
     } else {
-      throw new IllegalArgumentException("cannot delete from a value that has no parts");
+      throw new IllegalArgumentException("cannot delete from scalar");
     }
   }
 }

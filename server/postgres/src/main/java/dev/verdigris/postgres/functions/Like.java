@@ -2,14 +2,14 @@ package dev.verdigris.postgres.functions;
 
 import java.util.Locale;
 
-/// `LIKE` with letters of all scripts in any case.
+/// Implements `LIKE`, with optional Unicode case-insensitive matching.
 final class Like {
   private Like() {}
 
-  /// @param escape the char that takes the next one's meaning; empty for none
-  static boolean matches(String text, String pattern, String escape, boolean anyCase) {
-    String subject = anyCase ? text.toLowerCase(Locale.ROOT) : text;
-    String wanted = anyCase ? pattern.toLowerCase(Locale.ROOT) : pattern;
+  /// @param escape the escape character; empty for none
+  static boolean matches(String text, String pattern, String escape, boolean ignoreCase) {
+    String subject = ignoreCase ? text.toLowerCase(Locale.ROOT) : text;
+    String wanted = ignoreCase ? pattern.toLowerCase(Locale.ROOT) : pattern;
     int at = 0;
     int next = 0;
     int retryAt = -1;

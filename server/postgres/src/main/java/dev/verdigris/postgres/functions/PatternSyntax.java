@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// Writes PostgreSQL's regular expressions as those of Java.
+/// Translates PostgreSQL regular expressions to Java syntax.
 ///
 /// Sources: postgresql.org/docs/current/functions-matching.html#POSIX-SYNTAX-DETAILS.
 final class PatternSyntax {
@@ -25,11 +25,11 @@ final class PatternSyntax {
     this.source = source;
   }
 
-  /// @param flags `i` for any case, `n` if lines count, `x` for blanks without meaning, `q` if
-  ///     nothing has a meaning
+  /// @param flags `i` for case-insensitive, `n` for newline-sensitive, `x` to ignore whitespace, `q`
+  ///     for a literal string
   static Pattern compile(String pattern, String flags) {
-    boolean lines = flags.indexOf('n') >= 0 || flags.indexOf('m') >= 0;
-    int options = lines ? Pattern.MULTILINE : Pattern.DOTALL;
+    boolean multiline = flags.indexOf('n') >= 0 || flags.indexOf('m') >= 0;
+    int options = multiline ? Pattern.MULTILINE : Pattern.DOTALL;
     if (flags.indexOf('i') >= 0) {
       options |= Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE;
     }
@@ -39,7 +39,7 @@ final class PatternSyntax {
     String java =
         flags.indexOf('q') >= 0
             ? Pattern.quote(pattern)
-            : new PatternSyntax(pattern).translated(lines);
+            : new PatternSyntax(pattern).translated(multiline);
     try {
       return Pattern.compile(java, options);
     } catch (PatternSyntaxException e) {
@@ -47,14 +47,14 @@ final class PatternSyntax {
     }
   }
 
-  private String translated(boolean lines) {
+  private String translated(boolean multiline) {
     while (at < source.length()) {
       char c = source.charAt(at++);
       if (c == '[') {
         bracket();
       } else if (c == '\\' && at < source.length()) {
         escape(source.charAt(at++));
-      } else if (c == '$' && !lines) {
+      } else if (c == '$' && !multiline) {
         out.append("\\z");
       } else {
         out.append(c);
@@ -74,7 +74,7 @@ final class PatternSyntax {
     }
   }
 
-  /// `[^a-z[:digit:]]`
+  /// Translates a bracket expression such as `[^a-z[:digit:]]`.
   private void bracket() {
     out.append('[');
     if (at < source.length() && source.charAt(at) == '^') {
@@ -103,7 +103,7 @@ final class PatternSyntax {
     out.append(']');
   }
 
-  /// `\1` and `\&` of a replacement.
+  /// Translates the back references `\1` and `\&` in a replacement string.
   static String replacement(String text) {
     var java = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
@@ -122,7 +122,8 @@ final class PatternSyntax {
     return java.toString();
   }
 
-  /// `SIMILAR TO`: signs of `LIKE` and of regular expressions, for the whole text.
+  /// Translates a `SIMILAR TO` pattern, which combines `LIKE` wildcards with regular expression
+  /// operators and must match the entire string.
   static String ofSimilar(String pattern, String escape) {
     var java = new StringBuilder();
     for (int i = 0; i < pattern.length(); i++) {

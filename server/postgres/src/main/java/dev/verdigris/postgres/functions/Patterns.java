@@ -10,11 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Regular expressions of one connection, `SIMILAR TO`, and `ILIKE`.
+/// Implements regular expressions, `SIMILAR TO` and `ILIKE` for one connection, with a cache of
+/// compiled patterns.
 ///
 /// Sources: postgresql.org/docs/current/functions-matching.html.
 final class Patterns {
-  private static final int KEPT_MAX = 64;
+  private static final int CACHED_PATTERNS_MAX = 64;
 
   private record Key(String pattern, String flags) {}
 
@@ -24,7 +25,7 @@ final class Patterns {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Key, Pattern> eldest) {
-          return size() > KEPT_MAX;
+          return size() > CACHED_PATTERNS_MAX;
         }
       };
 
@@ -44,13 +45,13 @@ final class Patterns {
         (arguments, result) -> {
           String escape = arguments.count() > 2 ? Registrar.string(arguments, 2) : "\\";
           String pattern = Registrar.string(arguments, 1);
-          Pattern made =
+          Pattern compiled =
               patterns.patterns.computeIfAbsent(
                   new Key(pattern, "similar" + escape),
                   _ -> Pattern.compile(PatternSyntax.ofSimilar(pattern, escape), Pattern.DOTALL));
           Registrar.put(
               result,
-              made.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0))).matches());
+              compiled.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0))).matches());
         });
     functions.strict(
         "pg_ilike",
@@ -106,32 +107,34 @@ final class Patterns {
         });
   }
 
-  /// Of the first two arguments.
+  /// Creates a matcher from the first two arguments, the string and the pattern.
   ///
-  /// @param flags where letters may stand that change what is meant
-  private Matcher matcher(Arguments arguments, int flags) {
-    String letters = arguments.count() > flags ? Registrar.string(arguments, flags) : "";
+  ///
+  /// @param flagsIndex the index of the optional flags argument
+  private Matcher matcher(Arguments arguments, int flagsIndex) {
+    String flagLetters =
+        arguments.count() > flagsIndex ? Registrar.string(arguments, flagsIndex) : "";
     Pattern pattern =
         patterns.computeIfAbsent(
-            new Key(Registrar.string(arguments, 1), letters),
+            new Key(Registrar.string(arguments, 1), flagLetters),
             key -> PatternSyntax.compile(key.pattern, key.flags));
     return pattern.matcher(new BudgetedCharSequence(Registrar.string(arguments, 0)));
   }
 
-  /// The operators `~`, `~*`, `~~` and their contraries.
-  static boolean holds(String text, String operator, String pattern) {
-    boolean not = operator.startsWith("!");
-    String sign = not ? operator.substring(1) : operator;
+  /// Evaluates the operators `~`, `~*` and `~~`, and their negations.
+  static boolean evaluate(String text, String operator, String pattern) {
+    boolean negated = operator.startsWith("!");
+    String symbol = negated ? operator.substring(1) : operator;
     boolean found =
-        sign.startsWith("~~")
-            ? Like.matches(text, pattern, "\\", sign.endsWith("*"))
-            : PatternSyntax.compile(pattern, sign.endsWith("*") ? "i" : "")
+        symbol.startsWith("~~")
+            ? Like.matches(text, pattern, "\\", symbol.endsWith("*"))
+            : PatternSyntax.compile(pattern, symbol.endsWith("*") ? "i" : "")
                 .matcher(new BudgetedCharSequence(text))
                 .find();
-    return found != not;
+    return found != negated;
   }
 
-  /// What stands in parentheses; all of it if there are none.
+  /// Returns the capture groups, or the entire match if the pattern has none.
   private static List<@Nullable String> groups(Matcher matcher) {
     var groups = new ArrayList<@Nullable String>();
     for (int i = 1; i <= matcher.groupCount(); i++) {

@@ -9,21 +9,22 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Adds functions to a connection.
+/// Registers functions on a connection.
 record Registrar(Connection connection) {
   private static final int ANY_NUMBER = -1;
-  private static final Set<FunctionFlag> STEADY =
+  private static final Set<FunctionFlag> DETERMINISTIC_FLAGS =
       EnumSet.of(FunctionFlag.DETERMINISTIC, FunctionFlag.INNOCUOUS);
 
-  /// Gives NULL if an argument is NULL, as most functions do.
+  /// Registers a strict function, which returns NULL if any argument is NULL.
   ///
-  /// @param least arguments it takes
-  void strict(String name, int least, int most, ScalarFunction function) {
-    for (int count = least; count <= most; count++) {
+  ///
+  /// @param minArgs the minimum number of arguments
+  void strict(String name, int minArgs, int maxArgs, ScalarFunction function) {
+    for (int count = minArgs; count <= maxArgs; count++) {
       connection.createFunction(
           name,
           count,
-          STEADY,
+          DETERMINISTIC_FLAGS,
           (arguments, result) -> {
             if (!hasNull(arguments)) {
               function.call(arguments, result);
@@ -41,28 +42,28 @@ record Registrar(Connection connection) {
     return false;
   }
 
-  /// Takes NULL as any other value, and any number of arguments.
-  void lenient(String name, ScalarFunction function) {
-    connection.createFunction(name, ANY_NUMBER, STEADY, function);
+  /// Registers a function that accepts NULL and any number of arguments.
+  void nonStrict(String name, ScalarFunction function) {
+    connection.createFunction(name, ANY_NUMBER, DETERMINISTIC_FLAGS, function);
   }
 
-  /// May give another result each time.
-  void changing(String name, ScalarFunction function) {
+  /// Registers a function that may return a different result on each call.
+  void nonDeterministic(String name, ScalarFunction function) {
     connection.createFunction(name, 0, EnumSet.of(FunctionFlag.INNOCUOUS), function);
   }
 
-  /// Makes a text of texts.
+  /// A function that returns a string.
   @FunctionalInterface
   interface TextFunction {
     @Nullable String apply(String text, Arguments arguments);
   }
 
-  /// Is given the first argument as text.
-  void text(String name, int least, int most, TextFunction function) {
+  /// Registers a strict function that receives its first argument as a string.
+  void text(String name, int minArgs, int maxArgs, TextFunction function) {
     strict(
         name,
-        least,
-        most,
+        minArgs,
+        maxArgs,
         (arguments, result) -> result.setText(function.apply(string(arguments, 0), arguments)));
   }
 

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_rows(a, b)`: the elements of arrays next to each other, as many rows as the longest has
-/// elements. `pg_0` is that of the first array, `pg_n` counts the rows from 1.
+/// The table function `pg_rows(a, b)`, which unnests arrays side by side and returns as many rows as
+/// the longest array has elements. `pg_0` is the element of the first array, and `pg_n` is the
+/// 1-based row number.
 ///
-/// The names are such as nobody has, since they can be named all over the query.
+/// The column names are deliberately unusual, because they are in scope throughout the query.
 final class Rows implements TableFunction {
-  /// As many as one call can have.
+  /// The maximum number of arrays per call.
   static final int ARRAYS_MAX = 32;
 
   private static final List<String> COLUMNS =

@@ -7,16 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `generate_series` where it is no table: of moments, or for each row of another table.
+/// Implements `generate_series` where SQLite's table function cannot be used: for timestamps, or
+/// once per row of another table.
 final class Series {
-  /// A value each minute for two months.
+  /// Enough for one value per minute over two months.
   static final int VALUES_MAX = 100_000;
 
   private Series() {}
 
   /// @return a JSON array
   static String of(Arguments arguments) {
-    return Json.text(Texts.isNumber(arguments, 0) ? numbers(arguments) : moments(arguments));
+    return Json.text(Texts.isNumber(arguments, 0) ? numbers(arguments) : timestamps(arguments));
   }
 
   private static List<@Nullable Object> numbers(Arguments arguments) {
@@ -32,17 +33,17 @@ final class Series {
     return values;
   }
 
-  private static List<@Nullable Object> moments(Arguments arguments) {
+  private static List<@Nullable Object> timestamps(Arguments arguments) {
     var values = new ArrayList<@Nullable Object>();
-    LocalDateTime value = Times.moment(arguments, 0);
-    LocalDateTime stop = Times.moment(arguments, 1);
+    LocalDateTime value = Times.timestamp(arguments, 0);
+    LocalDateTime stop = Times.timestamp(arguments, 1);
     IntervalValue step =
         IntervalValue.of(arguments.count() > 2 ? Registrar.string(arguments, 2) : "1 day");
-    int direction = step.after(value).compareTo(value);
+    int direction = step.addTo(value).compareTo(value);
     requireStep(direction);
     while (direction > 0 ? !value.isAfter(stop) : !value.isBefore(stop)) {
       add(values, Times.text(value));
-      value = step.after(value);
+      value = step.addTo(value);
     }
     return values;
   }

@@ -16,18 +16,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Functions of texts and bytes.
+/// PostgreSQL's string and binary string functions.
 final class Texts {
-  /// The longest text that a function makes of short ones.
+  /// The maximum length of a string that a function builds by repeating or padding.
   static final int CHARS_MAX = 16 << 20;
 
   private static final Pattern PLAIN_NAME = Pattern.compile("[a-z_][a-z0-9_$]*");
 
-  /// One name and the point behind it.
+  /// Matches one identifier and the dot after it.
   private static final Pattern NAME =
       Pattern.compile("\\s*(?:\"((?:[^\"]|\"\")+)\"|([\\p{L}_][\\p{L}\\d_$]*))\\s*(\\.?)");
 
-  /// Words that PostgreSQL takes for no name without quotes.
+  /// The keywords that PostgreSQL does not accept as unquoted identifiers.
   private static final Set<String> RESERVED =
       Set.of(
           ("all analyse analyze and any array as asc asymmetric both case cast check collate column"
@@ -57,14 +57,14 @@ final class Texts {
         });
     functions.text("pg_reverse", 1, 1, (text, _) -> new StringBuilder(text).reverse().toString());
     functions.text(
-        "pg_left", 2, 2, (text, arguments) -> part(text, 0, end(text, arguments.longAt(1))));
+        "pg_left", 2, 2, (text, arguments) -> substring(text, 0, end(text, arguments.longAt(1))));
     functions.text(
         "pg_right",
         2,
         2,
         (text, arguments) -> {
           int length = text.codePointCount(0, text.length());
-          return part(text, length - end(text, arguments.longAt(1)), length);
+          return substring(text, length - end(text, arguments.longAt(1)), length);
         });
     functions.text(
         "pg_lpad",
@@ -72,7 +72,7 @@ final class Texts {
         3,
         (text, arguments) -> {
           int length = length(arguments.longAt(1));
-          return padding(text, length, arguments) + part(text, 0, length);
+          return padding(text, length, arguments) + substring(text, 0, length);
         });
     functions.text(
         "pg_rpad",
@@ -80,9 +80,9 @@ final class Texts {
         3,
         (text, arguments) -> {
           int length = length(arguments.longAt(1));
-          return part(text, 0, length) + padding(text, length, arguments);
+          return substring(text, 0, length) + padding(text, length, arguments);
         });
-    functions.text("pg_initcap", 1, 1, (text, _) -> withCapitals(text));
+    functions.text("pg_initcap", 1, 1, (text, _) -> initcap(text));
     functions.text(
         "pg_split_part",
         3,
@@ -103,7 +103,7 @@ final class Texts {
             translated(text, Registrar.string(arguments, 1), Registrar.string(arguments, 2)));
     functions.text("pg_overlay", 3, 4, Texts::overlaid);
     functions.text("pg_to_hex", 1, 1, (_, arguments) -> Long.toHexString(arguments.longAt(0)));
-    functions.changing(
+    functions.nonDeterministic(
         "pg_random_uuid", (_, result) -> result.setText(UUID.randomUUID().toString()));
     functions.text("pg_quote_ident", 1, 1, (text, _) -> quotedName(text));
     functions.strict(
@@ -112,7 +112,7 @@ final class Texts {
         2,
         (arguments, result) -> Json.putJson(names(Registrar.string(arguments, 0)), result));
     functions.text("pg_quote_literal", 1, 1, (text, _) -> quoted(text));
-    functions.lenient(
+    functions.nonStrict(
         "pg_quote_nullable",
         (arguments, result) -> {
           String text = arguments.textAt(0);
@@ -152,23 +152,23 @@ final class Texts {
   private static void requireSize(long chars) {
     if (chars > CHARS_MAX) {
       throw new IllegalArgumentException(
-          "the text would be longer than " + CHARS_MAX + " characters");
+          "the resulting string would be longer than " + CHARS_MAX + " characters");
     }
   }
 
-  private static int length(long asked) {
-    requireSize(asked);
-    return (int) Math.max(0, asked);
+  private static int length(long requested) {
+    requireSize(requested);
+    return (int) Math.max(0, requested);
   }
 
-  /// A negative number counts from the end.
+  /// Converts a character count to an end position. A negative count is relative to the end.
   private static int end(String text, long count) {
     int length = text.codePointCount(0, text.length());
     return Math.clamp(count < 0 ? length + count : count, 0, length);
   }
 
-  /// By characters, of which some are two chars.
-  private static String part(String text, int from, int to) {
+  /// Returns a substring by code point positions.
+  private static String substring(String text, int from, int to) {
     int length = text.codePointCount(0, text.length());
     int start = text.offsetByCodePoints(0, Math.clamp(from, 0, length));
     return text.substring(start, text.offsetByCodePoints(0, Math.clamp(to, 0, length)));
@@ -180,62 +180,64 @@ final class Texts {
     if (missing <= 0 || fill.isEmpty()) {
       return "";
     }
-    return part(fill.repeat(missing / fill.codePointCount(0, fill.length()) + 1), 0, missing);
+    return substring(fill.repeat(missing / fill.codePointCount(0, fill.length()) + 1), 0, missing);
   }
 
-  private static String withCapitals(String text) {
-    var capitals = new StringBuilder();
+  private static String initcap(String text) {
+    var result = new StringBuilder();
     boolean inside = false;
     for (int c : text.codePoints().toArray()) {
-      capitals.appendCodePoint(inside ? Character.toLowerCase(c) : Character.toUpperCase(c));
+      result.appendCodePoint(inside ? Character.toLowerCase(c) : Character.toUpperCase(c));
       inside = Character.isLetterOrDigit(c);
     }
-    return capitals.toString();
+    return result.toString();
   }
 
-  private static String splitPart(String text, String separator, long place) {
-    if (place == 0) {
+  private static String splitPart(String text, String separator, long position) {
+    if (position == 0) {
       throw new IllegalArgumentException("field position must not be zero");
     }
     String[] parts =
         separator.isEmpty() ? new String[] {text} : text.split(Pattern.quote(separator), -1);
-    long index = place > 0 ? place - 1 : parts.length + place;
+    long index = position > 0 ? position - 1 : parts.length + position;
     return index >= 0 && index < parts.length ? parts[(int) index] : "";
   }
 
   private static String translated(String text, String from, String to) {
     var translated = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
-      int place = from.indexOf(text.charAt(i));
-      if (place < 0) {
+      int position = from.indexOf(text.charAt(i));
+      if (position < 0) {
         translated.append(text.charAt(i));
-      } else if (place < to.length()) {
-        translated.append(to.charAt(place));
+      } else if (position < to.length()) {
+        translated.append(to.charAt(position));
       }
     }
     return translated.toString();
   }
 
   private static String overlaid(String text, Arguments arguments) {
-    String placed = Registrar.string(arguments, 1);
+    String replacement = Registrar.string(arguments, 1);
     int start = Math.clamp(arguments.longAt(2) - 1, 0, text.length());
     long count =
-        arguments.count() > 3 ? arguments.longAt(3) : placed.codePointCount(0, placed.length());
-    return part(text, 0, start)
-        + placed
-        + part(text, (int) Math.min(start + count, Integer.MAX_VALUE), Integer.MAX_VALUE);
+        arguments.count() > 3
+            ? arguments.longAt(3)
+            : replacement.codePointCount(0, replacement.length());
+    return substring(text, 0, start)
+        + replacement
+        + substring(text, (int) Math.min(start + count, Integer.MAX_VALUE), Integer.MAX_VALUE);
   }
 
-  /// A name with quotes if it needs them.
+  /// Quotes an identifier if necessary.
   static String quotedName(String name) {
     boolean plain = PLAIN_NAME.matcher(name).matches() && !RESERVED.contains(name);
     return plain ? name : '"' + name.replace("\"", "\"\"") + '"';
   }
 
-  /// The parts of a name such as `public."Order"`.
-  private static List<String> names(String written) {
+  /// Splits a qualified name such as `public."Order"` into its parts.
+  private static List<String> names(String qualifiedName) {
     var names = new ArrayList<String>();
-    Matcher name = NAME.matcher(written.strip());
+    Matcher name = NAME.matcher(qualifiedName.strip());
     int at = 0;
     while (name.find(at) && name.start() == at) {
       names.add(
@@ -247,8 +249,9 @@ final class Texts {
         break;
       }
     }
-    if (names.isEmpty() || at < written.strip().length()) {
-      throw new IllegalArgumentException("string is not a valid identifier: \"" + written + '"');
+    if (names.isEmpty() || at < qualifiedName.strip().length()) {
+      throw new IllegalArgumentException(
+          "string is not a valid identifier: \"" + qualifiedName + '"');
     }
     return names;
   }
@@ -262,7 +265,7 @@ final class Texts {
     try {
       return MessageDigest.getInstance(algorithm).digest(bytes);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // every JDK has both
+      throw new IllegalStateException(e); // every JDK provides both algorithms
     }
   }
 

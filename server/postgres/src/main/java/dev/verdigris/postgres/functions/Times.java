@@ -18,16 +18,17 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/// Functions of dates, times and intervals. All are texts, moments in UTC.
+/// PostgreSQL's date, time and interval functions. All values are stored as text, and timestamps are
+/// in UTC.
 final class Times {
   private static final Pattern DATE = Pattern.compile("\\d{4,}-\\d\\d-\\d\\d");
-  private static final Pattern MOMENT = Pattern.compile("\\d{4,}-\\d\\d-\\d\\d[T ].+");
+  private static final Pattern TIMESTAMP = Pattern.compile("\\d{4,}-\\d\\d-\\d\\d[T ].+");
   private static final Pattern OFFSET = Pattern.compile("([+-])(\\d{1,2})(?::?(\\d\\d))?");
 
-  private static final long TURN_MILLIS = 20;
+  private static final long SLEEP_SLICE_MILLIS = 20;
 
-  /// Long enough for [Connection#INSTRUCTIONS_PER_STOP_CHECK].
-  private static final String TURN =
+  /// A query that runs long enough to reach [Connection#INSTRUCTIONS_PER_STOP_CHECK].
+  private static final String INTERRUPT_CHECK_SQL =
       "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL"
           + " SELECT i + 1 FROM n WHERE i < 200) SELECT max(i) FROM n";
 
@@ -41,8 +42,8 @@ final class Times {
 
   static void add(Registrar functions) {
     var times = new Times(functions.connection());
-    functions.changing("pg_now", (_, result) -> result.setText(times.now()));
-    functions.changing("pg_clock", (_, result) -> result.setText(clock()));
+    functions.nonDeterministic("pg_now", (_, result) -> result.setText(times.now()));
+    functions.nonDeterministic("pg_clock", (_, result) -> result.setText(clock()));
     functions.strict(
         "pg_sleep",
         1,
@@ -57,11 +58,11 @@ final class Times {
         3,
         (field, arguments) ->
             arguments.count() < 3
-                ? text(truncated(moment(arguments, 1), field))
+                ? text(truncated(timestamp(arguments, 1), field))
                 : text(
                     fromZone(
                         truncated(
-                            toZone(moment(arguments, 1), Registrar.string(arguments, 2)), field),
+                            toZone(timestamp(arguments, 1), Registrar.string(arguments, 2)), field),
                         Registrar.string(arguments, 2))));
     functions.strict("pg_extract", 2, 2, Times::extract);
     functions.text(
@@ -70,9 +71,9 @@ final class Times {
         2,
         (_, arguments) ->
             (arguments.count() == 2
-                    ? IntervalValue.age(moment(arguments, 1), moment(arguments, 0))
+                    ? IntervalValue.age(timestamp(arguments, 1), timestamp(arguments, 0))
                     : IntervalValue.age(
-                        moment(arguments, 0), LocalDate.now(ZoneOffset.UTC).atStartOfDay()))
+                        timestamp(arguments, 0), LocalDate.now(ZoneOffset.UTC).atStartOfDay()))
                 .toString());
     functions.text(
         "pg_make_date",
@@ -88,12 +89,12 @@ final class Times {
         "pg_to_zone",
         2,
         2,
-        (_, arguments) -> text(toZone(moment(arguments, 0), Registrar.string(arguments, 1))));
+        (_, arguments) -> text(toZone(timestamp(arguments, 0), Registrar.string(arguments, 1))));
     functions.text(
         "pg_from_zone",
         2,
         2,
-        (_, arguments) -> text(fromZone(moment(arguments, 0), Registrar.string(arguments, 1))));
+        (_, arguments) -> text(fromZone(timestamp(arguments, 0), Registrar.string(arguments, 1))));
     functions.strict("pg_add", 2, 2, (arguments, result) -> add(arguments, 1, result));
     functions.strict("pg_subtract", 2, 2, (arguments, result) -> add(arguments, -1, result));
     functions.strict(
@@ -120,7 +121,7 @@ final class Times {
         "pg_series", 2, 3, (arguments, result) -> result.setText(Series.of(arguments)));
   }
 
-  /// The same all through a statement.
+  /// Returns the current time, which stays constant throughout a statement.
   private String now() {
     if (run != connection.run()) {
       run = connection.run();
@@ -129,14 +130,15 @@ final class Times {
     return now;
   }
 
-  /// Between its short turns it runs a statement, which fails once this one is cancelled.
+  /// Sleeps in short intervals. After each it runs a query, which fails once the calling statement
+  /// has been cancelled.
   private void sleep(double seconds) throws InterruptedException {
     long start = System.nanoTime();
-    double left = seconds;
-    while (left > 0) {
-      Thread.sleep(Math.min(TURN_MILLIS, (long) Math.ceil(1e3 * left)));
-      connection.exec(TURN);
-      left = seconds - (System.nanoTime() - start) / 1e9;
+    double remainingSeconds = seconds;
+    while (remainingSeconds > 0) {
+      Thread.sleep(Math.min(SLEEP_SLICE_MILLIS, (long) Math.ceil(1e3 * remainingSeconds)));
+      connection.exec(INTERRUPT_CHECK_SQL);
+      remainingSeconds = seconds - (System.nanoTime() - start) / 1e9;
     }
   }
 
@@ -147,11 +149,11 @@ final class Times {
 
   // Values.
 
-  static LocalDateTime moment(Arguments arguments, int index) {
-    return moment(Registrar.string(arguments, index));
+  static LocalDateTime timestamp(Arguments arguments, int index) {
+    return timestamp(Registrar.string(arguments, index));
   }
 
-  static LocalDateTime moment(String text) {
+  static LocalDateTime timestamp(String text) {
     String canonical = Casts.read(PgType.TIMESTAMPTZ, text).toString();
     try {
       return LocalDateTime.parse(canonical.replace(' ', 'T'));
@@ -160,23 +162,23 @@ final class Times {
     }
   }
 
-  static String text(LocalDateTime moment) {
-    return Casts.read(PgType.TIMESTAMP, moment.toString()).toString();
+  static String text(LocalDateTime timestamp) {
+    return Casts.read(PgType.TIMESTAMP, timestamp.toString()).toString();
   }
 
   static boolean isDate(String text) {
     return DATE.matcher(text).matches();
   }
 
-  static boolean isMoment(String text) {
-    return MOMENT.matcher(text).matches() || isDate(text);
+  static boolean isTimestamp(String text) {
+    return TIMESTAMP.matcher(text).matches() || isDate(text);
   }
 
-  // Zones.
+  // Time zones.
 
   private static ZoneId zone(String name) {
     var offset = OFFSET.matcher(name);
-    if (offset.matches()) { // to POSIX, what is west of Greenwich is positive
+    if (offset.matches()) { // POSIX offsets are positive west of Greenwich
       int minutes =
           60 * Integer.parseInt(offset.group(2))
               + Integer.parseInt(Objects.requireNonNullElse(offset.group(3), "0"));
@@ -199,19 +201,20 @@ final class Times {
 
   // Fields.
 
-  private static LocalDateTime truncated(LocalDateTime moment, String field) {
-    LocalDateTime day = moment.truncatedTo(ChronoUnit.DAYS);
-    int year = moment.getYear();
+  private static LocalDateTime truncated(LocalDateTime timestamp, String field) {
+    LocalDateTime day = timestamp.truncatedTo(ChronoUnit.DAYS);
+    int year = timestamp.getYear();
     return switch (field.toLowerCase(Locale.ROOT)) {
-      case "microseconds" -> moment;
-      case "milliseconds" -> moment.truncatedTo(ChronoUnit.MILLIS);
-      case "second" -> moment.truncatedTo(ChronoUnit.SECONDS);
-      case "minute" -> moment.truncatedTo(ChronoUnit.MINUTES);
-      case "hour" -> moment.truncatedTo(ChronoUnit.HOURS);
+      case "microseconds" -> timestamp;
+      case "milliseconds" -> timestamp.truncatedTo(ChronoUnit.MILLIS);
+      case "second" -> timestamp.truncatedTo(ChronoUnit.SECONDS);
+      case "minute" -> timestamp.truncatedTo(ChronoUnit.MINUTES);
+      case "hour" -> timestamp.truncatedTo(ChronoUnit.HOURS);
       case "day" -> day;
       case "week" -> day.with(ChronoField.DAY_OF_WEEK, 1);
       case "month" -> day.withDayOfMonth(1);
-      case "quarter" -> day.withDayOfMonth(1).withMonth((moment.getMonthValue() - 1) / 3 * 3 + 1);
+      case "quarter" ->
+          day.withDayOfMonth(1).withMonth((timestamp.getMonthValue() - 1) / 3 * 3 + 1);
       case "year" -> day.withDayOfYear(1);
       case "decade" -> day.withDayOfYear(1).withYear(Math.floorDiv(year, 10) * 10);
       case "century" -> day.withDayOfYear(1).withYear((year - 1) / 100 * 100 + 1);
@@ -228,7 +231,9 @@ final class Times {
     String field = Registrar.string(arguments, 0).toLowerCase(Locale.ROOT);
     String text = Registrar.string(arguments, 1);
     double value =
-        isMoment(text) ? ofMoment(moment(text), field) : ofSpan(IntervalValue.of(text), field);
+        isTimestamp(text)
+            ? timestampField(timestamp(text), field)
+            : intervalField(IntervalValue.of(text), field);
     if (value == Math.rint(value)) {
       result.setLong((long) value);
     } else {
@@ -236,22 +241,22 @@ final class Times {
     }
   }
 
-  private static double ofMoment(LocalDateTime moment, String field) {
-    double seconds = moment.getSecond() + moment.getNano() / 1e9;
-    int year = moment.getYear();
+  private static double timestampField(LocalDateTime timestamp, String field) {
+    double seconds = timestamp.getSecond() + timestamp.getNano() / 1e9;
+    int year = timestamp.getYear();
     return switch (field) {
-      case "epoch" -> moment.toEpochSecond(ZoneOffset.UTC) + moment.getNano() / 1e9;
+      case "epoch" -> timestamp.toEpochSecond(ZoneOffset.UTC) + timestamp.getNano() / 1e9;
       case "year" -> year;
-      case "quarter" -> moment.get(IsoFields.QUARTER_OF_YEAR);
-      case "month" -> moment.getMonthValue();
-      case "week" -> moment.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
-      case "isoyear" -> moment.get(IsoFields.WEEK_BASED_YEAR);
-      case "day" -> moment.getDayOfMonth();
-      case "doy" -> moment.getDayOfYear();
-      case "dow" -> moment.getDayOfWeek().getValue() % 7;
-      case "isodow" -> moment.getDayOfWeek().getValue();
-      case "hour" -> moment.getHour();
-      case "minute" -> moment.getMinute();
+      case "quarter" -> timestamp.get(IsoFields.QUARTER_OF_YEAR);
+      case "month" -> timestamp.getMonthValue();
+      case "week" -> timestamp.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR);
+      case "isoyear" -> timestamp.get(IsoFields.WEEK_BASED_YEAR);
+      case "day" -> timestamp.getDayOfMonth();
+      case "doy" -> timestamp.getDayOfYear();
+      case "dow" -> timestamp.getDayOfWeek().getValue() % 7;
+      case "isodow" -> timestamp.getDayOfWeek().getValue();
+      case "hour" -> timestamp.getHour();
+      case "minute" -> timestamp.getMinute();
       case "second" -> seconds;
       case "milliseconds" -> seconds * 1e3;
       case "microseconds" -> seconds * 1e6;
@@ -263,20 +268,22 @@ final class Times {
     };
   }
 
-  private static long whole(long amount, long unit) {
+  private static long wholeUnits(long amount, long unit) {
     return amount / unit;
   }
 
-  private static double ofSpan(IntervalValue span, String field) {
+  private static double intervalField(IntervalValue interval, String field) {
     double seconds =
-        span.micros() % (60 * IntervalValue.SECOND_MICROS) / (double) IntervalValue.SECOND_MICROS;
+        interval.micros()
+            % (60 * IntervalValue.SECOND_MICROS)
+            / (double) IntervalValue.SECOND_MICROS;
     return switch (field) {
-      case "epoch" -> span.seconds();
-      case "year" -> whole(span.months(), 12);
-      case "month" -> span.months() % 12;
-      case "day" -> span.days();
-      case "hour" -> whole(span.micros(), 3600 * IntervalValue.SECOND_MICROS);
-      case "minute" -> whole(span.micros(), 60 * IntervalValue.SECOND_MICROS) % 60;
+      case "epoch" -> interval.seconds();
+      case "year" -> wholeUnits(interval.months(), 12);
+      case "month" -> interval.months() % 12;
+      case "day" -> interval.days();
+      case "hour" -> wholeUnits(interval.micros(), 3600 * IntervalValue.SECOND_MICROS);
+      case "minute" -> wholeUnits(interval.micros(), 60 * IntervalValue.SECOND_MICROS) % 60;
       case "second" -> seconds;
       case "milliseconds" -> seconds * 1e3;
       case "microseconds" -> seconds * 1e6;
@@ -284,10 +291,11 @@ final class Times {
     };
   }
 
-  // Sums.
+  // Arithmetic.
 
-  /// What the sum is depends on the values: of numbers a number, of a date and days a date, of a
-  /// moment and an interval a moment, the difference of two moments an interval.
+  /// Adds or subtracts two values. The result type depends on the operands: two numbers give a
+  /// number, a date and days give a date, a timestamp and an interval give a timestamp, and the
+  /// difference of two timestamps is an interval.
   private static void add(Arguments arguments, int sign, FunctionResult result) {
     boolean numberFirst = Texts.isNumber(arguments, 0);
     boolean numberSecond = Texts.isNumber(arguments, 1);
@@ -302,17 +310,17 @@ final class Times {
     String left = Registrar.string(arguments, 0);
     String right = Registrar.string(arguments, 1);
     if (numberFirst || numberSecond) {
-      LocalDate date = moment(numberFirst ? right : left).toLocalDate();
+      LocalDate date = timestamp(numberFirst ? right : left).toLocalDate();
       long days = arguments.longAt(numberFirst ? 0 : 1);
       result.setText(date.plusDays(sign * days).toString());
     } else if (isDate(left) && isDate(right)) {
       result.setLong(ChronoUnit.DAYS.between(LocalDate.parse(right), LocalDate.parse(left)));
-    } else if (isMoment(left) && isMoment(right)) {
-      result.setText(IntervalValue.between(moment(right), moment(left)).toString());
-    } else if (isMoment(left)) {
-      result.setText(text(IntervalValue.of(right).times(sign).after(moment(left))));
-    } else if (isMoment(right)) {
-      result.setText(text(IntervalValue.of(left).after(moment(right))));
+    } else if (isTimestamp(left) && isTimestamp(right)) {
+      result.setText(IntervalValue.between(timestamp(right), timestamp(left)).toString());
+    } else if (isTimestamp(left)) {
+      result.setText(text(IntervalValue.of(right).times(sign).addTo(timestamp(left))));
+    } else if (isTimestamp(right)) {
+      result.setText(text(IntervalValue.of(left).addTo(timestamp(right))));
     } else {
       result.setText(IntervalValue.of(left).plus(IntervalValue.of(right).times(sign)).toString());
     }

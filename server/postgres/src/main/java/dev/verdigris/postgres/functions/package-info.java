@@ -1,11 +1,9 @@
-/// Functions of PostgreSQL that SQLite does not have, for SQL as `verdigris.sql.postgres` makes it.
-/// All are called `pg_...`, so that they change nothing for other clients.
+/// Implements the PostgreSQL functions that SQLite lacks, for the SQL that
+/// `dev.verdigris.sql.postgres` generates. Their names all start with `pg_`, so they do not affect
+/// other clients. Start with `Functions`. Catalog functions are in `dev.verdigris.postgres.catalog`.
 ///
-/// - Not here: what tells of the database (`verdigris.postgres.catalog`).
-/// - Imports: json, postgres.types, sqlite. Imported by: postgres.
-/// - Thread: the one of the connection.
-/// - Start at: `Functions`.
-/// - Sources: postgresql.org/docs/current/functions.html.
+/// The functions run on the thread of their connection. They follow
+/// postgresql.org/docs/current/functions.html.
 @NullMarked
 package dev.verdigris.postgres.functions;
 

@@ -1,8 +1,8 @@
 package dev.verdigris.postgres.types;
 
-/// Arrays as PostgreSQL writes them: `{1,NULL,"a b"}`, `{{1,2},{3,4}}`.
+/// Parses and quotes PostgreSQL array literals: `{1,NULL,"a b"}`, `{{1,2},{3,4}}`.
 ///
-/// Sources: `array_in` and `array_out` in `src/backend/utils/adt/arrayfuncs.c` of PostgreSQL.
+/// Sources: `array_in` and `array_out` in PostgreSQL's `src/backend/utils/adt/arrayfuncs.c`.
 final class ArrayLiteral {
   private static final String NULL = "NULL";
 
@@ -17,20 +17,20 @@ final class ArrayLiteral {
     this.shape = new ArrayShape(text);
   }
 
-  /// @throws BadValue if it is none, or an element is none of its type
+  /// @throws InvalidValueException if the literal is malformed or an element is invalid for its type
   static ArrayValue parse(PgType element, String text) {
-    // [0:1]={1,2}: which index the first has, JSON does not know.
+    // Explicit bounds, as in [0:1]={1,2}, are dropped because JSON cannot represent them.
     int from = text.stripLeading().startsWith("[") ? text.indexOf('=') + 1 : 0;
     var literal = new ArrayLiteral(element, text.substring(from));
     if (!literal.accept('{')) {
       throw literal.malformed();
     }
     literal.elements();
-    literal.skipBlanks();
+    literal.skipWhitespace();
     if (literal.at < literal.text.length()) {
       throw literal.malformed();
     }
-    return literal.shape.whole();
+    return literal.shape.build();
   }
 
   private void elements() {
@@ -42,7 +42,7 @@ final class ArrayLiteral {
         } else if (accept('"')) {
           shape.add(TextInput.read(element, quoted()));
         } else {
-          shape.add(plain());
+          shape.add(unquoted());
         }
       } while (accept(','));
       if (!accept('}')) {
@@ -64,7 +64,7 @@ final class ArrayLiteral {
     return content.toString();
   }
 
-  private Value plain() {
+  private Value unquoted() {
     var content = new StringBuilder();
     int significant = 0;
     boolean hasEscape = false;
@@ -74,7 +74,7 @@ final class ArrayLiteral {
       at += isEscape ? 1 : 0;
       char character = next();
       content.append(character);
-      significant = isEscape || !isBlank(character) ? content.length() : significant;
+      significant = isEscape || !isWhitespace(character) ? content.length() : significant;
     }
     if (significant == 0) {
       throw malformed();
@@ -93,7 +93,7 @@ final class ArrayLiteral {
   }
 
   private boolean accept(char expected) {
-    skipBlanks();
+    skipWhitespace();
     if (at < text.length() && text.charAt(at) == expected) {
       at++;
       return true;
@@ -101,26 +101,28 @@ final class ArrayLiteral {
     return false;
   }
 
-  private void skipBlanks() {
-    while (at < text.length() && isBlank(text.charAt(at))) {
+  private void skipWhitespace() {
+    while (at < text.length() && isWhitespace(text.charAt(at))) {
       at++;
     }
   }
 
-  private static boolean isBlank(char character) {
+  private static boolean isWhitespace(char character) {
     return character == ' ' || character >= '\t' && character <= '\r';
   }
 
-  private BadValue malformed() {
-    return new BadValue(BadValue.BAD_TEXT, "malformed array literal: " + BadValue.quoted(text));
+  private InvalidValueException malformed() {
+    return new InvalidValueException(
+        InvalidValueException.BAD_TEXT,
+        "malformed array literal: " + InvalidValueException.quoted(text));
   }
 
-  /// An element as it stands within an array: in quotes if it could be taken for something else.
+  /// Formats an array element, with quotes if it would otherwise be ambiguous.
   static String quoted(String element) {
     boolean isPlain =
         !element.isEmpty()
             && !element.equalsIgnoreCase(NULL)
-            && element.chars().noneMatch(c -> ",{}\"\\".indexOf(c) >= 0 || isBlank((char) c));
+            && element.chars().noneMatch(c -> ",{}\"\\".indexOf(c) >= 0 || isWhitespace((char) c));
     return isPlain ? element : '"' + element.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 }

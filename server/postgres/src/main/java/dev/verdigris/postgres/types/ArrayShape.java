@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Gathers the elements of an array that is read from its brackets, and sees that all parts of one
-/// dimension are equally long.
+/// Collects the elements of an array while it is parsed, and checks that all sub-arrays of a
+/// dimension have the same length.
 final class ArrayShape {
   static final int DIMENSIONS_MAX = 6;
 
@@ -18,7 +18,7 @@ final class ArrayShape {
   private int depth;
   private int dimensions = UNKNOWN;
 
-  /// @param source what is read, for messages
+  /// @param source the text being parsed, for error messages
   ArrayShape(String source) {
     this.source = source;
     Arrays.fill(sizes, UNKNOWN);
@@ -53,17 +53,19 @@ final class ArrayShape {
     }
   }
 
-  /// What was between the brackets.
-  ArrayValue whole() {
+  /// Returns the parsed array.
+  ArrayValue build() {
     return of(Arrays.copyOf(sizes, Math.max(0, dimensions)));
   }
 
-  ArrayValue of(int[] ofSizes) {
+  ArrayValue of(int[] dimensionSizes) {
     return new ArrayValue(
-        elements.isEmpty() ? List.of() : Arrays.stream(ofSizes).boxed().toList(), elements);
+        elements.isEmpty() ? List.of() : Arrays.stream(dimensionSizes).boxed().toList(), elements);
   }
 
-  private BadValue malformed() {
-    return new BadValue(BadValue.BAD_TEXT, "malformed array literal: " + BadValue.quoted(source));
+  private InvalidValueException malformed() {
+    return new InvalidValueException(
+        InvalidValueException.BAD_TEXT,
+        "malformed array literal: " + InvalidValueException.quoted(source));
   }
 }

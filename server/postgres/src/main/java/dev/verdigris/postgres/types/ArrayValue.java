@@ -2,7 +2,7 @@ package dev.verdigris.postgres.types;
 
 import dev.verdigris.json.JsonBytes;
 import dev.verdigris.json.RealText;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.math.BigDecimal;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -11,31 +11,32 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// An array of values, which SQLite holds as JSON, since that is what its functions read. Bytes in
-/// it are hexadecimal digits.
+/// An array value. It is stored as JSON so that SQLite's functions can read it, with `bytea`
+/// elements as hexadecimal strings.
 ///
-/// @param sizes of each dimension, from the outermost; none if it is empty
-/// @param elements all of them, those of the innermost dimension next to each other
+///
+/// @param sizes the length of each dimension, outermost first; empty for an empty array
+/// @param elements all elements in row-major order
 record ArrayValue(List<Integer> sizes, List<Value> elements) {
   private static final int HAS_NULLS = 1;
 
-  /// An array within a column, in JSON or as PostgreSQL writes it.
+  /// Parses a stored array, which is either JSON or a PostgreSQL literal.
   static ArrayValue ofStored(PgType type, Value stored) {
     PgType element = element(type);
     String text = stored.toString().strip();
     if (stored instanceof Value.Text) {
       try {
         return text.startsWith("[") ? ofJson(element, text) : ofText(type, text);
-      } catch (JsonScanner.Malformed | BadValue _) {
-        throw BadValue.stored(type, stored);
+      } catch (JsonScanner.MalformedJsonException | InvalidValueException _) {
+        throw InvalidValueException.stored(type, stored);
       }
     }
-    throw BadValue.stored(type, stored);
+    throw InvalidValueException.stored(type, stored);
   }
 
-  /// The text form: `{1,2}`, or `1 2` of a vector.
+  /// Parses the text format: `{1,2}`, or `1 2` for a vector type.
   static ArrayValue ofText(PgType type, String text) {
-    if (type.form() != Form.VECTOR) {
+    if (type.wireFormat() != WireFormat.VECTOR) {
       return ArrayLiteral.parse(element(type), text);
     }
     List<Value> elements =
@@ -51,41 +52,41 @@ record ArrayValue(List<Integer> sizes, List<Value> elements) {
     int length = in.remaining();
     try {
       int dimensions = in.getInt();
-      in.getInt(); // whether there are nulls, which shows
+      in.getInt(); // the has-nulls flag, which the elements make redundant
       PgType element = PgType.ofOid(in.getInt());
       if (element == null || dimensions < 0 || dimensions > ArrayShape.DIMENSIONS_MAX) {
-        throw BadValue.binary(type, length);
+        throw InvalidValueException.binary(type, length);
       }
       var shape = new ArrayShape("");
       long count = dimensions == 0 ? 0 : 1;
       int[] sizes = new int[dimensions];
       for (int i = 0; i < dimensions; i++) {
         sizes[i] = in.getInt();
-        in.getInt(); // the index of the first, which JSON does not know
+        in.getInt(); // the lower bound, which JSON cannot represent
         count *= sizes[i];
         if (sizes[i] < 0 || count * Integer.BYTES > in.remaining()) {
-          throw BadValue.binary(type, length);
+          throw InvalidValueException.binary(type, length);
         }
       }
       for (long i = 0; i < count; i++) {
         int bytes = in.getInt();
         if (bytes > in.remaining()) {
-          throw BadValue.binary(type, length);
+          throw InvalidValueException.binary(type, length);
         }
         shape.add(
             ValueReader.read(element, in.array(), in.arrayOffset() + in.position(), bytes, true));
         in.position(in.position() + Math.max(0, bytes));
       }
       if (in.hasRemaining()) {
-        throw BadValue.binary(type, length);
+        throw InvalidValueException.binary(type, length);
       }
       return shape.of(sizes);
     } catch (BufferUnderflowException _) {
-      throw BadValue.binary(type, length);
+      throw InvalidValueException.binary(type, length);
     }
   }
 
-  void write(Outgoing out, PgType type) {
+  void write(MessageWriter out, PgType type) {
     PgType element = element(type);
     int length = out.mark();
     out.int32(0)
@@ -93,7 +94,7 @@ record ArrayValue(List<Integer> sizes, List<Value> elements) {
         .int32(elements.contains(Value.Null.NULL) ? HAS_NULLS : 0)
         .int32(element.oid());
     for (int size : sizes) {
-      out.int32(size).int32(type.form() == Form.VECTOR ? 0 : 1);
+      out.int32(size).int32(type.wireFormat() == WireFormat.VECTOR ? 0 : 1);
     }
     for (Value value : elements) {
       ValueWriter.write(out, value, element, true);
@@ -103,7 +104,7 @@ record ArrayValue(List<Integer> sizes, List<Value> elements) {
 
   String text(PgType type) {
     PgType element = element(type);
-    if (type.form() == Form.VECTOR) {
+    if (type.wireFormat() == WireFormat.VECTOR) {
       return elements.stream().map(Value::toString).collect(Collectors.joining(" "));
     }
     var text = new StringBuilder();
@@ -121,9 +122,9 @@ record ArrayValue(List<Integer> sizes, List<Value> elements) {
     return text.toString();
   }
 
-  /// What SQLite stores.
+  /// Returns the JSON text that SQLite stores.
   Value json(PgType type) {
-    boolean isBool = element(type).form() == Form.BOOL;
+    boolean isBool = element(type).wireFormat() == WireFormat.BOOL;
     var json = new JsonBytes();
     var brackets = new StringBuilder();
     nest(
@@ -153,7 +154,7 @@ record ArrayValue(List<Integer> sizes, List<Value> elements) {
     }
   }
 
-  /// Writes brackets and commas, and has elements written between them.
+  /// Writes the brackets and commas, and calls `writer` for each element.
   private int nest(
       int dimension, int from, StringBuilder text, char open, char close, Consumer<Value> writer) {
     text.append(open);
@@ -170,17 +171,18 @@ record ArrayValue(List<Integer> sizes, List<Value> elements) {
     return next;
   }
 
-  private static ArrayValue ofJson(PgType element, String text) throws JsonScanner.Malformed {
+  private static ArrayValue ofJson(PgType element, String text)
+      throws JsonScanner.MalformedJsonException {
     var json = new JsonScanner(text);
     var shape = new ArrayShape(text);
     json.require('[');
     elements(element, json, shape);
     json.end();
-    return shape.whole();
+    return shape.build();
   }
 
   private static void elements(PgType element, JsonScanner json, ArrayShape shape)
-      throws JsonScanner.Malformed {
+      throws JsonScanner.MalformedJsonException {
     shape.open();
     if (!json.accept(']')) {
       do {
@@ -195,28 +197,29 @@ record ArrayValue(List<Integer> sizes, List<Value> elements) {
     shape.close();
   }
 
-  private static Value element(PgType type, JsonScanner json) throws JsonScanner.Malformed {
+  private static Value element(PgType type, JsonScanner json)
+      throws JsonScanner.MalformedJsonException {
     if (json.peek() == '"') {
       String string = json.string();
-      return type.form() == Form.BYTEA
+      return type.wireFormat() == WireFormat.BYTEA
           ? TextInput.read(type, "\\x" + string)
           : Value.Text.of(string);
     }
-    String written = json.value();
-    return switch (written) {
+    String literal = json.value();
+    return switch (literal) {
       case "null" -> Value.Null.NULL;
       case "true" -> new Value.Int(1);
       case "false" -> new Value.Int(0);
       default ->
-          Character.isDigit(written.charAt(0)) || written.charAt(0) == '-'
-              ? number(written)
-              : Value.Text.of(written);
+          Character.isDigit(literal.charAt(0)) || literal.charAt(0) == '-'
+              ? number(literal)
+              : Value.Text.of(literal);
     };
   }
 
-  private static Value number(String written) {
-    double real = Double.parseDouble(written);
-    return Double.isInfinite(real) ? new Value.Real(real) : Numerics.value(new BigDecimal(written));
+  private static Value number(String literal) {
+    double real = Double.parseDouble(literal);
+    return Double.isInfinite(real) ? new Value.Real(real) : Numerics.value(new BigDecimal(literal));
   }
 
   private static PgType element(PgType type) {

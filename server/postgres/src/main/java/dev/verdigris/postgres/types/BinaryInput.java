@@ -4,19 +4,19 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Values in the binary form of their types.
+/// Decodes values from PostgreSQL's binary format.
 final class BinaryInput {
-  /// Stands before the text of every jsonb.
+  /// The version byte that precedes the text of a jsonb value.
   static final int JSONB_VERSION = 1;
 
-  /// Zones are less than this from Greenwich.
+  /// The exclusive upper bound of a time zone offset.
   private static final int OFFSET_SECONDS_END = 16 * 3600;
 
   private BinaryInput() {}
 
   static Value read(PgType type, byte[] message, int offset, int length) {
     ByteBuffer in = ByteBuffer.wrap(message, offset, length);
-    return switch (type.form()) {
+    return switch (type.wireFormat()) {
       case BOOL -> new Value.Int(sized(type, in, 1).get() == 0 ? 0 : 1);
       case INT2 -> new Value.Int(sized(type, in, 2).getShort());
       case INT4 -> new Value.Int(sized(type, in, 4).getInt());
@@ -33,7 +33,7 @@ final class BinaryInput {
       }
       case JSONB -> {
         if (length == 0 || in.get() != JSONB_VERSION) {
-          throw BadValue.binary(type, length);
+          throw InvalidValueException.binary(type, length);
         }
         yield TextInput.read(type, message, offset + 1, length - 1);
       }
@@ -42,7 +42,7 @@ final class BinaryInput {
       case TIME -> time(type, sized(type, in, 8).getLong(), null);
       case TIMETZ -> {
         long micros = sized(type, in, 12).getLong();
-        yield time(type, micros, -in.getInt()); // sent as west of Greenwich
+        yield time(type, micros, -in.getInt()); // the offset is sent as seconds west of Greenwich
       }
       case INTERVAL -> Value.Text.of(Interval.read(sized(type, in, Interval.BYTES)).toString());
       case UUID -> Value.Text.of(new UUID(sized(type, in, 16).getLong(), in.getLong()).toString());
@@ -50,7 +50,7 @@ final class BinaryInput {
       case MACADDR -> {
         byte[] bytes = new byte[type.byteSize()];
         sized(type, in, bytes.length).get(bytes);
-        yield Value.Text.of(Network.card(bytes));
+        yield Value.Text.of(Network.formatMac(bytes));
       }
       case ARRAY, VECTOR -> ArrayValue.read(type, in).json(type);
     };
@@ -58,29 +58,31 @@ final class BinaryInput {
 
   private static Value timestamp(long micros) {
     if (!Times.isTimestamp(micros)) {
-      throw new BadValue(BadValue.TIME_OUT_OF_RANGE, "timestamp out of range");
+      throw new InvalidValueException(
+          InvalidValueException.TIME_OUT_OF_RANGE, "timestamp out of range");
     }
     return Value.Text.of(Times.timestamp(micros));
   }
 
   private static Value date(int days) {
     if (!Times.isDate(days)) {
-      throw new BadValue(BadValue.TIME_OUT_OF_RANGE, "date out of range");
+      throw new InvalidValueException(InvalidValueException.TIME_OUT_OF_RANGE, "date out of range");
     }
     return Value.Text.of(Times.date(days));
   }
 
   private static Value time(PgType type, long micros, @Nullable Integer offsetSeconds) {
-    boolean isZone = offsetSeconds == null || Math.abs(offsetSeconds) < OFFSET_SECONDS_END;
-    if (micros < 0 || micros > TimeScanner.DAY_MICROS || !isZone) {
-      throw new BadValue(BadValue.TIME_OUT_OF_RANGE, TimeScanner.name(type) + " out of range");
+    boolean isValidOffset = offsetSeconds == null || Math.abs(offsetSeconds) < OFFSET_SECONDS_END;
+    if (micros < 0 || micros > TimeScanner.DAY_MICROS || !isValidOffset) {
+      throw new InvalidValueException(
+          InvalidValueException.TIME_OUT_OF_RANGE, TimeScanner.name(type) + " out of range");
     }
     return Value.Text.of(new TimeOfDay(micros, offsetSeconds).toString());
   }
 
   private static ByteBuffer sized(PgType type, ByteBuffer in, int bytes) {
     if (in.remaining() != bytes) {
-      throw BadValue.binary(type, in.remaining());
+      throw InvalidValueException.binary(type, in.remaining());
     }
     return in;
   }

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.types;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.io.ByteArrayOutputStream;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -8,13 +8,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/// Bytes as text: written as `\x6162`, read also in the older form, `ab\\\000`.
+/// The text format of `bytea`. Output is hexadecimal (`\x6162`); input may also use the older escape
+/// format (`ab\\\000`).
 final class ByteStrings {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
   private ByteStrings() {}
 
-  static void writeHex(Outgoing out, MemorySegment bytes) {
+  static void writeHex(MessageWriter out, MemorySegment bytes) {
     out.int32(Math.toIntExact(2 + 2 * bytes.byteSize())).int8('\\').int8('x');
     for (long i = 0; i < bytes.byteSize(); i++) {
       int b = bytes.get(ValueLayout.JAVA_BYTE, i);
@@ -32,13 +33,13 @@ final class ByteStrings {
     byte[] bytes = new byte[(end - from) / 2];
     int count = 0;
     for (int i = from; i < end; i++) {
-      if (TextInput.isBlank(text[i])) {
+      if (TextInput.isWhitespace(text[i])) {
         continue;
       }
       int high = digit(text[i++]);
       if (i == end) {
-        throw new BadValue(
-            BadValue.BAD_PARAMETER, "invalid hexadecimal data: odd number of digits");
+        throw new InvalidValueException(
+            InvalidValueException.BAD_PARAMETER, "invalid hexadecimal data: odd number of digits");
       }
       bytes[count++] = (byte) (high << 4 | digit(text[i]));
     }
@@ -47,8 +48,8 @@ final class ByteStrings {
 
   private static int digit(byte character) {
     if (!HexFormat.isHexDigit(character)) {
-      throw new BadValue(
-          BadValue.BAD_PARAMETER,
+      throw new InvalidValueException(
+          InvalidValueException.BAD_PARAMETER,
           "invalid hexadecimal digit: \"" + (char) (character & 0xff) + '"');
     }
     return HexFormat.fromHexDigit(character);
@@ -69,7 +70,8 @@ final class ByteStrings {
         bytes.write(text[i + 1] - '0' << 6 | text[i + 2] - '0' << 3 | text[i + 3] - '0');
         i += 3;
       } else {
-        throw new BadValue(BadValue.BAD_TEXT, "invalid input syntax for type bytea");
+        throw new InvalidValueException(
+            InvalidValueException.BAD_TEXT, "invalid input syntax for type bytea");
       }
     }
     return bytes.toByteArray();

@@ -8,9 +8,9 @@ import java.nio.CharBuffer;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
-/// What text may hold for PostgreSQL: well-formed UTF-8 without a zero byte.
+/// Validates text for PostgreSQL, which requires well-formed UTF-8 without zero bytes.
 final class Characters {
-  private static final ValueLayout.OfLong EIGHT =
+  private static final ValueLayout.OfLong WORD =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final long EVERY_BYTE = 0x0101_0101_0101_0101L;
   private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
@@ -18,11 +18,11 @@ final class Characters {
 
   private Characters() {}
 
-  /// @throws BadValue if it holds anything else
+  /// @throws InvalidValueException if the bytes are malformed or contain a zero byte
   static void require(MemorySegment utf8) {
     long size = utf8.byteSize();
     long at = 0;
-    while (at + Long.BYTES <= size && isPlain(utf8.get(EIGHT, at))) {
+    while (at + Long.BYTES <= size && isNonZeroAscii(utf8.get(WORD, at))) {
       at += Long.BYTES;
     }
     while (at < size && utf8.get(ValueLayout.JAVA_BYTE, at) > 0) {
@@ -33,9 +33,9 @@ final class Characters {
     }
   }
 
-  /// True if none of eight bytes is zero or above 0x7f: taking one away from each sets a high bit
-  /// where it was zero.
-  private static boolean isPlain(long word) {
+  /// Returns whether none of the eight bytes is zero or above 0x7f. Subtracting one from each byte
+  /// sets the high bit of any byte that was zero.
+  private static boolean isNonZeroAscii(long word) {
     return ((word | word - EVERY_BYTE) & HIGH_BITS) == 0;
   }
 
@@ -58,8 +58,9 @@ final class Characters {
     }
   }
 
-  private static BadValue malformed(String bytes) {
-    return new BadValue(
-        BadValue.BAD_CHARACTERS, "invalid byte sequence for encoding \"UTF8\": " + bytes);
+  private static InvalidValueException malformed(String bytes) {
+    return new InvalidValueException(
+        InvalidValueException.BAD_CHARACTERS,
+        "invalid byte sequence for encoding \"UTF8\": " + bytes);
   }
 }

@@ -1,24 +1,24 @@
 package dev.verdigris.postgres.types;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A length of time. Months, days and time stay apart, since neither months nor days are all of one
-/// length; in SQLite it is the text that PostgreSQL prints.
+/// An interval. Months, days and time are separate fields, because months and days vary in length.
+/// SQLite stores it in PostgreSQL's output format.
 ///
-/// Sources: `EncodeInterval` and `DecodeInterval` in `src/backend/utils/adt/datetime.c` of
-/// PostgreSQL.
+/// Sources: `EncodeInterval` and `DecodeInterval` in PostgreSQL's
+/// `src/backend/utils/adt/datetime.c`.
 record Interval(int months, int days, long micros) {
   static final int BYTES = 16;
 
   private static final String FIELD_OVERFLOW = "22015";
-  private static final int DAYS_OF_MONTH = 30;
+  private static final int DAYS_PER_MONTH = 30;
 
-  /// A time of day, `years-months`, or a number with or without its unit.
+  /// Matches a time of day, `years-months`, or a number with an optional unit.
   private static final Pattern PART =
       Pattern.compile(
           "\\s*([+-]?)\\s*(?:"
@@ -41,11 +41,13 @@ record Interval(int months, int days, long micros) {
         return sum.total(words.endsWith("ago"));
       }
     } catch (ArithmeticException _) {
-      throw new BadValue(
-          FIELD_OVERFLOW, "interval field value out of range: " + BadValue.quoted(text));
+      throw new InvalidValueException(
+          FIELD_OVERFLOW,
+          "interval field value out of range: " + InvalidValueException.quoted(text));
     }
-    throw new BadValue(
-        BadValue.BAD_TIME, "invalid input syntax for type interval: " + BadValue.quoted(text));
+    throw new InvalidValueException(
+        InvalidValueException.BAD_TIME,
+        "invalid input syntax for type interval: " + InvalidValueException.quoted(text));
   }
 
   static Interval read(ByteBuffer in) {
@@ -54,11 +56,11 @@ record Interval(int months, int days, long micros) {
     return new Interval(in.getInt(), days, micros);
   }
 
-  void write(Outgoing out) {
+  void write(MessageWriter out) {
     out.int32(BYTES).int64(micros).int32(days).int32(months);
   }
 
-  /// What was read until now.
+  /// Accumulates the parts parsed so far.
   private static final class Sum {
     private long months;
     private long days;
@@ -93,7 +95,7 @@ record Interval(int months, int days, long micros) {
         months += sign * (12 * Long.parseLong(part.group(5)) + Long.parseLong(part.group(6)));
         return true;
       }
-      // 7 04:05:06 is seven days and some hours; a number alone is seconds.
+      // In "7 04:05:06" the 7 means days. A number on its own means seconds.
       boolean isDays = part.group(9).isEmpty() && part.end() < end;
       return add(sign, part.group(7), part.group(8), isDays ? "day" : part.group(9));
     }
@@ -134,7 +136,7 @@ record Interval(int months, int days, long micros) {
         case "w", "week", "weeks" -> addDays(Math.multiplyExact(whole, 7), 7 * fraction);
         case "mon", "mons", "month", "months" -> {
           months = Math.addExact(months, whole);
-          addDays(0, DAYS_OF_MONTH * fraction);
+          addDays(0, DAYS_PER_MONTH * fraction);
         }
         case "y", "yr", "yrs", "year", "years" -> addYears(whole, fraction, 1);
         case "decade", "decades" -> addYears(whole, fraction, 10);
@@ -175,7 +177,7 @@ record Interval(int months, int days, long micros) {
     }
   }
 
-  /// As PostgreSQL prints it, with a plus where the part before was negative.
+  /// Uses PostgreSQL's output format, in which a positive part after a negative one has a plus sign.
   @Override
   public String toString() {
     var text = new StringBuilder();

@@ -1,10 +1,10 @@
 package dev.verdigris.postgres.types;
 
-/// Reads JSON strictly by its standard, piece by piece.
+/// A strict, incremental JSON scanner.
 ///
 /// Sources: RFC 8259.
 final class JsonScanner {
-  /// As deep as SQLite's functions go.
+  /// The same nesting limit as in SQLite's JSON functions.
   private static final int DEPTH_MAX = 1000;
 
   private final String text;
@@ -14,30 +14,30 @@ final class JsonScanner {
     this.text = text;
   }
 
-  /// Text that is no JSON.
-  static final class Malformed extends Exception {
+  /// Thrown when the text is not valid JSON.
+  static final class MalformedJsonException extends Exception {
     private static final long serialVersionUID = 1;
 
-    Malformed() {
+    MalformedJsonException() {
       super(null, null, false, false);
     }
   }
 
-  /// Whether all of it is one value.
+  /// Returns whether the entire text is a single JSON value.
   static boolean isJson(String text) {
     try {
       var scanner = new JsonScanner(text);
       scanner.value();
       scanner.end();
       return true;
-    } catch (Malformed _) {
+    } catch (MalformedJsonException _) {
       return false;
     }
   }
 
-  /// The next character that is not a blank, which stays; 0 at the end.
+  /// Skips whitespace and returns the next character without consuming it; 0 at the end.
   char peek() {
-    while (at < text.length() && isBlank(text.charAt(at))) {
+    while (at < text.length() && isWhitespace(text.charAt(at))) {
       at++;
     }
     return at < text.length() ? text.charAt(at) : 0;
@@ -51,29 +51,29 @@ final class JsonScanner {
     return true;
   }
 
-  void require(char expected) throws Malformed {
+  void require(char expected) throws MalformedJsonException {
     if (!accept(expected)) {
-      throw new Malformed();
+      throw new MalformedJsonException();
     }
   }
 
-  void end() throws Malformed {
+  void end() throws MalformedJsonException {
     if (peek() != 0 || at < text.length()) {
-      throw new Malformed();
+      throw new MalformedJsonException();
     }
   }
 
-  /// Passes a value and returns it as it is written.
-  String value() throws Malformed {
+  /// Consumes a value and returns its source text.
+  String value() throws MalformedJsonException {
     peek();
     int from = at;
     value(0);
     return text.substring(from, at);
   }
 
-  private void value(int depth) throws Malformed {
+  private void value(int depth) throws MalformedJsonException {
     if (depth > DEPTH_MAX) {
-      throw new Malformed();
+      throw new MalformedJsonException();
     }
     switch (peek()) {
       case '{' -> {
@@ -104,14 +104,14 @@ final class JsonScanner {
     }
   }
 
-  private void word(String word) throws Malformed {
+  private void word(String word) throws MalformedJsonException {
     if (!text.startsWith(word, at)) {
-      throw new Malformed();
+      throw new MalformedJsonException();
     }
     at += word.length();
   }
 
-  private void number() throws Malformed {
+  private void number() throws MalformedJsonException {
     accept('-');
     if (at < text.length() && text.charAt(at) == '0') {
       at++;
@@ -131,18 +131,18 @@ final class JsonScanner {
     }
   }
 
-  private void digits() throws Malformed {
+  private void digits() throws MalformedJsonException {
     int from = at;
     while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
       at++;
     }
     if (at == from) {
-      throw new Malformed();
+      throw new MalformedJsonException();
     }
   }
 
-  /// Passes a string and returns what it stands for.
-  String string() throws Malformed {
+  /// Consumes a string and returns its unescaped content.
+  String string() throws MalformedJsonException {
     require('"');
     int from = at;
     while (at < text.length()
@@ -158,7 +158,7 @@ final class JsonScanner {
     while (at < text.length() && text.charAt(at) != '"') {
       char character = text.charAt(at++);
       if (character < ' ') {
-        throw new Malformed();
+        throw new MalformedJsonException();
       }
       content.append(character == '\\' ? escaped() : character);
     }
@@ -166,7 +166,7 @@ final class JsonScanner {
     return content.toString();
   }
 
-  private char escaped() throws Malformed {
+  private char escaped() throws MalformedJsonException {
     char letter = at < text.length() ? text.charAt(at++) : 0;
     return switch (letter) {
       case '"', '\\', '/' -> letter;
@@ -177,16 +177,16 @@ final class JsonScanner {
       case 't' -> '\t';
       case 'u' -> {
         if (at + 4 > text.length() || !text.substring(at, at + 4).matches("[0-9a-fA-F]{4}")) {
-          throw new Malformed();
+          throw new MalformedJsonException();
         }
         at += 4;
         yield (char) Integer.parseInt(text, at - 4, at, 16);
       }
-      default -> throw new Malformed();
+      default -> throw new MalformedJsonException();
     };
   }
 
-  private static boolean isBlank(char character) {
+  private static boolean isWhitespace(char character) {
     return character == ' ' || character == '\t' || character == '\n' || character == '\r';
   }
 }

@@ -1,18 +1,19 @@
 package dev.verdigris.postgres.types;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// An address of IP, and how many of its bits are the network's. SQLite holds it as text.
+/// An IP address with a prefix length. SQLite stores it as text.
 ///
-/// Sources: `network_send` in `src/backend/utils/adt/network.c` and `src/port/inet_net_ntop.c` of
-/// PostgreSQL.
+/// Sources: `network_send` in PostgreSQL's `src/backend/utils/adt/network.c`, and
+/// `src/port/inet_net_ntop.c`.
 ///
-/// @param address 4 bytes or 16
+///
+/// @param address 4 or 16 bytes
 record Network(byte[] address, int bits) {
   private static final int IPV4 = 2;
   private static final int IPV6 = 3;
@@ -23,9 +24,9 @@ record Network(byte[] address, int bits) {
   private static final Pattern IPV6_TEXT = Pattern.compile("[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
   private static final Pattern PARTS = Pattern.compile("([^/]*)(?:/(\\d{1,3}))?");
 
-  private static final int CARD_BYTES = 6;
+  private static final int MAC_BYTES = 6;
 
-  /// @throws BadValue if it is none
+  /// @throws InvalidValueException if the text is not a valid address
   static Network parse(PgType type, String text) {
     Matcher parts = PARTS.matcher(text.strip());
     if (parts.matches()) {
@@ -35,10 +36,11 @@ record Network(byte[] address, int bits) {
         return new Network(address, bits);
       }
     }
-    throw BadValue.syntax(type, text);
+    throw InvalidValueException.syntax(type, text);
   }
 
-  /// No bytes if it is no address. It is never taken for a name, which would be looked up.
+  /// Returns an empty array if the text is not an address literal. The text is never treated as a
+  /// host name, which would cause a DNS lookup.
   private static byte[] addressOf(String literal) {
     boolean isIpv6 = IPV6_TEXT.matcher(literal).matches();
     if (!isIpv6 && !IPV4_TEXT.matcher(literal).matches()) {
@@ -49,7 +51,7 @@ record Network(byte[] address, int bits) {
       if (!isIpv6 || bytes.length == 16) {
         return bytes;
       }
-      // Java takes ::ffff:1.2.3.4 for version 4.
+      // Java converts ::ffff:1.2.3.4 to an IPv4 address.
       return ByteBuffer.allocate(16).putLong(0).putInt(0xffff).put(bytes).array();
     } catch (IllegalArgumentException _) {
       return new byte[0];
@@ -61,7 +63,7 @@ record Network(byte[] address, int bits) {
     if (length > HEADER_BYTES) {
       int family = in.get();
       int bits = in.get() & 0xff;
-      in.get(); // whether it is a network, which the type says
+      in.get(); // the is-cidr flag, which the type makes redundant
       byte[] address = new byte[family == IPV4 ? 4 : 16];
       if ((family == IPV4 || family == IPV6)
           && in.get() == address.length
@@ -71,10 +73,10 @@ record Network(byte[] address, int bits) {
         return new Network(address, bits);
       }
     }
-    throw BadValue.binary(type, length);
+    throw InvalidValueException.binary(type, length);
   }
 
-  void write(Outgoing out, PgType type) {
+  void write(MessageWriter out, PgType type) {
     out.int32(HEADER_BYTES + address.length)
         .int8(address.length == 4 ? IPV4 : IPV6)
         .int8(bits)
@@ -83,7 +85,8 @@ record Network(byte[] address, int bits) {
         .put(address);
   }
 
-  /// A network always with its bits, an address only if they are not all.
+  /// Formats the address. A `cidr` always includes the prefix length; an `inet` omits it for a
+  /// single host.
   String text(PgType type) {
     String text = address.length == 4 ? ipv4(0) : ipv6();
     return type == PgType.CIDR || bits < 8 * address.length ? text + '/' + bits : text;
@@ -97,7 +100,8 @@ record Network(byte[] address, int bits) {
     return text.toString();
   }
 
-  /// The longest run of zeros is left out; behind it an address of version 4 may show.
+  /// Compresses the longest run of zero groups. An embedded IPv4 address is shown in dotted
+  /// notation.
   private String ipv6() {
     int[] groups = new int[GROUPS];
     int from = 0;
@@ -130,16 +134,16 @@ record Network(byte[] address, int bits) {
     return text.toString();
   }
 
-  /// The address of a network card, however its digits are parted.
-  static byte[] cardBytes(String text) {
+  /// Parses a MAC address, with any grouping of its digits.
+  static byte[] parseMac(String text) {
     String digits = text.strip().replaceAll("[:.-]", "");
-    if (digits.length() != 2 * CARD_BYTES || !digits.chars().allMatch(HexFormat::isHexDigit)) {
-      throw BadValue.syntax(PgType.MACADDR, text);
+    if (digits.length() != 2 * MAC_BYTES || !digits.chars().allMatch(HexFormat::isHexDigit)) {
+      throw InvalidValueException.syntax(PgType.MACADDR, text);
     }
     return HexFormat.of().parseHex(digits);
   }
 
-  static String card(byte[] bytes) {
+  static String formatMac(byte[] bytes) {
     return HexFormat.ofDelimiter(":").formatHex(bytes);
   }
 }

@@ -1,21 +1,21 @@
 package dev.verdigris.postgres.types;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 
-/// Decimal numbers: base 10,000 on the wire, and in SQLite an integer or a real if that is the same
-/// number, otherwise text.
+/// Converts `numeric` values. The wire format uses base 10,000. SQLite stores an integer or a real
+/// if that is exact, and text otherwise.
 ///
-/// Sources: `numeric_send` and `numeric_recv` in `src/backend/utils/adt/numeric.c` of PostgreSQL.
+/// Sources: `numeric_send` and `numeric_recv` in PostgreSQL's `src/backend/utils/adt/numeric.c`.
 final class Numerics {
   static final Pattern NUMBER =
       Pattern.compile("[+-]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d{1,6})?");
 
-  private static final int WHOLE_DIGITS_MAX = 131_072;
+  private static final int INTEGER_DIGITS_MAX = 131_072;
   private static final int FRACTION_DIGITS_MAX = 16_383;
 
   private static final int BASE = 10_000;
@@ -29,12 +29,13 @@ final class Numerics {
 
   private Numerics() {}
 
-  /// @throws BadValue if it is none, or has more digits than PostgreSQL takes
+  /// @throws InvalidValueException if the text is not a number or has more digits than PostgreSQL
+  ///     allows
   static BigDecimal parse(String text) {
     if (!NUMBER.matcher(text).matches()) {
-      throw BadValue.syntax(PgType.NUMERIC, text);
+      throw InvalidValueException.syntax(PgType.NUMERIC, text);
     }
-    if (text.length() > WHOLE_DIGITS_MAX + FRACTION_DIGITS_MAX) {
+    if (text.length() > INTEGER_DIGITS_MAX + FRACTION_DIGITS_MAX) {
       throw tooLong();
     }
     BigDecimal number = new BigDecimal(text);
@@ -43,17 +44,18 @@ final class Numerics {
   }
 
   private static void requireInRange(BigDecimal number) {
-    if ((long) number.precision() - number.scale() > WHOLE_DIGITS_MAX
+    if ((long) number.precision() - number.scale() > INTEGER_DIGITS_MAX
         || number.scale() > FRACTION_DIGITS_MAX) {
       throw tooLong();
     }
   }
 
-  private static BadValue tooLong() {
-    return new BadValue(BadValue.OUT_OF_RANGE, "value overflows numeric format");
+  private static InvalidValueException tooLong() {
+    return new InvalidValueException(
+        InvalidValueException.OUT_OF_RANGE, "value overflows numeric format");
   }
 
-  /// What SQLite stores for it.
+  /// Returns the value that SQLite stores for the number.
   static Value value(BigDecimal number) {
     if (number.signum() == 0) {
       return new Value.Int(0);
@@ -73,7 +75,7 @@ final class Numerics {
 
   static Value read(byte[] message, int offset, int length) {
     if (length < HEADER_BYTES) {
-      throw BadValue.binary(PgType.NUMERIC, length);
+      throw InvalidValueException.binary(PgType.NUMERIC, length);
     }
     ByteBuffer in = ByteBuffer.wrap(message, offset, length);
     int groups = in.getShort() & 0xffff;
@@ -89,13 +91,13 @@ final class Numerics {
     if (sign != 0 && sign != NEGATIVE
         || scale > FRACTION_DIGITS_MAX
         || in.remaining() != 2 * groups) {
-      throw BadValue.binary(PgType.NUMERIC, length);
+      throw InvalidValueException.binary(PgType.NUMERIC, length);
     }
     var digits = new StringBuilder(GROUP_DIGITS * groups + 1).append('0');
     for (int i = 0; i < groups; i++) {
       int group = in.getShort();
       if (group < 0 || group >= BASE) {
-        throw BadValue.binary(PgType.NUMERIC, length);
+        throw InvalidValueException.binary(PgType.NUMERIC, length);
       }
       digits.append(Integer.toString(BASE + group), 1, 1 + GROUP_DIGITS);
     }
@@ -107,7 +109,7 @@ final class Numerics {
     return value(number.setScale(scale, RoundingMode.DOWN));
   }
 
-  static void write(Outgoing out, BigDecimal number) {
+  static void write(MessageWriter out, BigDecimal number) {
     requireInRange(number);
     int scale = Math.max(0, number.scale());
     int fractionGroups = (scale + GROUP_DIGITS - 1) / GROUP_DIGITS;
@@ -129,7 +131,7 @@ final class Numerics {
     }
   }
 
-  static void writeNotFinite(Outgoing out, double number) {
+  static void writeNotFinite(MessageWriter out, double number) {
     int sign = Double.isNaN(number) ? NAN : number > 0 ? INFINITY : MINUS_INFINITY;
     out.int32(HEADER_BYTES).int16(0).int16(0).int16(sign).int16(0);
   }

@@ -1,15 +1,16 @@
 package dev.verdigris.postgres.types;
 
-/// Reals as PostgreSQL prints them: the fewest digits that read back as the same number, with an
-/// exponent below 1e-4 and where there are more digits than the type is sure of.
+/// Formats floating-point numbers as PostgreSQL does, with the fewest digits that round-trip. It
+/// uses an exponent below 1e-4, and when the integer part exceeds the type's precision.
 ///
-/// Sources: `double_to_shortest_decimal_buf` in `src/common/d2s.c` of PostgreSQL.
+/// Sources: `double_to_shortest_decimal_buf` in PostgreSQL's `src/common/d2s.c`.
 final class RealDigits {
   private static final int DOUBLE_DIGITS = 15;
   private static final int FLOAT_DIGITS = 6;
   private static final double PLAIN_INTEGER_MAX = 1e15;
 
-  /// Below these, few digits are left, and Java prints two where one is enough.
+  /// Subnormal values below these limits have so little precision that Java prints two digits where
+  /// one is enough.
   private static final double DOUBLE_COARSE = 100 * Double.MIN_VALUE;
 
   private static final float FLOAT_COARSE = 100 * Float.MIN_VALUE;
@@ -23,27 +24,27 @@ final class RealDigits {
     if (!Double.isFinite(value)) {
       return notFinite(value);
     }
-    String java = Double.toString(value);
+    String javaText = Double.toString(value);
     if (Math.abs(value) < DOUBLE_COARSE && value != 0) {
       String shorter = String.format("%.0e", value);
-      java = Double.parseDouble(shorter) == value ? shorter.replace("e", ".0E") : java;
+      javaText = Double.parseDouble(shorter) == value ? shorter.replace("e", ".0E") : javaText;
     }
-    return placed(java, DOUBLE_DIGITS);
+    return reformat(javaText, DOUBLE_DIGITS);
   }
 
   static String of(float value) {
     if (!Float.isFinite(value)) {
       return notFinite(value);
     }
-    String java = Float.toString(value);
+    String javaText = Float.toString(value);
     if (Math.abs(value) < FLOAT_COARSE && value != 0) {
       String shorter = String.format("%.0e", value);
-      java = Float.parseFloat(shorter) == value ? shorter.replace("e", ".0E") : java;
+      javaText = Float.parseFloat(shorter) == value ? shorter.replace("e", ".0E") : javaText;
     }
-    return placed(java, FLOAT_DIGITS);
+    return reformat(javaText, FLOAT_DIGITS);
   }
 
-  /// Whether it is printed as the digits of a `long`.
+  /// Returns whether the value is printed like a `long`.
   static boolean isPlainInteger(double value) {
     return value == Math.rint(value)
         && Math.abs(value) < PLAIN_INTEGER_MAX
@@ -54,17 +55,18 @@ final class RealDigits {
     return Double.isNaN(value) ? "NaN" : value > 0 ? "Infinity" : "-Infinity";
   }
 
-  /// Takes `[-]D.D[E[-]N]` apart and puts the point where PostgreSQL has it.
-  private static String placed(String java, int digitsMax) {
-    int start = java.charAt(0) == '-' ? 1 : 0;
-    int e = java.indexOf('E');
-    int end = e < 0 ? java.length() : e;
-    int dot = java.indexOf('.');
-    if (e < 0 && dot - start <= digitsMax && !java.endsWith(".0")) {
-      return java; // both write the same
+  /// Parses Java's `[-]D.D[E[-]N]` output and places the decimal point as PostgreSQL does.
+  private static String reformat(String javaText, int digitsMax) {
+    int start = javaText.charAt(0) == '-' ? 1 : 0;
+    int e = javaText.indexOf('E');
+    int end = e < 0 ? javaText.length() : e;
+    int dot = javaText.indexOf('.');
+    if (e < 0 && dot - start <= digitsMax && !javaText.endsWith(".0")) {
+      return javaText; // Java and PostgreSQL agree in this case
     }
-    String digits = java.substring(start, dot) + java.substring(dot + 1, end);
-    int exponent = dot - start - 1 + (e < 0 ? 0 : Integer.parseInt(java, e + 1, java.length(), 10));
+    String digits = javaText.substring(start, dot) + javaText.substring(dot + 1, end);
+    int exponent =
+        dot - start - 1 + (e < 0 ? 0 : Integer.parseInt(javaText, e + 1, javaText.length(), 10));
     int first = 0;
     while (first < digits.length() - 1 && digits.charAt(first) == '0') {
       first++;
@@ -75,7 +77,7 @@ final class RealDigits {
       last--;
     }
     digits = digits.substring(first, last);
-    String sign = java.substring(0, start);
+    String sign = javaText.substring(0, start);
     if (digits.equals("0")) {
       return sign + '0';
     }
@@ -92,9 +94,9 @@ final class RealDigits {
     if (exponent < 0) {
       return "0." + "0".repeat(-exponent - 1) + digits;
     }
-    int whole = exponent + 1;
-    return digits.length() <= whole
-        ? digits + "0".repeat(whole - digits.length())
-        : digits.substring(0, whole) + '.' + digits.substring(whole);
+    int integerDigits = exponent + 1;
+    return digits.length() <= integerDigits
+        ? digits + "0".repeat(integerDigits - digits.length())
+        : digits.substring(0, integerDigits) + '.' + digits.substring(integerDigits);
   }
 }

@@ -5,14 +5,14 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// What SQLite's `jsonb()` makes, as the text that its `json()` makes of it. Each element has its
-/// kind and its size before it.
+/// Converts SQLite's binary JSONB format to the text that SQLite's `json()` would return. Each
+/// element is prefixed with its type and size.
 ///
 /// Sources: sqlite.org/jsonb.html.
 final class SqliteJsonb {
   private static final int DEPTH_MAX = 1000;
 
-  /// Sizes up to here are in the first byte; behind it are 1, 2, 4 or 8 bytes of larger ones.
+  /// Sizes up to this value fit in the first byte. Larger sizes follow it in 1, 2, 4 or 8 bytes.
   private static final int SHORT_SIZE_MAX = 11;
 
   private static final String SHORT_ESCAPED = "\"\b\f\n\r\t";
@@ -22,26 +22,26 @@ final class SqliteJsonb {
 
   private SqliteJsonb() {}
 
-  /// @throws JsonScanner.Malformed if `blob` is no such thing
-  static String text(byte[] blob) throws JsonScanner.Malformed {
+  /// @throws JsonScanner.MalformedJsonException if `blob` is not valid JSONB
+  static String text(byte[] blob) throws JsonScanner.MalformedJsonException {
     var jsonb = new SqliteJsonb();
     ByteBuffer in = ByteBuffer.wrap(blob);
     try {
       jsonb.element(in, 0);
     } catch (BufferUnderflowException | NumberFormatException _) {
-      throw new JsonScanner.Malformed();
+      throw new JsonScanner.MalformedJsonException();
     }
     if (in.hasRemaining()) {
-      throw new JsonScanner.Malformed();
+      throw new JsonScanner.MalformedJsonException();
     }
     return jsonb.json.toString();
   }
 
-  private void element(ByteBuffer in, int depth) throws JsonScanner.Malformed {
+  private void element(ByteBuffer in, int depth) throws JsonScanner.MalformedJsonException {
     int head = in.get();
     long size = size(in, head >> 4 & 0xf);
     if (size < 0 || size > in.remaining() || depth > DEPTH_MAX) {
-      throw new JsonScanner.Malformed();
+      throw new JsonScanner.MalformedJsonException();
     }
     int end = in.position() + (int) size;
     int kind = head & 0xf;
@@ -56,10 +56,10 @@ final class SqliteJsonb {
       case 9 -> string(characters(in, end), true);
       case 10 -> string(characters(in, end), false);
       case 11, 12 -> elements(in, end, kind == 12, depth);
-      default -> throw new JsonScanner.Malformed();
+      default -> throw new JsonScanner.MalformedJsonException();
     }
     if (in.position() != end) {
-      throw new JsonScanner.Malformed();
+      throw new JsonScanner.MalformedJsonException();
     }
   }
 
@@ -74,7 +74,7 @@ final class SqliteJsonb {
   }
 
   private void elements(ByteBuffer in, int end, boolean isObject, int depth)
-      throws JsonScanner.Malformed {
+      throws JsonScanner.MalformedJsonException {
     json.append(isObject ? '{' : '[');
     for (int i = 0; in.position() < end; i++) {
       json.append(i == 0 ? "" : isObject && i % 2 == 1 ? ":" : ",");
@@ -89,17 +89,17 @@ final class SqliteJsonb {
     return new String(utf8, StandardCharsets.UTF_8);
   }
 
-  /// `0x1F` and `-0x1F` are allowed in JSON5.
+  /// Converts a JSON5 hexadecimal integer such as `0x1F` or `-0x1F` to decimal.
   private static String decimal(String hexadecimal) {
     return new BigInteger(hexadecimal.replaceFirst("0[xX]", ""), 16).toString();
   }
 
-  /// As are `.5` and `5.`.
+  /// Adds the missing zero to a JSON5 number such as `.5` or `5.`.
   private static String withDigits(String real) {
     return real.replaceFirst("^(-?)\\.", "$10.").replaceFirst("\\.(?!\\d)", ".0");
   }
 
-  /// @param isEscaped in the way of JSON5, which knows more escapes than JSON
+  /// @param isEscaped whether the text uses JSON5 escapes, a superset of JSON's
   private void string(String text, boolean isEscaped) {
     json.append('"');
     for (int i = 0; i < text.length(); i++) {
@@ -126,7 +126,7 @@ final class SqliteJsonb {
     }
   }
 
-  /// @return where the escape ends
+  /// @return the index of the escape's last character
   private int escape(String text, int at) {
     char letter = text.charAt(at);
     switch (letter) {
@@ -137,7 +137,7 @@ final class SqliteJsonb {
         json.append("\\u00").append(text, at + 1, at + 3);
         return at + 2;
       }
-      case '\n', '\u2028', '\u2029' -> {} // the line goes on
+      case '\n', '\u2028', '\u2029' -> {} // a line continuation
       case '\r' -> {
         return text.startsWith("\n", at + 1) ? at + 1 : at;
       }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/// Values in the text form of their types.
+/// Parses values from PostgreSQL's text format.
 final class TextInput {
   private static final List<String> TRUE = List.of("true", "yes", "on", "1");
   private static final List<String> FALSE = List.of("false", "no", "off", "0");
@@ -14,7 +14,7 @@ final class TextInput {
   private TextInput() {}
 
   static Value read(PgType type, byte[] text, int offset, int length) {
-    return switch (type.form()) {
+    return switch (type.wireFormat()) {
       case INT2, INT4, INT8, OID -> new Value.Int(integer(type, text, offset, length));
       case TEXT -> characters(text, offset, length);
       case BYTEA -> new Value.Blob(ByteStrings.read(text, offset, length));
@@ -41,9 +41,9 @@ final class TextInput {
     };
   }
 
-  /// As the other, of types whose values are short or put together.
+  /// Parses a string. Intended for types whose values are short or composite.
   static Value read(PgType type, String text) {
-    return switch (type.form()) {
+    return switch (type.wireFormat()) {
       case BOOL -> new Value.Int(bool(text) ? 1 : 0);
       case FLOAT4 -> real((double) float4(text.strip()));
       case FLOAT8 -> real(float8(text.strip()));
@@ -57,7 +57,7 @@ final class TextInput {
       case UUID -> Value.Text.of(Uuids.parse(text).toString());
       case JSON, JSONB -> json(text);
       case INET -> Value.Text.of(Network.parse(type, text).text(type));
-      case MACADDR -> Value.Text.of(Network.card(Network.cardBytes(text)));
+      case MACADDR -> Value.Text.of(Network.formatMac(Network.parseMac(text)));
       case ARRAY, VECTOR -> ArrayValue.ofText(type, text).json(type);
       case INT2, INT4, INT8, OID, TEXT, BYTEA -> {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
@@ -73,8 +73,9 @@ final class TextInput {
 
   private static Value json(String text) {
     if (!JsonScanner.isJson(text)) {
-      throw new BadValue(
-          BadValue.BAD_TEXT, "invalid input syntax for type json: " + BadValue.quoted(text));
+      throw new InvalidValueException(
+          InvalidValueException.BAD_TEXT,
+          "invalid input syntax for type json: " + InvalidValueException.quoted(text));
     }
     return Value.Text.of(text);
   }
@@ -82,10 +83,10 @@ final class TextInput {
   static long integer(PgType type, byte[] text, int offset, int length) {
     int at = offset;
     int end = offset + length;
-    while (at < end && isBlank(text[at])) {
+    while (at < end && isWhitespace(text[at])) {
       at++;
     }
-    while (end > at && isBlank(text[end - 1])) {
+    while (end > at && isWhitespace(text[end - 1])) {
       end--;
     }
     boolean negative = at < end && text[at] == '-';
@@ -93,29 +94,29 @@ final class TextInput {
       at++;
     }
     if (at == end) {
-      throw BadValue.syntax(type, shown(text, offset, length));
+      throw InvalidValueException.syntax(type, asString(text, offset, length));
     }
-    long value = 0; // below zero, where there is room for one more
+    long value = 0; // accumulated as a negative number, whose range is larger by one
     boolean tooLarge = false;
     for (; at < end; at++) {
       int digit = text[at] - '0';
       if (digit < 0 || digit > 9) {
-        throw BadValue.syntax(type, shown(text, offset, length));
+        throw InvalidValueException.syntax(type, asString(text, offset, length));
       }
       tooLarge |= value < (Long.MIN_VALUE + digit) / 10;
       value = 10 * value - digit;
     }
     if (tooLarge
         || !negative && value == Long.MIN_VALUE
-        || !isInRange(type.form(), negative ? value : -value)) {
-      throw BadValue.outOfRange(type, shown(text, offset, length));
+        || !isInRange(type.wireFormat(), negative ? value : -value)) {
+      throw InvalidValueException.outOfRange(type, asString(text, offset, length));
     }
     return negative ? value : -value;
   }
 
-  /// Whether an integer is one of a type that may be smaller.
-  static boolean isInRange(Form form, long value) {
-    return switch (form) {
+  /// Returns whether an integer is within the range of a possibly narrower type.
+  static boolean isInRange(WireFormat format, long value) {
+    return switch (format) {
       case INT2 -> value == (short) value;
       case INT4 -> value == (int) value;
       case OID -> value == (value & 0xffff_ffffL);
@@ -143,27 +144,27 @@ final class TextInput {
     };
   }
 
-  /// Spaces of C, which numbers may have around them.
-  static boolean isBlank(byte character) {
+  /// Matches C's `isspace`. Numbers may be surrounded by these characters.
+  static boolean isWhitespace(byte character) {
     return character == ' ' || character >= '\t' && character <= '\r';
   }
 
-  private static String shown(byte[] text, int offset, int length) {
+  private static String asString(byte[] text, int offset, int length) {
     return new String(text, offset, length, StandardCharsets.UTF_8);
   }
 
-  /// Words may be cut short, as long as it is clear which one it is.
+  /// Parses a boolean. Any unambiguous prefix of a keyword is accepted.
   static boolean bool(String text) {
     String word = text.strip().toLowerCase(Locale.ROOT);
     if (!word.isEmpty() && !word.equals("o")) {
-      if (TRUE.stream().anyMatch(whole -> whole.startsWith(word))) {
+      if (TRUE.stream().anyMatch(keyword -> keyword.startsWith(word))) {
         return true;
       }
-      if (FALSE.stream().anyMatch(whole -> whole.startsWith(word))) {
+      if (FALSE.stream().anyMatch(keyword -> keyword.startsWith(word))) {
         return false;
       }
     }
-    throw BadValue.syntax(PgType.BOOL, text);
+    throw InvalidValueException.syntax(PgType.BOOL, text);
   }
 
   static Value real(double value) {
@@ -171,47 +172,47 @@ final class TextInput {
   }
 
   static double float8(String text) {
-    double named = notFinite(text);
-    if (named != 0) {
-      return named;
+    double special = notFinite(text);
+    if (special != 0) {
+      return special;
     }
     if (!Numerics.NUMBER.matcher(text).matches()) {
-      throw BadValue.syntax(PgType.FLOAT8, text);
+      throw InvalidValueException.syntax(PgType.FLOAT8, text);
     }
     double value = Double.parseDouble(text);
     if (Double.isInfinite(value) || value == 0 && !isZero(text)) {
-      throw rangeOf(PgType.FLOAT8, text);
+      throw outOfRange(PgType.FLOAT8, text);
     }
     return value;
   }
 
   private static float float4(String text) {
-    double named = notFinite(text);
-    if (named != 0) {
-      return (float) named;
+    double special = notFinite(text);
+    if (special != 0) {
+      return (float) special;
     }
     if (!Numerics.NUMBER.matcher(text).matches()) {
-      throw BadValue.syntax(PgType.FLOAT4, text);
+      throw InvalidValueException.syntax(PgType.FLOAT4, text);
     }
     float value = Float.parseFloat(text);
     if (Float.isInfinite(value) || value == 0 && !isZero(text)) {
-      throw rangeOf(PgType.FLOAT4, text);
+      throw outOfRange(PgType.FLOAT4, text);
     }
     return value;
   }
 
-  private static BadValue rangeOf(PgType type, String text) {
-    return new BadValue(
-        BadValue.OUT_OF_RANGE,
-        BadValue.quoted(text) + " is out of range for type " + type.sqlName());
+  private static InvalidValueException outOfRange(PgType type, String text) {
+    return new InvalidValueException(
+        InvalidValueException.OUT_OF_RANGE,
+        InvalidValueException.quoted(text) + " is out of range for type " + type.sqlName());
   }
 
-  /// Whether there is no other digit before the exponent.
+  /// Returns whether all digits before the exponent are zero.
   private static boolean isZero(String number) {
     return number.chars().takeWhile(c -> c != 'e' && c != 'E').noneMatch(c -> c >= '1' && c <= '9');
   }
 
-  /// Infinity or NaN by their names, otherwise 0.
+  /// Parses the names of infinity and NaN. Returns 0 for any other text.
   static double notFinite(String text) {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "nan" -> Double.NaN;
@@ -222,7 +223,7 @@ final class TextInput {
   }
 
   private static Value numeric(String text) {
-    double named = notFinite(text);
-    return named != 0 ? real(named) : Numerics.value(Numerics.parse(text));
+    double special = notFinite(text);
+    return special != 0 ? real(special) : Numerics.value(Numerics.parse(text));
   }
 }

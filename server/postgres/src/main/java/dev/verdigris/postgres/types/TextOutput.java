@@ -4,7 +4,8 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// Stored values in the text form of their types, or as they are if they are none.
+/// Formats stored values in PostgreSQL's text format. A value that is not valid for its type is
+/// returned unchanged.
 final class TextOutput {
   private TextOutput() {}
 
@@ -13,24 +14,25 @@ final class TextOutput {
       Characters.require(MemorySegment.ofArray(utf8));
     }
     try {
-      return switch (type.form()) {
-        case BOOL -> Stored.bool(value, type) ? "t" : "f";
-        case FLOAT4 -> RealDigits.of((float) Stored.real(value, type));
-        case FLOAT8 -> RealDigits.of(Stored.real(value, type));
-        case NUMERIC -> Stored.numeric(value, type);
-        case BYTEA -> "\\x" + HexFormat.of().formatHex(Stored.bytes(value, type));
-        case TIMESTAMP -> Times.timestamp(Stored.timestamp(value, type));
-        case TIMESTAMPTZ -> Times.timestamptz(Stored.timestamp(value, type));
-        case DATE -> Times.date(Stored.date(value));
-        case TIME -> Stored.time(value, type).withoutZone().toString();
-        case TIMETZ -> Stored.time(value, type).withZone().toString();
-        case INTERVAL -> Stored.interval(value).toString();
-        case UUID -> Stored.uuid(value).toString();
+      return switch (type.wireFormat()) {
+        case BOOL -> StoredValues.bool(value, type) ? "t" : "f";
+        case FLOAT4 -> RealDigits.of((float) StoredValues.real(value, type));
+        case FLOAT8 -> RealDigits.of(StoredValues.real(value, type));
+        case NUMERIC -> StoredValues.numeric(value, type);
+        case BYTEA -> "\\x" + HexFormat.of().formatHex(StoredValues.bytes(value, type));
+        case TIMESTAMP -> Times.timestamp(StoredValues.timestamp(value, type));
+        case TIMESTAMPTZ -> Times.timestamptz(StoredValues.timestamp(value, type));
+        case DATE -> Times.date(StoredValues.date(value));
+        case TIME -> StoredValues.time(value, type).withoutZone().toString();
+        case TIMETZ -> StoredValues.time(value, type).withZone().toString();
+        case INTERVAL -> StoredValues.interval(value).toString();
+        case UUID -> StoredValues.uuid(value).toString();
         case ARRAY, VECTOR -> ArrayValue.ofStored(type, value).text(type);
-        case JSON, JSONB -> new String(Stored.characters(value, type), StandardCharsets.UTF_8);
+        case JSON, JSONB ->
+            new String(StoredValues.characters(value, type), StandardCharsets.UTF_8);
         case INT2, INT4, INT8, OID, TEXT, INET, MACADDR -> value.toString();
       };
-    } catch (BadValue _) {
+    } catch (InvalidValueException _) {
       return value.toString();
     }
   }

@@ -4,13 +4,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A time of day.
 ///
-/// @param micros since midnight, up to a whole day
-/// @param offsetSeconds how far its clock is ahead of UTC; null if it does not say
+///
+/// @param micros microseconds since midnight, up to and including 24:00
+/// @param offsetSeconds the offset east of UTC; null if there is none
 record TimeOfDay(long micros, @Nullable Integer offsetSeconds) {
-  /// @param cutsDate whether a date before it does not count; otherwise there must be none
-  static TimeOfDay parse(PgType type, String text, boolean cutsDate) {
+  /// @param ignoresDate whether a leading date is ignored; otherwise it is an error
+  static TimeOfDay parse(PgType type, String text, boolean ignoresDate) {
     TimeScanner scanned = TimeScanner.scan(type, text);
-    if (!scanned.hasTime() || !cutsDate && scanned.date() != null) {
+    if (!scanned.hasTime() || !ignoresDate && scanned.date() != null) {
       throw TimeScanner.syntax(type, text);
     }
     return new TimeOfDay(scanned.timeMicros(), scanned.offsetSeconds());
@@ -24,24 +25,24 @@ record TimeOfDay(long micros, @Nullable Integer offsetSeconds) {
     return new TimeOfDay(micros, zoneSeconds());
   }
 
-  /// That of UTC if it does not say.
+  /// Returns the offset east of UTC, or 0 if there is none.
   int zoneSeconds() {
     return offsetSeconds == null ? 0 : offsetSeconds;
   }
 
-  /// `10:00:00-05:30`, or without the zone.
+  /// Formats the time as `10:00:00-05:30`, omitting the offset if there is none.
   @Override
   public String toString() {
     var text = new StringBuilder(24);
     Times.appendTime(text, micros);
     if (offsetSeconds != null) {
       int offset = Math.abs(offsetSeconds);
-      Times.two(text.append(offsetSeconds < 0 ? '-' : '+'), offset / 3600);
+      Times.appendTwoDigits(text.append(offsetSeconds < 0 ? '-' : '+'), offset / 3600);
       if (offset % 3600 != 0) {
-        Times.two(text.append(':'), offset / 60 % 60);
+        Times.appendTwoDigits(text.append(':'), offset / 60 % 60);
       }
       if (offset % 60 != 0) {
-        Times.two(text.append(':'), offset % 60);
+        Times.appendTwoDigits(text.append(':'), offset % 60);
       }
     }
     return text.toString();

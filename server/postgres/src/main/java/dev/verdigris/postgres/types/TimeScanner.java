@@ -4,13 +4,14 @@ import java.time.DateTimeException;
 import java.time.LocalDate;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a date, a time of day or both, in ISO's order: `2024-01-02T03:04:05.678+09:00`, with what
-/// drivers make of it, as `2024-01-02 03:04 +0900 JST`, and PostgreSQL's `0044-03-15 BC`.
+/// Parses a date, a time of day, or both, in ISO order: `2024-01-02T03:04:05.678+09:00`. It also
+/// accepts the variants that drivers send, such as `2024-01-02 03:04 +0900 JST`, and PostgreSQL's
+/// `0044-03-15 BC`.
 final class TimeScanner {
   static final long SECOND_MICROS = 1_000_000;
   static final long DAY_MICROS = 86_400 * SECOND_MICROS;
 
-  /// With fewer it could as well be a month or a day.
+  /// A shorter year could be confused with a month or a day.
   private static final int YEAR_DIGITS_MIN = 3;
 
   private static final int YEAR_DIGITS_MAX = 7;
@@ -29,35 +30,35 @@ final class TimeScanner {
     this.end = end;
   }
 
-  /// @throws BadValue if it is neither, or there is no such day or time
-  static TimeScanner scan(PgType type, String written) {
-    String text = written.strip();
+  /// @throws InvalidValueException if the text is malformed or a field is out of range
+  static TimeScanner scan(PgType type, String input) {
+    String text = input.strip();
     boolean beforeChrist = text.endsWith(" BC");
     var scanner = new TimeScanner(text, beforeChrist ? text.length() - 3 : text.length());
     try {
       if (!scanner.dateAndTime(beforeChrist)) {
-        throw syntax(type, written);
+        throw syntax(type, input);
       }
     } catch (DateTimeException _) {
-      throw new BadValue(
-          BadValue.TIME_OUT_OF_RANGE,
-          "date/time field value out of range: " + BadValue.quoted(written));
+      throw new InvalidValueException(
+          InvalidValueException.TIME_OUT_OF_RANGE,
+          "date/time field value out of range: " + InvalidValueException.quoted(input));
     }
     return scanner;
   }
 
-  static BadValue syntax(PgType type, String written) {
-    return new BadValue(
-        BadValue.BAD_TIME,
-        "invalid input syntax for type " + name(type) + ": " + BadValue.quoted(written));
+  static InvalidValueException syntax(PgType type, String input) {
+    return new InvalidValueException(
+        InvalidValueException.BAD_TIME,
+        "invalid input syntax for type " + name(type) + ": " + InvalidValueException.quoted(input));
   }
 
-  /// As in messages of PostgreSQL.
+  /// Returns the type's name as it appears in PostgreSQL's error messages.
   static String name(PgType type) {
     return type.sqlName().replace(" without time zone", "");
   }
 
-  /// Null if there was only a time.
+  /// Returns the date, or null if the text has only a time.
   @Nullable LocalDate date() {
     return date;
   }
@@ -66,12 +67,12 @@ final class TimeScanner {
     return timeMicros != NONE;
   }
 
-  /// Up to a whole day; 0 if there was only a date.
+  /// Returns microseconds since midnight, up to and including 24:00; 0 if the text has only a date.
   long timeMicros() {
     return Math.max(0, timeMicros);
   }
 
-  /// How far its clocks are ahead of UTC; null if it does not say.
+  /// Returns the offset east of UTC, or null if the text has none.
   @Nullable Integer offsetSeconds() {
     return offsetSeconds;
   }
@@ -92,7 +93,7 @@ final class TimeScanner {
       if (!accept('T') && !accept('t') && !accept(' ')) {
         return false;
       }
-      skipBlanks();
+      skipSpaces();
       first = number(2);
     }
     return first != NONE && accept(':') && time(first) && zone();
@@ -119,9 +120,9 @@ final class TimeScanner {
     return true;
   }
 
-  /// Nothing, `Z`, `UTC`, or an offset, which the name of the zone may follow.
+  /// Parses the optional time zone: `Z`, `UTC`, or an offset that may be followed by a zone name.
   private boolean zone() {
-    skipBlanks();
+    skipSpaces();
     if (at == end) {
       return true;
     }
@@ -149,9 +150,9 @@ final class TimeScanner {
         || accept(' ') && text.substring(at, end).chars().allMatch(Character::isUpperCase);
   }
 
-  private void skipBlanks() {
+  private void skipSpaces() {
     while (accept(' ')) {
-      // there may be several
+      // Consumes consecutive spaces.
     }
   }
 

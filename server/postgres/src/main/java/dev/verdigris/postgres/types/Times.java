@@ -3,20 +3,20 @@ package dev.verdigris.postgres.types;
 import java.time.LocalDate;
 import org.jspecify.annotations.Nullable;
 
-/// Dates and times: microseconds and days since 2000 on the wire, text in SQLite, in which
-/// `timestamptz` is in UTC.
+/// Converts dates and timestamps. The wire format counts days or microseconds since 2000. SQLite
+/// stores text, with `timestamptz` in UTC.
 ///
-/// Sources: `src/include/datatype/timestamp.h` of PostgreSQL for ranges.
+/// Sources: PostgreSQL's `src/include/datatype/timestamp.h` for the ranges.
 final class Times {
   static final long INFINITY = Long.MAX_VALUE;
   static final long MINUS_INFINITY = Long.MIN_VALUE;
 
-  /// The same of a date.
-  static final int LAST_DAY = Integer.MAX_VALUE;
+  /// The corresponding values for dates.
+  static final int DATE_INFINITY = Integer.MAX_VALUE;
 
-  static final int FIRST_DAY = Integer.MIN_VALUE;
+  static final int DATE_MINUS_INFINITY = Integer.MIN_VALUE;
 
-  /// Midnight of 2000 in Unix time.
+  /// 2000-01-01 00:00 UTC in Unix time.
   static final long EPOCH_SECONDS = 946_684_800;
 
   private static final long EPOCH_DAY = LocalDate.of(2000, 1, 1).toEpochDay();
@@ -28,14 +28,14 @@ final class Times {
 
   private Times() {}
 
-  /// Microseconds since 2000.
+  /// Parses a timestamp into microseconds since 2000.
   ///
-  /// @param inUtc whether to take off the offset that `text` may have; without a zone, a clock's
-  ///              reading stays as it is
+  ///
+  /// @param inUtc whether to convert to UTC by the offset in `text`; otherwise the offset is ignored
   static long timestamp(PgType type, String text, boolean inUtc) {
-    Long named = notFinite(text);
-    if (named != null) {
-      return named;
+    Long special = notFinite(text);
+    if (special != null) {
+      return special;
     }
     TimeScanner scanned = TimeScanner.scan(type, text);
     LocalDate date = scanned.date();
@@ -45,8 +45,9 @@ final class Times {
     Integer offset = scanned.offsetSeconds();
     long days = date.toEpochDay() - EPOCH_DAY;
     if (days < DAYS_MIN || days > TIMESTAMP_DAYS_MAX) {
-      throw new BadValue(
-          BadValue.TIME_OUT_OF_RANGE, "timestamp out of range: " + BadValue.quoted(text));
+      throw new InvalidValueException(
+          InvalidValueException.TIME_OUT_OF_RANGE,
+          "timestamp out of range: " + InvalidValueException.quoted(text));
     }
     long micros = days * TimeScanner.DAY_MICROS + scanned.timeMicros();
     return offset == null || !inUtc ? micros : micros - offset * TimeScanner.SECOND_MICROS;
@@ -59,7 +60,8 @@ final class Times {
         || days >= DAYS_MIN && days <= TIMESTAMP_DAYS_MAX;
   }
 
-  /// As SQLite's functions take it, unless it is not finite or far from today.
+  /// Formats a timestamp. SQLite's date functions accept the result unless it is infinite or outside
+  /// their range of years.
   static String timestamp(long micros) {
     if (micros == INFINITY || micros == MINUS_INFINITY) {
       return micros == INFINITY ? "infinity" : "-infinity";
@@ -72,7 +74,7 @@ final class Times {
     return date.getYear() <= 0 ? text.append(" BC").toString() : text.toString();
   }
 
-  /// The text that clients get: as it is stored, with the zone before `BC`.
+  /// Formats a `timestamptz` for clients: the stored text with `+00`, which precedes any `BC`.
   static String timestamptz(long micros) {
     String text = timestamp(micros);
     return text.endsWith(" BC")
@@ -80,34 +82,38 @@ final class Times {
         : text.endsWith("infinity") ? text : text + "+00";
   }
 
-  /// Days since 2000.
+  /// Parses a date into days since 2000.
   ///
-  /// @param cutsTime whether a time behind the date does not count; otherwise there must be none
-  ///                 but midnight
-  static int date(String text, boolean cutsTime) {
-    Long named = notFinite(text);
-    if (named != null) {
-      return named == INFINITY ? LAST_DAY : FIRST_DAY;
+  ///
+  /// @param ignoresTime whether a time after the date is ignored; otherwise only midnight is allowed
+  static int date(String text, boolean ignoresTime) {
+    Long special = notFinite(text);
+    if (special != null) {
+      return special == INFINITY ? DATE_INFINITY : DATE_MINUS_INFINITY;
     }
     TimeScanner scanned = TimeScanner.scan(PgType.DATE, text);
     LocalDate date = scanned.date();
-    if (date == null || !cutsTime && scanned.timeMicros() != 0) {
+    if (date == null || !ignoresTime && scanned.timeMicros() != 0) {
       throw TimeScanner.syntax(PgType.DATE, text);
     }
     long days = date.toEpochDay() - EPOCH_DAY;
     if (!isDate(days)) {
-      throw new BadValue(BadValue.TIME_OUT_OF_RANGE, "date out of range: " + BadValue.quoted(text));
+      throw new InvalidValueException(
+          InvalidValueException.TIME_OUT_OF_RANGE,
+          "date out of range: " + InvalidValueException.quoted(text));
     }
     return (int) days;
   }
 
   static boolean isDate(long days) {
-    return days == LAST_DAY || days == FIRST_DAY || days >= DAYS_MIN && days <= DATE_DAYS_MAX;
+    return days == DATE_INFINITY
+        || days == DATE_MINUS_INFINITY
+        || days >= DAYS_MIN && days <= DATE_DAYS_MAX;
   }
 
   static String date(int days) {
-    if (days == LAST_DAY || days == FIRST_DAY) {
-      return days == LAST_DAY ? "infinity" : "-infinity";
+    if (days == DATE_INFINITY || days == DATE_MINUS_INFINITY) {
+      return days == DATE_INFINITY ? "infinity" : "-infinity";
     }
     LocalDate date = LocalDate.ofEpochDay(EPOCH_DAY + days);
     var text = new StringBuilder(16);
@@ -116,10 +122,10 @@ final class Times {
   }
 
   private static @Nullable Long notFinite(String text) {
-    double named = TextInput.notFinite(text.strip());
-    return named == 0 || Double.isNaN(named)
+    double special = TextInput.notFinite(text.strip());
+    return special == 0 || Double.isNaN(special)
         ? null
-        : (Long) (named > 0 ? INFINITY : MINUS_INFINITY);
+        : (Long) (special > 0 ? INFINITY : MINUS_INFINITY);
   }
 
   private static void appendDate(StringBuilder text, LocalDate date) {
@@ -127,16 +133,16 @@ final class Times {
     if (year < 1000) {
       text.append("0".repeat(4 - Integer.toString(year).length()));
     }
-    two(text.append(year).append('-'), date.getMonthValue());
-    two(text.append('-'), date.getDayOfMonth());
+    appendTwoDigits(text.append(year).append('-'), date.getMonthValue());
+    appendTwoDigits(text.append('-'), date.getDayOfMonth());
   }
 
-  /// Hours, minutes and seconds, the fraction without zeros at its end.
+  /// Appends hours, minutes and seconds, and the fraction without trailing zeros.
   static void appendTime(StringBuilder text, long micros) {
     long seconds = micros / TimeScanner.SECOND_MICROS;
-    two(text, seconds / 3600);
-    two(text.append(':'), seconds / 60 % 60);
-    two(text.append(':'), seconds % 60);
+    appendTwoDigits(text, seconds / 3600);
+    appendTwoDigits(text.append(':'), seconds / 60 % 60);
+    appendTwoDigits(text.append(':'), seconds % 60);
     long fraction = micros % TimeScanner.SECOND_MICROS;
     if (fraction != 0) {
       text.append('.').append(TimeScanner.SECOND_MICROS + fraction);
@@ -147,7 +153,7 @@ final class Times {
     }
   }
 
-  static void two(StringBuilder text, long number) {
+  static void appendTwoDigits(StringBuilder text, long number) {
     if (number < 10) {
       text.append('0');
     }

@@ -7,19 +7,20 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Types by their names: in PostgreSQL's casts, and in declarations of SQLite's columns.
+/// Resolves type names in PostgreSQL casts and in SQLite column declarations.
 final class TypeNames {
   private static final Pattern LENGTHS = Pattern.compile("\\s*\\([^)]*\\)");
-  private static final Pattern BLANKS = Pattern.compile("\\s+");
+  private static final Pattern WHITESPACE = Pattern.compile("\\s+");
 
-  /// `[]`, `[3]`, `ARRAY` and `ARRAY[3]`, once for each dimension.
+  /// Matches `[]`, `[3]`, `ARRAY` or `ARRAY[3]`, once per dimension.
   private static final Pattern DIMENSIONS =
       Pattern.compile("(?: ?array(?: ?\\[\\d*\\])?| ?\\[ ?\\d* ?\\])+$");
 
   private static final Map<String, PgType> BY_NAME = new HashMap<>();
 
-  /// The first that a declaration contains decides, as in SQLite's own rules.
-  private static final List<Map.Entry<String, PgType>> WORDS =
+  /// The first substring that a declaration contains determines its type, as in SQLite's affinity
+  /// rules.
+  private static final List<Map.Entry<String, PgType>> AFFINITY_RULES =
       List.of(
           Map.entry("INT", PgType.INT8),
           Map.entry("SERIAL", PgType.INT8),
@@ -46,7 +47,7 @@ final class TypeNames {
       BY_NAME.put(type.name(), type);
       BY_NAME.put(type.sqlName(), type);
     }
-    BY_NAME.put("char", PgType.BPCHAR); // "char" with its quotes is the other one
+    BY_NAME.put("char", PgType.BPCHAR); // only the quoted "char" is the single-byte type
     BY_NAME.put("int", PgType.INT4);
     BY_NAME.put("decimal", PgType.NUMERIC);
     BY_NAME.put("dec", PgType.NUMERIC);
@@ -60,10 +61,10 @@ final class TypeNames {
 
   private TypeNames() {}
 
-  static @Nullable PgType ofName(String written) {
+  static @Nullable PgType ofName(String typeName) {
     String name =
-        BLANKS
-            .matcher(LENGTHS.matcher(written).replaceAll(""))
+        WHITESPACE
+            .matcher(LENGTHS.matcher(typeName).replaceAll(""))
             .replaceAll(" ")
             .strip()
             .toLowerCase(Locale.ROOT);
@@ -79,7 +80,7 @@ final class TypeNames {
   }
 
   private static @Nullable PgType ofElementName(String name) {
-    if (name.startsWith("interval ")) { // interval day to second
+    if (name.startsWith("interval ")) { // such as "interval day to second"
       return PgType.INTERVAL;
     }
     PgType plain = BY_NAME.get(name);
@@ -90,10 +91,10 @@ final class TypeNames {
     return quoted ? BY_NAME.get(name.substring(1, name.length() - 1)) : null;
   }
 
-  /// Types whose names SQLite has no rule of its own for, or would take for something else: there
-  /// is an INT in INTERVAL and in INT2VECTOR.
-  private static boolean isOfPostgres(PgType type) {
-    return switch (type.form()) {
+  /// Returns whether the type is resolved by its PostgreSQL name, because SQLite has no rule for the
+  /// name or would misread it. For example, INTERVAL and INT2VECTOR both contain INT.
+  private static boolean isResolvedByName(PgType type) {
+    return switch (type.wireFormat()) {
       case INT2, INT4, INT8, FLOAT4, FLOAT8 -> false;
       case BOOL,
           OID,
@@ -123,21 +124,24 @@ final class TypeNames {
     }
     String name = declaration.strip().toUpperCase(Locale.ROOT);
     PgType named = ofName(declaration);
-    if (named != null && isOfPostgres(named)) {
+    if (named != null && isResolvedByName(named)) {
       return name.endsWith("]") ? wideArray(named) : named;
     }
-    return WORDS.stream()
+    return AFFINITY_RULES.stream()
         .filter(word -> name.contains(word.getKey()))
         .findFirst()
         .map(Map.Entry::getValue)
         .orElse(PgType.TEXT);
   }
 
-  /// Where an array was written as such, its numbers are as wide as those of other columns.
+  /// Widens the numeric elements of a column declared with `[]` to 64 bits, like other numeric
+  /// columns.
   private static PgType wideArray(PgType array) {
     PgType element = array.elementType();
     PgType wide =
-        element == null || isOfPostgres(element) ? array : ofDeclared(element.name()).arrayType();
+        element == null || isResolvedByName(element)
+            ? array
+            : ofDeclared(element.name()).arrayType();
     return wide == null ? array : wide;
   }
 }

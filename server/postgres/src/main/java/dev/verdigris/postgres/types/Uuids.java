@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/// Reads identifiers as PostgreSQL does: a hyphen may stand after any four digits, and braces
-/// around all.
+/// Parses UUIDs as PostgreSQL does: a hyphen may follow any group of four digits, and braces may
+/// enclose the value.
 final class Uuids {
   private static final Pattern DIGITS = Pattern.compile("([0-9a-fA-F]{4}-?){7}[0-9a-fA-F]{4}");
 
@@ -17,7 +17,7 @@ final class Uuids {
     boolean inBraces = text.startsWith("{") && text.endsWith("}") && text.length() > 2;
     String inner = inBraces ? text.substring(1, text.length() - 1) : text;
     if (!DIGITS.matcher(inner).matches()) {
-      throw BadValue.syntax(PgType.UUID, text);
+      throw InvalidValueException.syntax(PgType.UUID, text);
     }
     String digits = inner.replace("-", "");
     return new UUID(

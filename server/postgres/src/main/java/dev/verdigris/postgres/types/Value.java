@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/// What SQLite stores for a value that a client has sent.
+/// A client's value, converted to the form that SQLite stores.
 public sealed interface Value {
-  /// Binds it to a parameter, which counts from 1.
+  /// Binds the value to a 1-based parameter.
   void bind(Statement statement, int parameter);
 
-  /// The only one of its kind.
+  /// The SQL NULL value.
   enum Null implements Value {
     NULL;
 
@@ -32,7 +32,7 @@ public sealed interface Value {
     }
   }
 
-  /// Never NaN, for which SQLite has no place.
+  /// A floating-point value. Never NaN, which SQLite cannot store.
   record Real(double value) implements Value {
     @Override
     public void bind(Statement statement, int parameter) {
@@ -45,7 +45,7 @@ public sealed interface Value {
     }
   }
 
-  /// @param utf8 owned by this value; nobody may change it
+  /// @param utf8 owned by this value; must not be modified
   record Text(byte[] utf8) implements Value {
     static Text of(String text) {
       return new Text(text.getBytes(StandardCharsets.UTF_8));
@@ -58,7 +58,7 @@ public sealed interface Value {
 
     @Override
     public boolean equals(Object other) {
-      return other instanceof Text(var theirs) && Arrays.equals(utf8, theirs);
+      return other instanceof Text(var otherBytes) && Arrays.equals(utf8, otherBytes);
     }
 
     @Override
@@ -72,7 +72,7 @@ public sealed interface Value {
     }
   }
 
-  /// @param bytes owned by this value; nobody may change it
+  /// @param bytes owned by this value; must not be modified
   record Blob(byte[] bytes) implements Value {
     @Override
     public void bind(Statement statement, int parameter) {
@@ -81,7 +81,7 @@ public sealed interface Value {
 
     @Override
     public boolean equals(Object other) {
-      return other instanceof Blob(var theirs) && Arrays.equals(bytes, theirs);
+      return other instanceof Blob(var otherBytes) && Arrays.equals(bytes, otherBytes);
     }
 
     @Override

@@ -1,13 +1,14 @@
 package dev.verdigris.postgres.types;
 
-/// Values that clients send, as parameters and in `COPY`.
+/// Decodes the values that clients send as parameters and in `COPY`.
 public final class ValueReader {
   private ValueReader() {}
 
-  /// What SQLite stores for the `length` bytes from `offset` on, which are copied; NULL if
-  /// `length` is negative.
+  /// Decodes the `length` bytes at `offset` into the value that SQLite stores. The bytes are copied.
+  /// A negative `length` means NULL.
   ///
-  /// @throws BadValue if they are no value of `type`
+  ///
+  /// @throws InvalidValueException if the bytes are not valid for `type`
   public static Value read(PgType type, byte[] message, int offset, int length, boolean binary) {
     if (length < 0) {
       return Value.Null.NULL;

@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.types;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Statement;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -8,16 +8,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Values of rows as clients get them.
+/// Encodes result values for clients.
 ///
-/// SQLite stores what it is given in any column. In text, a value that is none of the announced
-/// type is sent as it is; in binary that would be another value, so it is refused.
+/// SQLite can store a value of any type in any column. In the text format, a value that is not valid
+/// for the reported type is sent unchanged. In the binary format the client would decode it as a
+/// different value, so it is rejected.
 public final class ValueWriter {
   private static final int NULL_LENGTH = -1;
 
-  /// In text, integers are their digits in these.
-  private static final Set<Form> DIGITS =
-      EnumSet.of(Form.INT2, Form.INT4, Form.INT8, Form.OID, Form.NUMERIC, Form.JSON);
+  /// The types whose text format for an integer is just its digits.
+  private static final Set<WireFormat> DIGITS =
+      EnumSet.of(
+          WireFormat.INT2,
+          WireFormat.INT4,
+          WireFormat.INT8,
+          WireFormat.OID,
+          WireFormat.NUMERIC,
+          WireFormat.JSON);
 
   private static final long[] POWERS_OF_TEN = new long[19];
 
@@ -30,13 +37,15 @@ public final class ValueWriter {
 
   private ValueWriter() {}
 
-  /// Writes the length and the bytes of one column of the row that `row` stands on; for NULL, the
-  /// length -1 alone.
+  /// Writes the length and bytes of one column of the current row. NULL is written as the length -1.
   ///
-  /// @param column counts from 0
-  /// @param type what the column was announced as
-  /// @throws BadValue if the value cannot be sent; then a part of it may be written
-  public static void write(Outgoing out, Statement row, int column, PgType type, boolean binary) {
+  ///
+  /// @param column the 0-based column index
+  /// @param type the type reported for the column
+  /// @throws InvalidValueException if the value cannot be encoded; part of it may already have been
+  ///     written
+  public static void write(
+      MessageWriter out, Statement row, int column, PgType type, boolean binary) {
     try {
       switch (row.columnType(column)) {
         case NULL -> out.int32(NULL_LENGTH);
@@ -45,12 +54,12 @@ public final class ValueWriter {
         case TEXT -> text(out, row.columnBytes(column), type, binary);
         case BLOB -> blob(out, row.columnBytes(column), type, binary);
       }
-    } catch (BadValue bad) {
+    } catch (InvalidValueException bad) {
       throw bad.inColumn(row.columnName(column));
     }
   }
 
-  static void write(Outgoing out, Value value, PgType type, boolean binary) {
+  static void write(MessageWriter out, Value value, PgType type, boolean binary) {
     if (value == Value.Null.NULL) {
       out.int32(NULL_LENGTH);
     } else if (binary) {
@@ -61,30 +70,31 @@ public final class ValueWriter {
     }
   }
 
-  private static void integer(Outgoing out, long value, PgType type, boolean binary) {
-    if (type.form() == Form.TEXT || !binary && DIGITS.contains(type.form())) {
+  private static void integer(MessageWriter out, long value, PgType type, boolean binary) {
+    if (type.wireFormat() == WireFormat.TEXT || !binary && DIGITS.contains(type.wireFormat())) {
       digits(out, value);
-    } else if (type.form() == Form.INT8) {
+    } else if (type.wireFormat() == WireFormat.INT8) {
       out.int32(Long.BYTES).int64(value);
     } else {
       write(out, new Value.Int(value), type, binary);
     }
   }
 
-  private static void real(Outgoing out, double value, PgType type, boolean binary) {
-    if (type.form() == Form.FLOAT8 && binary) {
+  private static void real(MessageWriter out, double value, PgType type, boolean binary) {
+    if (type.wireFormat() == WireFormat.FLOAT8 && binary) {
       out.int32(Double.BYTES).int64(Double.doubleToRawLongBits(value));
-    } else if (type.form() == Form.FLOAT8 && RealDigits.isPlainInteger(value)) {
+    } else if (type.wireFormat() == WireFormat.FLOAT8 && RealDigits.isPlainInteger(value)) {
       digits(out, (long) value);
     } else {
       write(out, new Value.Real(value), type, binary);
     }
   }
 
-  private static void digits(Outgoing out, long value) {
-    long left = value < 0 ? value : -value; // below zero, where there is room for one more
+  private static void digits(MessageWriter out, long value) {
+    long negated =
+        value < 0 ? value : -value; // negated, because the negative range is larger by one
     int count = 1;
-    while (count < POWERS_OF_TEN.length && left <= -POWERS_OF_TEN[count]) {
+    while (count < POWERS_OF_TEN.length && negated <= -POWERS_OF_TEN[count]) {
       count++;
     }
     out.int32(value < 0 ? count + 1 : count);
@@ -92,12 +102,12 @@ public final class ValueWriter {
       out.int8('-');
     }
     for (int i = count - 1; i >= 0; i--) {
-      out.int8('0' - (int) (left / POWERS_OF_TEN[i] % 10));
+      out.int8('0' - (int) (negated / POWERS_OF_TEN[i] % 10));
     }
   }
 
-  private static void text(Outgoing out, MemorySegment utf8, PgType type, boolean binary) {
-    if (type.form() == Form.TEXT || type.form() == Form.JSON) {
+  private static void text(MessageWriter out, MemorySegment utf8, PgType type, boolean binary) {
+    if (type.wireFormat() == WireFormat.TEXT || type.wireFormat() == WireFormat.JSON) {
       Characters.require(utf8);
       out.int32(Math.toIntExact(utf8.byteSize())).put(utf8);
     } else {
@@ -105,8 +115,8 @@ public final class ValueWriter {
     }
   }
 
-  private static void blob(Outgoing out, MemorySegment bytes, PgType type, boolean binary) {
-    if (type.form() != Form.BYTEA) {
+  private static void blob(MessageWriter out, MemorySegment bytes, PgType type, boolean binary) {
+    if (type.wireFormat() != WireFormat.BYTEA) {
       write(out, new Value.Blob(bytes.toArray(ValueLayout.JAVA_BYTE)), type, binary);
     } else if (binary) {
       out.int32(Math.toIntExact(bytes.byteSize())).put(bytes);

@@ -1,11 +1,8 @@
-/// Values of SQLite as PostgreSQL's types, and back, in text and in binary.
+/// Converts between SQLite values and PostgreSQL types, in the text and binary formats. Start with
+/// `PgType`, then `ValueWriter` and `ValueReader`. The package consists of values and pure
+/// functions, so any thread may use it.
 ///
-/// - Not here: messages (`verdigris.postgres.wire`); rows of `COPY` (`verdigris.postgres.copy`).
-/// - Imports: json, postgres.wire, sqlite. Imported by: postgres, postgres.catalog, postgres.copy,
-///   postgres.functions.
-/// - Thread: values and pure functions; any.
-/// - Start at: `PgType`, then `ValueWriter` and `ValueReader`.
-/// - Sources: `src/include/catalog/pg_type.dat` of PostgreSQL for numbers of types.
+/// Type OIDs come from PostgreSQL's `src/include/catalog/pg_type.dat`.
 @NullMarked
 package dev.verdigris.postgres.types;
 

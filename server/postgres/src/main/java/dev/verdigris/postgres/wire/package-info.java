@@ -1,10 +1,7 @@
-/// Messages of PostgreSQL's protocol as bytes.
+/// Frames the messages of PostgreSQL's wire protocol. Start with `MessageWriter` and
+/// `MessageReader`. Instances are not thread-safe.
 ///
-/// - Not here: what they mean (`verdigris.postgres`); values in rows (`verdigris.postgres.types`).
-/// - Imports: nothing of ours. Imported by: postgres, postgres.types.
-/// - Thread: one owner each.
-/// - Start at: `Outgoing`, then `Incoming`.
-/// - Sources: postgresql.org/docs/current/protocol-message-formats.html.
+/// Sources: postgresql.org/docs/current/protocol-message-formats.html.
 @NullMarked
 package dev.verdigris.postgres.wire;
 

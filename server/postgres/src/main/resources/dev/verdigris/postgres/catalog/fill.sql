@@ -1,4 +1,4 @@
--- Fills the catalogs from the tables of Staging. Columns that are not named have the default of
+-- Fills the catalogs from the tables of Staging. Omitted columns get the default for
 -- their type: 0, false, '', or NULL where PostgreSQL allows it.
 
 INSERT INTO pg_catalog.pg_namespace(oid, nspname, nspowner) VALUES
@@ -8,7 +8,7 @@ INSERT INTO pg_catalog.pg_database(oid, datdba, encoding, datcollate, datctype, 
     datconnlimit, dattablespace)
 VALUES (16383, 10, 6, 'C', 'C', 1, -1, 1663);
 
--- Whoever asks, and who owns all there is.
+-- Two roles: the owner of all objects, and the session's user.
 INSERT INTO pg_catalog.pg_authid(oid, rolinherit, rolcanlogin, rolconnlimit) VALUES
     (10, 1, 0, -1), (16382, 1, 1, -1);
 INSERT INTO pg_catalog.pg_roles(oid, rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin,
@@ -17,7 +17,8 @@ SELECT oid, 0, 1, 0, 0, rolcanlogin, 0, -1, '********', 0 FROM pg_catalog.pg_aut
 INSERT INTO pg_catalog.pg_user(usesysid, usecreatedb, usesuper, userepl, usebypassrls, passwd)
 SELECT oid, 0, 0, 0, 0, '********' FROM pg_catalog.pg_authid WHERE rolcanlogin;
 
--- There, triggers keep foreign keys on both sides, and psql asks for keys only where there are some.
+-- PostgreSQL enforces foreign keys with triggers on both tables, and psql looks up foreign keys
+-- only for tables that have triggers.
 INSERT INTO pg_catalog.pg_class(oid, relname, relnamespace, relowner, relam, relfilenode, reltuples,
     relhasindex, relpersistence, relkind, relnatts, relchecks, relhasrules, relhastriggers,
     relispopulated, relreplident)
@@ -34,7 +35,7 @@ INSERT INTO pg_catalog.pg_class(oid, relname, relnamespace, relowner, relam, rel
     relpersistence, relkind, relnatts, relispopulated, relreplident)
 SELECT oid, name, 2200, 10, 403, oid, 'p', 'i', json_array_length(columns), 1, 'n' FROM key;
 
--- For 'users'::regclass, which looks for it in any letters.
+-- Supports the case-insensitive lookup of 'users'::regclass.
 CREATE INDEX pg_catalog.pg_class_relname ON pg_class(relname COLLATE NOCASE);
 
 INSERT INTO pg_catalog.pg_attribute(attrelid, attname, atttypid, attstattarget, attlen, attnum,
@@ -55,7 +56,7 @@ FROM key k JOIN json_each(k.columns) c
 LEFT JOIN attribute a ON a.relation = k.relation AND a.number = c.value
 JOIN pg_catalog.pg_type t ON t.oid = coalesce(a.type, 25);
 
--- Numbers that a client leaves out come from the table itself.
+-- A table that generates its keys is listed as its own sequence.
 INSERT INTO pg_catalog.pg_sequence
 SELECT attrelid, atttypid, 1, 1, 9223372036854775807, 1, 1, 0
 FROM pg_catalog.pg_attribute WHERE attidentity <> '';

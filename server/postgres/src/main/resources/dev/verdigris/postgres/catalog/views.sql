@@ -1,5 +1,5 @@
--- Fills what is a view there, from the tables that fill.sql has filled. The name of the database is
--- not written: it depends on who asks.
+-- Fills the relations that are views in PostgreSQL, from the tables that fill.sql has filled. The
+-- database name is not stored, because it depends on the session.
 
 INSERT INTO pg_catalog.pg_tables
 SELECT nspname, relname, 'pg_database_owner', NULL, relhasindex, 0, relhastriggers, 0

@@ -7,9 +7,9 @@ import dev.verdigris.postgres.types.PgType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/// What clients call about catalogs, and that the catalogs promise nothing that is not there.
+/// Tests the catalog functions, and that the catalogs list only what exists.
 class CatalogFunctionsTest {
-  private static final Described SHOP = Described.shop();
+  private static final CatalogFixture SHOP = CatalogFixture.shop();
 
   @AfterAll
   static void close() {
@@ -17,22 +17,22 @@ class CatalogFunctionsTest {
   }
 
   @Test
-  void settingsAreTheSessionsOrElseTheUsualOnes() {
+  void currentSettingFallsBackToDefault() {
     assertThat(
-            SHOP.ask(
+            SHOP.query(
                 "SELECT current_setting('Application_Name'), current_setting('jit'),"
                     + " current_setting('nothing', true)"))
         .containsExactly("till | off | null");
-    assertThat(SHOP.ask("SELECT setting FROM pg_settings WHERE name = 'application_name'"))
+    assertThat(SHOP.query("SELECT setting FROM pg_settings WHERE name = 'application_name'"))
         .containsExactly("till");
-    assertThatThrownBy(() -> SHOP.ask("SELECT current_setting('nothing')"))
+    assertThatThrownBy(() -> SHOP.query("SELECT current_setting('nothing')"))
         .hasMessageContaining("unrecognized configuration parameter \"nothing\"");
   }
 
   @Test
-  void whoMayNotWriteHasNoPrivilegeTo() {
+  void readOnlyUserHasNoWritePrivileges() {
     assertThat(
-            SHOP.ask(
+            SHOP.query(
                 "SELECT has_table_privilege('customers', 'SELECT'),"
                     + " has_table_privilege('ann', 'customers', 'INSERT, UPDATE'),"
                     + " has_table_privilege('customers', 'INSERT, SELECT'),"
@@ -41,32 +41,33 @@ class CatalogFunctionsTest {
   }
 
   @Test
-  void aNameStandsForItsNumberInAnyLettersAndWithQuotes() {
+  void regclassResolvesQuotedAndCaseInsensitiveNames() {
     assertThat(
-            SHOP.ask(
+            SHOP.query(
                 "SELECT to_regclass('CUSTOMERS') = to_regclass('\"customers\"'),"
                     + " to_regclass('public.\"Order Lines\"') IS NOT NULL,"
                     + " to_regclass('pg_catalog.customers'), to_regclass('12') = 12"))
         .containsExactly("1 | 1 | null | 1");
-    assertThatThrownBy(() -> SHOP.ask("SELECT regclassin('nothing')"))
+    assertThatThrownBy(() -> SHOP.query("SELECT regclassin('nothing')"))
         .hasMessageContaining("relation \"nothing\" does not exist");
   }
 
   @Test
-  void whatTheEngineKeepsIsNotShown() {
-    assertThat(SHOP.ask("SELECT relname FROM pg_class WHERE relname LIKE '%vg%'")).isEmpty();
+  void hidesInternalTables() {
+    assertThat(SHOP.query("SELECT relname FROM pg_class WHERE relname LIKE '%vg%'")).isEmpty();
     assertThat(
-            SHOP.ask(
+            SHOP.query(
                 "SELECT table_name FROM information_schema.columns"
                     + " WHERE table_name LIKE '%vg%'"))
         .isEmpty();
   }
 
   @Test
-  void allTypesThatAreSpokenAreListed() {
+  void pgTypeListsAllSupportedTypes() {
     for (PgType type : PgType.all()) {
       assertThat(
-              SHOP.ask("SELECT typname, typarray, typelem FROM pg_type WHERE oid = " + type.oid()))
+              SHOP.query(
+                  "SELECT typname, typarray, typelem FROM pg_type WHERE oid = " + type.oid()))
           .containsExactly(
               type.name()
                   + " | "
@@ -82,7 +83,7 @@ class CatalogFunctionsTest {
   }
 
   @Test
-  void aColumnOfTheCatalogsHasTheTypeThatPostgresGivesIt() {
+  void catalogColumnsHavePostgresTypes() {
     assertThat(
             SHOP.types(
                 "SELECT oid, relname, relkind, relnatts, reltuples, relhasindex,"
@@ -107,10 +108,11 @@ class CatalogFunctionsTest {
   }
 
   @Test
-  void aNameOfDigitsStaysAName() {
-    try (Described odd = new Described("CREATE TABLE \"007\"(\"1e5\" TEXT DEFAULT 0.10)")) {
+  void numericLookingNamesStayText() {
+    try (CatalogFixture database =
+        new CatalogFixture("CREATE TABLE \"007\"(\"1e5\" TEXT DEFAULT 0.10)")) {
       assertThat(
-              odd.ask(
+              database.query(
                   "SELECT relname, attname, adbin FROM pg_class c JOIN pg_attribute ON attrelid ="
                       + " c.oid JOIN pg_attrdef ON adrelid = c.oid"))
           .containsExactly("007 | 1e5 | 0.10");
@@ -118,15 +120,15 @@ class CatalogFunctionsTest {
   }
 
   @Test
-  void whatAViewComputesHasTheTypeThatItsSqlTells() {
-    try (Described odd =
-        new Described(
+  void infersTypesOfComputedViewColumns() {
+    try (CatalogFixture database =
+        new CatalogFixture(
             "CREATE TABLE a(b INTEGER, c REAL, d TIMESTAMP, e);"
                 + " CREATE VIEW v AS SELECT count(*) AS n, sum(c) AS s, max(d) AS m, 'x' AS t, e,"
                 + " b > 1 AS more FROM a; CREATE VIEW w AS SELECT *, n || '!' AS x FROM v;"
                 + " CREATE VIEW u AS SELECT max(n) AS n, max(m) AS m FROM v")) {
       assertThat(
-              odd.ask(
+              database.query(
                   "SELECT relname, group_concat(attname || ' '"
                       + " || format_type(atttypid, NULL) ORDER BY attnum)"
                       + " FROM pg_class c JOIN pg_attribute ON attrelid = c.oid"
@@ -142,10 +144,10 @@ class CatalogFunctionsTest {
   }
 
   @Test
-  void aViewOfWhatIsGoneHasNoColumns() {
-    try (Described odd =
-        new Described("CREATE TABLE a(b); CREATE VIEW v AS SELECT b FROM a; DROP TABLE a")) {
-      assertThat(odd.ask("SELECT relname, relnatts FROM pg_class WHERE relnamespace = 2200"))
+  void viewOnDroppedTableHasNoColumns() {
+    try (CatalogFixture database =
+        new CatalogFixture("CREATE TABLE a(b); CREATE VIEW v AS SELECT b FROM a; DROP TABLE a")) {
+      assertThat(database.query("SELECT relname, relnatts FROM pg_class WHERE relnamespace = 2200"))
           .containsExactly("v | 0");
     }
   }

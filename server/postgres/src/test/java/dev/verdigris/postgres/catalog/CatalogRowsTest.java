@@ -11,38 +11,38 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// What the catalogs say of the tables in `schema.sql`, asked as clients ask. The answers in
-/// `rows.txt` are those of a PostgreSQL 14 with the same tables, but for how expressions are
-/// written, who owns them, and that truths are 1 and 0 here and arrays are JSON.
+/// Runs typical client queries against the catalogs for `schema.sql`. The expected rows in
+/// `rows.txt` match PostgreSQL 14 with the same tables, except for the formatting of expressions,
+/// the owner, booleans (1 and 0 here) and arrays (JSON here).
 ///
-/// `-Dgolden=write` writes the file anew; the difference is for the review.
+/// `-Dgolden=write` regenerates the file; review the diff afterwards.
 class CatalogRowsTest {
-  private static final Path ROWS = Described.FOLDER.resolve("rows.txt");
+  private static final Path ROWS = CatalogFixture.DIRECTORY.resolve("rows.txt");
   private static final Pattern NAME = Pattern.compile("(?m)^-- (.*)$");
 
   @BeforeAll
-  static void writeIfAsked() throws IOException {
+  static void regenerateIfRequested() throws IOException {
     if ("write".equals(System.getProperty("golden"))) {
-      Files.write(ROWS, answers());
+      Files.write(ROWS, actualRows());
     }
   }
 
   @Test
-  void rowsAreTheOnesWrittenDown() throws IOException {
-    assertThat(answers()).containsExactlyElementsOf(Files.readAllLines(ROWS));
+  void catalogRowsMatchGoldenFile() throws IOException {
+    assertThat(actualRows()).containsExactlyElementsOf(Files.readAllLines(ROWS));
   }
 
-  private static List<String> answers() throws IOException {
+  private static List<String> actualRows() throws IOException {
     var lines = new ArrayList<String>();
-    try (Described shop = Described.shop()) {
-      String queries = Files.readString(Described.FOLDER.resolve("queries.sql"));
+    try (CatalogFixture shop = CatalogFixture.shop()) {
+      String queries = Files.readString(CatalogFixture.DIRECTORY.resolve("queries.sql"));
       NAME.matcher(queries)
           .results()
           .forEach(
               name -> {
                 int end = queries.indexOf(';', name.end());
                 lines.add((lines.isEmpty() ? "" : "\n") + "-- " + name.group(1));
-                lines.addAll(shop.ask(queries.substring(name.end(), end)));
+                lines.addAll(shop.query(queries.substring(name.end(), end)));
               });
     }
     return lines.stream().flatMap(String::lines).toList();

@@ -17,20 +17,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One database with its writer, and sessions that read it.
+/// Tests the catalogs with one writer and several reading sessions on the same database.
 class CatalogsTest {
   private static final String TABLES =
       "SELECT group_concat(relname ORDER BY relname)"
           + " FROM pg_catalog.pg_class WHERE relnamespace = 2200 AND relkind = 'r'";
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final Catalogs catalogs = new Catalogs();
   private final List<Connection> open = new ArrayList<>();
   private Connection writer;
 
   @BeforeEach
   void open() {
-    writer = Connection.open(folder.resolve("db"), OpenMode.READ_WRITE_CREATE);
+    writer = Connection.open(directory.resolve("db"), OpenMode.READ_WRITE_CREATE);
     writer.exec("PRAGMA journal_mode = WAL; CREATE TABLE users(id INTEGER PRIMARY KEY)");
   }
 
@@ -41,9 +41,9 @@ class CatalogsTest {
   }
 
   private Connection session() {
-    Connection session = Connection.open(folder.resolve("db"), OpenMode.READ_ONLY);
+    Connection session = Connection.open(directory.resolve("db"), OpenMode.READ_ONLY);
     open.add(session);
-    Catalogs.register(session, new Described.Ann());
+    Catalogs.register(session, new CatalogFixture.AnnSession());
     catalogs.attachTo(session);
     return session;
   }
@@ -56,7 +56,7 @@ class CatalogsTest {
   }
 
   @Test
-  void aChangedSchemaIsSeenByAConnectionThatStaysOpen() {
+  void openConnectionSeesSchemaChange() {
     Connection session = session();
     assertThat(text(session, TABLES)).isEqualTo("users");
     writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
@@ -65,7 +65,7 @@ class CatalogsTest {
   }
 
   @Test
-  void withinATransactionTheCatalogsStayAsTheSchemaDoes() {
+  void catalogsMatchTransactionSnapshot() {
     Connection session = session();
     writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
     session.exec("BEGIN");
@@ -80,7 +80,7 @@ class CatalogsTest {
   }
 
   @Test
-  void whoStillReadsFormerCatalogsKeepsThemUntilThen() {
+  void openCursorKeepsPreviousCatalogs() {
     Connection session = session();
     try (Statement cursor = session.prepare("SELECT oid FROM pg_catalog.pg_class")) {
       cursor.step();
@@ -94,7 +94,7 @@ class CatalogsTest {
   }
 
   @Test
-  void aHundredConnectionsShareOneImage() {
+  void connectionsShareOneImage() {
     List<DatabaseImage> first = catalogs.images(session());
     for (int i = 1; i < 100; i++) {
       Connection session = session();
@@ -104,38 +104,38 @@ class CatalogsTest {
   }
 
   @Test
-  void theMemoryOfFormerCatalogsIsGivenBackOnceNobodyReadsThem() {
+  void previousImageIsFreedAfterLastReaderCloses() {
     Connection session = session();
     Connection late = session();
-    var former = new WeakReference<>(catalogs.images(session).getFirst());
+    var previous = new WeakReference<>(catalogs.images(session).getFirst());
     writer.exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)");
     catalogs.attachTo(session);
     System.gc();
-    assertThat(former.get()).isNotNull();
+    assertThat(previous.get()).isNotNull();
     assertThat(text(late, TABLES)).isEqualTo("users");
     late.close();
     await()
         .until(
             () -> {
               System.gc();
-              return former.get() == null;
+              return previous.get() == null;
             });
   }
 
   @Test
-  void nobodyCanWriteThem() {
+  void catalogsAreReadOnly() {
     Connection session = session();
     assertThatThrownBy(() -> session.exec("DELETE FROM pg_catalog.pg_class"))
         .hasMessageContaining("readonly");
   }
 
   @Test
-  void aTableKeepsItsNumberWhenAnotherIsAdded() {
+  void tableKeepsOidWhenOtherTablesAreAdded() {
     Connection session = session();
-    String number = "SELECT oid FROM pg_catalog.pg_class WHERE relname = 'users'";
-    String before = text(session, number);
+    String oidQuery = "SELECT oid FROM pg_catalog.pg_class WHERE relname = 'users'";
+    String before = text(session, oidQuery);
     writer.exec("CREATE TABLE a(id); CREATE TABLE z(id)");
     catalogs.attachTo(session);
-    assertThat(text(session, number)).isEqualTo(before);
+    assertThat(text(session, oidQuery)).isEqualTo(before);
   }
 }

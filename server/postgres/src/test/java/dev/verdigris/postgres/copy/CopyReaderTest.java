@@ -20,7 +20,7 @@ class CopyReaderTest {
   private static final String CSV = "format=csv";
   private static final String SIGNATURE = "PGCOPY\n\u00ff\r\n\0" + "\0".repeat(8);
 
-  /// What PostgreSQL 18 stores, but that `\.` within quotes does not end the data.
+  /// The rows that PostgreSQL 18 stores, except that a quoted `\.` does not end the data here.
   static Stream<Arguments> data() {
     return Stream.of(
         Arguments.of("", "", ""),
@@ -55,11 +55,11 @@ class CopyReaderTest {
 
   @ParameterizedTest
   @MethodSource("data")
-  void linesAreReadAsByPostgresWhereverTheyAreCut(String options, String data, String rows) {
+  void readsLinesLikePostgresForEveryChunkSize(String options, String data, String rows) {
     byte[] bytes = data.getBytes(ISO_8859_1);
-    for (int pieceBytes = 1; pieceBytes <= bytes.length + 1; pieceBytes++) {
-      assertThat(shown(Copied.read(options, Copied.COLUMNS, bytes, pieceBytes)))
-          .as("%d bytes at once", pieceBytes)
+    for (int chunkBytes = 1; chunkBytes <= bytes.length + 1; chunkBytes++) {
+      assertThat(format(CopyFixture.read(options, CopyFixture.COLUMNS, bytes, chunkBytes)))
+          .as("chunks of %d bytes", chunkBytes)
           .isEqualTo(rows);
     }
   }
@@ -170,14 +170,15 @@ class CopyReaderTest {
 
   @ParameterizedTest
   @MethodSource("malformed")
-  void malformedDataIsRefusedWithItsLineAndColumn(
+  void rejectsMalformedDataWithLineAndColumn(
       String options, String data, String sqlState, String message, String where) {
     byte[] bytes = data.getBytes(ISO_8859_1);
-    for (int pieceBytes = 1; pieceBytes <= bytes.length; pieceBytes++) {
-      int piece = pieceBytes;
+    for (int chunkBytes = 1; chunkBytes <= bytes.length; chunkBytes++) {
+      int chunk = chunkBytes;
       var failure =
           catchThrowableOfType(
-              CopyFailure.class, () -> Copied.read(options, Copied.COLUMNS, bytes, piece));
+              CopyException.class,
+              () -> CopyFixture.read(options, CopyFixture.COLUMNS, bytes, chunk));
       assertThat(failure.message()).isEqualTo(message);
       assertThat(failure.sqlState()).isEqualTo(sqlState);
       assertThat(failure.where()).isEqualTo(where);
@@ -186,43 +187,43 @@ class CopyReaderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", CSV, "format=binary"})
-  void aRowThatIsTooLongIsRefusedBeforeItIsHere(String options) {
+  void rejectsOversizedRowBeforeItIsComplete(String options) {
     String start =
         options.equals("format=binary") ? SIGNATURE + "\0\1\0\1\0\0" : "x".repeat(70_000);
     var text = List.of(new CopyColumn("b", PgType.TEXT));
     var reader =
         new CopyReader(
-            CopyOptions.of(Copied.options(options), true),
+            CopyOptions.of(CopyFixture.options(options), true),
             "t",
             text,
-            Copied.ROW_BYTES_MAX,
+            CopyFixture.ROW_BYTES_MAX,
             _ -> {});
     byte[] bytes = start.getBytes(ISO_8859_1);
-    assertThatThrownBy(() -> reader.take(bytes, 0, bytes.length))
-        .isInstanceOf(CopyFailure.class)
-        .hasMessage("a row has at most 1000 bytes with all its values");
+    assertThatThrownBy(() -> reader.feed(bytes, 0, bytes.length))
+        .isInstanceOf(CopyException.class)
+        .hasMessage("the values of a row must not exceed 1000 bytes in total");
   }
 
   @Test
-  void aLongRowIsLookedAtOnceThoughItComesInManyPieces() {
+  void readsLongRowFromManyChunks() {
     var text = List.of(new CopyColumn("b", PgType.TEXT));
     int[] length = {0};
     var reader =
         new CopyReader(
-            CopyOptions.of(Copied.options(CSV), true),
+            CopyOptions.of(CopyFixture.options(CSV), true),
             "t",
             text,
             8 << 20,
             row -> length[0] = ((Value.Text) row.getFirst()).utf8().length);
-    byte[] piece = "x".repeat(100).getBytes(ISO_8859_1);
+    byte[] chunk = "x".repeat(100).getBytes(ISO_8859_1);
     for (int i = 0; i < 80_000; i++) {
-      reader.take(piece, 0, piece.length);
+      reader.feed(chunk, 0, chunk.length);
     }
     reader.end();
     assertThat(length[0]).isEqualTo(8_000_000);
   }
 
-  private static String shown(List<List<Value>> rows) {
+  private static String format(List<List<Value>> rows) {
     return rows.stream()
         .map(row -> row.stream().map(Value::toString).collect(Collectors.joining(",")))
         .collect(Collectors.joining(" "));

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.verdigris.postgres.types.BadValue;
+import dev.verdigris.postgres.types.InvalidValueException;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class CopyWriterTest {
           (7, ' x ', NULL), (8, '\\N', NULL), (9, 'ä', NULL)\
       """;
 
-  /// What PostgreSQL 18 sends of the same rows.
+  /// The output of PostgreSQL 18 for the same rows.
   static Stream<Arguments> data() {
     return Stream.of(
         Arguments.of(
@@ -96,37 +96,42 @@ class CopyWriterTest {
 
   @ParameterizedTest
   @MethodSource("data")
-  void linesAreThoseOfPostgresEachInItsMessage(String options, List<String> lines) {
-    assertThat(Copied.written(options, Copied.COLUMNS, ROWS)).containsExactlyElementsOf(lines);
+  void writesLinesLikePostgresOnePerMessage(String options, List<String> lines) {
+    assertThat(CopyFixture.write(options, CopyFixture.COLUMNS, ROWS))
+        .containsExactlyElementsOf(lines);
   }
 
   @Test
-  void theBinarySignatureIsInTheFirstMessageWithTheFirstRow() {
+  void binarySignatureSharesMessageWithFirstRow() {
     String signature = "PGCOPY\n\u00ff\r\n\0" + "\0".repeat(8);
     String end = "\u00ff\u00ff";
-    assertThat(Copied.written("format=binary", Copied.COLUMNS, "VALUES (1, 'a', 1), (2, NULL, 0)"))
+    assertThat(
+            CopyFixture.write(
+                "format=binary", CopyFixture.COLUMNS, "VALUES (1, 'a', 1), (2, NULL, 0)"))
         .containsExactly(
             signature + "\0\3\0\0\0\10\0\0\0\0\0\0\0\1\0\0\0\1a\0\0\0\1\1",
             "\0\3\0\0\0\10\0\0\0\0\0\0\0\2\u00ff\u00ff\u00ff\u00ff\0\0\0\1\0",
             end);
-    assertThat(Copied.written("format=binary", Copied.COLUMNS, "SELECT 1, 2, 3 WHERE 0"))
+    assertThat(CopyFixture.write("format=binary", CopyFixture.COLUMNS, "SELECT 1, 2, 3 WHERE 0"))
         .containsExactly(signature + end);
   }
 
   @Test
-  void aLoneEndMarkerIsInQuotes() {
+  void quotesValueThatLooksLikeEndMarker() {
     var one = List.of(new CopyColumn("b", PgType.TEXT));
-    assertThat(Copied.written("format=csv", one, "VALUES ('\\.'), (''), (NULL)"))
+    assertThat(CopyFixture.write("format=csv", one, "VALUES ('\\.'), (''), (NULL)"))
         .containsExactly("\"\\.\"\n", "\"\"\n", "\n");
   }
 
   @Test
-  void whatCannotBeSentEndsTheCopy() {
-    assertThatThrownBy(() -> Copied.written("", Copied.COLUMNS, "SELECT 1, char(0), 1"))
-        .isInstanceOf(BadValue.class);
-    assertThatThrownBy(() -> Copied.written("encoding=latin1", Copied.COLUMNS, "SELECT 1, '€', 1"))
-        .isInstanceOf(CopyFailure.class)
-        .hasMessage("column \"b\" has a character that ISO-8859-1 does not");
+  void unencodableValueFailsCopy() {
+    assertThatThrownBy(() -> CopyFixture.write("", CopyFixture.COLUMNS, "SELECT 1, char(0), 1"))
+        .isInstanceOf(InvalidValueException.class);
+    assertThatThrownBy(
+            () -> CopyFixture.write("encoding=latin1", CopyFixture.COLUMNS, "SELECT 1, '€', 1"))
+        .isInstanceOf(CopyException.class)
+        .hasMessage(
+            "column \"b\" contains a character that has no equivalent in encoding ISO-8859-1");
   }
 
   @ParameterizedTest
@@ -139,8 +144,8 @@ class CopyWriterTest {
         "format=csv; quote='; escape=\\; null=\\N",
         "format=csv; force_quote=*"
       })
-  void whatIsWrittenIsReadAsItWas(String options) {
-    String reading = options.replace("; force_quote=*", "");
+  void writtenRowsRoundTrip(String options) {
+    String readOptions = options.replace("; force_quote=*", "");
     for (int seed = 0; seed < 300; seed++) {
       var random = new Random(seed);
       var expected = new ArrayList<String>();
@@ -156,10 +161,10 @@ class CopyWriterTest {
             .append(", 1)");
       }
       byte[] data =
-          String.join("", Copied.written(options, Copied.COLUMNS, query.toString()))
+          String.join("", CopyFixture.write(options, CopyFixture.COLUMNS, query.toString()))
               .getBytes(ISO_8859_1);
       List<String> read =
-          Copied.read(reading, Copied.COLUMNS, data, 1 + random.nextInt(10)).stream()
+          CopyFixture.read(readOptions, CopyFixture.COLUMNS, data, 1 + random.nextInt(10)).stream()
               .map(row -> row.get(1) == Value.Null.NULL ? "NULL" : "'" + row.get(1))
               .toList();
       assertThat(read).as("seed %d", seed).isEqualTo(expected);
@@ -175,7 +180,7 @@ class CopyWriterTest {
     return text.toString();
   }
 
-  /// In the words of PostgreSQL 18.
+  /// The messages are those of PostgreSQL 18.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -198,10 +203,10 @@ class CopyWriterTest {
           header=maybe               | 42601 | header requires a Boolean value or "match"
           format=csv; force_quote=x  | 42703 | column "x" is not copied
           """)
-  void optionsThatDoNotGoTogetherAreRefused(String options, String sqlState, String message) {
-    assertThatThrownBy(() -> Copied.written(options, Copied.COLUMNS, ROWS))
+  void rejectsInvalidOptions(String options, String sqlState, String message) {
+    assertThatThrownBy(() -> CopyFixture.write(options, CopyFixture.COLUMNS, ROWS))
         .isInstanceOfSatisfying(
-            CopyFailure.class,
+            CopyException.class,
             failure -> {
               assertThat(failure.message()).isEqualTo(message);
               assertThat(failure.sqlState()).isEqualTo(sqlState);

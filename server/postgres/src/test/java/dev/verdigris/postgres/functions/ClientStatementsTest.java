@@ -11,11 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ClientStatementsTest {
-  private static Client client;
+  private static SqlRunner client;
 
   @BeforeAll
-  static void open(@TempDir Path folder) {
-    client = new Client(folder);
+  static void open(@TempDir Path directory) {
+    client = new SqlRunner(directory);
   }
 
   @AfterAll
@@ -24,12 +24,12 @@ class ClientStatementsTest {
   }
 
   static List<String> statements() {
-    return Client.lines("client-statements.sql");
+    return SqlRunner.lines("client-statements.sql");
   }
 
   @ParameterizedTest
   @MethodSource("statements")
-  void whatDriversAndToolsAskIsAnswered(String sql) {
+  void runsDriverAndToolQueriesWithoutError(String sql) {
     assertThatCode(() -> client.rows(sql)).doesNotThrowAnyException();
   }
 }

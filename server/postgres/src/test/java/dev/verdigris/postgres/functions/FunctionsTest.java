@@ -21,11 +21,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FunctionsTest {
   private static final String ARROW = " => ";
 
-  private static Client client;
+  private static SqlRunner client;
 
   @BeforeAll
-  static void open(@TempDir Path folder) {
-    client = new Client(folder);
+  static void open(@TempDir Path directory) {
+    client = new SqlRunner(directory);
   }
 
   @AfterAll
@@ -33,16 +33,16 @@ class FunctionsTest {
     client.close();
   }
 
-  static List<String> answers() {
-    return Client.lines("functions.txt");
+  static List<String> cases() {
+    return SqlRunner.lines("functions.txt");
   }
 
   @ParameterizedTest
-  @MethodSource("answers")
-  void theAnswerIsThatOfPostgres(String answer) {
-    int arrow = answer.lastIndexOf(ARROW);
-    assertThat(client.rows("SELECT " + answer.substring(0, arrow)))
-        .containsExactly(answer.substring(arrow + ARROW.length()));
+  @MethodSource("cases")
+  void resultMatchesPostgres(String line) {
+    int arrow = line.lastIndexOf(ARROW);
+    assertThat(client.rows("SELECT " + line.substring(0, arrow)))
+        .containsExactly(line.substring(arrow + ARROW.length()));
   }
 
   @ParameterizedTest
@@ -57,17 +57,17 @@ class FunctionsTest {
           'a' ~ '('                      | invalid regular expression: Unclosed group
           date_trunc('moon', now())      | unit "moon" not recognized
           now() AT TIME ZONE 'Moon/Base' | time zone "Moon/Base" not recognized
-          repeat('x', 1000000000)        | the text would be longer than 16777216 characters
+          repeat('x', 1000000000)        | the resulting string would be longer than 16777216 characters
           format('%I %s', 'a')           | too few arguments for format()
           """)
-  void aWrongValueIsToldAsPostgresTellsIt(String expression, String message) {
+  void invalidArgumentGivesExpectedError(String expression, String message) {
     assertThatThrownBy(() -> client.rows("SELECT " + expression))
         .isInstanceOf(SqliteException.class)
         .hasMessage(message);
   }
 
   @Test
-  void rowsAreMadeOfArrays() {
+  void setReturningFunctionsProduceRows() {
     assertThat(client.rows("SELECT * FROM unnest(ARRAY[1,2], ARRAY['a','b','c']) t(x, y)"))
         .containsExactly("1|a", "2|b", "NULL|c");
     assertThat(client.rows("SELECT unnest(ARRAY['a','b']), generate_series(1, 3)"))
@@ -87,7 +87,7 @@ class FunctionsTest {
   }
 
   @Test
-  void ofRowsWithEqualTermsTheFirstIsTaken() {
+  void distinctOnKeepsFirstRowOfEachGroup() {
     assertThat(
             client.rows(
                 "SELECT DISTINCT ON (a) a, b FROM (VALUES (1, 2), (1, 3), (2, 1))"
@@ -96,7 +96,7 @@ class FunctionsTest {
   }
 
   @Test
-  void aLateralQuerySeesTheRowBesideIt() {
+  void lateralSubquerySeesOuterRow() {
     assertThat(
             client.rows(
                 "SELECT t.a, u.* FROM (VALUES (1), (2)) t(a) LEFT JOIN LATERAL"
@@ -105,19 +105,20 @@ class FunctionsTest {
   }
 
   @Test
-  void nowIsTheSameAllThroughAStatement() {
+  void nowIsConstantWithinStatement() {
     assertThat(client.rows("SELECT count(DISTINCT now()) FROM generate_series(1, 10000)"))
         .containsExactly("1");
   }
 
   @Test
-  void whoeverSleepsCanBeWoken() {
+  void pgSleepCanBeInterrupted() {
     assertThat(client.rows("SELECT pg_sleep(0.01)")).containsExactly("");
-    assertThatThrownBy(() -> client.stopped("SELECT pg_sleep(1000)")).hasMessage("interrupted");
+    assertThatThrownBy(() -> client.rowsCancelled("SELECT pg_sleep(1000)"))
+        .hasMessage("interrupted");
   }
 
   @Test
-  void aRegularExpressionThatWouldNotEndIsStopped() {
+  void stopsRegexWithCatastrophicBacktracking() {
     Assertions.assertTimeout(
         Duration.ofMinutes(1),
         () ->

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/// A case of `testing/postgres/clients/README.md`, by its name there.
-public record Case(String name, Work work) {
+/// A compatibility case, named as in `testing/postgres/clients/README.md`.
+public record Case(String name, Body body) {
   public static List<Case> all() {
     return Stream.of(
             ValueCases.all(),
@@ -27,28 +27,28 @@ public record Case(String name, Work work) {
     return name;
   }
 
-  public interface Work {
+  public interface Body {
     void run(Server server) throws Exception;
   }
 
-  /// What a case does with one connection.
-  interface ConnectedWork {
+  /// The body of a case that needs one connection.
+  interface ConnectedBody {
     void run(Connection connection) throws Exception;
   }
 
-  static Case connected(String name, ConnectedWork work) {
+  static Case connected(String name, ConnectedBody body) {
     return new Case(
         name,
         server -> {
           try (var connection = server.connect()) {
-            work.run(connection);
+            body.run(connection);
           }
         });
   }
 
-  static void assertFails(String state, ThrowingCallable work) {
+  static void assertFails(String state, ThrowingCallable body) {
     assertThatExceptionOfType(SQLException.class)
-        .isThrownBy(work)
+        .isThrownBy(body)
         .satisfies(e -> assertThat(e.getSQLState()).as(e.getMessage()).isEqualTo(state));
   }
 

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.List;
 
-/// What pgjdbc finds out about tables, as tools that show a schema ask for it.
+/// Cases for the table metadata that schema browsers read through pgjdbc.
 final class CatalogCases {
   private CatalogCases() {}
 
@@ -48,7 +48,7 @@ final class CatalogCases {
                         row.getString("PK_NAME"),
                         row.getString("COLUMN_NAME"),
                         row.getInt("KEY_SEQ"))))
-        .containsExactlyInAnyOrder( // they are sorted by name
+        .containsExactlyInAnyOrder( // the driver sorts them by name
             List.of("place_pkey", "shelf", 1), List.of("place_pkey", "level", 2));
 
     assertThat(

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/// COPY both ways, byte for byte as PostgreSQL writes it.
+/// Cases for `COPY` in both directions, compared byte for byte with PostgreSQL's output.
 final class CopyCases {
   private static final List<String> SPECIAL =
       List.of("tab\tline\n\"quoted\" it's \\ \\n", "", "null");
@@ -35,12 +35,12 @@ final class CopyCases {
   static List<Case> all() {
     var places = IntStream.range(0, 1000).mapToObj(Place::at).toList();
     return List.of(
-        copies("text", places, text(places)),
-        copies("csv", places, csv(places)),
-        copies("binary", places, binary(places)));
+        copyCase("text", places, text(places)),
+        copyCase("csv", places, csv(places)),
+        copyCase("binary", places, binary(places)));
   }
 
-  private static Case copies(String format, List<Place> places, byte[] data) {
+  private static Case copyCase(String format, List<Place> places, byte[] data) {
     return Case.connected(
         "copy-" + format,
         connection -> {
@@ -84,15 +84,15 @@ final class CopyCases {
   }
 
   private static byte[] lines(
-      List<Place> places, String between, String none, UnaryOperator<String> write) {
+      List<Place> places, String delimiter, String nullText, UnaryOperator<String> write) {
     return places.stream()
         .map(
             place ->
                 write.apply(place.shelf())
-                    + between
+                    + delimiter
                     + place.level()
-                    + between
-                    + (place.item() == null ? none : place.item())
+                    + delimiter
+                    + (place.item() == null ? nullText : place.item())
                     + "\n")
         .collect(Collectors.joining())
         .getBytes(StandardCharsets.UTF_8);

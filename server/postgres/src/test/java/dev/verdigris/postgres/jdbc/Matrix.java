@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.postgresql.util.DriverInfo;
 
-/// Does all cases against the server that the environment names, as `testing/postgres/clients/README.md`
-/// has it. Arguments are properties of pgjdbc: `prepareThreshold=1`.
+/// Runs all cases against the server specified by environment variables, as described in
+/// `testing/postgres/clients/README.md`. The arguments are pgjdbc properties, such as
+/// `prepareThreshold=1`.
 final class Matrix {
   private static final int CASE_SECONDS_MAX = 30;
 
@@ -20,25 +21,25 @@ final class Matrix {
     var server = server(arguments);
     System.out.println("version " + DriverInfo.DRIVER_VERSION);
     var worker = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
-    for (var each : Case.all()) {
-      var ended =
+    for (var testCase : Case.all()) {
+      var future =
           worker.submit(
               () -> {
-                each.work().run(server);
-                return each;
+                testCase.body().run(server);
+                return testCase;
               });
       try {
-        ended.get(CASE_SECONDS_MAX, TimeUnit.SECONDS);
-        System.out.println("ok " + each.name());
+        future.get(CASE_SECONDS_MAX, TimeUnit.SECONDS);
+        System.out.println("ok " + testCase.name());
       } catch (ExecutionException e) {
         System.out.println(
             "failed "
-                + each.name()
+                + testCase.name()
                 + ": "
                 + String.valueOf(e.getCause()).strip().replaceAll("\\s+", " "));
       } catch (TimeoutException _) {
         System.out.println(
-            "failed " + each.name() + ": has not ended after " + CASE_SECONDS_MAX + " seconds");
+            "failed " + testCase.name() + ": timed out after " + CASE_SECONDS_MAX + " seconds");
       }
     }
   }
@@ -48,8 +49,8 @@ final class Matrix {
     properties.setProperty("user", variable("PGUSER"));
     properties.setProperty("password", variable("PGPASSWORD"));
     properties.setProperty("sslmode", variable("PGSSLMODE"));
-    if (System.getenv("PGSSLROOTCERT") instanceof String authority) {
-      properties.setProperty("sslrootcert", authority);
+    if (System.getenv("PGSSLROOTCERT") instanceof String caFile) {
+      properties.setProperty("sslrootcert", caFile);
     }
     for (String argument : arguments) {
       int equals = argument.indexOf('=');

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
-/// Where to log in, and what of pgjdbc is set for it.
+/// The URL and pgjdbc properties of the server under test.
 public record Server(String url, Properties properties) {
   public Server(String host, int port, String database, Properties properties) {
     this("jdbc:postgresql://" + host + ":" + port + "/" + database, properties);
@@ -23,7 +23,7 @@ public record Server(String url, Properties properties) {
     return DriverManager.getConnection(url, properties);
   }
 
-  /// The same server, but for one property.
+  /// Returns a copy with one property changed.
   Server with(String name, String value) {
     var changed = new Properties();
     changed.putAll(properties);
@@ -31,19 +31,19 @@ public record Server(String url, Properties properties) {
     return new Server(url, changed);
   }
 
-  /// The same server with another database.
-  Server at(String database) {
+  /// Returns a copy that connects to another database.
+  Server withDatabase(String database) {
     return new Server(url.substring(0, url.lastIndexOf('/') + 1) + database, properties);
   }
 
-  /// How many rows a statement touched.
+  /// Runs a statement and returns the number of affected rows.
   static int update(Connection connection, String sql, Object... values) throws SQLException {
     try (var statement = prepared(connection, sql, values)) {
       return statement.executeUpdate();
     }
   }
 
-  /// What a query gives, read row by row.
+  /// Runs a query and maps each row with `reader`.
   static <T> List<T> query(Connection connection, Reader<T> reader, String sql, Object... values)
       throws SQLException {
     try (var statement = prepared(connection, sql, values)) {
@@ -70,7 +70,7 @@ public record Server(String url, Properties properties) {
     return statement;
   }
 
-  /// Reads the row at which a result stands.
+  /// Maps the current row of a result set.
   interface Reader<T> {
     T read(ResultSet row) throws SQLException;
   }

@@ -13,7 +13,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 
-/// Logins, transactions, and what is left after an error.
+/// Cases for authentication, transactions and recovery after errors.
 final class SessionCases {
   private static final String INSERT = "INSERT INTO place (shelf, level) VALUES (?, ?)";
 
@@ -43,8 +43,9 @@ final class SessionCases {
   }
 
   private static void wrongDatabase(Server server) {
-    assertFails("3D000", () -> server.at("nowhere").connect());
-    assertThatThrownBy(() -> server.at("nowhere").connect()).hasMessageContaining("nowhere");
+    assertFails("3D000", () -> server.withDatabase("nowhere").connect());
+    assertThatThrownBy(() -> server.withDatabase("nowhere").connect())
+        .hasMessageContaining("nowhere");
   }
 
   private static void commit(Server server) throws SQLException {

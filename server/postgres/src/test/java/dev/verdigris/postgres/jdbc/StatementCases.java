@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// Statements, one or many at a time.
+/// Cases for single and batched statements.
 final class StatementCases {
   private static final String LONG_QUERY =
       """
@@ -33,12 +33,12 @@ final class StatementCases {
         connected("counts", StatementCases::counts),
         connected("returning", StatementCases::returning),
         connected("upsert", StatementCases::upsert),
-        connected("thousand", StatementCases::thousand),
+        connected("thousand", StatementCases::reusesPreparedStatement),
         connected("batch", StatementCases::batch),
-        connected("portions", StatementCases::portions),
+        connected("portions", StatementCases::fetchesInBatches),
         connected("cancel", StatementCases::cancel),
         connected("empty", StatementCases::empty),
-        connected("several", StatementCases::several));
+        connected("several", StatementCases::multiStatementQuery));
   }
 
   private static void counts(Connection connection) throws SQLException {
@@ -85,7 +85,7 @@ final class StatementCases {
         .containsExactly(20L);
   }
 
-  private static void thousand(Connection connection) throws SQLException {
+  private static void reusesPreparedStatement(Connection connection) throws SQLException {
     update(connection, "DELETE FROM item");
     for (int id = 0; id < 10; id++) {
       update(connection, "INSERT INTO item (id, name) VALUES (?, ?)", id, "name " + id);
@@ -115,7 +115,7 @@ final class StatementCases {
         .isEqualTo(LongStream.range(0, 500).mapToObj(level -> 2 * level).toList());
   }
 
-  private static void portions(Connection connection) throws SQLException {
+  private static void fetchesInBatches(Connection connection) throws SQLException {
     update(connection, "DELETE FROM item");
     update(
         connection,
@@ -123,7 +123,7 @@ final class StatementCases {
             + IntStream.range(0, 10_000)
                 .mapToObj(id -> "(" + id + ", 'name')")
                 .collect(Collectors.joining(", ")));
-    connection.setAutoCommit(false); // or all come at once
+    connection.setAutoCommit(false); // otherwise the driver fetches all rows at once
     try (var select = connection.prepareStatement("SELECT id FROM item ORDER BY id")) {
       select.setFetchSize(100);
       assertThat(read(select.executeQuery(), row -> row.getLong(1)))
@@ -164,7 +164,7 @@ final class StatementCases {
     assertWorks(connection);
   }
 
-  private static void several(Connection connection) throws SQLException {
+  private static void multiStatementQuery(Connection connection) throws SQLException {
     update(connection, "DELETE FROM place");
     try (var statement = connection.createStatement()) {
       assertThat(statement.execute("SELECT 1; SELECT 2")).isTrue();

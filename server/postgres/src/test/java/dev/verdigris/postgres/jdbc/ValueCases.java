@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.UUID;
 import org.postgresql.util.PGobject;
 
-/// Values of each type: written, read, and found again.
+/// Cases that write values of each type, read them back and search for them.
 final class ValueCases {
   private static final int NULLS = 11;
 
@@ -25,20 +25,21 @@ final class ValueCases {
 
   static List<Case> all() {
     return List.of(
-        keeps(
+        valueCase(
             "int8",
             "bigint",
             row -> row.getLong(1),
             Long::compare,
             List.of(Long.MIN_VALUE, Long.MAX_VALUE, 0L)),
-        keeps(
+        valueCase(
             "float8",
             "double precision",
             row -> row.getDouble(1),
             Double::compare,
             List.of(0.1, -Double.MAX_VALUE, Double.MIN_VALUE)),
-        keeps("bool", "boolean", row -> row.getBoolean(1), Boolean::compare, List.of(true, false)),
-        keeps(
+        valueCase(
+            "bool", "boolean", row -> row.getBoolean(1), Boolean::compare, List.of(true, false)),
+        valueCase(
             "text",
             "text",
             row -> row.getString(1),
@@ -46,19 +47,19 @@ final class ValueCases {
             List.of(
                 "😀 naïve", "it's \"quoted\" \\ \\n $1 ? %s :x",
                 "a tab\tand\na line", "")),
-        keeps(
+        valueCase(
             "bytea",
             "bytea",
             row -> row.getBytes(1),
             Arrays::compare,
             List.of(allBytes(), new byte[0])),
-        keeps(
+        valueCase(
             "numeric",
             "numeric",
             row -> row.getBigDecimal(1),
             BigDecimal::compareTo,
             List.of(new BigDecimal("1234.5"), new BigDecimal("-0.25"))),
-        keeps(
+        valueCase(
             "timestamp",
             "timestamp",
             row -> row.getObject(1, LocalDateTime.class),
@@ -66,19 +67,19 @@ final class ValueCases {
             List.of(
                 LocalDateTime.parse("2024-02-29T23:59:59.123456"),
                 LocalDateTime.parse("1969-07-20T20:17:40"))),
-        keeps(
+        valueCase(
             "timestamptz",
             "timestamptz",
             row -> row.getObject(1, OffsetDateTime.class),
             OffsetDateTime.timeLineOrder(),
             List.of(OffsetDateTime.parse("2024-02-29T23:59:59.123456+02:00"))),
-        keeps(
+        valueCase(
             "date",
             "date",
             row -> row.getObject(1, LocalDate.class),
             Comparator.<LocalDate>naturalOrder(),
             List.of(LocalDate.parse("2024-02-29"), LocalDate.parse("1969-07-20"))),
-        keeps(
+        valueCase(
             "uuid",
             "uuid",
             row -> row.getObject(1, UUID.class),
@@ -97,13 +98,13 @@ final class ValueCases {
     return bytes;
   }
 
-  private static <T> Case keeps(
+  private static <T> Case valueCase(
       String name, String type, Server.Reader<T> reader, Comparator<T> order, List<T> values) {
     return Case.connected(
         name,
         connection -> {
           for (T value : values) {
-            comesBack(connection, name, type, reader, order, value);
+            assertRoundTrip(connection, name, type, reader, order, value);
             assertThat(
                     query(
                         connection,
@@ -117,7 +118,7 @@ final class ValueCases {
         });
   }
 
-  private static <T> void comesBack(
+  private static <T> void assertRoundTrip(
       Connection connection,
       String name,
       String type,
@@ -140,7 +141,7 @@ final class ValueCases {
     var value = new PGobject();
     value.setType("json");
     value.setValue("{\"a\":\"it's 😀\",\"b\":[1,2.5,null,true]}");
-    comesBack(
+    assertRoundTrip(
         connection,
         "json",
         "json",

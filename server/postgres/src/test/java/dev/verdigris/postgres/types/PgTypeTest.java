@@ -59,12 +59,12 @@ class PgTypeTest {
           STRING                      | text
           ANY                         | text
           """)
-  void aColumnIsAnnouncedByItsDeclaration(String declaration, String type) {
+  void mapsDeclaredTypeToPostgresType(String declaration, String type) {
     assertThat(PgType.ofDeclared(declaration).name()).isEqualTo(type);
   }
 
   @Test
-  void aColumnWithoutATypeMayHoldBytes() {
+  void untypedColumnIsBytea() {
     assertThat(PgType.ofDeclared(null)).isEqualTo(PgType.BYTEA);
     assertThat(PgType.ofDeclared("")).isEqualTo(PgType.BYTEA);
   }
@@ -93,12 +93,12 @@ class PgTypeTest {
           interval day to second          | interval
           regclass                        | regclass
           """)
-  void aCastNamesItsType(String written, String type) {
-    assertThat(named(written).name()).isEqualTo(type);
+  void resolvesCastTypeName(String name, String type) {
+    assertThat(named(name).name()).isEqualTo(type);
   }
 
   @Test
-  void otherNamesAreNoTypes() {
+  void unknownNameOrOidResolvesToNull() {
     assertThat(PgType.ofName("blub")).isNull();
     assertThat(PgType.ofName("blub[]")).isNull();
     assertThat(PgType.ofName("")).isNull();
@@ -106,7 +106,7 @@ class PgTypeTest {
   }
 
   @Test
-  void anArrayKnowsItsElementsAndTheyKnowIt() {
+  void arrayAndElementTypesReferToEachOther() {
     PgType array = Objects.requireNonNull(PgType.INT8.arrayType());
     assertThat(array.oid()).isEqualTo(1016);
     assertThat(array.elementType()).isEqualTo(PgType.INT8);

@@ -10,8 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PostgresValuesTest {
-  /// A type, a value as somebody may write it, and what PostgreSQL 18 makes of it in text and in
-  /// binary.
+  /// Each line has a type, an input value, and PostgreSQL 18's output for it in text and in binary.
   private static final String VALUES =
       """
       timestamp | 2024-01-02 03:04:05.5 | 2024-01-02 03:04:05.5 | 0002b0ec851d9460
@@ -127,22 +126,22 @@ class PostgresValuesTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = VALUES)
-  void aValueComesBackAsFromPostgres(String name, String written, String text, String hex) {
+  void outputMatchesPostgres(String name, String input, String text, String hex) {
     PgType type = PgTypeTest.named(name);
-    Value read = ValueReaderTest.text(type, written);
-    assertThat(sent(read, type, false)).isEqualTo(text.getBytes(UTF_8));
-    assertThat(HexFormat.of().formatHex(sent(read, type, true))).isEqualTo(hex);
+    Value read = ValueReaderTest.text(type, input);
+    assertThat(encode(read, type, false)).isEqualTo(text.getBytes(UTF_8));
+    assertThat(HexFormat.of().formatHex(encode(read, type, true))).isEqualTo(hex);
     assertThat(ValueReaderTest.binary(type, hex)).isEqualTo(read);
   }
 
-  /// By way of SQLite.
-  private static byte[] sent(Value value, PgType type, boolean binary) {
+  /// Encodes the value after passing it through SQLite.
+  private static byte[] encode(Value value, PgType type, boolean binary) {
     try (var connection = Connection.openMemory();
         var row = connection.prepare("SELECT ?1")) {
       value.bind(row, 1);
       row.step();
       return Objects.requireNonNull(
-          Sent.value(out -> ValueWriter.write(out, row, 0, type, binary)));
+          EncodedValues.value(out -> ValueWriter.write(out, row, 0, type, binary)));
     }
   }
 }

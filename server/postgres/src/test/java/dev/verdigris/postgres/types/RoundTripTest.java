@@ -23,13 +23,13 @@ class RoundTripTest {
 
   @ParameterizedTest
   @MethodSource("types")
-  void whatIsStoredForAValueIsSentAsThatValue(PgType type) {
+  void scalarValuesRoundTrip(PgType type) {
     try (var connection = Connection.openMemory();
         var row = connection.prepare("SELECT ?1")) {
       for (int seed = 0; seed < VALUES; seed++) {
         Value value = value(type, new Random(seed));
         for (boolean binary : new boolean[] {false, true}) {
-          assertThat(thereAndBack(row, value, type, binary))
+          assertThat(roundTrip(row, value, type, binary))
               .as("%s, binary: %s, seed: %d", type, binary, seed)
               .isEqualTo(value);
         }
@@ -39,7 +39,7 @@ class RoundTripTest {
 
   @ParameterizedTest
   @MethodSource("types")
-  void whatIsStoredForAnArrayIsSentAsThatArray(PgType type) {
+  void arraysRoundTrip(PgType type) {
     PgType array = type.arrayType();
     if (array == null) {
       return;
@@ -50,7 +50,7 @@ class RoundTripTest {
         var random = new Random(seed);
         Value value = array(type, random).json(array);
         for (boolean binary : new boolean[] {false, true}) {
-          assertThat(thereAndBack(row, value, array, binary))
+          assertThat(roundTrip(row, value, array, binary))
               .as("%s, binary: %s, seed: %d", array, binary, seed)
               .isEqualTo(value);
         }
@@ -68,25 +68,26 @@ class RoundTripTest {
     return new ArrayValue(rows == 0 ? List.of() : List.of(rows, columns), elements);
   }
 
-  private static Value thereAndBack(Statement row, Value value, PgType type, boolean binary) {
+  private static Value roundTrip(Statement row, Value value, PgType type, boolean binary) {
     value.bind(row, 1);
     row.step();
     byte[] sent =
-        Objects.requireNonNull(Sent.value(out -> ValueWriter.write(out, row, 0, type, binary)));
+        Objects.requireNonNull(
+            EncodedValues.value(out -> ValueWriter.write(out, row, 0, type, binary)));
     row.reset();
     return ValueReader.read(type, sent, 0, sent.length, binary);
   }
 
-  /// As [ValueReader] has values of this type stored.
+  /// Returns a random value of this type, in the form that [ValueReader] produces.
   private static Value value(PgType type, Random random) {
-    return switch (type.form()) {
+    return switch (type.wireFormat()) {
       case BOOL -> new Value.Int(random.nextInt(2));
-      case INT2 -> new Value.Int((short) any(random));
-      case INT4 -> new Value.Int((int) any(random));
-      case INT8 -> new Value.Int(any(random));
-      case OID -> new Value.Int(any(random) & 0xffff_ffffL);
-      case FLOAT4 -> TextInput.real(Float.intBitsToFloat((int) any(random)));
-      case FLOAT8 -> TextInput.real(Double.longBitsToDouble(any(random)));
+      case INT2 -> new Value.Int((short) randomLong(random));
+      case INT4 -> new Value.Int((int) randomLong(random));
+      case INT8 -> new Value.Int(randomLong(random));
+      case OID -> new Value.Int(randomLong(random) & 0xffff_ffffL);
+      case FLOAT4 -> TextInput.real(Float.intBitsToFloat((int) randomLong(random)));
+      case FLOAT8 -> TextInput.real(Double.longBitsToDouble(randomLong(random)));
       case NUMERIC ->
           Numerics.value(
               new BigDecimal(new BigInteger(random.nextInt(200), random), random.nextInt(40)));
@@ -106,8 +107,10 @@ class RoundTripTest {
       case TIMETZ -> Value.Text.of(time(random).toString());
       case INTERVAL ->
           Value.Text.of(
-              new Interval((int) any(random), (int) any(random), any(random) / 2).toString());
-      case UUID -> Value.Text.of(new UUID(any(random), any(random)).toString());
+              new Interval(
+                      (int) randomLong(random), (int) randomLong(random), randomLong(random) / 2)
+                  .toString());
+      case UUID -> Value.Text.of(new UUID(randomLong(random), randomLong(random)).toString());
       case INET -> {
         byte[] address = new byte[random.nextBoolean() ? 4 : 16];
         random.nextBytes(address);
@@ -116,7 +119,7 @@ class RoundTripTest {
       case MACADDR -> {
         byte[] bytes = new byte[6];
         random.nextBytes(bytes);
-        yield Value.Text.of(Network.card(bytes));
+        yield Value.Text.of(Network.formatMac(bytes));
       }
       case ARRAY, VECTOR -> throw new IllegalArgumentException(type.name());
     };
@@ -127,8 +130,8 @@ class RoundTripTest {
         random.nextLong(TimeScanner.DAY_MICROS + 1), random.nextInt(-57_599, 57_600));
   }
 
-  /// Of any magnitude.
-  private static long any(Random random) {
+  /// Returns a random number of any magnitude.
+  private static long randomLong(Random random) {
     return random.nextLong() >> random.nextInt(64);
   }
 

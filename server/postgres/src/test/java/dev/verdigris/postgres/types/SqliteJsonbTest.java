@@ -23,19 +23,19 @@ class SqliteJsonbTest {
         "'line \\\ngoes on'",
         "'a\tb'"
       })
-  void textIsThatOfSqlitesOwnFunction(String json) throws JsonScanner.Malformed {
+  void textMatchesSqliteJsonFunction(String json) throws JsonScanner.MalformedJsonException {
     assertSame("'" + json.replace("'", "''") + "'");
   }
 
   @Test
-  void sizesOfAllWidthsAreRead() throws JsonScanner.Malformed {
+  void readsSizeFieldsOfAllWidths() throws JsonScanner.MalformedJsonException {
     for (int length : new int[] {0, 11, 12, 255, 256, 65_535, 65_536}) {
       assertSame("json_array(printf('%.*c', " + length + ", 'x'), 1)");
     }
     assertSame("json_object('a' || char(9, 34, 92), char(1, 10))");
   }
 
-  private static void assertSame(String expression) throws JsonScanner.Malformed {
+  private static void assertSame(String expression) throws JsonScanner.MalformedJsonException {
     try (var connection = Connection.openMemory();
         var row =
             connection.prepare(
@@ -47,13 +47,15 @@ class SqliteJsonbTest {
   }
 
   @Test
-  void whatIsNoJsonbIsRefused() throws JsonScanner.Malformed {
+  void rejectsTruncatedJsonb() throws JsonScanner.MalformedJsonException {
     byte[] blob =
-        Objects.requireNonNull(Sent.bytes("jsonb('{\"a\":[1,\"b\"]}')", PgType.BYTEA, true));
+        Objects.requireNonNull(
+            EncodedValues.bytes("jsonb('{\"a\":[1,\"b\"]}')", PgType.BYTEA, true));
     assertThat(SqliteJsonb.text(blob)).isEqualTo("{\"a\":[1,\"b\"]}");
     for (int length = 0; length < blob.length; length++) {
-      byte[] cut = Arrays.copyOf(blob, length);
-      assertThatThrownBy(() -> SqliteJsonb.text(cut)).isInstanceOf(JsonScanner.Malformed.class);
+      byte[] truncated = Arrays.copyOf(blob, length);
+      assertThatThrownBy(() -> SqliteJsonb.text(truncated))
+          .isInstanceOf(JsonScanner.MalformedJsonException.class);
     }
   }
 }

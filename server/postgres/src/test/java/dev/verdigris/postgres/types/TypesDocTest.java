@@ -12,17 +12,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// `docs/postgres-types.md` says what the code does.
+/// Checks that the manual's page on PostgreSQL types matches the code.
 class TypesDocTest {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-  /// The cells of all rows of the table below a heading.
+  /// Returns the cells of each row of the table under a heading.
   private static List<String[]> table(String heading) throws IOException {
-    Path folder = Path.of("").toAbsolutePath();
-    while (!Files.exists(folder.resolve("docs/reference/postgres-types.md"))) {
-      folder = Objects.requireNonNull(folder.getParent(), "no docs/reference/postgres-types.md");
+    Path directory = Path.of("").toAbsolutePath();
+    while (!Files.exists(directory.resolve("docs/reference/postgres-types.md"))) {
+      directory =
+          Objects.requireNonNull(directory.getParent(), "no docs/reference/postgres-types.md");
     }
-    String document = Files.readString(folder.resolve("docs/reference/postgres-types.md"));
+    String document = Files.readString(directory.resolve("docs/reference/postgres-types.md"));
     String section = document.split("## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
     return section
         .lines()
@@ -37,7 +38,7 @@ class TypesDocTest {
   }
 
   @Test
-  void everyDeclaredTypeIsAnnouncedAsItSays() throws IOException {
+  void declaredTypesMapAsDocumented() throws IOException {
     List<String[]> rows = table("Columns");
     assertThat(rows).hasSizeGreaterThan(20);
     for (String[] row : rows) {
@@ -50,11 +51,11 @@ class TypesDocTest {
   }
 
   @Test
-  void everyStoredTimeIsRead() throws IOException {
+  void documentedTimeFormatsAreAccepted() throws IOException {
     for (String[] row : table("Times")) {
       for (String stored : code(row[2])) {
         String expression = row[1].contains("text") ? "'" + stored + "'" : stored;
-        assertThatCode(() -> Sent.bytes(expression, PgType.TIMESTAMP, true))
+        assertThatCode(() -> EncodedValues.bytes(expression, PgType.TIMESTAMP, true))
             .as(stored)
             .doesNotThrowAnyException();
       }

@@ -44,7 +44,7 @@ class ValueReaderTest {
           bytea   | \\x0aFF              | \\x0aff
           bytea   | a\\\\\\001           | \\x615c01
           """)
-  void textIsReadByItsType(String type, String text, String stored) {
+  void parsesTextByType(String type, String text, String stored) {
     Value value = text(PgTypeTest.named(type), text);
     assertThat(value.toString()).isEqualTo(stored.replace("Int[value=1]", "1"));
   }
@@ -89,15 +89,16 @@ class ValueReaderTest {
           digits'
           bytea   | a\\1                 | 22P02 | invalid input syntax for type bytea
           """)
-  void whatIsNoneOfItsTypeIsRefusedInTheWordsOfPostgres(
+  void rejectsInvalidTextWithPostgresMessage(
       String type, String text, String sqlState, String message) {
-    var refusal = catchThrowableOfType(BadValue.class, () -> text(PgTypeTest.named(type), text));
-    assertThat(refusal.message()).isEqualTo(message);
-    assertThat(refusal.sqlState()).isEqualTo(sqlState);
+    var error =
+        catchThrowableOfType(InvalidValueException.class, () -> text(PgTypeTest.named(type), text));
+    assertThat(error.message()).isEqualTo(message);
+    assertThat(error.sqlState()).isEqualTo(sqlState);
   }
 
   @Test
-  void aNegativeLengthIsNull() {
+  void negativeLengthIsNull() {
     assertThat(ValueReader.read(PgType.TEXT, new byte[0], 0, -1, false)).isEqualTo(Value.Null.NULL);
   }
 }

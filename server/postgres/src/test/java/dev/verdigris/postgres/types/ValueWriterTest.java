@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ValueWriterTest {
-  /// What PostgreSQL 18 prints and sends for the same values.
+  /// The expected values are PostgreSQL 18's text and binary output.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -46,17 +46,16 @@ class ValueWriterTest {
           0001
           numeric | 0                      | 0                    | 0000000000000000
           """)
-  void aValueOfItsTypeIsSentAsPostgresSendsIt(
-      String type, String expression, String text, String hex) {
-    var announced = PgTypeTest.named(type);
-    assertThat(Sent.text(expression, announced)).isEqualTo(text);
-    assertThat(Sent.hex(expression, announced)).isEqualTo(hex);
+  void encodesValidValueLikePostgres(String type, String expression, String text, String hex) {
+    var reportedType = PgTypeTest.named(type);
+    assertThat(EncodedValues.text(expression, reportedType)).isEqualTo(text);
+    assertThat(EncodedValues.hex(expression, reportedType)).isEqualTo(hex);
   }
 
   @Test
-  void nullIsALengthWithoutBytes() {
-    assertThat(Sent.text("NULL", PgType.TEXT)).isNull();
-    assertThat(Sent.hex("NULL", PgType.INT8)).isNull();
+  void encodesNullAsLengthOnly() {
+    assertThat(EncodedValues.text("NULL", PgType.TEXT)).isNull();
+    assertThat(EncodedValues.hex("NULL", PgType.INT8)).isNull();
   }
 
   @ParameterizedTest
@@ -84,18 +83,17 @@ class ValueWriterTest {
           _int8     | '[1,'                 | [1,
           _int8     | '[[1],[2,3]]'         | [[1],[2,3]]
           """)
-  void whatIsNoneOfItsTypeIsShownInTextAndRefusedInBinary(
-      String type, String expression, String text) {
-    var announced = PgTypeTest.named(type);
-    assertThat(Sent.text(expression, announced)).isEqualTo(text);
-    assertThatThrownBy(() -> Sent.hex(expression, announced))
-        .isInstanceOf(BadValue.class)
+  void mismatchedValueIsSentAsTextButRejectedInBinary(String type, String expression, String text) {
+    var reportedType = PgTypeTest.named(type);
+    assertThat(EncodedValues.text(expression, reportedType)).isEqualTo(text);
+    assertThatThrownBy(() -> EncodedValues.hex(expression, reportedType))
+        .isInstanceOf(InvalidValueException.class)
         .hasMessageStartingWith("column \"")
         .hasMessageContaining(text)
-        .hasMessageContaining(announced.sqlName());
+        .hasMessageContaining(reportedType.sqlName());
   }
 
-  /// What SQLite's functions and drivers leave in columns of dates and times.
+  /// Covers the formats that SQLite's functions and drivers store in date and time columns.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -124,13 +122,12 @@ class ValueWriterTest {
           | a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11
           _int8       | '{1,2}'                                  | {1,2}
           """)
-  void aValueInAnotherFormOfItsTypeIsSentInThatOfPostgres(
-      String type, String expression, String text) {
-    PgType announced = PgTypeTest.named(type);
-    assertThat(Sent.text(expression, announced)).isEqualTo(text);
-    byte[] binary = Objects.requireNonNull(Sent.bytes(expression, announced, true));
-    assertThat(ValueReader.read(announced, binary, 0, binary.length, true))
-        .isEqualTo(ValueReaderTest.text(announced, text));
+  void convertsAlternativeStoredFormats(String type, String expression, String text) {
+    PgType reportedType = PgTypeTest.named(type);
+    assertThat(EncodedValues.text(expression, reportedType)).isEqualTo(text);
+    byte[] binary = Objects.requireNonNull(EncodedValues.bytes(expression, reportedType, true));
+    assertThat(ValueReader.read(reportedType, binary, 0, binary.length, true))
+        .isEqualTo(ValueReaderTest.text(reportedType, text));
   }
 
   @ParameterizedTest
@@ -141,9 +138,9 @@ class ValueWriterTest {
         "CAST(x'c3' AS TEXT)",
         "CAST(x'eda080' AS TEXT)"
       })
-  void textThatPostgresCannotHaveIsRefused(String expression) {
-    assertThatThrownBy(() -> Sent.text(expression, PgType.TEXT))
+  void rejectsInvalidUtf8AndZeroBytes(String expression) {
+    assertThatThrownBy(() -> EncodedValues.text(expression, PgType.TEXT))
         .isInstanceOfSatisfying(
-            BadValue.class, refusal -> assertThat(refusal.sqlState()).isEqualTo("22021"));
+            InvalidValueException.class, error -> assertThat(error.sqlState()).isEqualTo("22021"));
   }
 }

@@ -2,8 +2,8 @@ package dev.verdigris.postgres.copy;
 
 import org.jspecify.annotations.Nullable;
 
-/// Options that do not go together, or data that is not in the format it should be.
-public final class CopyFailure extends RuntimeException {
+/// Thrown for conflicting `COPY` options or malformed `COPY` data.
+public final class CopyException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   static final String BAD_FORMAT = "22P04";
@@ -12,28 +12,28 @@ public final class CopyFailure extends RuntimeException {
   private final String sqlState;
   private final @Nullable String where;
 
-  CopyFailure(String sqlState, String message, @Nullable String where) {
+  CopyException(String sqlState, String message, @Nullable String where) {
     super(message, null, false, false);
     this.sqlState = sqlState;
     this.where = where;
   }
 
-  CopyFailure in(String place) {
-    return new CopyFailure(sqlState, message(), place);
+  CopyException withContext(String context) {
+    return new CopyException(sqlState, message(), context);
   }
 
-  /// Five characters that tell clients what kind of failure it is.
+  /// Returns the five-character SQLSTATE code.
   public String sqlState() {
     return sqlState;
   }
 
-  /// What is wrong, for people.
+  /// Returns the human-readable description.
   public String message() {
     return String.valueOf(getMessage());
   }
 
-  /// The line and the column, as in `COPY t, line 3, column a: "x"`, for which messages have a
-  /// field; null if it is about options.
+  /// Returns the line and column for the error's context field, such as `COPY t, line 3, column a:
+  /// "x"`; null for an error in the options.
   public @Nullable String where() {
     return where;
   }

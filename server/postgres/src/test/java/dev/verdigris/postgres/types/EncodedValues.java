@@ -1,6 +1,6 @@
 package dev.verdigris.postgres.types;
 
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Connection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,11 +12,11 @@ import java.util.HexFormat;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What clients get of values that SQLite holds.
-final class Sent {
-  private Sent() {}
+/// Helpers that encode SQLite values as a client would receive them.
+final class EncodedValues {
+  private EncodedValues() {}
 
-  /// The bytes of an SQL expression, or null for NULL.
+  /// Returns the encoded value of a SQL expression, or null for NULL.
   static byte @Nullable [] bytes(String expression, PgType type, boolean binary) {
     try (var connection = Connection.openMemory();
         var row = connection.prepare("SELECT " + expression)) {
@@ -35,10 +35,10 @@ final class Sent {
     return bytes == null ? null : HexFormat.of().formatHex(bytes);
   }
 
-  /// What follows the length, which must be right.
-  static byte @Nullable [] value(Consumer<Outgoing> writing) {
+  /// Returns the bytes after the length prefix, and checks that the length is correct.
+  static byte @Nullable [] value(Consumer<MessageWriter> writing) {
     var sent = new ByteArrayOutputStream();
-    var out = new Outgoing(sent);
+    var out = new MessageWriter(sent);
     writing.accept(out);
     try {
       out.flush();
@@ -48,7 +48,8 @@ final class Sent {
     byte[] all = sent.toByteArray();
     int length = ByteBuffer.wrap(all).getInt();
     if (all.length != 4 + Math.max(0, length)) {
-      throw new AssertionError(length + " announced, " + (all.length - 4) + " sent");
+      throw new AssertionError(
+          "the length prefix is " + length + ", but " + (all.length - 4) + " bytes were sent");
     }
     return length < 0 ? null : Arrays.copyOfRange(all, 4, all.length);
   }

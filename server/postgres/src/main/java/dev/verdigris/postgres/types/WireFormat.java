@@ -1,7 +1,7 @@
 package dev.verdigris.postgres.types;
 
-/// What values look like on the wire; types that look the same share one.
-enum Form {
+/// The wire encoding of a type. Types with the same encoding share a constant.
+enum WireFormat {
   BOOL,
   INT2,
   INT4,

@@ -18,47 +18,47 @@ import java.util.StringJoiner;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A database with its catalogs, to be asked in PostgreSQL's SQL.
-final class Described implements AutoCloseable, Schema {
-  static final Path FOLDER = Path.of("src/test/resources/catalog");
+/// A database with its catalogs that can be queried in PostgreSQL's dialect.
+final class CatalogFixture implements AutoCloseable, Schema {
+  static final Path DIRECTORY = Path.of("src/test/resources/catalog");
 
   private final Connection connection = Connection.openMemory();
 
-  Described(String schema) {
+  CatalogFixture(String schema) {
     connection.exec(schema);
     Functions.register(connection);
-    Catalogs.register(connection, new Ann());
+    Catalogs.register(connection, new AnnSession());
     new Catalogs().attachTo(connection);
   }
 
-  /// One with the tables of `schema.sql`.
-  static Described shop() {
+  /// Creates a database with the tables of `schema.sql`.
+  static CatalogFixture shop() {
     try {
-      return new Described(Files.readString(FOLDER.resolve("schema.sql")));
+      return new CatalogFixture(Files.readString(DIRECTORY.resolve("schema.sql")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /// The rows, with ` | ` between the values.
-  List<String> ask(String sql) {
+  /// Returns the rows, with ` | ` between the values.
+  List<String> query(String sql) {
     if (!(PostgresSql.read(sql, this).getFirst() instanceof PostgresCommand.Run query)) {
       throw new IllegalArgumentException(sql);
     }
-    var answer = new ArrayList<String>();
+    var result = new ArrayList<String>();
     try (Statement rows = connection.prepare(query.sql())) {
       while (rows.step()) {
         var row = new StringJoiner(" | ");
         for (int i = 0; i < rows.columnCount(); i++) {
           row.add(String.valueOf(rows.columnText(i)).replaceAll("\\s+", " "));
         }
-        answer.add(row.toString().stripTrailing());
+        result.add(row.toString().stripTrailing());
       }
     }
-    return answer;
+    return result;
   }
 
-  /// The types of the columns of a query over catalogs.
+  /// Returns the column types of a catalog query.
   List<PgType> types(String sql) {
     try (Statement query = connection.prepare(sql)) {
       return IntStream.range(0, query.columnCount())
@@ -94,8 +94,8 @@ final class Described implements AutoCloseable, Schema {
     connection.close();
   }
 
-  /// A session of ann.
-  record Ann() implements SessionFacts {
+  /// A session of the user `ann`.
+  record AnnSession() implements SessionInfo {
     @Override
     public String database() {
       return "shop";
@@ -128,7 +128,7 @@ final class Described implements AutoCloseable, Schema {
 
     @Override
     public void set(String name, String value, boolean local) {
-      // nobody asks for it
+      // No test changes a setting.
     }
   }
 }

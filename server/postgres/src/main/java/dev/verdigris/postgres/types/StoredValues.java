@@ -6,61 +6,62 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.function.Function;
 
-/// What a stored value is as a value of the type its column was announced as. All throw [BadValue]
-/// if it is none.
-final class Stored {
+/// Converts a stored value to the type reported for its column. All methods throw
+/// [InvalidValueException] if the value is not valid for that type.
+final class StoredValues {
   private static final double LONG_END = 0x1p63;
 
-  /// 5138; larger integers are milliseconds.
+  /// The year 5138 in Unix seconds. Larger integers are read as milliseconds.
   private static final long UNIX_SECONDS_END = 100_000_000_000L;
 
-  /// 2286, so that 20240102030405 is none.
+  /// The year 2286 in Unix milliseconds, so that 20240102030405 is not accepted as a timestamp.
   private static final long UNIX_MILLIS_END = 10_000_000_000_000L;
 
-  /// The year 10000.
+  /// The year 10000 as a Julian day.
   private static final double JULIAN_DAYS_END = 5_373_484.5;
 
   private static final long DAY_MILLIS = 86_400_000;
   private static final long JULIAN_MILLIS_OF_2000 = 2_451_544 * DAY_MILLIS + DAY_MILLIS / 2;
 
-  private Stored() {}
+  private StoredValues() {}
 
   static boolean bool(Value value, PgType type) {
     return switch (value) {
       case Value.Int(long number) when number == 0 || number == 1 -> number == 1;
       case Value.Text _ -> read(value, type, TextInput::bool);
       case Value.Int _, Value.Real _, Value.Blob _, Value.Null _ ->
-          throw BadValue.stored(type, value);
+          throw InvalidValueException.stored(type, value);
     };
   }
 
   static long integer(Value value, PgType type) {
     long number =
         switch (value) {
-          case Value.Int(long whole) -> whole;
+          case Value.Int(long integer) -> integer;
           case Value.Real(double real)
               when real == Math.rint(real) && real >= -LONG_END && real < LONG_END ->
               (long) real;
           case Value.Text(byte[] utf8) ->
               read(value, type, _ -> TextInput.integer(type, utf8, 0, utf8.length));
-          case Value.Real _, Value.Blob _, Value.Null _ -> throw BadValue.stored(type, value);
+          case Value.Real _, Value.Blob _, Value.Null _ ->
+              throw InvalidValueException.stored(type, value);
         };
-    if (!TextInput.isInRange(type.form(), number)) {
-      throw BadValue.outOfRange(type, value.toString());
+    if (!TextInput.isInRange(type.wireFormat(), number)) {
+      throw InvalidValueException.outOfRange(type, value.toString());
     }
     return number;
   }
 
   static double real(Value value, PgType type) {
     return switch (value) {
-      case Value.Int(long whole) -> whole;
+      case Value.Int(long integer) -> integer;
       case Value.Real(double real) -> real;
       case Value.Text _ -> read(value, type, text -> TextInput.float8(text.strip()));
-      case Value.Blob _, Value.Null _ -> throw BadValue.stored(type, value);
+      case Value.Blob _, Value.Null _ -> throw InvalidValueException.stored(type, value);
     };
   }
 
-  /// Digits without an exponent, or the name of what is not finite.
+  /// Returns the digits without an exponent, or the name of a non-finite value.
   static String numeric(Value value, PgType type) {
     return switch (value) {
       case Value.Int _ -> value.toString();
@@ -73,12 +74,12 @@ final class Stored {
               value,
               type,
               text -> {
-                double named = TextInput.notFinite(text.strip());
-                return named == 0
+                double special = TextInput.notFinite(text.strip());
+                return special == 0
                     ? Numerics.parse(text.strip()).toPlainString()
-                    : RealDigits.of(named);
+                    : RealDigits.of(special);
               });
-      case Value.Blob _, Value.Null _ -> throw BadValue.stored(type, value);
+      case Value.Blob _, Value.Null _ -> throw InvalidValueException.stored(type, value);
     };
   }
 
@@ -86,11 +87,12 @@ final class Stored {
     return switch (value) {
       case Value.Blob(byte[] bytes) -> bytes;
       case Value.Text(byte[] utf8) -> utf8;
-      case Value.Int _, Value.Real _, Value.Null _ -> throw BadValue.stored(type, value);
+      case Value.Int _, Value.Real _, Value.Null _ ->
+          throw InvalidValueException.stored(type, value);
     };
   }
 
-  /// UTF-8, of which JSON may also be in SQLite's own binary form.
+  /// Returns the value as UTF-8. JSON may also be stored in SQLite's binary JSONB format.
   static byte[] characters(Value value, PgType type) {
     return switch (value) {
       case Value.Text(byte[] utf8) -> {
@@ -98,20 +100,21 @@ final class Stored {
         yield utf8;
       }
       case Value.Int _, Value.Real _ -> value.toString().getBytes(StandardCharsets.UTF_8);
-      case Value.Blob(byte[] bytes) when type.form() == Form.JSON || type.form() == Form.JSONB -> {
+      case Value.Blob(byte[] bytes)
+          when type.wireFormat() == WireFormat.JSON || type.wireFormat() == WireFormat.JSONB -> {
         try {
           yield SqliteJsonb.text(bytes).getBytes(StandardCharsets.UTF_8);
-        } catch (JsonScanner.Malformed _) {
-          throw BadValue.stored(type, value);
+        } catch (JsonScanner.MalformedJsonException _) {
+          throw InvalidValueException.stored(type, value);
         }
       }
-      case Value.Blob _, Value.Null _ -> throw BadValue.stored(type, value);
+      case Value.Blob _, Value.Null _ -> throw InvalidValueException.stored(type, value);
     };
   }
 
-  /// Microseconds since 2000, of text in any form that [TimeScanner] knows, or of a number as
-  /// SQLite's functions take it: days since noon of 24 November 4714 BC in a real, and in an
-  /// integer seconds since 1970, or milliseconds.
+  /// Returns microseconds since 2000. The value may be text in any format that [TimeScanner]
+  /// accepts, or a number as in SQLite's date functions: a real is a Julian day (days since noon on
+  /// 24 November 4714 BC), and an integer is seconds or milliseconds since 1970.
   static long timestamp(Value value, PgType type) {
     return switch (value) {
       case Value.Text _ -> read(value, type, text -> Times.timestamp(type, text, true));
@@ -124,18 +127,18 @@ final class Stored {
       case Value.Real(double seconds) when Math.abs(seconds) < UNIX_SECONDS_END ->
           Math.round((seconds - Times.EPOCH_SECONDS) * TimeScanner.SECOND_MICROS);
       case Value.Int _, Value.Real _, Value.Blob _, Value.Null _ ->
-          throw BadValue.stored(type, value);
+          throw InvalidValueException.stored(type, value);
     };
   }
 
-  /// Days since 2000. What has a time besides midnight is no date.
+  /// Returns days since 2000. A value with a time other than midnight is not a valid date.
   static int date(Value value) {
     if (value instanceof Value.Text) {
       return read(value, PgType.DATE, text -> Times.date(text, false));
     }
     long micros = timestamp(value, PgType.DATE);
     if (Math.floorMod(micros, TimeScanner.DAY_MICROS) != 0) {
-      throw BadValue.stored(PgType.DATE, value);
+      throw InvalidValueException.stored(PgType.DATE, value);
     }
     return (int) Math.floorDiv(micros, TimeScanner.DAY_MICROS);
   }
@@ -158,18 +161,18 @@ final class Stored {
     return read(value, type, text -> Network.parse(type, text));
   }
 
-  static byte[] card(Value value) {
-    return read(value, PgType.MACADDR, Network::cardBytes);
+  static byte[] macAddress(Value value) {
+    return read(value, PgType.MACADDR, Network::parseMac);
   }
 
   private static <T> T read(Value value, PgType type, Function<String, T> reader) {
     if (value instanceof Value.Text) {
       try {
         return reader.apply(value.toString());
-      } catch (BadValue _) {
-        // refused below, in the words for columns
+      } catch (InvalidValueException _) {
+        // Reported below, with the message for stored values.
       }
     }
-    throw BadValue.stored(type, value);
+    throw InvalidValueException.stored(type, value);
   }
 }

@@ -1,10 +1,10 @@
 package dev.verdigris.postgres.functions;
 
 import dev.verdigris.postgres.catalog.Catalogs;
-import dev.verdigris.postgres.catalog.SessionFacts;
+import dev.verdigris.postgres.catalog.SessionInfo;
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.ValueWriter;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sql.postgres.PostgresCommand;
 import dev.verdigris.sql.postgres.PostgresCommand.Output;
 import dev.verdigris.sql.postgres.PostgresCommand.Run;
@@ -27,15 +27,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Runs SQL of PostgreSQL's clients in a database of its own, with catalogs and all functions, but
+/// Runs PostgreSQL-dialect SQL in a private database that has the catalogs and all functions,
 /// without a server.
-final class Client implements AutoCloseable {
+final class SqlRunner implements AutoCloseable {
   private static final int MESSAGE_HEAD_BYTES = 5;
 
   private final Connection connection;
 
-  Client(Path folder) {
-    connection = Connection.open(folder.resolve("a.db"), OpenMode.READ_WRITE_CREATE);
+  SqlRunner(Path directory) {
+    connection = Connection.open(directory.resolve("a.db"), OpenMode.READ_WRITE_CREATE);
     connection.exec("PRAGMA journal_mode = WAL");
     connection.exec(
         """
@@ -47,13 +47,13 @@ final class Client implements AutoCloseable {
         """);
     connection.createTableFunction("generate_series", new GenerateSeries());
     Functions.register(connection);
-    Catalogs.register(connection, new Facts());
+    Catalogs.register(connection, new FixedSession());
     new Catalogs().attachTo(connection);
   }
 
-  /// The statements of a resource, one a line.
+  /// Returns the statements of a resource, one per line.
   static List<String> lines(String resource) {
-    try (InputStream in = Client.class.getResourceAsStream("/" + resource)) {
+    try (InputStream in = SqlRunner.class.getResourceAsStream("/" + resource)) {
       return new String(Objects.requireNonNull(in, resource).readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .filter(line -> !line.isBlank() && !line.startsWith("-- "))
@@ -63,7 +63,8 @@ final class Client implements AutoCloseable {
     }
   }
 
-  /// The rows of the last statement in a text, as a client gets them: `1|NULL`.
+  /// Returns the rows of the last statement in `text` as a client would receive them, such as
+  /// `1|NULL`.
   List<String> rows(String text) {
     var rows = new ArrayList<String>();
     for (PostgresCommand command : PostgresSql.read(text, null)) {
@@ -71,15 +72,15 @@ final class Client implements AutoCloseable {
       rows.clear();
       try (Statement row = connection.prepare(run.sql())) {
         while (row.step()) {
-          rows.add(shown(row, run.outputs()));
+          rows.add(formatRow(row, run.outputs()));
         }
       }
     }
     return rows;
   }
 
-  /// As [#rows], but cancelled as soon as it has begun.
-  List<String> stopped(String text) {
+  /// Like [#rows], but cancels the statement as soon as it starts.
+  List<String> rowsCancelled(String text) {
     connection.stopWhen(() -> true);
     try {
       return rows(text);
@@ -88,7 +89,7 @@ final class Client implements AutoCloseable {
     }
   }
 
-  private static String shown(Statement row, List<Output> outputs) {
+  private static String formatRow(Statement row, List<Output> outputs) {
     var values = new ArrayList<String>();
     for (int i = 0; i < row.columnCount(); i++) {
       PgType type = outputs.size() == row.columnCount() ? type(outputs.get(i).type()) : null;
@@ -110,7 +111,7 @@ final class Client implements AutoCloseable {
 
   private static String value(Statement row, int column, PgType type) {
     var bytes = new ByteArrayOutputStream();
-    var out = new Outgoing(bytes);
+    var out = new MessageWriter(bytes);
     try {
       out.begin('D');
       ValueWriter.write(out, row, column, type, false);
@@ -128,7 +129,7 @@ final class Client implements AutoCloseable {
     connection.close();
   }
 
-  private record Facts() implements SessionFacts {
+  private record FixedSession() implements SessionInfo {
     @Override
     public String database() {
       return "shop";

@@ -15,52 +15,53 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/// What clients never send: conversations with bytes changed, left out, doubled or mixed up.
+/// Fuzzes the server with protocol streams whose bytes are changed, truncated, duplicated or
+/// spliced.
 ///
-/// `-Dverdigris.postgres.streams=1000000` tries more of them.
-class MutilatedStreamsTest {
+/// Run with `-Dverdigris.postgres.streams=1000000` to try more streams.
+class ProtocolFuzzTest {
   private static final int STREAMS = Integer.getInteger("verdigris.postgres.streams", 300);
   private static final long SEED = Long.getLong("verdigris.postgres.seed", 1);
-  private static final int ANSWER_MILLIS_MAX = 60_000;
+  private static final int READ_TIMEOUT_MILLIS = 60_000;
 
   private static final PostgresNode NODE =
       new PostgresNode("CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT)");
 
-  private static final List<byte[]> CONVERSATIONS =
+  private static final List<byte[]> VALID_STREAMS =
       List.of(
-          conversation().query("SELECT 1; SELECT name, 'x' FROM t").bytes(),
-          conversation()
+          newStream().query("SELECT 1; SELECT name, 'x' FROM t").bytes(),
+          newStream()
               .query("BEGIN")
               .query("INSERT INTO t VALUES (1, 'a')")
               .query("SAVEPOINT s")
               .query("ROLLBACK TO s")
               .query("COMMIT")
               .bytes(),
-          conversation()
+          newStream()
               .query("DELETE FROM t")
               .extended("SELECT $1::int + id FROM t", "7")
               .extended("INSERT INTO t(name) VALUES ($1) RETURNING *", "b")
               .bytes(),
-          conversation()
+          newStream()
               .query("COPY t FROM STDIN")
               .message('d', "5\tfive\n6\t\\N\n")
               .message('c', "")
               .query("COPY t TO STDOUT (FORMAT csv)")
               .bytes(),
-          conversation()
+          newStream()
               .query("SET search_path = a; SHOW all; DISCARD ALL")
               .query("PREPARE p AS SELECT $1; EXECUTE p(1); DEALLOCATE p")
               .bytes(),
-          conversation().query("SELECT relname FROM pg_class WHERE relname ~ '^t$'").bytes());
+          newStream().query("SELECT relname FROM pg_class WHERE relname ~ '^t$'").bytes());
 
-  private static Conversation conversation() {
-    return new Conversation();
+  private static StreamBuilder newStream() {
+    return new StreamBuilder();
   }
 
-  private static final class Conversation {
+  private static final class StreamBuilder {
     private final WireClient.Body body = new WireClient.Body();
 
-    private Conversation() {
+    private StreamBuilder() {
       var start =
           new WireClient.Body()
               .int32(3 << 16)
@@ -74,20 +75,20 @@ class MutilatedStreamsTest {
       body.int32(start.bytes().length + 4).plain(start.bytes());
     }
 
-    Conversation message(char kind, String text) {
+    StreamBuilder message(char kind, String text) {
       return message(kind, new WireClient.Body().plain(text));
     }
 
-    private Conversation message(char kind, WireClient.Body content) {
+    private StreamBuilder message(char kind, WireClient.Body content) {
       body.kind(kind).int32(content.bytes().length + 4).plain(content.bytes());
       return this;
     }
 
-    Conversation query(String sql) {
+    StreamBuilder query(String sql) {
       return message('Q', new WireClient.Body().text(sql));
     }
 
-    Conversation extended(String sql, String parameter) {
+    StreamBuilder extended(String sql, String parameter) {
       message('P', new WireClient.Body().text("").text(sql).int16(0));
       message(
           'B', new WireClient.Body().text("").text("").int16(0).int16(1).value(parameter).int16(0));
@@ -107,10 +108,10 @@ class MutilatedStreamsTest {
   }
 
   @Test
-  void noneOfThemHurtsTheServerOrStaysBehind() throws IOException {
+  void corruptStreamsNeitherBreakServerNorLeakConnections() throws IOException {
     var random = new Random(SEED);
     for (int i = 0; i < STREAMS; i++) {
-      talk(mutilated(random));
+      send(corruptedStream(random));
     }
     await().atMost(Duration.ofMinutes(1)).until(() -> NODE.server().connections() == 0);
     try (WireClient client = WireClient.logIn(NODE.port(), "write")) {
@@ -119,8 +120,8 @@ class MutilatedStreamsTest {
     }
   }
 
-  private static byte[] mutilated(Random random) {
-    byte[] bytes = CONVERSATIONS.get(random.nextInt(CONVERSATIONS.size())).clone();
+  private static byte[] corruptedStream(Random random) {
+    byte[] bytes = VALID_STREAMS.get(random.nextInt(VALID_STREAMS.size())).clone();
     for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
       int at = random.nextInt(bytes.length);
       switch (random.nextInt(5)) {
@@ -129,7 +130,7 @@ class MutilatedStreamsTest {
         case 2 -> bytes = Arrays.copyOf(bytes, Math.max(1, at));
         case 3 -> System.arraycopy(bytes, at, bytes, random.nextInt(at + 1), bytes.length - at);
         default -> {
-          byte[] other = CONVERSATIONS.get(random.nextInt(CONVERSATIONS.size()));
+          byte[] other = VALID_STREAMS.get(random.nextInt(VALID_STREAMS.size()));
           int length = Math.min(other.length, bytes.length) - at;
           if (length > 0) {
             System.arraycopy(other, at, bytes, at, length);
@@ -140,15 +141,15 @@ class MutilatedStreamsTest {
     return bytes;
   }
 
-  /// Sends all of it, and reads until the server closes the connection.
-  private static void talk(byte[] stream) throws IOException {
+  /// Sends the entire stream and reads until the server closes the connection.
+  private static void send(byte[] stream) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), NODE.port())) {
-      socket.setSoTimeout(ANSWER_MILLIS_MAX);
+      socket.setSoTimeout(READ_TIMEOUT_MILLIS);
       socket.getOutputStream().write(stream);
       socket.shutdownOutput();
       socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (SocketException _) {
-      // The server closed it before all was sent.
+      // The server closed the connection before everything was sent.
     }
   }
 }

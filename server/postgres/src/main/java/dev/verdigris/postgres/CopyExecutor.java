@@ -1,13 +1,13 @@
 package dev.verdigris.postgres;
 
-import dev.verdigris.postgres.Portal.Started;
+import dev.verdigris.postgres.Portal.Execution;
 import dev.verdigris.postgres.copy.CopyColumn;
 import dev.verdigris.postgres.copy.CopyOptions;
 import dev.verdigris.postgres.copy.CopyReader;
 import dev.verdigris.postgres.copy.CopyWriter;
 import dev.verdigris.postgres.types.PgType;
-import dev.verdigris.postgres.wire.Incoming;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageReader;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sql.postgres.PostgresCommand.CopyIn;
 import dev.verdigris.sql.postgres.PostgresCommand.CopyOut;
 import dev.verdigris.sql.postgres.Schema;
@@ -18,44 +18,44 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// `COPY`: many rows in one stream, either way.
-final class Copying {
-  private final Incoming in;
-  private final Outgoing out;
+/// Executes `COPY FROM STDIN` and `COPY TO STDOUT`.
+final class CopyExecutor {
+  private final MessageReader in;
+  private final MessageWriter out;
   private final int messageBytesMax;
-  private final Path folder;
-  private final KnownTables tables;
+  private final Path spillDirectory;
+  private final TableColumnCache tables;
   private final Interruption interruption;
   private final Transaction transaction;
   private final Executor executor;
 
-  /// @param folder for what is too much for the memory
-  Copying(
-      Incoming in,
-      Outgoing out,
+  /// @param spillDirectory where data that does not fit in memory is buffered
+  CopyExecutor(
+      MessageReader in,
+      MessageWriter out,
       int messageBytesMax,
-      Path folder,
-      KnownTables tables,
+      Path spillDirectory,
+      TableColumnCache tables,
       Interruption interruption,
       Transaction transaction,
       Executor executor) {
     this.in = in;
     this.out = out;
     this.messageBytesMax = messageBytesMax;
-    this.folder = folder;
+    this.spillDirectory = spillDirectory;
     this.tables = tables;
     this.interruption = interruption;
     this.transaction = transaction;
     this.executor = executor;
   }
 
-  // To the client.
+  // Starts `COPY TO`, which sends rows to the client.
 
-  Started start(CopyOut copy, Portal asked) {
+  Execution start(CopyOut copy, Portal portal) {
     CopyOptions options = CopyOptions.of(copy.options(), false);
     var writers = new ArrayList<CopyWriter>(1);
-    var query = new Portal(copy.query(), asked.parameters(), Formats.TEXT, null);
-    Started started =
+    var query = new Portal(copy.query(), portal.parameters(), Formats.TEXT, null);
+    Execution started =
         executor.start(
             copy.query(),
             query,
@@ -72,7 +72,7 @@ final class Copying {
     Rows rows =
         new Rows() {
           @Override
-          public long send(Outgoing to, long max) throws IOException {
+          public long send(MessageWriter to, long max) throws IOException {
             begin(to, 'H', options, started.columns().size());
             writers.getLast().begin(to);
             long sent = started.rows().send(to, Long.MAX_VALUE);
@@ -86,10 +86,10 @@ final class Copying {
             started.rows().close();
           }
         };
-    return new Started(List.of(), Formats.TEXT, rows, "COPY", true);
+    return new Execution(List.of(), Formats.TEXT, rows, "COPY", true);
   }
 
-  private static void begin(Outgoing to, char kind, CopyOptions options, int columns)
+  private static void begin(MessageWriter to, char kind, CopyOptions options, int columns)
       throws IOException {
     int format = options.format() == CopyOptions.Format.BINARY ? 1 : 0;
     to.begin(kind).int8(format).int16(columns);
@@ -99,10 +99,10 @@ final class Copying {
     to.end();
   }
 
-  // From the client.
+  // Runs `COPY FROM`, which receives rows from the client.
 
-  Started start(CopyIn copy) throws IOException {
-    executor.requireRight("INSERT");
+  Execution start(CopyIn copy) throws IOException {
+    executor.requirePermission("INSERT");
     CopyOptions options = CopyOptions.of(copy.options(), true);
     List<CopyColumn> columns = columns(copy);
     String insert =
@@ -111,28 +111,28 @@ final class Copying {
             + " VALUES ("
             + String.join(", ", Collections.nCopies(columns.size(), "?"))
             + ")";
-    try (var data = new CopyData(folder)) {
+    try (var data = new CopyData(spillDirectory)) {
       begin(out, 'G', options, columns.size());
       out.flush();
       receive(data);
-      return Started.done("COPY " + insert(copy, options, columns, insert, data));
+      return Execution.done("COPY " + insert(copy, options, columns, insert, data));
     }
   }
 
   private List<CopyColumn> columns(CopyIn copy) {
-    List<Schema.Column> known = tables.writable(copy.table());
-    if (known.isEmpty()) {
+    List<Schema.Column> tableColumns = tables.writable(copy.table());
+    if (tableColumns.isEmpty()) {
       throw new PgError("42P01", "no such table: " + copy.table());
     }
     if (copy.columns().isEmpty()) {
-      return known.stream()
+      return tableColumns.stream()
           .map(column -> new CopyColumn(column.name(), PgType.ofDeclared(column.type())))
           .toList();
     }
     return copy.columns().stream()
         .map(
             name ->
-                known.stream()
+                tableColumns.stream()
                     .filter(column -> column.name().equalsIgnoreCase(name))
                     .findFirst()
                     .map(column -> new CopyColumn(name, PgType.ofDeclared(column.type())))
@@ -143,11 +143,11 @@ final class Copying {
         .toList();
   }
 
-  /// Takes what comes until the client says that it is all.
+  /// Receives CopyData messages until the client sends CopyDone.
   private void receive(CopyData data) throws IOException {
     while (true) {
       char kind = in.next(messageBytesMax);
-      if (interruption.isDue()) {
+      if (interruption.isInterrupted()) {
         throw interruption.error();
       }
       switch (kind) {
@@ -159,8 +159,10 @@ final class Copying {
           return;
         }
         case 'f' -> throw new PgError(SqlStates.CANCELED, "COPY from stdin failed: " + in.string());
-        case 'H', 'S' -> {} // drivers send them ahead
-        case 0 -> throw new ClientGone(new IOException("the connection ended within COPY"));
+        case 'H', 'S' -> {} // drivers send Flush and Sync in advance
+        case 0 ->
+            throw new ClientDisconnectedException(
+                new IOException("the connection was closed during COPY"));
         default ->
             throw new PgError(
                 SqlStates.PROTOCOL_VIOLATION,
@@ -174,7 +176,7 @@ final class Copying {
 
   private long insert(
       CopyIn copy, CopyOptions options, List<CopyColumn> columns, String insert, CopyData data) {
-    var gathering = new CopyRows.Gathering();
+    var batch = new CopyRows.Builder();
     var inserted = new long[1];
     var readers = new ArrayList<CopyReader>(1);
     var reader =
@@ -184,14 +186,14 @@ final class Copying {
             columns,
             LocalSession.ROW_BYTES_MAX,
             values -> {
-              gathering.add(new CopyRows.Row(values, readers.getFirst().where()));
-              if (gathering.isFull()) {
-                inserted[0] += transaction.write(gathering.take(insert), false);
+              batch.add(new CopyRows.Row(values, readers.getFirst().where()));
+              if (batch.isFull()) {
+                inserted[0] += transaction.write(batch.drain(insert), false);
               }
             });
     readers.add(reader);
-    data.read(reader::take);
+    data.read(reader::feed);
     reader.end();
-    return inserted[0] + transaction.write(gathering.take(insert), false);
+    return inserted[0] + transaction.write(batch.drain(insert), false);
   }
 }

@@ -8,35 +8,38 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Messages from a client, one after the other, read from their beginning.
-public final class Incoming {
-  /// Room that is kept; a larger message gives its own back.
-  private static final int KEPT_BYTES = 64 * 1024;
+/// Reads a client's protocol messages and their fields sequentially.
+public final class MessageReader {
+  /// The largest buffer that is retained. A buffer that grew for a larger message is released
+  /// afterwards.
+  private static final int RETAINED_BYTES = 64 * 1024;
 
   private static final int LENGTH_BYTES = 4;
 
   private final InputStream in;
   private byte[] bytes = new byte[8 * 1024];
 
-  /// The next byte of the message, and the one behind it.
+  /// The offset of the current message's next byte. `end` is the offset just after the message.
   private int at;
 
   private int end;
 
-  /// What stands behind this has not come yet.
+  /// The offset just after the last byte received.
   private int filled;
 
-  public Incoming(InputStream in) {
+  public MessageReader(InputStream in) {
     this.in = in;
   }
 
-  /// Waits for the next message, wherever the last one was left.
+  /// Waits for the next message, skipping any unread part of the current one.
   ///
-  /// @return its kind, or 0 if the client has closed the connection
-  /// @throws ProtocolViolation if it is longer than `bytesMax`, its length included
+  ///
+  /// @return the message type, or 0 if the client has closed the connection
+  /// @throws ProtocolViolationException if the message, including its length field, exceeds
+  ///     `bytesMax`
   public char next(int bytesMax) throws IOException {
-    leave();
-    if (!has(1 + LENGTH_BYTES)) {
+    skipCurrentMessage();
+    if (!fill(1 + LENGTH_BYTES)) {
       return 0;
     }
     char kind = (char) (bytes[at++] & 0xff);
@@ -44,12 +47,13 @@ public final class Incoming {
     return kind;
   }
 
-  /// As [#next], of the messages without a kind that connections begin with.
+  /// Like [#next], for startup messages, which have no type byte.
+  ///
   ///
   /// @return false if the client has closed the connection
-  public boolean nextOfStart(int bytesMax) throws IOException {
-    leave();
-    if (!has(LENGTH_BYTES)) {
+  public boolean nextStartupMessage(int bytesMax) throws IOException {
+    skipCurrentMessage();
+    if (!fill(LENGTH_BYTES)) {
       return false;
     }
     begin(bytesMax);
@@ -57,49 +61,50 @@ public final class Incoming {
   }
 
   private void begin(int bytesMax) throws IOException {
-    int length = numberAt(at);
+    int length = int32At(at);
     if (length < LENGTH_BYTES) {
-      throw new ProtocolViolation("invalid message length " + length);
+      throw new ProtocolViolationException("invalid message length " + length);
     }
     if (length > bytesMax) {
-      throw new ProtocolViolation(
-          "a message of "
+      throw new ProtocolViolationException(
+          "message length "
               + Integer.toUnsignedString(length)
-              + " bytes is longer than the "
+              + " exceeds the limit of "
               + bytesMax
-              + " that are taken");
+              + " bytes");
     }
-    if (!has(length)) {
-      throw new ProtocolViolation("the connection ended within a message");
+    if (!fill(length)) {
+      throw new ProtocolViolationException("the connection was closed in the middle of a message");
     }
     end = at + length;
     at += LENGTH_BYTES;
   }
 
-  private void leave() {
+  private void skipCurrentMessage() {
     at = end;
     if (at == filled) {
       at = 0;
       end = 0;
       filled = 0;
-      if (bytes.length > KEPT_BYTES) {
-        bytes = new byte[KEPT_BYTES];
+      if (bytes.length > RETAINED_BYTES) {
+        bytes = new byte[RETAINED_BYTES];
       }
     }
   }
 
-  /// Has at least `count` bytes from `at` on; false if the stream ends before.
-  private boolean has(int count) throws IOException {
+  /// Reads until at least `count` bytes are buffered from `at`. Returns false if the stream ends
+  /// first.
+  private boolean fill(int count) throws IOException {
     if (filled - at >= count) {
       return true;
     }
     if (bytes.length - at < count) {
-      byte[] room =
+      byte[] target =
           bytes.length < count
               ? new byte[Math.max(count, (int) Math.min(2L * bytes.length, 1 << 30))]
               : bytes;
-      System.arraycopy(bytes, at, room, 0, filled - at);
-      bytes = room;
+      System.arraycopy(bytes, at, target, 0, filled - at);
+      bytes = target;
       filled -= at;
       at = 0;
     }
@@ -113,27 +118,27 @@ public final class Incoming {
     return true;
   }
 
-  /// Whether a message has come that is not read yet.
+  /// Returns whether data beyond the current message has been received.
   public boolean hasMore() {
     return filled > end;
   }
 
-  /// Whether the next message has begun to come and is of this kind.
+  /// Returns whether the next message has started to arrive and has this type.
   public boolean isNext(char kind) {
     return filled > end && bytes[end] == kind;
   }
 
-  /// The kind of the next message if all of it is here; else 0.
-  public char nextWhole() {
-    boolean isWhole =
+  /// Returns the type of the next message if it is fully buffered, and 0 otherwise.
+  public char peekBufferedType() {
+    boolean isComplete =
         filled - end > LENGTH_BYTES
-            && Integer.compareUnsigned(numberAt(end + 1), filled - end - 1) <= 0;
-    return isWhole ? (char) (bytes[end] & 0xff) : 0;
+            && Integer.compareUnsigned(int32At(end + 1), filled - end - 1) <= 0;
+    return isComplete ? (char) (bytes[end] & 0xff) : 0;
   }
 
-  /// The text that the next message begins with, which is [whole][#nextWhole]; null if it begins
-  /// with none.
-  public @Nullable String nextString() {
+  /// Returns the first string of the next message, which must be [fully
+  /// buffered][#peekBufferedType]; null if it has none.
+  public @Nullable String peekString() {
     int start = end + 1 + LENGTH_BYTES;
     for (int zero = start; zero < filled; zero++) {
       if (bytes[zero] == 0) {
@@ -157,37 +162,40 @@ public final class Incoming {
   public int int32() {
     require(4);
     at += 4;
-    return numberAt(at - 4);
+    return int32At(at - 4);
   }
 
-  private int numberAt(int index) {
+  private int int32At(int index) {
     return bytes[index] << 24
         | (bytes[index + 1] & 0xff) << 16
         | (bytes[index + 2] & 0xff) << 8
         | bytes[index + 3] & 0xff;
   }
 
-  /// A text that a zero byte ends.
+  /// Reads a zero-terminated string.
   ///
-  /// @throws CharacterCodingException if it is not UTF-8
+  ///
+  /// @throws CharacterCodingException if it is not valid UTF-8
   public String string() throws CharacterCodingException {
     int zero = at;
     while (zero < end && bytes[zero] != 0) {
       zero++;
     }
     if (zero == end) {
-      throw new ProtocolViolation("a text without an end");
+      throw new ProtocolViolationException(
+          "invalid string in message: the terminating zero byte is missing");
     }
     int start = at;
     at = zero + 1;
     String text = new String(bytes, start, zero - start, StandardCharsets.UTF_8);
-    if (text.indexOf('\uFFFD') >= 0) { // sent, or made of what is none
+    // either sent by the client or substituted for malformed input
+    if (text.indexOf('\uFFFD') >= 0) {
       StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, start, zero - start));
     }
     return text;
   }
 
-  /// The rest of the message.
+  /// Reads the rest of the message.
   public byte[] rest() {
     byte[] rest = Arrays.copyOfRange(bytes, at, end);
     at = end;
@@ -198,7 +206,8 @@ public final class Incoming {
     return end - at;
   }
 
-  /// Where the next bytes stand, at [#position], until the next message is read.
+  /// Returns the buffer that holds the unread bytes at [#position]. It is valid until the next
+  /// message is read.
   public byte[] array() {
     return bytes;
   }
@@ -207,7 +216,7 @@ public final class Incoming {
     return at;
   }
 
-  /// Passes over as many bytes of the message.
+  /// Skips `count` bytes of the message.
   public void skip(int count) {
     require(count);
     at += count;
@@ -215,7 +224,7 @@ public final class Incoming {
 
   private void require(int count) {
     if (count < 0 || end - at < count) {
-      throw new ProtocolViolation("a message that ends too early");
+      throw new ProtocolViolationException("insufficient data left in message");
     }
   }
 }

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Who is refused, and why a session ends that its client has not ended.
+/// Tests when the server rejects a connection or terminates a session.
 @Order(1)
 @Timeout(120)
-class EndedSessionsTest {
+class SessionTerminationTest {
   private static final String ENDLESS =
       "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)" + " SELECT i FROM n";
 
@@ -34,15 +34,15 @@ class EndedSessionsTest {
   }
 
   @Test
-  void oneClientTooManyIsToldSoAndTheNextOneComesInWhenAnotherLeaves() {
+  void rejectsClientOverLimitUntilAnotherDisconnects() {
     var clients = new ArrayList<WireClient>();
     try {
       for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
         clients.add(WireClient.logIn(node.port(), "read"));
       }
-      try (WireClient refused = WireClient.connect(node.port())) {
-        refused.start("user", "read", "database", PostgresNode.DATABASE);
-        assertThat(refused.untilReady()).endsWith("E 53300", "closed");
+      try (WireClient rejected = WireClient.connect(node.port())) {
+        rejected.start("user", "read", "database", PostgresNode.DATABASE);
+        assertThat(rejected.untilReady()).endsWith("E 53300", "closed");
       }
       clients.removeLast().close();
       await()
@@ -59,29 +59,29 @@ class EndedSessionsTest {
   }
 
   @Test
-  void whoHasNotLoggedInTakesNoRoomFromOthers() {
-    var strangers = new ArrayList<WireClient>();
+  void unauthenticatedConnectionsDoNotCountTowardsLimit() {
+    var unauthenticated = new ArrayList<WireClient>();
     try {
       for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
-        WireClient stranger = WireClient.connect(node.passwordPort());
-        stranger.start("user", "admin", "database", PostgresNode.DATABASE);
-        assertThat(stranger.next()).startsWith("R");
-        strangers.add(stranger);
+        WireClient pending = WireClient.connect(node.passwordPort());
+        pending.start("user", "admin", "database", PostgresNode.DATABASE);
+        assertThat(pending.next()).startsWith("R");
+        unauthenticated.add(pending);
       }
       for (int i = 0; i < PostgresNode.CONNECTIONS_MAX; i++) {
-        strangers.add(WireClient.connect(node.port()));
+        unauthenticated.add(WireClient.connect(node.port()));
       }
       try (WireClient client = WireClient.logIn(node.port(), "read")) {
         assertThat(client.query("SELECT 1 AS x")).contains("D(1)");
       }
     } finally {
-      strangers.forEach(WireClient::close);
+      unauthenticated.forEach(WireClient::close);
     }
   }
 
   @Test
-  void aTransactionThatIsLeftOpenIsUndoneAndItsSessionEnds() {
-    try (WireClient idle = WireClient.logIn(node.impatientPort(), "write");
+  void idleTransactionTimeoutRollsBackAndTerminatesSession() {
+    try (WireClient idle = WireClient.logIn(node.shortIdleTimeoutPort(), "write");
         WireClient other = WireClient.logIn(node.port(), "read")) {
       idle.query("BEGIN; INSERT INTO t VALUES (1, 'x')");
       assertThat(idle.next()).isEqualTo("E 25P03");
@@ -98,25 +98,25 @@ class EndedSessionsTest {
   }
 
   @Test
-  void aSessionEndsWhenItsLoginIsRevokedWhetherItWaitsOrWorks() throws Exception {
+  void revokedCredentialTerminatesIdleAndBusySessions() throws Exception {
     try (Connection waiting = withPassword();
         Connection working = withPassword()) {
-      var begun = new CountDownLatch(1);
-      CompletableFuture<String> answer =
+      var started = new CountDownLatch(1);
+      CompletableFuture<String> sqlState =
           CompletableFuture.supplyAsync(
               () -> {
-                begun.countDown();
-                return failure(working, "SELECT count(*) FROM (" + ENDLESS + ")");
+                started.countDown();
+                return sqlStateOf(working, "SELECT count(*) FROM (" + ENDLESS + ")");
               });
-      begun.await();
+      started.await();
       node.identities().use(List.of());
-      assertThat(answer.get()).isEqualTo("28000");
-      assertThat(failure(waiting, "SELECT 1")).isEqualTo("28000");
+      assertThat(sqlState.get()).isEqualTo("28000");
+      assertThat(sqlStateOf(waiting, "SELECT 1")).isEqualTo("28000");
     }
   }
 
-  /// @return its code
-  private static String failure(Connection connection, String sql) {
+  /// @return the SQLSTATE of the statement's error
+  private static String sqlStateOf(Connection connection, String sql) {
     try (var statement = connection.createStatement()) {
       statement.execute(sql);
       return "none";
@@ -126,7 +126,7 @@ class EndedSessionsTest {
   }
 
   @Test
-  void aSessionGoesByTheRoleThatItsUserHasNow() {
+  void roleChangeAppliesToOpenSession() {
     try (WireClient client = WireClient.logIn(node.port(), "read")) {
       assertThat(client.query("DELETE FROM t")).containsExactly("E 42501", "Z I");
       node.identities().use(List.of(new User("read", Role.WRITE, List.of(), List.of(), List.of())));
@@ -135,7 +135,7 @@ class EndedSessionsTest {
   }
 
   @Test
-  void aStatementEndsAtItsTimeoutAndTheSessionGoesOn() {
+  void statementTimeoutCancelsStatementAndKeepsSession() {
     try (WireClient client = WireClient.logIn(node.port(), "read")) {
       client.query("SET statement_timeout = '50ms'");
       assertThat(client.query("SELECT count(*) FROM (" + ENDLESS + ")"))
@@ -145,7 +145,7 @@ class EndedSessionsTest {
   }
 
   @Test
-  void aCursorThatKeepsTheLogFromBeginningAnewEndsWithItsSession() {
+  void cursorThatBlocksWalResetTerminatesSession() {
     try (WireClient slow = WireClient.logIn(node.port(), "read");
         WireClient writer = WireClient.logIn(node.port(), "write")) {
       writer.query(
@@ -160,18 +160,19 @@ class EndedSessionsTest {
   }
 
   @Test
-  void aServerThatClosesTellsWhoWaitsAndWhoWorksAndCutsOffWhoDoesNotRead() {
-    try (WireClient half = WireClient.logIn(node.port(), "read");
+  void shutdownNotifiesClientsAndDisconnectsStalledOnes() {
+    try (WireClient midMessage = WireClient.logIn(node.port(), "read");
         WireClient working = WireClient.logIn(node.port(), "read");
-        WireClient deaf = WireClient.logIn(node.port(), "read")) {
-      half.raw(new byte[] {'Q', 0, 0});
+        WireClient stalled = WireClient.logIn(node.port(), "read")) {
+      midMessage.raw(new byte[] {'Q', 0, 0});
       working.add('Q', new WireClient.Body().text(ENDLESS)).send();
       assertThat(working.next()).startsWith("T");
-      deaf.add('Q', new WireClient.Body().text(ENDLESS)).send();
-      long began = System.nanoTime();
+      stalled.add('Q', new WireClient.Body().text(ENDLESS)).send();
+      long startNanos = System.nanoTime();
       node.server().close();
-      assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
-      assertThat(half.next()).isEqualTo("E 57P01");
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+          .isLessThan(Duration.ofSeconds(10));
+      assertThat(midMessage.next()).isEqualTo("E 57P01");
       String last = working.next();
       while (last.startsWith("D")) {
         last = working.next();

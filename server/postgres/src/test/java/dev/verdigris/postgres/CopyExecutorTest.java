@@ -8,8 +8,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// `COPY` message by message.
-class CopyingTest {
+/// Tests `COPY` at the level of protocol messages.
+class CopyExecutorTest {
   private static final PostgresNode NODE =
       new PostgresNode(
           "CREATE TABLE t(id INTEGER PRIMARY KEY NOT NULL, name TEXT, CHECK (id < 1000000))");
@@ -17,12 +17,12 @@ class CopyingTest {
   private final WireClient client = WireClient.logIn(NODE.port(), "write");
 
   @BeforeEach
-  void empty() {
+  void clearTable() {
     client.query("DELETE FROM t");
   }
 
   @AfterEach
-  void leave() {
+  void closeClient() {
     client.close();
   }
 
@@ -43,13 +43,13 @@ class CopyingTest {
   }
 
   @Test
-  void rowsAreInsertedThatAClientSends() {
+  void copyFromInsertsRows() {
     assertThat(copy("COPY t FROM STDIN", "1\tone\n2\t\\N\n")).containsExactly("C COPY 2", "Z I");
     assertThat(client.query("SELECT id, name FROM t")).contains("D(1, one)", "D(2, NULL)");
   }
 
   @Test
-  void moreThanTheMemoryHoldsGoesThroughAFile() {
+  void copyFromSpillsLargeDataToFile() {
     var data = new StringBuilder();
     for (int i = 0; i < 40_000; i++) {
       data.append(i).append(",a name that is some forty characters long\n");
@@ -60,14 +60,14 @@ class CopyingTest {
   }
 
   @Test
-  void nothingIsKeptOfDataWithAMistake() {
+  void copyFromInsertsNothingIfOneRowIsInvalid() {
     assertThat(copy("COPY t FROM STDIN", "1\tone\nx\ttwo\n")).containsExactly("E 22P02", "Z I");
     assertThat(copy("COPY t FROM STDIN", "1\tone\n1\ttwo\n")).containsExactly("E 23505", "Z I");
     assertThat(client.query("SELECT id FROM t")).contains("C SELECT 0");
   }
 
   @Test
-  void aClientCanGiveUp() {
+  void copyFailAbortsCopy() {
     client.add('Q', new WireClient.Body().text("COPY t FROM STDIN")).send();
     assertThat(client.next()).isEqualTo("G");
     client
@@ -79,7 +79,7 @@ class CopyingTest {
   }
 
   @Test
-  void aPreparedCopyTakesDataToo() {
+  void copyWorksAsPreparedStatement() {
     client.parse("", "COPY t FROM STDIN").describe('S', "").bind("").execute(0).sync().send();
     assertThat(client.next()).isEqualTo("1");
     assertThat(client.next()).isEqualTo("t()");
@@ -87,21 +87,21 @@ class CopyingTest {
     assertThat(client.next()).isEqualTo("2");
     assertThat(client.next()).isEqualTo("G");
     client.add('d', new WireClient.Body().plain("1\tone\n")).add('c', new WireClient.Body());
-    assertThat(client.answers()).containsExactly("C COPY 1", "Z I");
+    assertThat(client.syncAndRead()).containsExactly("C COPY 1", "Z I");
     client.parse("", "COPY t TO STDOUT").bind("").execute(0);
-    assertThat(client.answers())
+    assertThat(client.syncAndRead())
         .containsExactly("1", "2", "H", "d 1\tone\n", "c", "C COPY 1", "Z I");
   }
 
   @Test
-  void whoMayOnlyReadCopiesNothingIn() {
+  void copyFromIsDeniedForReadRole() {
     try (WireClient reader = WireClient.logIn(NODE.port(), "read")) {
       assertThat(reader.query("COPY t FROM STDIN")).containsExactly("E 42501", "Z I");
     }
   }
 
   @Test
-  void rowsAreSentAsLines() {
+  void copyToSendsOneLinePerRow() {
     client.query("INSERT INTO t VALUES (1, 'a,b'), (2, NULL)");
     assertThat(client.query("COPY t TO STDOUT"))
         .containsExactly("H", "d 1\ta,b\n", "d 2\t\\N\n", "c", "C COPY 2", "Z I");
@@ -112,7 +112,7 @@ class CopyingTest {
   }
 
   @Test
-  void aTransactionCopiesOutWhatItHasWritten() {
+  void copyToSeesUncommittedWrites() {
     client.query("BEGIN");
     client.query("INSERT INTO t VALUES (1, 'one')");
     assertThat(client.query("COPY t TO STDOUT")).contains("d 1\tone\n", "C COPY 1", "Z T");

@@ -17,32 +17,33 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What `CREATE TABLE` says that SQLite's pragmas do not: names of constraints, checks, and how
-/// columns are computed. Names of columns are [folded][Name#folded].
-final class Definition {
-  /// @param name null if it was given none
-  /// @param columns those that its expression names
+/// The parts of a `CREATE TABLE` statement that SQLite's pragmas do not report: constraint names,
+/// checks and the expressions of generated columns. Column names are [case-folded][Name#folded].
+final class TableDefinition {
+  /// @param name null if the constraint is unnamed
+  /// @param columns the columns that the expression references
   record Check(@Nullable String name, Set<String> columns, String expression) {}
 
-  /// @param name null if it was given none
+  /// @param name null if the constraint is unnamed
   record Reference(@Nullable String name, boolean deferrable, boolean deferred) {
     static final Reference PLAIN = new Reference(null, false, false);
   }
 
   final List<Check> checks = new ArrayList<>();
 
-  /// How columns are computed.
+  /// The expressions of generated columns, by column name.
   final Map<String, String> generated = new HashMap<>();
 
   final Map<List<String>, Reference> references = new HashMap<>();
   private final Map<List<String>, String> keyNames = new HashMap<>();
   private @Nullable String primaryKeyName;
 
-  private Definition() {}
+  private TableDefinition() {}
 
-  /// @param sql null for a table that has none; of what cannot be read, nothing is known
-  static Definition of(@Nullable String sql) {
-    var definition = new Definition();
+  /// @param sql null if the table has no SQL definition; SQL that cannot be parsed gives an empty
+  ///     result
+  static TableDefinition of(@Nullable String sql) {
+    var definition = new TableDefinition();
     if (sql != null && parsed(sql) instanceof CreateTable table) {
       for (ColumnDefinition column : table.columns()) {
         definition.add(column.constraints(), column.name().folded());
@@ -52,7 +53,7 @@ final class Definition {
     return definition;
   }
 
-  /// @return null if it cannot be read
+  /// @return null if the SQL cannot be parsed
   static @Nullable Command parsed(String sql) {
     try {
       return Sql.parse(sql);
@@ -61,25 +62,25 @@ final class Definition {
     }
   }
 
-  /// @return null if it was given none
+  /// @return null if the constraint is unnamed
   @Nullable String primaryKeyName() {
     return primaryKeyName;
   }
 
-  /// @return null if it was given none
+  /// @return null if the constraint is unnamed
   @Nullable String keyName(List<String> columns) {
     return keyNames.get(columns);
   }
 
-  /// @param column null for constraints of the table
+  /// @param column null for table constraints
   private void add(List<Constraint> constraints, @Nullable String column) {
     String name = null;
-    List<String> referring = List.of();
+    List<String> childColumns = List.of();
     for (Constraint constraint : constraints) {
       switch (constraint) {
-        case Constraint.Called(Name called, _) -> {
-          name = called.text();
-          continue; // it is that of the next one
+        case Constraint.Called(Name constraintName, _) -> {
+          name = constraintName.text();
+          continue; // the name belongs to the next constraint
         }
         case Constraint.PrimaryKey _ -> primaryKeyName = name;
         case Constraint.Unique unique -> {
@@ -92,15 +93,15 @@ final class Definition {
         case Constraint.Generated computed when column != null ->
             generated.put(column, computed.value().sql());
         case Constraint.Reference reference -> {
-          referring =
+          childColumns =
               column == null
                   ? reference.columns().stream().map(Name::folded).toList()
                   : List.of(column);
-          references.put(referring, new Reference(name, false, false));
+          references.put(childColumns, new Reference(name, false, false));
         }
         case Constraint.Deferrable deferrable when !deferrable.not() ->
             references.computeIfPresent(
-                referring,
+                childColumns,
                 (_, plain) ->
                     new Reference(
                         plain.name(), true, Boolean.TRUE.equals(deferrable.initiallyDeferred())));
@@ -111,7 +112,7 @@ final class Definition {
             Constraint.Null _,
             Constraint.Default _,
             Constraint.Collation _ -> {
-          // SQLite tells these, or they say nothing
+          // SQLite's pragmas report these, or they have no effect.
         }
       }
       name = null;

@@ -14,15 +14,15 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The columns of tables that a session has named, as long as the schema stays what it is.
+/// Caches the columns of the tables that a session has referenced, until the schema changes.
 ///
-/// Read on the session's thread; what is known already can be asked for on any.
-final class KnownTables implements Schema {
+/// Columns are loaded on the session's thread. Cached entries may be read from any thread.
+final class TableColumnCache implements Schema {
   private final Connection committed;
   private final UncommittedTables uncommitted;
   private final Map<String, List<Column>> tables = new ConcurrentHashMap<>();
 
-  KnownTables(Connection committed, UncommittedTables uncommitted) {
+  TableColumnCache(Connection committed, UncommittedTables uncommitted) {
     this.committed = committed;
     this.uncommitted = uncommitted;
   }
@@ -32,24 +32,25 @@ final class KnownTables implements Schema {
     return changed == null ? committed : changed;
   }
 
-  /// The schema has changed.
-  void forget() {
+  /// Clears the cache after a schema change.
+  void clear() {
     tables.clear();
   }
 
   @Override
   public @Nullable List<Column> columns(String table) {
     List<Column> columns = tables.get(folded(table));
-    if (columns == null) { // what a view computes is told by the tables it reads: these first
-      List<Column> own = TableColumns.of(connection(), table, this);
-      columns = own.isEmpty() ? read(table, "hidden <> 1") : own;
+    // a view's computed columns get their types from its base tables, so those are loaded first
+    if (columns == null) {
+      List<Column> resolved = TableColumns.of(connection(), table, this);
+      columns = resolved.isEmpty() ? read(table, "hidden <> 1") : resolved;
       tables.put(folded(table), columns);
     }
     return columns.isEmpty() ? null : columns;
   }
 
-  /// Not of the catalogs, which are attached: who names one of their tables has to be shown them
-  /// as they are now.
+  /// Reads only the `main` database. The attached catalogs are excluded, because they must be
+  /// refreshed for every statement that references them.
   private List<Column> read(String table, String condition) {
     var columns = new ArrayList<Column>();
     try (Statement rows =
@@ -69,7 +70,7 @@ final class KnownTables implements Schema {
     return List.copyOf(columns);
   }
 
-  /// The columns of a table that can be written; none if there is no such table.
+  /// Returns the writable columns of a table, or an empty list if the table does not exist.
   List<Column> writable(String table) {
     return read(table, "hidden = 0");
   }
@@ -89,13 +90,14 @@ final class KnownTables implements Schema {
       }
     }
     if (columns.isEmpty() && constraint.equalsIgnoreCase(table + "_pkey")) {
-      columns.addAll(rowNumber(table));
+      columns.addAll(rowidKey(table));
     }
     return columns;
   }
 
-  /// The key of a table whose key is the row's number, for which there is no index.
-  private List<String> rowNumber(String table) {
+  /// Returns the primary key of a table whose key is an alias of the rowid and therefore has no
+  /// index.
+  private List<String> rowidKey(String table) {
     try (Statement rows =
         connection().cached("SELECT name FROM pragma_table_info(?1) WHERE pk > 0")) {
       rows.bindText(1, table);
@@ -103,9 +105,10 @@ final class KnownTables implements Schema {
     }
   }
 
-  /// What a value is announced as, as far as that is known.
+  /// Resolves a type hint to the type reported to the client.
   ///
-  /// @return null if it is not
+  ///
+  /// @return null if the type is unknown
   @Nullable PgType type(TypeHint hint) {
     return switch (hint) {
       case TypeHint.Named(String name) -> PgType.ofName(name);

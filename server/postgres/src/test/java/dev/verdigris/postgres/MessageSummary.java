@@ -5,25 +5,25 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 
-/// Messages of the server in a short form.
-final class Shown {
+/// Formats server messages in a compact notation for assertions.
+final class MessageSummary {
   private final ByteBuffer body;
 
-  private Shown(byte[] body) {
+  private MessageSummary(byte[] body) {
     this.body = ByteBuffer.wrap(body);
   }
 
   static String of(char kind, byte[] bytes) {
-    var shown = new Shown(bytes);
+    var summary = new MessageSummary(bytes);
     return switch (kind) {
-      case 'T' -> "T" + shown.columns();
-      case 'D' -> "D" + shown.values();
-      case 't' -> "t" + shown.types();
+      case 'T' -> "T" + summary.columns();
+      case 'D' -> "D" + summary.values();
+      case 't' -> "t" + summary.types();
       case 'd' -> "d " + new String(bytes, StandardCharsets.UTF_8);
-      case 'C' -> "C " + shown.text();
+      case 'C' -> "C " + summary.text();
       case 'Z' -> "Z " + (char) bytes[0];
-      case 'E', 'N' -> kind + " " + shown.field('C');
-      case 'R' -> "R" + shown.body.getInt();
+      case 'E', 'N' -> kind + " " + summary.field('C');
+      case 'R' -> "R" + summary.body.getInt();
       default -> String.valueOf(kind);
     };
   }
@@ -31,14 +31,14 @@ final class Shown {
   private String text() {
     int start = body.position();
     while (body.get() != 0) {
-      // up to the end
+      // Advances to the terminating zero byte.
     }
     return new String(body.array(), start, body.position() - 1 - start, StandardCharsets.UTF_8);
   }
 
   private String columns() {
     var columns = new ArrayList<String>();
-    for (int left = body.getShort(); left > 0; left--) {
+    for (int remaining = body.getShort(); remaining > 0; remaining--) {
       String name = text();
       body.getInt();
       body.getShort();
@@ -50,7 +50,7 @@ final class Shown {
 
   private String types() {
     var types = new ArrayList<String>();
-    for (int left = body.getShort(); left > 0; left--) {
+    for (int remaining = body.getShort(); remaining > 0; remaining--) {
       types.add(String.valueOf(PgType.ofOid(body.getInt())));
     }
     return "(" + String.join(", ", types) + ")";
@@ -58,7 +58,7 @@ final class Shown {
 
   private String values() {
     var values = new ArrayList<String>();
-    for (int left = body.getShort(); left > 0; left--) {
+    for (int remaining = body.getShort(); remaining > 0; remaining--) {
       int length = body.getInt();
       byte[] value = new byte[Math.max(0, length)];
       body.get(value);

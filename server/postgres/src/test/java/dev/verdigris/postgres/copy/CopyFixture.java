@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.verdigris.postgres.types.PgType;
 import dev.verdigris.postgres.types.Value;
-import dev.verdigris.postgres.wire.Outgoing;
+import dev.verdigris.postgres.wire.MessageWriter;
 import dev.verdigris.sqlite.Connection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,8 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `COPY` of a table `t (a int8, b text, c bool)`.
-final class Copied {
+/// Helpers that run `COPY` for a table `t (a int8, b text, c bool)`.
+final class CopyFixture {
   static final List<CopyColumn> COLUMNS =
       List.of(
           new CopyColumn("a", PgType.INT8),
@@ -25,9 +25,9 @@ final class Copied {
 
   static final int ROW_BYTES_MAX = 1000;
 
-  private Copied() {}
+  private CopyFixture() {}
 
-  /// `format=csv; null=NIL`
+  /// Parses options written as `format=csv; null=NIL`.
   static Map<String, String> options(String text) {
     var options = new HashMap<String, String>();
     for (String option : text.split("; ")) {
@@ -39,27 +39,27 @@ final class Copied {
     return options;
   }
 
-  /// @param pieceBytes how much comes at once
+  /// @param chunkBytes the size of the chunks in which the data is fed to the reader
   static List<List<Value>> read(
-      String options, List<CopyColumn> columns, byte[] data, int pieceBytes) {
+      String options, List<CopyColumn> columns, byte[] data, int chunkBytes) {
     var rows = new ArrayList<List<Value>>();
     var reader =
         new CopyReader(
             CopyOptions.of(options(options), true), "t", columns, ROW_BYTES_MAX, rows::add);
-    for (int from = 0; from < data.length; from += pieceBytes) {
-      byte[] piece = new byte[pieceBytes + 2];
-      int length = Math.min(pieceBytes, data.length - from);
-      System.arraycopy(data, from, piece, 1, length);
-      reader.take(piece, 1, length);
+    for (int from = 0; from < data.length; from += chunkBytes) {
+      byte[] chunk = new byte[chunkBytes + 2];
+      int length = Math.min(chunkBytes, data.length - from);
+      System.arraycopy(data, from, chunk, 1, length);
+      reader.feed(chunk, 1, length);
     }
     reader.end();
     return rows;
   }
 
-  /// What clients get, one string of its bytes for each message.
-  static List<String> written(String options, List<CopyColumn> columns, String query) {
+  /// Returns the bytes of each CopyData message as one string.
+  static List<String> write(String options, List<CopyColumn> columns, String query) {
     var sent = new ByteArrayOutputStream();
-    var out = new Outgoing(sent);
+    var out = new MessageWriter(sent);
     var writer = new CopyWriter(CopyOptions.of(options(options), false), columns);
     try (var connection = Connection.openMemory();
         var row = connection.prepare(query)) {
@@ -76,7 +76,7 @@ final class Copied {
     var in = ByteBuffer.wrap(sent.toByteArray());
     while (in.hasRemaining()) {
       if (in.get() != 'd') {
-        throw new AssertionError("no CopyData");
+        throw new AssertionError("expected a CopyData message");
       }
       byte[] message = new byte[in.getInt() - Integer.BYTES];
       in.get(message);
