@@ -29,8 +29,8 @@ final class AdminOutput implements AdminClient.Replies {
   /// @return whether there were values
   static boolean ask(CommandSpec spec, String command) {
     PrintWriter out = spec.commandLine().getOut();
-    var output = new AdminOutput(out, spec.commandLine().getErr(), Main.isAsCorrosion(spec));
-    try (AdminClient admin = Main.target(spec).admin()) {
+    var output = new AdminOutput(out, spec.commandLine().getErr(), GlobalOptions.of(spec).isCorrosionCompat());
+    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
       admin.ask(command, output);
     } finally {
       output.end();
@@ -41,7 +41,7 @@ final class AdminOutput implements AdminClient.Replies {
 
   static void askForText(CommandSpec spec, String command) {
     PrintWriter out = spec.commandLine().getOut();
-    try (AdminClient admin = Main.target(spec).admin()) {
+    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
       admin.ask(
           command,
           new AdminClient.Replies() {

@@ -49,7 +49,7 @@ final class AgentCommand implements Callable<@Nullable Void> {
 
   /// What the options say.
   NodeStart node() {
-    Target target = Main.target(spec);
+    Target target = GlobalOptions.of(spec).target();
     if (dev && target.namesConfig()) {
       throw new ParameterException(spec.commandLine(), "--dev takes no --config");
     }

@@ -125,7 +125,7 @@ final class AotTrainingCommand implements Runnable {
     var sqlite = SqlitePreloader.begin();
     sqlite.mayLog();
     sqlite.await();
-    NodeStart.read("agent", "--dev");
+    AgentArguments.read("agent", "--dev");
     DevNode.config(folder, Map.of(), List.of());
   }
 

@@ -39,7 +39,7 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Path database = Main.target(spec).database();
+    Path database = GlobalOptions.of(spec).target().database();
     DatabaseFile.requireReadable(database, "--db-path");
     PrintWriter err = spec.commandLine().getErr();
     var progress = new StageProgress(err);
@@ -57,7 +57,7 @@ final class BackupCommand implements Callable<Integer> {
       progress.end();
     }
     PrintWriter out = spec.commandLine().getOut();
-    InfoLine.print(out, Main.program(spec), "backed up database to " + target);
+    InfoLine.print(out, GlobalOptions.of(spec).programName(), "backed up database to " + target);
     out.flush();
     if (!findings.isEmpty()) {
       err.println(

@@ -15,23 +15,23 @@ abstract class CommandGroup implements Runnable {
     throw new ParameterException(spec.commandLine(), "Which command?");
   }
 
-  final Target target() {
-    return Main.target(spec);
+  protected Target target() {
+    return GlobalOptions.of(spec).target();
   }
 
-  final PrintWriter out() {
+  protected final PrintWriter out() {
     return spec.commandLine().getOut();
   }
 
   /// Asks the node and prints what it answers.
-  final void ask(String command) {
+  protected final void ask(String command) {
     AdminOutput.ask(spec, command);
   }
 
   /// As [#ask], for a list.
   ///
   /// @param empty what it means that there is none, for people
-  final void askForList(String command, String empty) {
+  protected final void askForList(String command, String empty) {
     if (!AdminOutput.ask(spec, command)) {
       PrintWriter err = spec.commandLine().getErr();
       err.println("verdigris: " + empty);
@@ -40,7 +40,7 @@ abstract class CommandGroup implements Runnable {
   }
 
   /// Asks the node for a text and prints it as it is.
-  final void askForText(String command) {
+  protected final void askForText(String command) {
     AdminOutput.askForText(spec, command);
   }
 }

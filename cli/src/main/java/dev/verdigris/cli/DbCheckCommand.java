@@ -34,7 +34,7 @@ final class DbCheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Path file = Main.target(spec).database();
+    Path file = GlobalOptions.of(spec).target().database();
     PrintWriter out = spec.commandLine().getOut();
     CheckReport report = check(file);
     if (json) {

@@ -36,7 +36,7 @@ final class DbLockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path database = Main.target(spec).database();
+    Path database = GlobalOptions.of(spec).target().database();
     DatabaseFile.requireReadable(database, "--db-path");
     try (Interruption _ = Interruption.heeded(); // the program hears of it by itself
         QuiescedDatabase _ = QuiescedDatabase.hold(database, WAIT)) {

@@ -41,7 +41,7 @@ final class DbSampleChangesCommand implements Callable<Integer> {
     if (limit < 1) {
       throw new ParameterException(spec.commandLine(), "--limit must be 1 or more");
     }
-    Path database = Main.target(spec).database();
+    Path database = GlobalOptions.of(spec).target().database();
     DatabaseFile.requireReadable(database, "--db-path");
     int files;
     try {

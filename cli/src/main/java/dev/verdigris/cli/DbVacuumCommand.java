@@ -41,7 +41,7 @@ final class DbVacuumCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     var progress = new StageProgress(spec.commandLine().getErr());
-    try (AdminClient admin = Main.target(spec).admin()) {
+    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
       admin.ask(
           "{\"Vacuum\":{\"max_wait_seconds\":" + maxWait + "}}",
           new AdminClient.Replies() {

@@ -65,7 +65,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Target target = Main.target(spec);
+    Target target = GlobalOptions.of(spec).target();
     Config config = config(target);
     if (config != null) {
       findings.addAll(Host.examine(config, Instant.now()));

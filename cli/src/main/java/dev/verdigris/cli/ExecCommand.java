@@ -53,7 +53,7 @@ final class ExecCommand implements Callable<Integer> {
     TransactionResult result;
     try {
       result =
-          Main.target(spec)
+          GlobalOptions.of(spec).target()
               .api()
               .transact(
                   changes, statement.timeout(), notice -> err.println("verdigris: " + notice));
@@ -64,7 +64,7 @@ final class ExecCommand implements Callable<Integer> {
     for (int i = 0; i < result.rowsAffected().size(); i++) {
       Returned returned = result.returned().get(i);
       if (returned.columns().isEmpty()) {
-        InfoLine.print(aside, Main.program(spec), "Rows affected: " + result.rowsAffected().get(i));
+        InfoLine.print(aside, GlobalOptions.of(spec).programName(), "Rows affected: " + result.rowsAffected().get(i));
       } else {
         format.printer(out, columns).print(returned);
       }

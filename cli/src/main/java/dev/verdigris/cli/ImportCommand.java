@@ -49,7 +49,7 @@ final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     DatabaseFile.requireReadable(from, "--from");
-    Path database = to != null ? to : Main.target(spec).database();
+    Path database = to != null ? to : GlobalOptions.of(spec).target().database();
     var progress = new StageProgress(spec.commandLine().getErr());
     long begin = System.nanoTime();
     Instant now = Instant.now();

@@ -11,7 +11,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -24,7 +23,7 @@ import picocli.CommandLine.ScopeType;
     mixinStandardHelpOptions = true,
     scope = ScopeType.INHERIT,
     versionProvider = Main.Version.class)
-public final class Main extends CommandGroup {
+public final class Main extends CommandGroup implements GlobalOptions {
   @Option(
       names = {"-c", "--config"},
       paramLabel = "FILE",
@@ -66,7 +65,7 @@ public final class Main extends CommandGroup {
 
   /// Runs one command and ends the process with its exit code.
   public static void main(String[] args) {
-    NodeStart node = NodeStart.read(args);
+    NodeStart node = AgentArguments.read(args);
     // UTF-8 whatever the locale: what a query prints are the bytes that the database holds.
     var standardOutput = new StandardOutput();
     var out = new PrintWriter(new OutputStreamWriter(standardOutput, StandardCharsets.UTF_8));
@@ -120,21 +119,14 @@ public final class Main extends CommandGroup {
         .setExecutionExceptionHandler(Failures::ofCommand);
   }
 
-  /// What the options and the surroundings say about the node to talk to.
-  static Target target(CommandSpec spec) {
-    var main = (Main) spec.root().userObject();
-    return new Target(
-        CliEnvironment.current(), main.config, main.apiAddress, main.databasePath, main.adminPath);
+  @Override
+  public Target target() {
+    return new Target(CliEnvironment.current(), config, apiAddress, databasePath, adminPath);
   }
 
-  /// Whether a script reads the output that was written for Corrosion.
-  static boolean isAsCorrosion(CommandSpec spec) {
-    return ((Main) spec.root().userObject()).asCorrosion;
-  }
-
-  /// In whose name lines of information are printed.
-  static String program(CommandSpec spec) {
-    return isAsCorrosion(spec) ? "corrosion" : "verdigris";
+  @Override
+  public boolean isCorrosionCompat() {
+    return asCorrosion;
   }
 
   /// Takes the version from the jar's manifest; classes that run outside a jar have none.

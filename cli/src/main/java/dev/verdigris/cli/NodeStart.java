@@ -9,10 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.BindException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
@@ -22,90 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// @param target with the options that stand before or after every command
 /// @param logLevel null if the configuration says it
 record NodeStart(Target target, boolean dev, boolean untilEof, @Nullable String logLevel) {
-  private static final String COMMAND = "agent";
-
-  /// What stands alone. A node says nothing in the name of either program.
-  private static final Set<String> WORDS =
-      Set.of(COMMAND, "--corrosion-compat", "--dev", "--until-eof");
-
-  private static final Map<String, String> WITH_VALUE =
-      Map.of(
-          "-c",
-          "--config",
-          "--config",
-          "--config",
-          "--api-addr",
-          "--api-addr",
-          "--db-path",
-          "--db-path",
-          "--admin-path",
-          "--admin-path",
-          "--log-level",
-          "--log-level");
-
-  /// Those that only `agent` has, and that follow it.
-  private static final Set<String> OWN = Set.of("--dev", "--until-eof", "--log-level");
-
-  /// Reads a command line that plainly means a node. For picocli a node that starts would wait a
-  /// fifth of a second, so it gets the others only, with their mistakes and wishes for help.
-  ///
-  /// @return null if picocli has to look at it
-  static @Nullable NodeStart read(String... arguments) {
-    Map<String, String> given = words(arguments);
-    boolean dev = given.containsKey("--dev");
-    if (!given.containsKey(COMMAND) || dev && given.containsKey("--config")) {
-      return null;
-    }
-    try {
-      String api = given.get("--api-addr");
-      var target =
-          new Target(
-              CliEnvironment.current(),
-              path(given.get("--config")),
-              api == null ? null : ApiAddress.parse(api),
-              path(given.get("--db-path")),
-              path(given.get("--admin-path")));
-      return new NodeStart(target, dev, given.containsKey("--until-eof"), given.get("--log-level"));
-    } catch (IllegalArgumentException _) {
-      return null;
-    }
-  }
-
-  /// @return options by their long names, with their values; empty if one is not plain
-  private static Map<String, String> words(String... arguments) {
-    var given = new HashMap<String, String>();
-    for (int i = 0; i < arguments.length; i++) {
-      String word = arguments[i];
-      int equals = word.startsWith("--") ? word.indexOf('=') : -1;
-      String option = WITH_VALUE.get(equals < 0 ? word : word.substring(0, equals));
-      String value = "";
-      if (option != null) {
-        value =
-            equals >= 0 ? word.substring(equals + 1) : ++i < arguments.length ? arguments[i] : "";
-      }
-      String name = option == null ? word : option;
-      boolean isPlain =
-          (option == null ? WORDS.contains(word) : isPlain(value))
-              && (given.containsKey(COMMAND) || !OWN.contains(name));
-      if (!isPlain || given.put(name, value) != null) {
-        return Map.of();
-      }
-    }
-    return given;
-  }
-
-  /// Whether picocli, too, would take it for a value, and as it stands there.
-  private static boolean isPlain(String value) {
-    return !value.isEmpty()
-        && !value.startsWith("-")
-        && !value.startsWith("\"")
-        && !Commands.ALL.containsKey(value);
-  }
-
-  private static @Nullable Path path(@Nullable String text) {
-    return text == null ? null : Path.of(text);
-  }
-
   /// What the node is to be.
   Config config() throws IOException {
     List<ConfigSource.Option> own =

@@ -76,7 +76,7 @@ final class QueryCommand implements Callable<Integer> {
     }
     if (statement.isLeftOpen() && Terminal.isStandardInput() && Terminal.isStandardOutput()) {
       new Prompt(
-              Main.target(spec).api(),
+              GlobalOptions.of(spec).target().api(),
               statement.timeout(),
               Objects.requireNonNullElse(chosenFormat, Format.TABLE))
           .run(System.getenv());
@@ -105,7 +105,7 @@ final class QueryCommand implements Callable<Integer> {
 
   /// @return how long the queries took
   private double print(List<Statement> queries, Format format, PrintWriter out) {
-    VerdigrisClient api = Main.target(spec).api();
+    VerdigrisClient api = GlobalOptions.of(spec).target().api();
     double seconds = 0;
     for (Statement query : queries) {
       RowPrinter rows = format.printer(out, columns);
@@ -139,7 +139,7 @@ final class QueryCommand implements Callable<Integer> {
           spec.commandLine(), "--watch takes one query, not " + queries.size());
     }
     Statement query = queries.getFirst();
-    VerdigrisClient api = Main.target(spec).api();
+    VerdigrisClient api = GlobalOptions.of(spec).target().api();
     if (!Terminal.isStandardOutput()) {
       try (Subscription events = api.subscribe(query)) {
         events.forEach(event -> print(EventLine.of(event), out));

@@ -49,7 +49,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   static void restore(CommandSpec spec, Path backup, Identity identity) throws IOException {
     DatabaseFile.requireReadableBackup(backup);
-    Target target = Main.target(spec);
+    Target target = GlobalOptions.of(spec).target();
     Path database = target.database();
     Path subscriptions = target.subscriptions();
     Restore.Report report;
@@ -63,7 +63,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     report.notes().forEach(note -> out.print("Note: " + note + "\n"));
-    InfoLine.print(out, Main.program(spec), "restored " + backup + " to " + database);
+    InfoLine.print(out, GlobalOptions.of(spec).programName(), "restored " + backup + " to " + database);
     out.flush();
   }
 

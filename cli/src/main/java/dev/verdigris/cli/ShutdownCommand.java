@@ -28,7 +28,7 @@ final class ShutdownCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     var status = new Pid();
-    try (AdminClient admin = Main.target(spec).admin()) {
+    try (AdminClient admin = GlobalOptions.of(spec).target().admin()) {
       admin.ask("\"Status\"", status);
     }
     AdminOutput.ask(spec, "\"Shutdown\"");

@@ -71,10 +71,10 @@ final class TemplateCommand implements Callable<Integer> {
     if (templates.isEmpty()) {
       return ExitCode.OK;
     }
-    VerdigrisClient api = Main.target(spec).api();
+    VerdigrisClient api = GlobalOptions.of(spec).target().api();
     var lines =
         new TemplateLines(
-            spec.commandLine().getOut(), spec.commandLine().getErr(), Main.program(spec));
+            spec.commandLine().getOut(), spec.commandLine().getErr(), GlobalOptions.of(spec).programName());
     Duration limit = Duration.ofSeconds(commandSeconds);
     if (!once) {
       var delays = new Delays(Duration.ofMillis(leastMillis), Duration.ofMillis(mostMillis));
@@ -115,7 +115,7 @@ final class TemplateCommand implements Callable<Integer> {
   }
 
   private List<Template> templates() {
-    if (words.isEmpty() && !Main.isAsCorrosion(spec)) {
+    if (words.isEmpty() && !GlobalOptions.of(spec).isCorrosionCompat()) {
       throw new ParameterException(spec.commandLine(), "Which template? Give SRC:DST");
     }
     if (commandSeconds <= 0) {

@@ -76,7 +76,7 @@ class NodeStartTest {
               .ints(random.nextInt(1, WORDS_MAX + 1), 0, WORDS.size())
               .mapToObj(WORDS::get)
               .toArray(String[]::new);
-      NodeStart node = NodeStart.read(line);
+      NodeStart node = AgentArguments.read(line);
       if (node != null) {
         assertThat(node).as(Arrays.toString(line)).isEqualTo(byPicocli(line));
         read++;
@@ -96,7 +96,7 @@ class NodeStartTest {
               option.arity().max() == 0
                   ? new String[] {"agent", name}
                   : new String[] {"agent", name, "127.0.0.1:1"};
-          assertThat(NodeStart.read(line)).isNotNull().isEqualTo(byPicocli(line));
+          assertThat(AgentArguments.read(line)).isNotNull().isEqualTo(byPicocli(line));
         }
       }
     }
@@ -114,7 +114,7 @@ class NodeStartTest {
         "query agent"
       })
   void mistakesAndWishesForHelpAreLeftToPicocli(String line) {
-    assertThat(NodeStart.read(line.split(" "))).isNull();
+    assertThat(AgentArguments.read(line.split(" "))).isNull();
   }
 
   /// @return null if it refuses, or is to run no node

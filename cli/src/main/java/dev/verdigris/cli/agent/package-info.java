@@ -1,0 +1,6 @@
+/// The `agent` command, which runs a node in the foreground and handles signals and service manager
+/// notifications. Start with `NodeStart`.
+@NullMarked
+package dev.verdigris.cli.agent;
+
+import org.jspecify.annotations.NullMarked;
