@@ -12,10 +12,10 @@
 
   <artifactId>verdigris-client</artifactId>
   <name>Verdigris client</name>
-  <description>Java client of the HTTP API.</description>
+  <description>Java client for the HTTP API.</description>
 
   <properties>
-    <!-- Programs that use the client may run on an older Java than nodes do. -->
+    <!-- Programs that use the client may run on an older Java version than the nodes. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>

@@ -13,15 +13,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 
-/// Talks to a node's admin socket.
+/// A client for the admin socket of a node.
 public final class AdminClient implements AutoCloseable {
   private static final int FRAME_BYTES_MAX = 100 * 1024 * 1024;
 
-  /// Takes what a command says before it succeeds.
+  /// Receives the log messages and values that a command returns before it completes.
   public interface Replies {
     void log(String message);
 
-    /// @param value maps, lists, strings, numbers, booleans and null
+    /// Receives one JSON value.
+    ///
+    /// @param value a map, list, string, number, boolean or null
     void json(@Nullable Object value);
   }
 
@@ -31,7 +33,9 @@ public final class AdminClient implements AutoCloseable {
     this.socket = socket;
   }
 
-  /// @throws ClientException if nobody listens there, or we may not ask
+  /// Connects to the admin socket at `path`.
+  ///
+  /// @throws ClientException if no node listens on the socket or permission is denied
   public static AdminClient connect(Path path) {
     try (SocketPath way = SocketPath.to(path)) {
       return new AdminClient(SocketChannel.open(way.address()));
@@ -42,15 +46,14 @@ public final class AdminClient implements AutoCloseable {
               + path.toAbsolutePath()
               + ": "
               + failure.getMessage()
-              + "; is the agent running? Give its socket with"
-              + " --admin-path");
+              + "; check that the agent is running, or specify its socket with --admin-path");
     }
   }
 
-  /// Runs one command; several may follow each other.
+  /// Runs one command. A connection can run several commands in sequence.
   ///
-  /// @param command in JSON, such as `{"Cluster":"Members"}`
-  /// @throws ClientException if the node says no, or breaks off
+  /// @param command the command as JSON, such as `{"Cluster":"Members"}`
+  /// @throws ClientException if the node returns an error or the connection fails
   public void ask(String command, Replies replies) {
     try {
       byte[] body = command.getBytes(StandardCharsets.UTF_8);
@@ -60,10 +63,10 @@ public final class AdminClient implements AutoCloseable {
         socket.write(out);
       }
       while (!take(readFrame(), replies)) {
-        // Until the frame that ends the answer.
+        // Keep reading until the frame that ends the response.
       }
     } catch (IOException failure) {
-      throw new ClientException(0, "the admin connection broke: " + failure);
+      throw new ClientException(0, "the connection to the admin socket failed: " + failure);
     }
   }
 
@@ -91,7 +94,7 @@ public final class AdminClient implements AutoCloseable {
   private byte[] readFrame() throws IOException {
     int length = read(Integer.BYTES).getInt();
     if (length < 0 || length > FRAME_BYTES_MAX) {
-      throw new IOException("a frame of " + length + " bytes");
+      throw new IOException("invalid frame length: " + length + " bytes");
     }
     return read(length).array();
   }
@@ -100,7 +103,7 @@ public final class AdminClient implements AutoCloseable {
     ByteBuffer buffer = ByteBuffer.allocate(count);
     while (buffer.hasRemaining()) {
       if (socket.read(buffer) < 0) {
-        throw new EOFException("the node hung up");
+        throw new EOFException("the node closed the connection");
       }
     }
     return buffer.flip();
@@ -111,7 +114,7 @@ public final class AdminClient implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException failure) {
-      // It is of no more use either way.
+      // The socket is no longer needed, so a failure to close it does not matter.
     }
   }
 }

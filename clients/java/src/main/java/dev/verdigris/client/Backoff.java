@@ -3,8 +3,8 @@ package dev.verdigris.client;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/// How long to wait before the next try: up to twice as long as before, and by chance, so that all
-/// clients of a node that was away do not come back at once.
+/// Exponential backoff with full jitter. The upper bound of the delay doubles with each attempt, and
+/// the delay is random so that the clients of a restarted node do not all reconnect at once.
 final class Backoff {
   static final Duration FIRST_MAX = Duration.ofMillis(100);
   static final Duration LONGEST = Duration.ofSeconds(10);
@@ -22,12 +22,13 @@ final class Backoff {
     return Duration.ofNanos(pause);
   }
 
-  /// Whether what held for so long was well: it outlasted every pause since it last was.
+  /// Returns whether a connection that stayed open for `uptimeNanos` counts as stable, which means
+  /// that it lasted longer than any delay since the last reset.
   boolean isOutlastedBy(long heldNanos) {
     return heldNanos > maxNanos / 2;
   }
 
-  /// All is well again.
+  /// Restores the initial delay after a success.
   void reset() {
     maxNanos = FIRST_MAX.toNanos();
   }

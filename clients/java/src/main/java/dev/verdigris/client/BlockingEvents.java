@@ -6,12 +6,13 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Events as they come, for a `for` loop: waits for the next one, and ends when the stream does.
+/// Adapts an event stream to an iterator, which blocks until the next event arrives and ends when
+/// the stream ends.
 final class BlockingEvents<E> implements Iterator<E> {
   private final Supplier<@Nullable E> source;
   private @Nullable E next;
 
-  /// @param source waits for the next event; null at the end
+  /// @param source blocks until the next event arrives, and returns null at the end of the stream
   BlockingEvents(Supplier<@Nullable E> source) {
     this.source = source;
   }

@@ -6,15 +6,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Consumer;
 
-/// The body of an answer, in any of the forms that it may come in; RFC 9112, sections 6 and 7.
+/// The body of an HTTP response, with any of the framings in RFC 9112, sections 6 and 7.
 final class Body extends InputStream {
-  /// How a body tells where it ends.
+  /// How the end of the body is determined.
   enum Form {
-    /// It says its length first.
+    /// The `Content-Length` header gives the length.
     MEASURED,
-    /// Each piece says its length, and the last one is empty.
+    /// Each chunk starts with its length, and an empty chunk ends the body.
     CHUNKED,
-    /// It goes on until the connection ends.
+    /// The body ends when the server closes the connection.
     OPEN
   }
 
@@ -28,8 +28,8 @@ final class Body extends InputStream {
   private boolean hasEnded;
   private boolean isReleased;
 
-  /// @param length in bytes, of a body that is measured
-  /// @param release called once, when nobody reads on: with whether this was read to its end
+  /// @param length the length in bytes if the framing is `CONTENT_LENGTH`
+  /// @param release called once when the body is closed, with whether it was read to its end
   Body(Incoming in, Form form, long length, Consumer<Boolean> release) {
     this.in = in;
     this.form = form;
@@ -49,7 +49,9 @@ final class Body extends InputStream {
     return hasMore() ? taken(in.read(to, from, (int) Math.min(length, left))) : -1;
   }
 
-  /// The same without the connection, if it is short: others need not wait until it is taken in.
+  /// Reads a short body into memory and releases the connection, so that other requests can use it
+  /// while the caller processes the body. Returns this stream if the body is long or its length is
+  /// unknown.
   InputStream detached() throws IOException {
     if (form != Form.MEASURED || left > SHORT_BYTES_MAX) {
       return this;
@@ -68,7 +70,7 @@ final class Body extends InputStream {
     return !hasEnded;
   }
 
-  /// @param count of bytes; negative at the end of the connection
+  /// @param count the number of bytes read; negative if the connection was closed
   private int taken(int count) throws IOException {
     if (count >= 0) {
       left -= count;
@@ -76,26 +78,26 @@ final class Body extends InputStream {
     } else if (form == Form.OPEN) {
       hasEnded = true;
     } else {
-      throw new EOFException("the node hung up");
+      throw new EOFException("the node closed the connection");
     }
     return count;
   }
 
   private void nextChunk() throws IOException {
     if (hasBegun) {
-      in.readLine(); // the end of the chunk before
+      in.readLine(); // the line break after the previous chunk
     }
     hasBegun = true;
     left = length(in.readLine().split(";", 2)[0].strip(), 16);
     if (left == 0) {
       while (!in.readLine().isEmpty()) {
-        // Headers that come last mean nothing to us.
+        // Ignore trailer fields.
       }
       hasEnded = true;
     }
   }
 
-  /// @param radix of the digits
+  /// Parses a content length or a chunk size.
   static long length(String digits, int radix) throws IOException {
     long length;
     try {
@@ -104,7 +106,7 @@ final class Body extends InputStream {
       length = -1;
     }
     if (length < 0) {
-      throw new IOException("a length of \"" + digits + "\" bytes");
+      throw new IOException("invalid length in the HTTP response: \"" + digits + "\"");
     }
     return length;
   }

@@ -5,16 +5,16 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 
-/// A request to a node that is connected. Nothing was sent yet.
+/// A request whose connection is open but that has not been sent yet.
 @FunctionalInterface
 interface Call {
-  /// Sends the request, once, and waits for the answer.
+  /// Sends the request once and waits for the response.
   ///
-  /// @return the body, which must be closed
-  /// @throws ClientException if the node refuses
+  /// @return the response body, which the caller must close
+  /// @throws ClientException if the node rejects the request
   InputStream make() throws IOException;
 
-  /// Connects, or takes a connection that is there.
+  /// Reuses an idle connection to the node, or opens a new one.
   static Call open(URI node, Request request) throws IOException {
     var peer = Endpoint.of(node, !isVirtual(Thread.currentThread()));
     Connection kept = IdleConnections.OF_PROCESS.take(peer, System.nanoTime());
@@ -29,7 +29,8 @@ interface Call {
     return () -> body(connection, request);
   }
 
-  /// By the name of their group, which JEP 444 gives; Java 17 has no other way to ask.
+  /// Recognizes a virtual thread by the thread group name that JEP 444 specifies, because Java 17
+  /// has no `Thread.isVirtual`.
   private static boolean isVirtual(Thread thread) {
     ThreadGroup group = thread.getThreadGroup();
     return group != null && "VirtualThreads".equals(group.getName());

@@ -4,13 +4,13 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import tools.jackson.core.JacksonException;
 
-/// The node could not be asked, or refused.
+/// Thrown when a node cannot be reached or rejects a request.
 public final class ClientException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final int status;
 
-  /// @param status the HTTP status; 0 if there was no answer
+  /// @param status the HTTP status code; 0 if no response was received
   ClientException(int status, String message) {
     super(message);
     this.status = status;
@@ -19,20 +19,21 @@ public final class ClientException extends RuntimeException {
   static ClientException noAnswer(URI node, Exception why) {
     String reason =
         why instanceof UnknownHostException
-            ? "no address is known for this host"
+            ? "unknown host"
             : why instanceof JacksonException inJson
                 ? inJson.getOriginalMessage()
                 : why.getMessage();
-    // Channels say nothing when they are closed by an interruption.
+    // A channel that is closed by an interrupt throws an exception without a message.
     return new ClientException(
-        0, "cannot talk to " + node + ": " + (reason == null ? why : reason));
+        0, "cannot communicate with " + node + ": " + (reason == null ? why : reason));
   }
 
+  /// Returns the HTTP status code, or 0 if no response was received.
   public int status() {
     return status;
   }
 
-  /// Whether the same may succeed at another time, or at another node.
+  /// Returns whether the same request may succeed later or on another node.
   boolean mayPass() {
     return status == 0 || status >= 500;
   }

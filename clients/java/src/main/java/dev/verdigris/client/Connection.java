@@ -13,17 +13,19 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to a node, over HTTP/1.1 and for what this client asks: requests whose bodies are
-/// there when they begin, one after the other, and answers of any kind.
+/// An HTTP/1.1 connection to a node. It supports only what this client needs: sequential requests
+/// with in-memory bodies, and responses with any framing.
 ///
-/// For one thread at a time; [#close] for any.
+/// Only one thread may use it at a time, but any thread may call [#close].
 final class Connection implements AutoCloseable {
   static final int CONNECT_MILLIS_MAX = 3_000;
 
-  /// Up to here head and body are worth a copy, since one packet holds them.
+  /// Up to this size, the request head and body are copied into one buffer so that a single packet
+  /// can carry them.
   private static final int ONE_PIECE_BYTES_MAX = 64 * 1024;
 
-  /// After which the end of a connection that was closed right behind an answer is here.
+  /// How long to wait for the end of the stream from a server that closes the connection immediately
+  /// after its response.
   private static final int FAREWELL_MILLIS = 1;
 
   private static final int HEADERS_MAX = 1_000;
@@ -36,7 +38,7 @@ final class Connection implements AutoCloseable {
   private int requests;
   private boolean isSpoiled;
 
-  /// Leads nowhere yet.
+  /// Creates a connection that is not yet open.
   Connection(Endpoint peer) throws IOException {
     this.peer = peer;
     plain = peer.isSteady() ? new UninterruptibleSocket() : SocketChannel.open().socket();
@@ -47,7 +49,9 @@ final class Connection implements AutoCloseable {
     return peer;
   }
 
-  /// @param silenceMillisMax while the peer says who it is; 0 for no limit
+  /// Connects and, for HTTPS, performs the TLS handshake.
+  ///
+  /// @param readTimeoutMillis the read timeout during the handshake; 0 for no limit
   void open(int silenceMillisMax) throws IOException {
     try {
       plain.connect(peer.resolve(), CONNECT_MILLIS_MAX);
@@ -64,11 +68,13 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// Whether the next request can go this way, as far as one can tell without waiting.
+  /// Returns whether the connection can carry another request, as far as can be determined without
+  /// blocking.
   ///
-  /// Whatever is there before the request is not the answer: mostly it is the end of the
-  /// connection, which was closed while idle. The look is at the bare socket, where TLS as well
-  /// says its farewell; nothing goes on there after it found something.
+  /// Any input that arrives before a request is sent makes the connection unusable. Usually it is
+  /// the end of the stream, because the server closed the idle connection. The check reads from the
+  /// underlying TCP socket, where a TLS close alert also arrives. Consuming a byte there is safe
+  /// because the connection is then discarded.
   boolean isUsable() {
     try {
       if (Objects.requireNonNull(incoming).hasMore()) {
@@ -92,8 +98,8 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// Some servers keep no connection and do not say so. Their farewell comes right behind the
-  /// first answer, so it is waited for, once.
+  /// Some servers close the connection after each response without sending `Connection: close`. They
+  /// do so immediately, so the client waits briefly for that after the first response only.
   private boolean isKept() throws IOException {
     plain.setSoTimeout(FAREWELL_MILLIS);
     try {
@@ -104,8 +110,8 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// Sends a request and waits for the head of its answer. The connection is free again when the
-  /// body is closed.
+  /// Sends a request and waits for the response headers. Closing the response body releases the
+  /// connection.
   Response post(Request request) throws IOException {
     requests++;
     socket.setSoTimeout(request.silenceMillisMax());
@@ -114,7 +120,7 @@ final class Connection implements AutoCloseable {
     } catch (IOException failure) {
       isSpoiled = true;
       try {
-        return answer(); // it has heard enough, and may have said why
+        return answer(); // the server may have rejected the request early and sent the reason
       } catch (IOException nothing) {
         throw failure;
       }
@@ -140,7 +146,8 @@ final class Connection implements AutoCloseable {
       String first = in.readLine();
       int status = status(first);
       List<String> headers = headers(in);
-      if (status >= HttpURLConnection.HTTP_OK) { // else another follows, as after 100
+      // otherwise this is an interim response, such as 100
+      if (status >= HttpURLConnection.HTTP_OK) {
         isSpoiled |=
             first.startsWith("HTTP/1.0")
                 || "close".equalsIgnoreCase(Response.header(headers, "connection"));
@@ -172,7 +179,7 @@ final class Connection implements AutoCloseable {
     return headers;
   }
 
-  /// RFC 9112, section 6.3.
+  /// Determines the framing of the body as specified in RFC 9112, section 6.3.
   private Body body(Incoming in, int status, List<String> headers) throws IOException {
     String length = Response.header(headers, "content-length");
     if (status == HttpURLConnection.HTTP_NO_CONTENT
@@ -187,7 +194,8 @@ final class Connection implements AutoCloseable {
     return new Body(in, Body.Form.OPEN, 0, this::release);
   }
 
-  /// @param wasRead whether the answer was read to its end, so that the next one can follow
+  /// @param wasRead whether the response was read to its end, which is required to reuse the
+  ///     connection
   private void release(boolean wasRead) {
     if (wasRead && !isSpoiled) {
       IdleConnections.OF_PROCESS.keep(this, System.nanoTime());
@@ -196,9 +204,9 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// The answer goes on for as long as somebody reads, and nothing comes after it.
+  /// Marks the response as an unbounded stream, after which the connection is never reused.
   ///
-  /// @param silenceMillisMax how long the node may say nothing from now on; 0 for no limit
+  /// @param readTimeoutMillis the read timeout from now on; 0 for no limit
   void follow(int silenceMillisMax) throws IOException {
     isSpoiled = true;
     socket.setSoTimeout(0);
@@ -207,7 +215,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// From any thread.
+  /// Any thread may call this method.
   boolean isClosed() {
     return plain.isClosed();
   }
@@ -215,10 +223,10 @@ final class Connection implements AutoCloseable {
   @Override
   public void close() {
     try {
-      plain.setSoTimeout(0); // else TLS waits for so long for what may still come
+      plain.setSoTimeout(0); // otherwise TLS waits this long for remaining input
       socket.close();
     } catch (IOException failure) {
-      // It is of no more use either way.
+      // The socket is no longer needed, so a failure to close it does not matter.
     }
   }
 }

@@ -11,17 +11,18 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Where a connection leads, and how. Requests to equal peers may share one.
+/// The destination and transport settings of a connection. Requests to equal endpoints may share a
+/// connection.
 ///
-/// @param host as it stands in the address
-/// @param tls null for none
-/// @param isSteady whether the connection outlives an interruption of the thread that waits on it;
-///     only of platform threads
+/// @param host the host as written in the URI
+/// @param tls the TLS socket factory; null for plain HTTP
+/// @param isUninterruptible whether the connection stays open when a thread that waits on it is
+///     interrupted; supported only for platform threads
 record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean isSteady) {
   private static final int HTTP_PORT = 80;
   private static final int HTTPS_PORT = 443;
 
-  /// With the TLS that `HttpsURLConnection` would use.
+  /// Returns the endpoint for `node`, with the TLS settings that `HttpsURLConnection` would use.
   static Endpoint of(URI node, boolean isSteady) {
     boolean isSecured = isSecured(node);
     int port = node.getPort() >= 0 ? node.getPort() : isSecured ? HTTPS_PORT : HTTP_PORT;
@@ -44,7 +45,7 @@ record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean i
     return address;
   }
 
-  /// Greets the peer, whose certificate must be for its host.
+  /// Performs the TLS handshake and verifies that the server's certificate matches the host.
   SSLSocket secured(Socket plain, SSLSocketFactory factory) throws IOException {
     var secured = (SSLSocket) factory.createSocket(plain, host, port, true);
     SSLParameters parameters = secured.getSSLParameters();
@@ -56,10 +57,10 @@ record Endpoint(String host, int port, @Nullable SSLSocketFactory tls, boolean i
 
   @Override
   public int hashCode() {
-    return host.hashCode() + port; // the rest is mostly the same
+    return host.hashCode() + port; // the other components rarely differ
   }
 
-  /// As the header `host` wants it.
+  /// Returns the value for the `Host` header.
   @Override
   public String toString() {
     boolean isUsual = port == (tls == null ? HTTP_PORT : HTTPS_PORT);

@@ -11,14 +11,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 
-/// An answer that goes on until somebody ends it: a line of JSON per event.
+/// A streaming response that contains one line of JSON per event and lasts until either side closes
+/// it.
 ///
-/// For one thread; [#close] for any. An interruption of the thread that waits ends it.
+/// Only one thread may read it, but any thread may call [#close]. Interrupting the reading thread
+/// closes the stream.
 final class EventStream implements AutoCloseable {
-  /// How often the node is asked to show that it lives.
+  /// The heartbeat interval that the client requests from the node.
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
-  /// A connection is taken for dead when so many heartbeats that were promised have not come.
+  /// The connection is considered dead after this many missed heartbeats.
   private static final int HEARTBEATS_MISSED_MAX = 3;
 
   private static final int HEAD_MILLIS_MAX = 120_000;
@@ -31,8 +33,8 @@ final class EventStream implements AutoCloseable {
   private @Nullable Response answer;
   private @Nullable JsonParser events;
 
-  /// The live query that this follows; null before the first change is known. Guarded by this, as
-  /// is the place.
+  /// The live query of this stream; null until the first change ID is known. This field and `cursor`
+  /// are guarded by `this`.
   private SharedStreams.@Nullable Query query;
 
   private volatile SharedStream.@Nullable Place place;
@@ -46,17 +48,16 @@ final class EventStream implements AutoCloseable {
     return node;
   }
 
-  /// Sends a request, in place of the one before if there was one, and reads the head of its
-  /// answer.
+  /// Closes the previous connection, if any, sends a request and reads the response headers.
   ///
-  /// @param parameters further ones of the query string, each with `&` before it
-  /// @throws ClientException if the node refuses
+  /// @param parameters additional query parameters, each preceded by `&`
+  /// @throws ClientException if the node rejects the request
   void post(String path, String parameters, byte[] content) throws IOException {
     cut();
     var next = new Connection(Endpoint.of(node, false));
-    connection = next; // from now on `close` reaches it
+    connection = next; // lets `close` abort the connection attempt
     if (closed) {
-      throw new IOException("closed");
+      throw new IOException("the stream is closed");
     }
     next.open(HEAD_MILLIS_MAX);
     String target = path + "?heartbeat=" + HEARTBEAT.toSeconds() + parameters;
@@ -69,26 +70,27 @@ final class EventStream implements AutoCloseable {
     next.follow(silenceMillisMax(head.header(HEARTBEAT_HEADER)));
   }
 
-  /// 0, which means no limit, of a node that promises no heartbeats, as those of Corrosion.
+  /// Returns the read timeout for a heartbeat interval. Returns 0 (no limit) if the node does not
+  /// send heartbeats, as with Corrosion.
   private static int silenceMillisMax(@Nullable String seconds) throws IOException {
     try {
       return seconds == null
           ? 0
           : (int) (Double.parseDouble(seconds) * 1_000 * HEARTBEATS_MISSED_MAX);
     } catch (NumberFormatException malformed) {
-      throw new IOException("a heartbeat every \"" + seconds + "\" seconds", malformed);
+      throw new IOException("invalid heartbeat interval in the response: \"" + seconds + "\"", malformed);
     }
   }
 
-  /// A header of the answer.
+  /// Returns the value of a response header, or null if it is absent.
   @Nullable String header(String name) {
     return answer == null ? null : answer.header(name);
   }
 
-  /// Goes on with others in this process that follow the same query, if there are many.
+  /// Switches to a shared stream if many subscribers in this process have the same query.
   ///
-  /// @param id of the query, as the node gave it
-  /// @param reached the last change that was taken
+  /// @param id the query ID that the node assigned
+  /// @param lastChangeId the ID of the last change that was consumed
   void share(String id, long reached) {
     if (place != null) {
       return;
@@ -107,7 +109,7 @@ final class EventStream implements AutoCloseable {
     }
   }
 
-  /// Whether others take the same events.
+  /// Returns whether other subscribers receive the same event objects.
   boolean isShared() {
     return place != null;
   }
@@ -123,7 +125,7 @@ final class EventStream implements AutoCloseable {
 
   /// Waits for the next event.
   ///
-  /// @return null if the node has ended the answer in order
+  /// @return the event, or null if the node ended the response normally
   @Nullable Map<?, ?> next() throws IOException {
     SharedStream.Place shared = place;
     if (shared != null) {
@@ -131,7 +133,7 @@ final class EventStream implements AutoCloseable {
     }
     try {
       if (events == null) {
-        // Looks at the first bytes, and so waits for them.
+        // Creating the parser reads the first bytes, so this call blocks until they arrive.
         events = Json.patientParser(Objects.requireNonNull(answer).body());
       }
       return events.nextToken() == null ? null : Json.asMap(JsonTree.read(events));

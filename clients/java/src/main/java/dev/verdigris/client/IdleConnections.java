@@ -8,16 +8,17 @@ import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Connections that wait for their next request.
+/// A thread-safe pool of idle connections.
 ///
-/// For any thread. None of them closes what has waited for too long: that happens when others come
-/// and go. So after the last request some stay open until their peer closes them.
+/// There is no background thread: expired connections are closed when other connections are taken or
+/// returned. After the last request, some therefore stay open until the server closes them.
 final class IdleConnections {
-  /// One place for all clients of the process, as programs make one for a question and forget it.
+  /// The pool that all clients in the process share, because programs often create a client for a
+  /// single request.
   ///
-  /// `http.maxConnections` and `http.keepAlive` say for the JDK's own connections how many are
-  /// kept, and whether any. Servers wait for 5 seconds at least: whoever came back just when they
-  /// give up might meet them.
+  /// Like the JDK's pool, it honors the system properties `http.keepAlive` and
+  /// `http.maxConnections`. Servers keep idle connections for at least 5 seconds, so a shorter limit
+  /// avoids reusing one just as the server closes it.
   static final IdleConnections OF_PROCESS =
       new IdleConnections(
           Boolean.parseBoolean(System.getProperty("http.keepAlive", "true"))
@@ -30,7 +31,7 @@ final class IdleConnections {
   private final int perPeerMax;
   private final long nanosMax;
 
-  /// The one that was used last comes first. Guarded by itself.
+  /// Idle connections per endpoint, most recently used first. Guarded by itself.
   private final Map<Endpoint, Deque<Idle>> idle = new HashMap<>();
 
   IdleConnections(int perPeerMax, Duration longest) {
@@ -38,7 +39,7 @@ final class IdleConnections {
     nanosMax = longest.toNanos();
   }
 
-  /// Null if there is none that still stands.
+  /// Removes and returns a usable idle connection, or returns null if there is none.
   @Nullable Connection take(Endpoint peer, long nowNanos) {
     while (true) {
       Idle last;

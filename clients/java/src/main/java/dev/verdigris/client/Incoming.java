@@ -6,12 +6,12 @@ import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 
-/// What comes in on a connection, read through one buffer.
+/// The buffered input of a connection.
 ///
-/// The buffer is as large as what comes at a time: a thousand streams that are mostly silent should
-/// not keep a thousand large ones.
+/// The buffer grows and shrinks with the amount of data that arrives per read, so that thousands of
+/// mostly idle streams do not each hold a large buffer.
 final class Incoming {
-  static final String NO_HTTP = "what answers does not speak HTTP";
+  static final String NO_HTTP = "the server did not send a valid HTTP response";
 
   private static final int BUFFER_BYTES_MIN = 1024;
   private static final int BUFFER_BYTES_MAX = 16 * 1024;
@@ -22,7 +22,8 @@ final class Incoming {
   private int next;
   private int end;
 
-  /// By [System#nanoTime], of a thread that waits for more; zero while none does.
+  /// The [System#nanoTime] at which the current blocking read started; zero if no read is in
+  /// progress.
   private volatile long waitingNanos;
 
   private volatile boolean isGivenUp;
@@ -31,12 +32,12 @@ final class Incoming {
     this.in = in;
   }
 
-  /// Whether something has come that nobody has read, as far as one can tell without waiting.
+  /// Returns whether unread input is available without blocking.
   boolean hasMore() throws IOException {
     return next < end || in.available() > 0;
   }
 
-  /// As [InputStream#read(byte\[\], int, int)].
+  /// Behaves like [InputStream#read(byte\[\], int, int)].
   int read(byte[] to, int from, int length) throws IOException {
     if (next == end) {
       if (length >= BUFFER_BYTES_MAX) {
@@ -52,7 +53,7 @@ final class Incoming {
     return count;
   }
 
-  /// A line of what surrounds bodies, without its end.
+  /// Reads a status, header or chunk size line and returns it without the line terminator.
   String readLine() throws IOException {
     String begin = "";
     while (true) {
@@ -68,7 +69,7 @@ final class Incoming {
       } else if (line.length() > LINE_BYTES_MAX) {
         throw new IOException(NO_HTTP);
       } else if (!fill()) {
-        throw new EOFException("the node hung up");
+        throw new EOFException("the node closed the connection");
       }
       begin = line;
     }
@@ -81,7 +82,7 @@ final class Incoming {
       buffer = new byte[buffer.length / 2];
     }
     next = 0;
-    end = 0; // also if this fails
+    end = 0; // leaves the buffer empty if the read fails
     end = Math.max(0, receive(buffer, 0, buffer.length));
     return end > 0;
   }
@@ -100,13 +101,15 @@ final class Incoming {
     }
   }
 
-  /// How long a thread has waited for what comes next; zero if none does. From any thread.
+  /// Returns how long the current read has been blocked, or zero if no read is in progress. Any
+  /// thread may call this method.
   long waitedNanos() {
     long since = waitingNanos;
     return since == 0 ? 0 : System.nanoTime() - since;
   }
 
-  /// The connection is about to be closed as nothing has come for too long. From any thread.
+  /// Records that the connection is about to be closed because of a read timeout. Any thread may
+  /// call this method.
   void giveUp() {
     isGivenUp = true;
   }

@@ -12,13 +12,14 @@ import java.net.URI;
 import java.util.List;
 import javax.net.ssl.HttpsURLConnection;
 
-/// Requests by the JDK's own `HttpURLConnection`, for programs that have set what only that heeds.
-/// Each transaction but the first on a connection takes a millisecond more, in which it looks
-/// whether the connection still lives.
+/// Sends requests with the JDK's `HttpURLConnection`, for programs that use settings which only that
+/// class honors. Every transaction after the first on a connection takes an extra millisecond, in
+/// which the JDK checks that the connection is still open.
 final class JdkCall {
   private JdkCall() {}
 
-  /// Whether the program wants a proxy, a login, cookies, or a TLS of its own making.
+  /// Returns whether the program has configured a proxy, an authenticator, a cookie handler, a user
+  /// agent or custom TLS settings.
   static boolean isWanted(URI node) {
     return Authenticator.getDefault() != null
         || CookieHandler.getDefault() != null
@@ -40,7 +41,7 @@ final class JdkCall {
         || System.getProperty("https.cipherSuites") != null;
   }
 
-  /// Connects. Nothing is sent until the call is made.
+  /// Connects to the node. Nothing is sent until the call is executed.
   static Call open(URI node, Request request) throws IOException {
     var connection = (HttpURLConnection) node.resolve(request.target()).toURL().openConnection();
     connection.setConnectTimeout(Connection.CONNECT_MILLIS_MAX);
@@ -52,7 +53,7 @@ final class JdkCall {
       connection.setRequestProperty("authorization", "Bearer " + request.bearerToken());
     }
     connection.setDoOutput(true);
-    if (!request.isRepeatable()) { // else the JDK may send again what it has kept
+    if (!request.isRepeatable()) { // otherwise the JDK may resend the buffered body
       connection.setFixedLengthStreamingMode(request.body().length);
     }
     connection.connect();

@@ -15,13 +15,13 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.util.BufferRecycler;
 import tools.jackson.core.util.RecyclerPool;
 
-/// The little JSON that the API speaks, as maps, lists and scalars.
+/// Reads the JSON of the HTTP API as maps, lists and scalars, and writes request bodies.
 final class Json {
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private Json() {}
 
-  /// For a stream that is silent most of the time.
+  /// Creates a parser with small buffers, for a stream that is idle most of the time.
   static JsonParser patientParser(InputStream in) {
     return SmallBuffers.FACTORY.createParser(ObjectReadContext.empty(), in);
   }
@@ -30,7 +30,7 @@ final class Json {
     return FACTORY.createParser(ObjectReadContext.empty(), in);
   }
 
-  /// The body of `/v1/transactions`.
+  /// Encodes the request body for `/v1/transactions`.
   static byte[] statements(List<Statement> statements) {
     var out = new ByteArrayOutputStream();
     try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
@@ -41,7 +41,7 @@ final class Json {
     return out.toByteArray();
   }
 
-  /// The body of `/v1/queries`.
+  /// Encodes the request body for `/v1/queries`.
   static byte[] statement(Statement statement) {
     var out = new ByteArrayOutputStream();
     try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
@@ -83,15 +83,15 @@ final class Json {
       }
       json.writeEndArray();
     } else {
-      throw new IllegalArgumentException("a parameter of type " + value.getClass().getName());
+      throw new IllegalArgumentException("unsupported parameter type: " + value.getClass().getName());
     }
   }
 
   private static void write(JsonGenerator json, double number) {
     if (Double.isNaN(number)) {
-      throw new IllegalArgumentException("JSON has no NaN; send null, or text");
+      throw new IllegalArgumentException("NaN cannot be encoded as JSON; send null or a string instead");
     } else if (Double.isInfinite(number)) {
-      json.writeNumber(number > 0 ? "9e999" : "-9e999"); // too large for any double
+      json.writeNumber(number > 0 ? "9e999" : "-9e999"); // overflows to infinity when parsed
     } else {
       json.writeNumber(number);
     }
@@ -105,7 +105,7 @@ final class Json {
     return value instanceof List<?> list ? list : List.of();
   }
 
-  /// The values of a row or a key; an array among them is a BLOB.
+  /// Converts a JSON array to the values of a row or key. A nested array is a BLOB.
   static List<@Nullable Object> values(@Nullable Object json) {
     List<?> row = asList(json);
     var values = new ArrayList<@Nullable Object>(row.size());
@@ -115,14 +115,16 @@ final class Json {
     return values;
   }
 
-  /// As [#values], for one of several who take the same: nothing that can be changed is shared.
+  /// Like [#values], but copies BLOBs so that the subscribers of a shared stream share no mutable
+  /// data.
   static List<@Nullable Object> copied(@Nullable Object json) {
     List<@Nullable Object> values = values(json);
     values.replaceAll(value -> value instanceof byte[] blob ? blob.clone() : value);
     return values;
   }
 
-  /// The usual ones have some 16 KiB, and a parser keeps them while it waits.
+  /// Provides small parser buffers. The default buffers total about 16 KiB, which a parser holds
+  /// while it waits for input.
   private static final class SmallBuffers
       extends RecyclerPool.NonRecyclingPoolBase<BufferRecycler> {
     static final JsonFactory FACTORY =

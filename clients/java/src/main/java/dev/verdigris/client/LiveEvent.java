@@ -5,40 +5,40 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a subscription tells. First [Start], a [Row] for each row there is, and [Complete]; from
-/// then on a [Change] for every row that comes, changes or goes. [LiveRows] makes the current
-/// result of it.
+/// An event of a [Subscription]. A subscription delivers a [Start], a [Row] for each existing row,
+/// and a [Complete]. After that it delivers a [Change] whenever a row is inserted, updated or
+/// deleted. Use [LiveRows] to maintain the current result from these events.
 ///
-/// Values are each null, `Long`, `Double`, `String` or `byte[]`.
+/// Each value is null or a `Long`, `Double`, `String` or `byte[]`.
 public sealed interface LiveEvent {
-  /// The result begins; or it begins anew, since changes may have been missed: then what was told
-  /// before is void.
+  /// Marks the start of the result. It is sent again if changes may have been missed; in that case,
+  /// discard all rows received earlier.
   ///
-  /// @param columns their names; none if the rows are skipped
+  /// @param columns the column names; empty if the initial rows are skipped
   record Start(List<String> columns) implements LiveEvent {
     public Start {
       columns = List.copyOf(columns);
     }
   }
 
-  /// A row that is there.
+  /// A row of the initial result.
   ///
-  /// @param rowId names the row in later changes, until the next [Start]
+  /// @param rowId identifies the row in later changes, until the next [Start]
   record Row(long rowId, List<@Nullable Object> values) implements LiveEvent {
     public Row {
       values = Collections.unmodifiableList(new ArrayList<>(values));
     }
   }
 
-  /// All rows have been told.
+  /// Marks the end of the initial result.
   ///
-  /// @param changeId of the last change that they hold; 0 if there was none
+  /// @param changeId the ID of the last change that the initial rows include; 0 if there was none
   record Complete(long changeId) implements LiveEvent {}
 
-  /// A row came, changed or went.
+  /// Reports that a row was inserted into, updated in or deleted from the result.
   ///
-  /// @param values as they are now; of a row that went, as they were last
-  /// @param changeId one more than that of the change before
+  /// @param values the new values, or the last values of a deleted row
+  /// @param changeId the ID of this change, which is one greater than that of the previous change
   record Change(Kind kind, long rowId, List<@Nullable Object> values, long changeId)
       implements LiveEvent {
     public Change {
@@ -46,7 +46,7 @@ public sealed interface LiveEvent {
     }
   }
 
-  /// What happened to a row of the result.
+  /// The type of change to a row of the result.
   enum Kind {
     INSERT,
     UPDATE,

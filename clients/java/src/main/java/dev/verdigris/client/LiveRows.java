@@ -7,13 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a live query as it is now, made of its events. Not for several threads at once.
+/// Maintains the current result of a live query from its events. This class is not thread-safe.
 public final class LiveRows {
   private final SortedMap<Long, List<@Nullable Object>> rows = new TreeMap<>();
   private List<String> columns = List.of();
   private boolean complete;
 
-  /// Takes the next event in.
+  /// Applies the next event to the result.
   public void take(LiveEvent event) {
     if (event instanceof LiveEvent.Start start) {
       columns = start.columns();
@@ -31,17 +31,18 @@ public final class LiveRows {
     }
   }
 
-  /// The names of the columns.
+  /// Returns the column names.
   public List<String> columns() {
     return columns;
   }
 
-  /// False while the first rows are still coming.
+  /// Returns whether all initial rows have been received.
   public boolean isComplete() {
     return complete;
   }
 
-  /// The rows, in the order in which they came into the result; changes with it.
+  /// Returns the rows in the order in which they entered the result. The collection is an
+  /// unmodifiable view that reflects later events.
   public Collection<List<@Nullable Object>> rows() {
     return Collections.unmodifiableCollection(rows.values());
   }

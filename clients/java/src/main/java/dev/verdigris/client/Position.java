@@ -2,10 +2,11 @@ package dev.verdigris.client;
 
 import java.net.URI;
 
-/// Up to where a subscription was followed. A program that keeps it with what it made of the events
-/// can go on there after a restart, for as long as the node keeps the subscription and its changes.
+/// A point from which a subscription can be resumed. A program that stores the position together
+/// with the state it derived from the events can resume after a restart, as long as the node still
+/// retains the subscription and its changes.
 ///
-/// @param node which has given the ids; those of others mean something else
-/// @param subscription its id there
-/// @param changeId of the last change that was taken
+/// @param node the node that assigned the IDs, which are not valid on other nodes
+/// @param subscription the subscription ID on that node
+/// @param changeId the ID of the last change that was consumed
 public record Position(URI node, String subscription, long changeId) {}

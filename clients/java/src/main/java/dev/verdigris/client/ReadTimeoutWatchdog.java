@@ -3,10 +3,10 @@ package dev.verdigris.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Ends a connection whose reader waits, and has heard nothing for too long.
+/// Closes a connection when a read has been blocked for too long.
 ///
-/// As the timeout of a socket does. But with that each wait of a virtual thread costs a timer of
-/// its own and four calls of the system more: a third of what an event takes.
+/// A socket timeout would have the same effect, but on a virtual thread it costs a timer and four
+/// extra system calls per read, which is a third of the cost of an event.
 final class ReadTimeoutWatchdog implements Runnable {
   private final Incoming incoming;
   private final Connection connection;
@@ -18,7 +18,7 @@ final class ReadTimeoutWatchdog implements Runnable {
     this.nanosMax = nanosMax;
   }
 
-  /// Watches until the connection is closed.
+  /// Starts monitoring the connection until it is closed.
   static void begin(Incoming incoming, Connection connection, int millisMax) {
     long nanosMax = TimeUnit.MILLISECONDS.toNanos(millisMax);
     new ReadTimeoutWatchdog(incoming, connection, nanosMax).lookAfter(nanosMax);

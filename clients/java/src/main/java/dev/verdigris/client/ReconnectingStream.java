@@ -10,15 +10,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A stream from one of several nodes, which is opened again when it breaks: at the same node if it
-/// comes back soon, else at the next.
+/// An event stream that reconnects after a failure. It retries the same node first and then fails
+/// over to the next one.
 ///
-/// For one thread; [#close] for any.
+/// Only one thread may read it, but any thread may call [#close].
 final class ReconnectingStream implements AutoCloseable {
-  /// Then it is the next node's turn.
+  /// The number of failed attempts after which the next node is tried.
   static final int TRIES_PER_NODE = 5;
 
-  /// Asks a node for what is to be followed.
+  /// Sends the request that starts the stream.
   @FunctionalInterface
   interface Opening {
     void on(EventStream stream) throws IOException;
@@ -46,9 +46,9 @@ final class ReconnectingStream implements AutoCloseable {
     }
   }
 
-  /// Opens the stream for the first time: asks each node once.
+  /// Opens the stream for the first time, trying each node once.
   ///
-  /// @throws ClientException if one refuses or none answers
+  /// @throws ClientException if a node rejects the request or no node responds
   void openFirst(Opening opening) {
     for (int asked = 1; ; asked++) {
       ClientException problem;
@@ -67,11 +67,11 @@ final class ReconnectingStream implements AutoCloseable {
     }
   }
 
-  /// Returns once there is a stream: the one there was, or another.
+  /// Returns the current stream, reconnecting first if necessary.
   ///
-  /// @return null if this was closed, or the thread interrupted
-  /// @throws ClientException if a node refuses in a way that will not pass, or the patience is
-  ///     over
+  /// @return the stream, or null if it was closed or the thread was interrupted
+  /// @throws ClientException if a node returns an error that cannot be retried, or no node was
+  ///     available within [StreamOptions#patience()]
   @Nullable EventStream awaitOpen(Opening opening) {
     while (true) {
       EventStream open = stream;
@@ -96,11 +96,11 @@ final class ReconnectingStream implements AutoCloseable {
 
   private void openHere(Opening opening) throws IOException {
     var next = new EventStream(nodes.get(node), bearerToken);
-    stream = next; // from now on `close` reaches it
+    stream = next; // lets `close` abort the connection attempt
     boolean opened = false;
     try {
       if (isOver()) {
-        throw new IOException("closed");
+        throw new IOException("the stream is closed");
       }
       opening.on(next);
       opened = true;
@@ -119,7 +119,7 @@ final class ReconnectingStream implements AutoCloseable {
 
   /// Waits for the next event.
   ///
-  /// @return null if the stream broke; the next [#awaitOpen] opens another
+  /// @return the event, or null if the stream failed, in which case the next [#awaitOpen] reconnects
   @Nullable Map<?, ?> next(EventStream from) {
     try {
       Map<?, ?> event = from.next();
@@ -133,13 +133,13 @@ final class ReconnectingStream implements AutoCloseable {
     }
   }
 
-  /// The stream brings what it should.
+  /// Resets the backoff because the stream is working.
   void isWell() {
     tries = 0;
     backoff.reset();
   }
 
-  /// Gives the stream up.
+  /// Closes the failed stream, notifies the listener and selects the node for the next attempt.
   void broke(String why) {
     cut();
     if (isOver()) {
@@ -152,18 +152,18 @@ final class ReconnectingStream implements AutoCloseable {
       isOpen = false;
       brokenNanos = now;
       if (backoff.isOutlastedBy(now - openedNanos)) {
-        isWell(); // there was just nothing to tell
+        isWell(); // the stream was stable but had no events
       }
     }
     var broken = Duration.ofNanos(now - brokenNanos);
     if (broken.compareTo(options.patience()) > 0) {
       throw new ClientException(
           0,
-          "no stream from "
+          "could not reconnect to any of "
               + nodes
               + " for "
               + broken.toSeconds()
-              + " s; the last problem: "
+              + " s; last error: "
               + why);
     }
     tries++;
@@ -189,7 +189,7 @@ final class ReconnectingStream implements AutoCloseable {
     }
   }
 
-  /// A thread that is interrupted finds its socket closed.
+  /// An interrupt counts as closing the stream, because it closes the thread's socket.
   private boolean isOver() {
     return closing.getCount() == 0 || Thread.currentThread().isInterrupted();
   }

@@ -3,30 +3,30 @@ package dev.verdigris.client;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// What a node is asked, always by `POST` and with JSON.
+/// An HTTP request to a node. The method is always `POST` and the body is JSON.
 ///
-/// @param target path and query string
-/// @param bearerToken null for none
-/// @param silenceMillisMax how long the node may say nothing; 0 for no limit
-/// @param isRepeatable whether it does no harm to send it twice
+/// @param target the path and query string
+/// @param bearerToken the token, or null to send none
+/// @param readTimeoutMillis the read timeout; 0 for no limit
+/// @param isRepeatable whether the request is safe to send twice
 record Request(
     String target,
     @Nullable String bearerToken,
     byte[] body,
     int silenceMillisMax,
     boolean isRepeatable) {
-  /// Asks for errors as SQLite words them, without what Corrosion puts around them.
+  /// Requests plain SQLite error messages, without the prefixes that Corrosion adds.
   static final String ERRORS_HEADER = "verdigris-errors";
 
   static final String ERRORS_PLAIN = "plain";
 
   Request {
     if (bearerToken != null && bearerToken.chars().anyMatch(c -> c == '\r' || c == '\n')) {
-      throw new IllegalArgumentException("a bearer token of several lines");
+      throw new IllegalArgumentException("the bearer token must not contain a line break");
     }
   }
 
-  /// All that goes before the body; RFC 9112, section 3.
+  /// Encodes the request line and headers (RFC 9112, section 3).
   byte[] head(Endpoint peer) {
     return ("POST "
             + target

@@ -3,11 +3,11 @@ package dev.verdigris.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The head of what a node answers, and its body, which is read later.
+/// An HTTP response whose body has not been read yet.
 ///
-/// @param headers the lines, as they came
+/// @param headers the unparsed header lines
 record Response(int status, List<String> headers, Body body) {
-  /// The value of a header; null if it is not there.
+  /// Returns the value of a header, or null if it is absent.
   @Nullable String header(String name) {
     return header(headers, name);
   }

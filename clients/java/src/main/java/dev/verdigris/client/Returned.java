@@ -3,12 +3,12 @@ package dev.verdigris.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement of a transaction gives back of the rows it has written.
+/// The data that one statement of a transaction returns about the rows it wrote.
 ///
-/// @param columns named after `RETURNING`; empty if nothing is
-/// @param rows their values, each null, `Long`, `Double`, `String` or `byte[]`
-/// @param lastInsertRowid the key of the row that it inserted last, if the statement left the key
-///     out and the node has picked it; else null
+/// @param columns the column names of the `RETURNING` clause; empty if there is none
+/// @param rows the returned rows; each value is null or a `Long`, `Double`, `String` or `byte[]`
+/// @param lastInsertRowid the key of the last inserted row if the statement omitted the key and the
+///     node generated it; otherwise null
 public record Returned(
     List<String> columns, List<List<@Nullable Object>> rows, @Nullable Long lastInsertRowid) {
   static final Returned NOTHING = new Returned(List.of(), List.of(), null);

@@ -3,11 +3,13 @@ package dev.verdigris.client;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a query's answer as it streams in.
+/// Receives the result of a query as it is streamed from the node.
 public interface RowSink {
-  /// Called once, first.
+  /// Receives the column names. It is called once, before the first row.
   void columns(List<String> names);
 
-  /// @param values each null, `Long`, `Double`, `String` or `byte[]`
+  /// Receives one row.
+  ///
+  /// @param values the row's values; each is null or a `Long`, `Double`, `String` or `byte[]`
   void row(List<@Nullable Object> values);
 }

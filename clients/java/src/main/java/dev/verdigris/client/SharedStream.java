@@ -10,17 +10,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// One stream of a live query for many who follow it in this process. A thread of its own reads it.
+/// Distributes the events of one live query stream to many subscribers in this process. A dedicated
+/// thread reads the stream.
 ///
-/// What is told is a chain, in which each of them has its [Place]. So nobody waits for another, and
-/// what all have taken is forgotten.
+/// The events form a linked list in which each subscriber has its own [Cursor]. Subscribers
+/// therefore never wait for each other, and events that all of them have consumed are
+/// garbage-collected.
 final class SharedStream implements Runnable {
-  /// Events that one of them may leave untaken. Then it has to go on with a stream of its own,
-  /// for which the node waits.
+  /// The maximum number of events by which a subscriber may lag. A slower subscriber is disconnected
+  /// and resumes on its own stream, where it exerts backpressure on the node.
   static final int UNTAKEN_MAX = 1_000;
 
-  /// @param event null for the beginning and the end
-  /// @param change the last one that the node has told of
+  /// An element of the event list.
+  ///
+  /// @param event the event; null for the start and end markers
+  /// @param change the ID of the latest change up to and including this event
   private record Told(
       @Nullable Map<?, ?> event, long change, long number, AtomicReference<Told> next) {
     Told(@Nullable Map<?, ?> event, long change, long number) {
@@ -30,25 +34,26 @@ final class SharedStream implements Runnable {
 
   private final EventStream source;
 
-  // Guarded by this.
+  // Guarded by `this`.
   private final Set<Place> places = new HashSet<>();
   private Told last;
   private boolean isOver;
 
   private volatile @Nullable IOException failure;
 
-  /// @param source which nobody else reads
-  /// @param reached the last change that it has told of
+  /// @param source the stream to read, which must have no other reader
+  /// @param lastChangeId the ID of the last change that `source` delivered
   SharedStream(EventStream source, long reached) {
     this.source = source;
     this.last = new Told(null, reached, 0);
   }
 
-  /// Who follows. For one thread; [#leave] for any.
+  /// The position of one subscriber in the event list. Only one thread may read from it, but any
+  /// thread may call [#leave].
   final class Place {
     private final long after;
 
-    /// The last that was taken; null for one that follows no more.
+    /// The last entry that was consumed; null once the subscriber has left or was disconnected.
     private final AtomicReference<@Nullable Told> at;
 
     private volatile @Nullable Thread waiting;
@@ -58,12 +63,12 @@ final class SharedStream implements Runnable {
       this.at = new AtomicReference<>(at);
     }
 
-    /// As [EventStream#next].
+    /// Behaves like [EventStream#next].
     @Nullable Map<?, ?> next() throws IOException {
       while (true) {
         Told here = at.get();
         if (here == null) {
-          throw new IOException("closed, or " + UNTAKEN_MAX + " events were not taken");
+          throw new IOException("the stream was closed, or the subscriber fell more than " + UNTAKEN_MAX + " events behind");
         }
         Told next = here.next.get();
         if (next == null) {
@@ -96,10 +101,10 @@ final class SharedStream implements Runnable {
     }
 
     private void wake() {
-      LockSupport.unpark(waiting); // if anybody is
+      LockSupport.unpark(waiting); // does nothing if no thread is waiting
     }
 
-    /// Ends it, also for a thread that waits.
+    /// Unsubscribes and wakes the reading thread if it is waiting.
     void leave() {
       at.set(null);
       wake();
@@ -107,9 +112,9 @@ final class SharedStream implements Runnable {
     }
   }
 
-  /// Begins to follow behind a change.
+  /// Adds a subscriber that receives the changes after `lastChangeId`.
   ///
-  /// @return null if later ones were told here already, or nothing will be
+  /// @return its cursor, or null if this stream has already passed that change or has ended
   synchronized @Nullable Place join(long reached) {
     if (isOver || last.change > reached) {
       return null;
@@ -144,7 +149,7 @@ final class SharedStream implements Runnable {
     }
   }
 
-  /// @param event null if there will be no more
+  /// @param event the event, or null at the end of the stream
   private synchronized void tell(@Nullable Map<?, ?> event) {
     isOver |= event == null;
     var now = new Told(event, change(event, last.change), last.number + 1);

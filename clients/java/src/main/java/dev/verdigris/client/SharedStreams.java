@@ -6,17 +6,19 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Who follows which live query in this process, so that many who follow the same one take one
-/// stream from the node. A node gives equal queries one id, and numbers their changes alike.
+/// Tracks the subscribers of each live query in this process, so that many subscribers of the same
+/// query can share one stream from the node. This works because a node assigns identical queries the
+/// same query ID and the same change IDs.
 ///
-/// For any thread.
+/// This class is thread-safe.
 final class SharedStreams {
   static final SharedStreams OF_PROCESS = new SharedStreams();
 
-  /// Streams of one query that stay apart: one that is shared has a thread.
+  /// The number of separate streams that a query may have before sharing starts. Sharing is not the
+  /// default because a shared stream needs a thread.
   static final int APART_MAX = 8;
 
-  /// @param id as the node gave it
+  /// @param id the query ID that the node assigned
   record Query(URI node, @Nullable String bearerToken, String id) {}
 
   private static final class Followed {
@@ -27,13 +29,13 @@ final class SharedStreams {
   /// Guarded by itself.
   private final Map<Query, Followed> queries = new HashMap<>();
 
-  /// Finds a place in a stream for who has followed a query apart until now, and counts who stays
-  /// apart.
+  /// Moves a subscriber from its separate stream to a shared stream if possible, and otherwise
+  /// counts it as separate.
   ///
-  /// @param reached the last change that was taken
-  /// @param isCounted whether it was counted before
-  /// @param own gives its own stream away, to be shared
-  /// @return null if it stays apart for now
+  /// @param lastChangeId the ID of the last change that the subscriber consumed
+  /// @param isCounted whether the subscriber is already counted as separate
+  /// @param transferStream hands over the subscriber's stream so that it can become the shared one
+  /// @return the cursor in the shared stream, or null if the subscriber keeps its own stream for now
   SharedStream.@Nullable Place join(
       Query query, long reached, boolean isCounted, Supplier<EventStream> own) {
     synchronized (queries) {
@@ -55,9 +57,10 @@ final class SharedStreams {
     }
   }
 
-  /// To be called when one follows no more.
+  /// Unregisters a subscriber.
   ///
-  /// @param wasApart whether it was counted; else it has left its place
+  /// @param wasSeparate whether it was counted as separate; otherwise it has already left the shared
+  ///     stream
   void leave(Query query, boolean wasApart) {
     synchronized (queries) {
       Followed followed = queries.get(query);
@@ -71,7 +74,7 @@ final class SharedStreams {
     }
   }
 
-  /// Whether any query is followed at a node.
+  /// Returns whether any query on `node` has a subscriber.
   boolean isFollowed(URI node) {
     synchronized (queries) {
       return queries.keySet().stream().anyMatch(query -> query.node().equals(node));

@@ -5,10 +5,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One SQL statement with its positional parameters.
+/// An SQL statement and its positional parameters.
 ///
-/// @param params each null, `Boolean`, `Long`, `Integer`, a `Double` but not NaN, `String` or
-///     `byte[]`
+/// @param params the parameter values; each is null or a `Boolean`, `Long`, `Integer`, `Double`
+///     (except NaN), `String` or `byte[]`
 public record Statement(String sql, List<@Nullable Object> params) {
   public Statement {
     params = Collections.unmodifiableList(new ArrayList<>(params));

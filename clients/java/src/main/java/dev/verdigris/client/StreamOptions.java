@@ -4,27 +4,28 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How a subscription, or the updates of a table, are followed.
+/// Options for a [Subscription] or for [TableUpdates]. Start with [#DEFAULT]; the methods that set
+/// an option return a modified copy.
 ///
-/// @param skipRows only changes are wanted, not the rows there are
-/// @param from where to go on; null to begin at the beginning. If the node cannot go on there, the
-///     result begins anew
-/// @param patience how long no node may answer until the stream ends with a [ClientException]
-/// @param interruptions is told why a connection was lost, on the thread that reads; what is known
-///     grows old until there is a connection again
-/// @param resumptions is told when there is one, on the thread that reads; the events that were
-///     missed come next, if there are any
+/// @param skipRows whether to skip the initial rows and deliver only changes
+/// @param from the position to resume from, or null to start with the initial rows. If the node
+///     cannot resume there, the subscription restarts with a [LiveEvent.Start]
+/// @param patience how long to keep reconnecting before the stream fails with a [ClientException]
+/// @param interruptions called on the reading thread with the reason when the connection is lost.
+///     The data received so far may be stale until the stream reconnects
+/// @param resumptions called on the reading thread when the stream has reconnected, before any
+///     missed events are delivered
 public record StreamOptions(
     boolean skipRows,
     @Nullable Position from,
     Duration patience,
     Consumer<String> interruptions,
     Runnable resumptions) {
-  /// All rows, and as long as it takes.
+  /// Delivers the initial rows and reconnects indefinitely.
   public static final StreamOptions DEFAULT =
       new StreamOptions(false, null, Duration.ofDays(36_500), reason -> {});
 
-  /// Without being told of resumptions.
+  /// Creates options without a listener for reconnections.
   public StreamOptions(
       boolean skipRows,
       @Nullable Position from,

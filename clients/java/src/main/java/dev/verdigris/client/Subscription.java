@@ -7,20 +7,21 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A live query: its rows, and from then on every change of them, until it is closed.
+/// A subscription to a live query. It delivers the rows of the result and then every change to them,
+/// until it is closed.
 ///
-/// A connection that breaks is opened again, and the changes go on behind the last one that was
-/// taken. Where that is not possible, because the node does not know it any more or another one has
-/// to stand in, the result begins anew with a [LiveEvent.Start]. The changes of a subscription are
-/// numbered without gaps, so none can get lost unseen.
+/// If the connection fails, the subscription reconnects and resumes after the last change it
+/// delivered. If it cannot resume, because the node no longer retains the changes or the client
+/// failed over to another node, it restarts with a [LiveEvent.Start] and the full result. Change IDs
+/// are consecutive, so a missed change is always detected.
 ///
-/// For one thread; [#close] and [#position] for any.
+/// Only one thread may iterate, but any thread may call [#close] and [#position].
 public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
   private static final String PATH = "/v1/subscriptions";
   private static final long UNKNOWN = -1;
 
-  /// Times that a node may fail to go on, without any event between, until its word is final. The
-  /// second time, the result begins anew.
+  /// The number of consecutive stream errors, with no progress between them, after which the
+  /// subscription fails. After the second error it restarts from the initial rows.
   private static final int FAILURES_MAX = 3;
 
   private final byte[] statement;
@@ -41,23 +42,23 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     link.openFirst(this::open);
   }
 
-  /// The events from now on; waits for each. Ends when this is closed or the thread is
-  /// interrupted.
+  /// Returns an iterator over the remaining events. It blocks until an event arrives, and ends when
+  /// the subscription is closed or the thread is interrupted.
   ///
-  /// While it runs it throws a [ClientException] if the nodes refuse to go on, or stay away for
-  /// longer than the patience lasts.
+  /// The iterator throws [ClientException] if a node rejects the subscription, or if no node is
+  /// reachable for longer than [StreamOptions#patience()].
   @Override
   public Iterator<LiveEvent> iterator() {
     return events;
   }
 
-  /// Where one can go on later, the event that was taken last included; null while the rows are
-  /// still coming.
+  /// Returns the position after the last delivered event, from which a later subscription can
+  /// resume. Returns null until the initial rows are complete.
   public @Nullable Position position() {
     return position;
   }
 
-  /// Ends the stream, also for a thread that waits in it.
+  /// Closes the stream and unblocks a thread that is waiting for an event.
   @Override
   public void close() {
     link.close();
@@ -75,7 +76,8 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     id = stream.header("corro-query-id");
   }
 
-  /// The statement goes along, so that what is resumed is what is meant.
+  /// Tries to resume at `last`. The request includes the statement, so that the position cannot
+  /// resume a different query.
   private boolean resumes(EventStream stream, Position last) throws IOException {
     try {
       stream.post(PATH, "&skip_rows=" + skipRows + "&from=" + last.changeId(), statement);
@@ -112,7 +114,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     }
   }
 
-  /// @return null if it says nothing that the caller must know
+  /// @return the event to deliver, or null if there is nothing to deliver
   private @Nullable LiveEvent take(Map<?, ?> event, EventStream stream) {
     if (event.get("columns") instanceof List<?> names) {
       position = null;
@@ -129,7 +131,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     if (event.get("change") instanceof List<?> change && change.size() == 4) {
       long changeId = number(change.get(3));
       if (lastChange != UNKNOWN && changeId != lastChange + 1) {
-        fail("after change " + lastChange + " came " + changeId);
+        fail("expected change " + (lastChange + 1) + " but received change " + changeId);
         return null;
       }
       reached(changeId, stream);
@@ -142,7 +144,7 @@ public final class Subscription implements Iterable<LiveEvent>, AutoCloseable {
     if (event.containsKey("error")) {
       fail(String.valueOf(event.get("error")));
     }
-    return null; // or a kind of event that a later version has
+    return null; // also ignores event types that newer nodes may add
   }
 
   private void reached(long changeId, EventStream stream) {

@@ -5,21 +5,22 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is told of the rows of one table, by their primary keys: values in the order of the key,
-/// each `Long`, `Double`, `String` or `byte[]`.
+/// An event of [TableUpdates], which identifies a changed row by its primary key. The key values are
+/// in primary key order, and each is a `Long`, `Double`, `String` or `byte[]`.
 public sealed interface TableEvent {
-  /// Changes are told from now on. What happened before is not, also not what happened while a
-  /// connection was broken: whoever keeps a copy reads the table now.
+  /// Marks the start of the stream, and is sent again after each reconnection. Earlier changes are
+  /// not reported, including those made while disconnected, so a program that keeps a copy of the
+  /// table must reload it now.
   record Start() implements TableEvent {}
 
-  /// The row is new, or at least one value of it is.
+  /// Reports that a row was inserted or that at least one of its values changed.
   record Changed(List<@Nullable Object> key) implements TableEvent {
     public Changed {
       key = Collections.unmodifiableList(new ArrayList<>(key));
     }
   }
 
-  /// The row is gone.
+  /// Reports that a row was deleted.
   record Deleted(List<@Nullable Object> key) implements TableEvent {
     public Deleted {
       key = Collections.unmodifiableList(new ArrayList<>(key));

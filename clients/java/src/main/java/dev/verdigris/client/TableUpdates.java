@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of one table's rows as they change, until it is closed.
+/// A stream of the primary keys of the rows that change in one table.
 ///
-/// A connection that breaks is opened again; what changed meanwhile is not told, and a
-/// [TableEvent.Start] says so.
+/// If the connection fails, the stream reconnects and delivers a [TableEvent.Start]. Changes made
+/// while it was disconnected are not reported.
 ///
-/// For one thread; [#close] for any.
+/// Only one thread may iterate, but any thread may call [#close].
 public final class TableUpdates implements Iterable<TableEvent>, AutoCloseable {
   private final String path;
   private final ReconnectingStream link;
@@ -27,13 +27,13 @@ public final class TableUpdates implements Iterable<TableEvent>, AutoCloseable {
     link.openFirst(this::open);
   }
 
-  /// The events from now on, as [Subscription#iterator].
+  /// Returns an iterator over the remaining events, which behaves like [Subscription#iterator].
   @Override
   public Iterator<TableEvent> iterator() {
     return events;
   }
 
-  /// Ends the stream, also for a thread that waits in it.
+  /// Closes the stream and unblocks a thread that is waiting for an event.
   @Override
   public void close() {
     link.close();

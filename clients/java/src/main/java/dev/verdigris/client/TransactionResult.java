@@ -4,13 +4,13 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A committed transaction.
+/// The result of a committed transaction.
 ///
-/// @param rowsAffected per statement
-/// @param seconds as the server measured it
-/// @param version the `db_version` the transaction took; null if it changed no replicated row
-/// @param actorId of the node, 32 hexadecimal digits
-/// @param returned per statement too
+/// @param rowsAffected the number of rows that each statement changed
+/// @param seconds the duration, as measured by the node
+/// @param version the `db_version` assigned to the transaction; null if it changed no replicated row
+/// @param actorId the node's actor ID, as 32 hexadecimal digits
+/// @param returned the data that each statement returned
 public record TransactionResult(
     List<Long> rowsAffected,
     double seconds,
@@ -22,7 +22,7 @@ public record TransactionResult(
     returned = List.copyOf(returned);
   }
 
-  /// Of statements that give nothing back.
+  /// Creates a result for statements that returned no data.
   public TransactionResult(
       List<Long> rowsAffected, double seconds, @Nullable Long version, String actorId) {
     this(

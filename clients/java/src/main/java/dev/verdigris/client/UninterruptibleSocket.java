@@ -15,13 +15,15 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
 
-/// The socket of a channel, which stays open when a platform thread that waits on it is
-/// interrupted: so does every socket without a channel, but those cannot be looked at without
-/// waiting. Whoever cleans up after an interruption can still write.
+/// A channel-based socket that stays open when a platform thread waiting on it is interrupted, so
+/// that cleanup code can still send requests after an interrupt. A socket without a channel also
+/// stays open, but cannot be polled without blocking.
 ///
-/// For one thread at a time, which must not be virtual: in older Javas it would keep its carrier.
+/// Only one thread may use it at a time. That thread must not be virtual, because older Java
+/// versions would pin its carrier thread.
 final class UninterruptibleSocket extends Socket {
-  /// The JDK copies what is read and written into memory of its own, which it keeps per thread.
+  /// Limits the size of each read and write, because the JDK copies the data through a native buffer
+  /// that it caches per thread.
   private static final int PIECE_BYTES_MAX = 128 * 1024;
 
   private final SocketChannel channel;
@@ -30,7 +32,8 @@ final class UninterruptibleSocket extends Socket {
   private final SelectionKey key;
   private int readMillisMax;
 
-  /// Then the answer cannot be here yet: there is no use in looking for it.
+  /// Set after a write. The response cannot have arrived yet, so the next read waits before it tries
+  /// the channel.
   private boolean hasAsked;
 
   UninterruptibleSocket() throws IOException {
@@ -108,7 +111,7 @@ final class UninterruptibleSocket extends Socket {
     }
   }
 
-  /// @param millisMax 0 for no limit
+  /// @param timeoutMillis the timeout; 0 for no limit
   private void await(int operation, int millisMax, String late) throws IOException {
     if (key.interestOps() != operation) {
       key.interestOps(operation);
@@ -118,7 +121,8 @@ final class UninterruptibleSocket extends Socket {
     boolean wasInterrupted = false;
     try {
       while (selector.select(ready -> {}, left) == 0) {
-        wasInterrupted |= Thread.interrupted(); // else there would be no more waiting
+        // clear the flag, or `select` would return immediately
+        wasInterrupted |= Thread.interrupted();
         if (millisMax > 0) {
           left = millisMax - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
           if (left <= 0) {
@@ -150,7 +154,7 @@ final class UninterruptibleSocket extends Socket {
     return readMillisMax;
   }
 
-  // What follows is as the channel has it. TLS asks for most of it.
+  // This method and the following ones delegate to the channel. The TLS socket calls most of them.
 
   @Override
   public SocketChannel getChannel() {

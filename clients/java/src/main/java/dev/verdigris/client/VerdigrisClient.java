@@ -17,18 +17,22 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 
-/// Speaks HTTP/1.1 to a node, or to one of several: calls go to the node that answered last, and to
-/// the next if it cannot be reached. Connections are kept and used again.
+/// A client for the HTTP API of one or more nodes. Requests go to the node that last accepted a
+/// connection, and fail over to the next node if that one is unreachable. Connections are pooled and
+/// reused.
+///
+/// This class is thread-safe.
 public final class VerdigrisClient {
   private static final int ERROR_BYTES_MAX = 64 * 1024;
 
-  /// After which a node ends a query that came without a timeout.
+  /// The timeout that a node applies to a query that does not specify one.
   private static final Duration QUERY_TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
-  /// How long a node may say nothing beyond the time it was given, until it counts as gone.
+  /// How long the client waits for a response beyond the request's timeout before it considers the
+  /// node unreachable.
   private static final Duration GRACE = Duration.ofSeconds(30);
 
-  /// Sockets count milliseconds in an `int`.
+  /// Caps the read timeout, which sockets store in milliseconds as an `int`.
   private static final int SILENCE_SECONDS_MAX = 1_000_000;
 
   private final List<URI> nodes;
@@ -36,14 +40,18 @@ public final class VerdigrisClient {
   private final Duration grace;
   private volatile int answering;
 
-  /// @param node such as `http://127.0.0.1:8080`
-  /// @param bearerToken null if the node asks for none
+  /// Creates a client for one node.
+  ///
+  /// @param node the address of the HTTP API, such as `http://127.0.0.1:8080`
+  /// @param bearerToken the API token, or null if the node does not require one
   public VerdigrisClient(URI node, @Nullable String bearerToken) {
     this(List.of(node), bearerToken);
   }
 
-  /// @param nodes of one cluster, the nearest first
-  /// @param bearerToken null if they ask for none
+  /// Creates a client that fails over between nodes.
+  ///
+  /// @param nodes the addresses of nodes in one cluster, in order of preference
+  /// @param bearerToken the API token, or null if the nodes do not require one
   public VerdigrisClient(List<URI> nodes, @Nullable String bearerToken) {
     this(nodes, bearerToken, GRACE);
   }
@@ -53,48 +61,48 @@ public final class VerdigrisClient {
     this.nodes = List.copyOf(nodes);
     this.bearerToken = bearerToken;
     if (nodes.isEmpty() || nodes.stream().anyMatch(node -> node.getHost() == null)) {
-      throw new IllegalArgumentException("not addresses of nodes: " + nodes);
+      throw new IllegalArgumentException("expected one or more node URIs with a host, but got " + nodes);
     }
   }
 
-  /// The node that the next call goes to first.
+  /// Returns the node that the next request is sent to first.
   public URI node() {
     return nodes.get(answering);
   }
 
-  /// Follows the result of a query, with its rows and for as long as it takes.
+  /// Subscribes to a live query with [StreamOptions#DEFAULT].
   public Subscription subscribe(Statement query) {
     return subscribe(query, StreamOptions.DEFAULT);
   }
 
-  /// Follows the result of a query. Returns when a node has accepted it.
+  /// Subscribes to a live query, and returns once a node has accepted it.
   ///
-  /// @throws ClientException if a node refuses the query, or none can be reached
+  /// @throws ClientException if a node rejects the query or no node is reachable
   public Subscription subscribe(Statement query, StreamOptions options) {
     return new Subscription(query, options, new ReconnectingStream(nodes, bearerToken, options));
   }
 
-  /// Follows the keys of the rows of a table that change, from now on.
+  /// Subscribes to the primary keys of the rows that change in `table` from now on.
   ///
-  /// @throws ClientException if there is no such table, or no node can be reached
+  /// @throws ClientException if the table does not exist or no node is reachable
   public TableUpdates updates(String table, StreamOptions options) {
     return new TableUpdates(table, new ReconnectingStream(nodes, bearerToken, options));
   }
 
   /// Runs the statements in one transaction.
   ///
-  /// @param timeout after which the node gives up and changes nothing, in whole seconds or
-  ///     rounded up to them; null or zero for none
-  /// @throws ClientException if the node refused or could not be reached; in the latter case the
-  ///     transaction may have been committed all the same
+  /// @param timeout the time after which the node rolls the transaction back, rounded up to whole
+  ///     seconds; null or zero for no limit
+  /// @throws ClientException if the node rejects the transaction or the connection fails. After a
+  ///     connection failure, the transaction may or may not have been committed
   public TransactionResult transact(List<Statement> statements, @Nullable Duration timeout) {
     return transact(statements, timeout, notice -> {});
   }
 
-  /// As [#transact(List, Duration)].
+  /// Like [#transact(List, Duration)], but also reports notices.
   ///
-  /// @param notices is told what there is to know of statements that did what they said, such as
-  ///     that a new table is on this node only
+  /// @param notices receives informational messages about statements that succeeded, such as a
+  ///     notice that a new table exists only on this node
   public TransactionResult transact(
       List<Statement> statements, @Nullable Duration timeout, Consumer<String> notices) {
     try (InputStream in =
@@ -138,12 +146,13 @@ public final class VerdigrisClient {
     return Json.asList(json).stream().map(String::valueOf).toList();
   }
 
-  /// Runs one query and hands its rows to `sink` as they come.
+  /// Runs a query and passes its rows to `sink` as they arrive.
   ///
-  /// @param timeout after which the node ends the query, in whole seconds or rounded up to them;
-  ///     null for the node's own default, zero for none
-  /// @return how long the query took, in seconds, as the node measured it
-  /// @throws ClientException if the node refused or broke off; rows may have been handed over
+  /// @param timeout the time after which the node cancels the query, rounded up to whole seconds;
+  ///     null for the node's default, zero for no limit
+  /// @return the duration of the query in seconds, as measured by the node
+  /// @throws ClientException if the node rejects the query or the response is incomplete. `sink` may
+  ///     already have received some rows
   public double query(Statement statement, @Nullable Duration timeout, RowSink sink) {
     try (InputStream in = ask(timeout, Json.statement(statement));
         JsonParser json = Json.parser(in)) {
@@ -162,20 +171,21 @@ public final class VerdigrisClient {
               : 0;
         }
       }
-      throw new ClientException(200, "the answer ended before the end of the query");
+      throw new ClientException(200, "the response ended before the query was complete");
     } catch (IOException | JacksonException failure) {
       throw unreachable(failure);
     }
   }
 
-  /// A connection is kept for the next request only if the answer was read to its end.
+  /// Consumes the rest of the response, which is required to reuse the connection.
   private static void readToEnd(JsonParser json) {
     while (json.nextToken() != null) {
-      // What follows the answer means nothing to us.
+      // Discard any remaining tokens.
     }
   }
 
-  /// A question may be asked twice, and a node that has gone may have left a connection behind.
+  /// Sends a query and retries it once on failure, because a pooled connection may lead to a node
+  /// that has stopped. Queries are safe to repeat.
   private InputStream ask(@Nullable Duration timeout, byte[] query) throws IOException {
     try {
       return post("/v1/queries", timeout, QUERY_TIMEOUT_DEFAULT, query, true);
@@ -186,13 +196,13 @@ public final class VerdigrisClient {
     }
   }
 
-  /// @param usual the node's own timeout, if none is given; zero for none
+  /// @param defaultTimeout the timeout that the node applies if `timeout` is null; zero for no limit
   private InputStream post(
       String path, @Nullable Duration timeout, Duration usual, byte[] body, boolean isRepeatable)
       throws IOException {
     Duration limit = timeout == null ? usual : timeout;
-    long seconds = limit.plusNanos(999_999_999).toSeconds(); // rounded up
-    // Else a node whose machine has vanished would be waited for for ever.
+    long seconds = limit.plusNanos(999_999_999).toSeconds(); // round up
+    // Without a read timeout, the client would wait forever for a node whose host has crashed.
     Duration silenceMax =
         seconds <= 0
             ? Duration.ZERO
@@ -203,7 +213,7 @@ public final class VerdigrisClient {
         .make();
   }
 
-  /// Until there is a connection nothing has been sent, so another node may be asked.
+  /// Connects to the first reachable node. Failing over is safe because nothing has been sent yet.
   private Call connect(Request request) throws IOException {
     int first = answering;
     for (int i = 0; ; i++) {
@@ -220,12 +230,12 @@ public final class VerdigrisClient {
     }
   }
 
-  /// What a node says instead of an answer.
+  /// Converts an error response to an exception.
   static ClientException refusal(int status, InputStream body) throws IOException {
     return new ClientException(status, message(status, body.readNBytes(ERROR_BYTES_MAX)));
   }
 
-  /// The `error` of the body if it is ours, else the body itself, else the status.
+  /// Returns the `error` field of a JSON error response, or otherwise the status code and the body.
   private static String message(int status, byte[] body) {
     try (JsonParser json = Json.parser(new ByteArrayInputStream(body))) {
       Map<?, ?> answer = Json.asMap(json.nextToken() == null ? null : JsonTree.read(json));
@@ -236,11 +246,11 @@ public final class VerdigrisClient {
         return error.toString();
       }
     } catch (JacksonException notJson) {
-      // Shown as it is.
+      // The raw body is reported below.
     }
     String text = new String(body, StandardCharsets.UTF_8).strip();
     return switch (status) {
-      case HttpURLConnection.HTTP_UNAUTHORIZED -> "the node wants a bearer token, or another one";
+      case HttpURLConnection.HTTP_UNAUTHORIZED -> "authentication failed: the bearer token is missing or invalid";
       default -> "HTTP status " + status + (text.isEmpty() ? "" : ": " + text);
     };
   }

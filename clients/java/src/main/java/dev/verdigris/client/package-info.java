@@ -1,12 +1,10 @@
-/// Java client of the HTTP API: transactions, streamed queries, and streams that go on when a
-/// connection breaks: live queries and the updates of a table.
+/// The Java client for the HTTP API. It supports transactions, streamed queries, live queries and
+/// table update streams. Start with [dev.verdigris.client.VerdigrisClient]. Live queries and update
+/// streams reconnect automatically, but a transaction is never retried: that decision is left to the
+/// caller.
 ///
-/// - Not here: the server's side (`verdigris.http`); repeating a transaction, which is the caller's
-///   choice.
-/// - Imports: nothing of ours. Imported by: agent, cli, consul, templates.
-/// - Thread: a client may be shared; every call blocks its caller. A stream belongs to one thread.
-/// - Start at: `VerdigrisClient.transact`, `VerdigrisClient.subscribe`, then `ReconnectingStream`.
-/// - Sources: `docs/http.md`, `docs/client.md`.
+/// A client is thread-safe, and every call blocks the calling thread. Each stream must be read by
+/// one thread. See `docs/client.md` for examples and `docs/http.md` for the protocol.
 @NullMarked
 package dev.verdigris.client;
 

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A way to a Unix socket that systems take: an address has room for some 100 bytes, a path may
-/// have 4,096. A longer one leads through a link to its folder, in a private folder of the
-/// system's for temporary files, for as long as this is open. Connections and sockets that were
-/// made outlive it.
+/// Provides an address for a Unix socket whose path may be too long. A socket address is limited to
+/// about 100 bytes, whereas a path may have 4,096. For a longer path, this class creates a symbolic
+/// link to the socket's directory in a private temporary directory, and removes it on [#close].
+/// Sockets that were bound or connected through the link remain usable afterwards.
 public final class SocketPath implements AutoCloseable {
-  /// On macOS; Linux takes four more.
+  /// The limit on macOS. Linux allows four more bytes.
   static final int BYTES_MAX = 103;
 
   private final Path path;
@@ -25,9 +25,9 @@ public final class SocketPath implements AutoCloseable {
     this.link = link;
   }
 
-  /// @param socket need not exist; its folder must
-  /// @throws IOException if the path is too long and no link to its folder can be made; the
-  ///     message says what to do
+  /// @param socket the socket path; its directory must exist, but the socket need not
+  /// @throws IOException if the path is too long and cannot be shortened with a link; the message
+  ///     explains the remedy
   public static SocketPath to(Path socket) throws IOException {
     if (fits(socket)) {
       return new SocketPath(socket, null);
@@ -43,17 +43,16 @@ public final class SocketPath implements AutoCloseable {
         return new SocketPath(shorter, link);
       }
     } catch (FileSystemException refused) {
-      // As if the link were too long as well.
+      // Report this in the same way as a link that is still too long.
     }
     remove(link);
     remove(made);
     throw new IOException(
-        "the path has "
+        "the socket path is "
             + bytes(place)
-            + " bytes, and that of a socket may"
-            + " have "
+            + " bytes long, but the limit is "
             + BYTES_MAX
-            + ": use a shorter one, such as /run/verdigris.sock");
+            + "; use a shorter path, such as /run/verdigris.sock");
   }
 
   private static boolean fits(Path path) {
@@ -82,7 +81,8 @@ public final class SocketPath implements AutoCloseable {
         Files.deleteIfExists(leftover);
       }
     } catch (IOException failure) {
-      // An empty folder or a link, which the system removes some day.
+      // Only an empty directory or a link remains, and the system eventually removes temporary
+      // files.
     }
   }
 }

@@ -1,10 +1,6 @@
-/// Unix sockets at paths of any length.
-///
-/// - Not here: what is said on them.
-/// - Imports: nothing of ours. Imported by: admin, client, consul.
-/// - Thread: any; nothing is kept.
-/// - Start at: `SocketPath`.
-/// - Sources: unix(7).
+/// Support for Unix domain sockets whose paths exceed the length limit of a socket address; see
+/// unix(7). The only class is `SocketPath`, which has no shared state and can be used from any
+/// thread.
 @NullMarked
 package dev.verdigris.unix;
 

@@ -13,10 +13,10 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ServerSocketFactory;
 
-/// A server on a real socket, of which a test decides every byte: each connection gets a thread and
-/// the test's dialogue.
+/// A test server on a real socket that gives the test control over every byte. It runs the test's
+/// handler in a new thread for each connection.
 final class ByteNode implements AutoCloseable {
-  /// The head and the body of an answer to a transaction that changed one row.
+  /// The response body for a transaction that changed one row.
   static final String BODY = "{\"results\":[{\"rows_affected\":1}],\"time\":0.1,\"version\":1}";
 
   static final String ANSWER =
@@ -31,7 +31,7 @@ final class ByteNode implements AutoCloseable {
   private final List<Socket> open = new CopyOnWriteArrayList<>();
   private final Dialogue dialogue;
 
-  /// The bodies of all requests, in their order.
+  /// The bodies of all requests, in order of arrival.
   final List<String> requests = new CopyOnWriteArrayList<>();
 
   ByteNode(Dialogue dialogue) throws IOException {
@@ -44,7 +44,8 @@ final class ByteNode implements AutoCloseable {
     Thread.ofVirtual().start(this::serve);
   }
 
-  /// Answers whatever is asked, on every connection and for as long as somebody asks.
+  /// Returns a server that responds to every request with [#RESPONSE] and keeps its connections
+  /// open.
   static ByteNode obliging() throws IOException {
     return new ByteNode(
         client -> {
@@ -62,7 +63,7 @@ final class ByteNode implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + port());
   }
 
-  /// How many there have been.
+  /// Returns the number of connections accepted so far.
   int connections() {
     return open.size();
   }
@@ -78,16 +79,16 @@ final class ByteNode implements AutoCloseable {
                   try (socket) {
                     dialogue.hold(new Line(socket));
                   } catch (Exception _) {
-                    // The client has seen enough, or the test.
+                    // The client or the test closed the connection.
                   }
                 });
       }
     } catch (IOException _) {
-      // The end of the test.
+      // The test closed the listener.
     }
   }
 
-  /// One connection.
+  /// The server side of one connection.
   final class Line {
     final Socket socket;
     private final InputStream in;
@@ -97,7 +98,7 @@ final class ByteNode implements AutoCloseable {
       in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /// Reads the next request; false if there is none.
+    /// Reads the next request, or returns false if the client closed the connection.
     boolean hears() throws IOException {
       int length = 0;
       String line = line();

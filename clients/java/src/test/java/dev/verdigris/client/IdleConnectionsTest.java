@@ -38,7 +38,7 @@ class IdleConnectionsTest {
     idle.keep(first, 0);
     idle.keep(second, 0);
     idle.keep(third, 0);
-    assertThat(first.isUsable()).as("two are enough").isFalse();
+    assertThat(first.isUsable()).as("evicted because the pool holds at most two").isFalse();
     assertThat(idle.take(first.peer(), 0)).isSameAs(third);
     assertThat(idle.take(first.peer(), 0)).isSameAs(second);
     assertThat(idle.take(first.peer(), 0)).isNull();
@@ -53,7 +53,7 @@ class IdleConnectionsTest {
     idle.keep(old, 0);
     idle.keep(recent, 11);
     assertThat(old.isUsable()).isFalse();
-    assertThat(idle.take(recent.peer(), 22)).as("too old by now").isNull();
+    assertThat(idle.take(recent.peer(), 22)).as("expired").isNull();
     assertThat(recent.isUsable()).isFalse();
   }
 }

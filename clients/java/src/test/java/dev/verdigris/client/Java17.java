@@ -15,13 +15,13 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import tools.jackson.core.json.JsonFactory;
 
-/// The oldest Java that programs with the client may run on.
+/// Compiles and runs code with Java 17, the oldest version that the client supports.
 final class Java17 {
   private static final Path JDKS = Path.of("/usr/lib/jvm");
 
   private Java17() {}
 
-  /// Compiles for it: what is of a later Java, in the language or the library, is an error.
+  /// Compiles for Java 17. Using a newer language or library feature is an error.
   static void compile(Path classes, String classPath, JavaFileObject... sources) {
     var errors = new StringWriter();
     assertThat(
@@ -56,7 +56,7 @@ final class Java17 {
     };
   }
 
-  /// The sources of the client itself.
+  /// Returns the client's source files.
   static JavaFileObject[] client() throws IOException {
     var sources = new ArrayList<JavaFileObject>();
     try (Stream<Path> files = Files.walk(Path.of("src", "main", "java"))) {
@@ -67,12 +67,13 @@ final class Java17 {
     return sources.toArray(JavaFileObject[]::new);
   }
 
-  /// The jar that the client needs when it runs.
+  /// Returns the Jackson jar, which is the client's only runtime dependency.
   static Path jackson() throws Exception {
     return Path.of(JsonFactory.class.getProtectionDomain().getCodeSource().getLocation().toURI());
   }
 
-  /// A Java 17 where the system keeps its JDKs, else the one that runs this.
+  /// Returns the `java` executable of an installed JDK 17, or that of the current JVM if there is
+  /// none.
   static Path command() throws IOException {
     if (Files.isDirectory(JDKS)) {
       try (Stream<Path> homes = Files.list(JDKS)) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class JdkCallTest {
-  private static final int ABSENT = 2; // nobody gets this port by chance
+  private static final int ABSENT = 2; // never assigned as an ephemeral port
 
   private final ProxySelector usual = ProxySelector.getDefault();
 

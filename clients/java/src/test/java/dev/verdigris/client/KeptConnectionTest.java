@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// No transaction is sent twice, and none fails because a connection had gone while nobody used it.
+/// Checks that connection reuse never sends a transaction twice, and that no transaction fails
+/// because an idle connection was closed.
 @Timeout(120)
 class KeptConnectionTest {
   private static void transact(ByteNode node, int number) {
@@ -47,7 +48,7 @@ class KeptConnectionTest {
           isVirtual,
           () -> {
             for (int i = 0; i < 9; i++) {
-              transact(node, i); // each time by a client of its own
+              transact(node, i); // each call creates a new client
             }
             return null;
           });
@@ -87,7 +88,7 @@ class KeptConnectionTest {
     }
   }
 
-  /// Of a server that keeps no connection and does not say so.
+  /// Covers servers that close the connection without sending `Connection: close`.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aFarewellBehindTheFirstAnswerIsWaitedFor(boolean isSteady) throws IOException {
@@ -107,7 +108,7 @@ class KeptConnectionTest {
     try (var node = new ByteNode(ByteNode.Line::hears)) {
       assertThatThrownBy(() -> transact(node, 0))
           .isInstanceOf(ClientException.class)
-          .hasMessageStartingWith("cannot talk to " + node.uri())
+          .hasMessageStartingWith("cannot communicate with " + node.uri())
           .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
       assertThat(node.requests).isEqualTo(numbers(1));
     }
@@ -143,7 +144,7 @@ class KeptConnectionTest {
     }
   }
 
-  /// As it is for sockets without channels: whoever cleans up can still write.
+  /// As with sockets that have no channel, cleanup code can still send requests after an interrupt.
   @Test
   void aPlatformThreadThatIsInterruptedStillWrites() throws Exception {
     try (ByteNode node = ByteNode.obliging()) {

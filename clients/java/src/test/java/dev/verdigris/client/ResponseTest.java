@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Answers as servers, proxies and what is none may give them.
+/// Tests the parsing of valid and invalid responses from servers and proxies.
 @Timeout(120)
 class ResponseTest {
   private static final String HEAD = "HTTP/1.1 200 OK\r\n";
@@ -25,7 +25,8 @@ class ResponseTest {
           + ByteNode.BODY.substring(7)
           + "\r\n0\r\n";
 
-  /// Of a client that asks twice, so that it must have found the end of the first answer.
+  /// Sends two requests on one connection, which works only if the client finds the end of the first
+  /// response.
   private static void assertUnderstood(String answer) throws IOException {
     try (var node =
         new ByteNode(
@@ -119,13 +120,13 @@ class ResponseTest {
         "\r\n"
       })
   void whatIsNoAnswerIsSaidToBeNone(String garbage) throws IOException {
-    assertRefused(garbage, "what answers does not speak HTTP");
+    assertRefused(garbage, "did not send a valid HTTP response");
   }
 
   @Test
   void aHeadWithoutEndIsNotReadForEver() throws IOException {
-    assertRefused(HEAD + "a: b\r\n".repeat(100_000), "what answers does not speak HTTP");
-    assertRefused(HEAD + "a".repeat(1_000_000), "what answers does not speak HTTP");
+    assertRefused(HEAD + "a: b\r\n".repeat(100_000), "did not send a valid HTTP response");
+    assertRefused(HEAD + "a".repeat(1_000_000), "did not send a valid HTTP response");
   }
 
   @ParameterizedTest
@@ -137,12 +138,12 @@ class ResponseTest {
         "transfer-encoding: chunked\r\n\r\nx"
       })
   void aLengthThatIsNoneIsSaidToBeNone(String length) throws IOException {
-    assertRefused(HEAD + length + "\r\n\r\n", "a length of \"");
+    assertRefused(HEAD + length + "\r\n\r\n", "invalid length in the HTTP response: \"");
   }
 
   @Test
   void anAnswerThatBreaksOffIsNoAnswer() throws IOException {
-    assertRefused(ByteNode.ANSWER.substring(0, ByteNode.ANSWER.length() - 1), "hung up");
+    assertRefused(ByteNode.ANSWER.substring(0, ByteNode.ANSWER.length() - 1), "closed the connection");
   }
 
   @Test

@@ -19,21 +19,21 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ServerSocketFactory;
 
-/// Answers each connection with the next answer of its script, on a real socket, and breaks off
-/// where the script says.
+/// A fake node on a real socket. It sends the next scripted response on each connection, and then
+/// keeps, drops or closes the connection as the script specifies.
 final class ScriptedNode implements AutoCloseable {
   private final ServerSocket listener;
   private final BlockingQueue<Answer> script = new LinkedBlockingQueue<>();
   private final List<Socket> open = new CopyOnWriteArrayList<>();
   final List<String> requests = new CopyOnWriteArrayList<>();
 
-  /// What follows the last line.
+  /// What happens after the last line of a response.
   private enum End {
-    /// Nothing: the connection stays open.
+    /// The connection stays open.
     HOLD,
-    /// The connection breaks.
+    /// The connection is closed without ending the response.
     CUT,
-    /// The answer ends in order.
+    /// The response ends normally.
     FINISH
   }
 
@@ -75,7 +75,7 @@ final class ScriptedNode implements AutoCloseable {
     return this;
   }
 
-  /// Goes on with the answers that are held, wherever somebody still listens.
+  /// Appends `text` to every response whose connection is still open.
   void says(String text) throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     for (Socket socket : listening()) {
@@ -83,14 +83,14 @@ final class ScriptedNode implements AutoCloseable {
     }
   }
 
-  /// Breaks the connections that there are.
+  /// Closes all connections abruptly.
   void cutsAll() throws IOException {
     for (Socket socket : open) {
       socket.close();
     }
   }
 
-  /// The connections that the client has not closed.
+  /// Returns the connections that the client has not closed.
   List<Socket> listening() throws IOException {
     var listening = new ArrayList<Socket>();
     for (Socket socket : open) {
@@ -120,11 +120,11 @@ final class ScriptedNode implements AutoCloseable {
         try {
           answer(socket, answer);
         } catch (IOException _) {
-          // The client has seen enough.
+          // The client closed the connection.
         }
       }
     } catch (IOException | InterruptedException _) {
-      // The end of the test.
+      // The test closed the node.
     }
   }
 
@@ -155,7 +155,7 @@ final class ScriptedNode implements AutoCloseable {
     head.addAll(answer.headers());
     out.write((String.join("\r\n", head) + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
     byte[] text = answer.text().getBytes(StandardCharsets.UTF_8);
-    int half = text.length / 2; // events are cut anywhere
+    int half = text.length / 2; // splits events at an arbitrary byte
     chunk(out, text, 0, half);
     chunk(out, text, half, text.length);
     switch (answer.end()) {
@@ -184,7 +184,7 @@ final class ScriptedNode implements AutoCloseable {
       socket.close();
     }
     serving.interrupt();
-    while (serving.isAlive()) { // the port is free only then
+    while (serving.isAlive()) { // the port is released only when the thread has ended
       LockSupport.parkNanos(100_000);
     }
   }

@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes have no TLS of their own; a proxy before them may.
+/// Tests HTTPS. Nodes do not serve TLS themselves, but a proxy in front of them may.
 @Timeout(120)
 class SecuredStreamTest {
   private static final char[] PASSWORD = "password".toCharArray();
 
-  /// With a certificate for `localhost`, which it trusts itself.
+  /// Holds and trusts a self-signed certificate for `localhost`.
   private static SSLContext secrets;
 
   private final SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
@@ -100,7 +100,7 @@ class SecuredStreamTest {
     }
   }
 
-  /// The client shows its own certificate where it is asked for one.
+  /// Also checks that the client presents its certificate when the server requests one.
   @Test
   void callsKeepTheirSecuredConnectionUntilTheServerCloses() throws Exception {
     var closed = new Semaphore(0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Many in one process who follow the same query.
+/// Tests many subscribers of the same query in one process.
 @Timeout(60)
 class SharedStreamTest {
   private static final int FOLLOWERS = SharedStreams.APART_MAX + 4;
@@ -42,7 +42,8 @@ class SharedStreamTest {
     node.close();
   }
 
-  /// All have taken the rows, and the first change. From then on they share.
+  /// Creates the subscribers and consumes the initial rows and the first change, after which they
+  /// share one stream.
   private void followAll() throws IOException {
     for (int i = 0; i < FOLLOWERS; i++) {
       node.holds(ROWS, ID);
@@ -145,7 +146,8 @@ class SharedStreamTest {
   void whoTakesNothingForTooLongGoesOnByItself() throws IOException {
     followAll();
     Subscription slow = followers.remove(0);
-    // One more than it takes: others may hear of an event before the slow one is let go for it.
+    // Send one extra event, because the others may receive an event before it causes the slow
+    // subscriber to be disconnected.
     int last = 10 + SharedStream.UNTAKEN_MAX;
     for (int change = 9; change <= last; change++) {
       node.says(insert(change));

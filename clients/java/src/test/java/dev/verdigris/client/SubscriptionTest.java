@@ -70,7 +70,7 @@ class SubscriptionTest {
     return new VerdigrisClient(node.uri(), null).subscribe(QUERY, options);
   }
 
-  /// Subscribes, and takes as many events.
+  /// Subscribes and returns the first `count` events.
   private List<LiveEvent> take(int count) {
     try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
       return take(subscription, count);
@@ -199,13 +199,13 @@ class SubscriptionTest {
                   client.getOutputStream().write("-ERR unknown command\r\n".getBytes(US_ASCII));
                   client.getInputStream().transferTo(OutputStream.nullOutputStream());
                 } catch (IOException _) {
-                  // It has hung up.
+                  // The client closed the connection.
                 }
               });
       URI there = URI.create("http://127.0.0.1:" + listener.getLocalPort());
       assertThatThrownBy(() -> new VerdigrisClient(there, null).subscribe(QUERY))
           .isInstanceOf(ClientException.class)
-          .hasMessage("cannot talk to " + there + ": what answers does not speak HTTP");
+          .hasMessage("cannot communicate with " + there + ": the server did not send a valid HTTP response");
     }
   }
 
@@ -249,7 +249,7 @@ class SubscriptionTest {
     Position kept;
     try (Subscription subscription = subscribe(StreamOptions.DEFAULT)) {
       take(subscription, 2);
-      assertThat(subscription.position()).as("the rows are not all here").isNull();
+      assertThat(subscription.position()).as("position before the initial rows are complete").isNull();
       take(subscription, 2);
       kept = subscription.position();
     }
@@ -311,7 +311,7 @@ class SubscriptionTest {
     try (Subscription subscription = subscribe(options)) {
       assertThatThrownBy(() -> take(subscription, 4))
           .isInstanceOf(ClientException.class)
-          .hasMessageContaining("the last problem: HTTP status 503");
+          .hasMessageContaining("last error: HTTP status 503");
     }
     assertThat(interruptions)
         .hasSizeGreaterThan(1)

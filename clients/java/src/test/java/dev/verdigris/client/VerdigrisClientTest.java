@@ -192,7 +192,8 @@ class VerdigrisClientTest {
     answer = "{\"results\":[],\"time\":0.0,\"version\":null,\"actor_id\":\"ab\"}";
     client(null).transact(List.of(), Duration.ofMillis(500));
     client(null).transact(List.of(), Duration.ofMillis(1_001));
-    client(null).transact(List.of(), Duration.ofSeconds(-99)); // for the node to refuse
+    // sent unchanged, for the node to reject
+    client(null).transact(List.of(), Duration.ofSeconds(-99));
     assertThat(requests)
         .containsExactly(
             "/v1/transactions?timeout=1 null []",
@@ -242,13 +243,13 @@ class VerdigrisClientTest {
   void nobodyThereIsSaidPlainly() {
     server.stop(0);
     assertThatThrownBy(this::query)
-        .hasMessageContaining("cannot talk to http://127.0.0.1:")
+        .hasMessageContaining("cannot communicate with http://127.0.0.1:")
         .satisfies(e -> assertThat(((ClientException) e).status()).isZero());
   }
 
   @Test
   void theNextNodeIsAskedIfOneCannotBeReached() throws IOException {
-    URI absent = URI.create("http://127.0.0.1:1"); // nobody gets this port by chance
+    URI absent = URI.create("http://127.0.0.1:1"); // never assigned as an ephemeral port
     answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
     URI here = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     var rows = new Rows(new ArrayList<>(), new ArrayList<>());
@@ -258,7 +259,8 @@ class VerdigrisClientTest {
         .isEqualTo(0.5);
   }
 
-  /// The connection to the first node is kept, and only its use tells that it is dead.
+  /// The connection to the first node is pooled, and the client may notice that it is dead only when
+  /// using it.
   @Test
   void theNextNodeIsAskedIfOneHasGoneSinceItAnswered() throws IOException {
     answer = "{\"columns\":[]}\n{\"eoq\":{\"time\":0.5}}\n";
